@@ -1,5 +1,5 @@
 /**
- * `deno task checks`: checks style, types, documentation and all that a rename can break. It needs no program but Deno.
+ * `deno task checks`: checks style, types, documentation and all that a rename can break.
  *
  * @module
  */

@@ -60,7 +60,8 @@ Deno.test("the documented installs", async (t) => {
 
   await t.step("Deno links the clone", async () => {
     const linking = (await docBlock("json", '{ "links"')).replace(CLONE, pathToFileURL(clone.cwd).pathname);
-    using project = projectWith({ "deno.json": linking });
+    const { minimumDependencyAge } = config;
+    using project = projectWith({ "deno.json": JSON.stringify({ ...JSON.parse(linking), minimumDependencyAge }) });
     assertEquals(await run("deno run --quiet -A main.mjs", project), "leading\n");
   });
   await t.step("npm installs the tarball", async () => {

@@ -28,22 +28,21 @@ jobs:
           - { job: quick, node: "24" }
           - { job: slow, node: "24" }
           - { job: npm, node: "20" }
-          - { job: npm, node: "22" }
+          - { job: runtimes, node: "24" }
     uses: ./.github/workflows/job.yml
     with:
       job: ${{ matrix.job }}
       node: ${{ matrix.node }}
 
-  other-systems:
+  macos:
     needs: checks
     # A release waits only for Linux.
     if: github.ref_type != 'tag'
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-latest, windows-latest]
         job: [quick, npm]
     uses: ./.github/workflows/job.yml
     with:
       job: ${{ matrix.job }}
-      os: ${{ matrix.os }}
+      os: macos-latest

@@ -17,7 +17,7 @@ jobs:
 
   publish:
     needs: check
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
       contents: read
@@ -29,7 +29,7 @@ jobs:
           node-version: 24
           registry-url: https://registry.npmjs.org
       # Trusted publishing needs npm 11.5.1 or newer.
-      - run: npm install --global npm@^11.5.1
+      - run: npm install --global npm@11.19.1
       - run: bash .ci/deno task release --publish --tag "$GITHUB_REF_NAME"
         env:
           # Only the first version needs it.

@@ -28,13 +28,15 @@ export function denoTest(name: string, args: readonly string[], limit: number = 
 function limitOf(file: string): number | undefined {
   if (groupOf(file) === "nightly" || placeOf(file, "building")) return 60 * MINUTE;
   // A test in the background stands nearly still while others keep the processors busy.
-  return placeOf(file, "background") ? 15 * MINUTE : undefined;
+  return groupOf(file) === "slow" || placeOf(file, "background") ? 15 * MINUTE : undefined;
 }
 
 /** Fetches dependencies first, so that downloads do not delay the subprocesses of a test. */
 async function fetchAll(): Promise<void> {
   const modules = modulesIn("src", "tests", "scripts");
-  const { ok, stderr } = await capture(Deno.execPath(), ["cache", NPM_IMPORTS, "mod.ts", ...modules]);
+  const { ok, stderr } = await capture(Deno.execPath(), ["cache", NPM_IMPORTS, "mod.ts", ...modules], {
+    timeout: 10 * MINUTE,
+  });
   if (!ok) console.log(`Cannot fetch all dependencies of the tests:\n${stderr}`);
 }
 

@@ -20,7 +20,8 @@ export function readJUnit(report: string): Result[] {
     const reason = /<skipped [^>]*message="([^"]+)"/u.exec(text)?.[1];
     const name = text.slice(0, text.indexOf('"')) + (reason === undefined ? "" : ` (skipped: ${reason})`);
     return {
-      name: name.replaceAll(/&(\w+);/gu, (whole, entity) => ENTITIES[entity] ?? whole),
+      // Node escapes a quotation mark twice.
+      name: name.replaceAll(/&(?:amp;(?=quot;))?(\w+);/gu, (whole, entity) => ENTITIES[entity] ?? whole),
       outcome: /<(failure|error)\b/u.test(text) ? "failed" : text.includes("<skipped") ? "skipped" : "passed",
     };
   });

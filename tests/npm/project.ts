@@ -38,6 +38,9 @@ const DRIVERS = [["pg", "ioredis"], ["postgres", "redis"]];
 /** The time for one file, in ms. */
 const FILE_LIMIT = 280_000;
 
+const END = "reaches its end";
+const LAST_TEST = `import { it as lastly } from "node:test";\nlastly("${END}", () => {});\n`;
+
 /** Creates a project with these packages. */
 export async function installInto(folder: string, packages: readonly string[], type = "module"): Promise<void> {
   await Deno.mkdir(folder, { recursive: true });
@@ -86,6 +89,8 @@ export function testFile({ name, program, version }: Runtime, folder: string, fi
     ];
   Deno.test(`${name} ${version}: ${file}`, async (t) => {
     await using _stores = file === "witness.mjs" ? await startStores(folder) : undefined;
+    // Node reports success for a file that exits early.
+    await Deno.writeTextFile(`${folder}/${file}`, Deno.readTextFileSync(`${ROOT}/tests/npm/suite/${file}`) + LAST_TEST);
     const results = await runTestProcess({
       name: file,
       command: (report) => [program, ...argsOf(report), `./${file}`],
@@ -93,7 +98,6 @@ export function testFile({ name, program, version }: Runtime, folder: string, fi
       env: ENVIRONMENT,
       timeout: FILE_LIMIT,
     });
-    assert(results.length > 0, `${file} should have a test`);
     for (const { name, outcome } of results) {
       await t.step({
         name,
@@ -101,6 +105,7 @@ export function testFile({ name, program, version }: Runtime, folder: string, fi
         fn: () => assert(outcome === "passed", "see the output above"),
       });
     }
+    assert(results.length > 1 && results.some(({ name }) => name.endsWith(END)), `${file} should run to its end`);
   });
 }
 

@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { capture } from "../support/harness/process.ts";
 import { jsrFiles, stageJsr } from "../../scripts/release/jsr.ts";
+import config from "../../deno.json" with { type: "json" };
 import { commandsLike } from "../doc_pages.ts";
 import { type Registry, startRegistry } from "./registry.ts";
 import { sendSignal } from "../support/harness/signals.ts";
@@ -53,6 +54,10 @@ async function stranger(specifier: string): Promise<Stranger> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_stranger_" });
   await Deno.writeTextFile(`${folder}/main.ts`, program(specifier));
   await Deno.writeTextFile(`${folder}/jobs.ts`, JOBS);
+  await Deno.writeTextFile(
+    `${folder}/deno.json`,
+    JSON.stringify({ minimumDependencyAge: config.minimumDependencyAge }),
+  );
   return {
     async deno(args, env = {}, program = ["main.ts"]) {
       const child = new Deno.Command(Deno.execPath(), {

@@ -39,12 +39,22 @@ Deno.test("every module and name that a test imports exists", async () => {
 Deno.test("every file that a test or script names exists", () => {
   const fromRoot = matches(/(?<=["`](?:\$\{ROOT\}\/|\.\/)?)(?:src|tests|scripts)\/[\w/.-]+(?=["`])/gu)
     .filter(({ text }) => !existsSync(`${ROOT}/${text}`));
+  const inCi = Deno.readTextFileSync(`${ROOT}/.ci/run`).match(/(?:tests|scripts)\/[\w/.]+/gu);
+  assertEquals(inCi.filter((path) => !existsSync(`${ROOT}/${path}`)), []);
   const relative = matches(/(?<=meta\.resolve\(")\.[\w/.-]+|(?<=new URL\(")[\w/.-]+(?<!\.js)(?=", import\.meta)/gu)
     .filter(({ file, text }) => !existsSync(`${ROOT}/${dirname(file)}/${text}`));
-  // These folders name the files of other projects. Elsewhere, a made-up file has "example" or "no_such" in its name.
+  // The tests of the scripts make up paths, and the npm suite runs in another folder. Elsewhere, a made-up file has
+  // "example" or "no_such" in its name.
   const isOurs = ({ file, text }) =>
-    !isIn(file, "tests/scripts") && !isIn(file, "tests/npm/suite") && !/example|no_such/u.test(text);
+    !isIn(file, "tests/scripts") && !(isIn(file, "tests/npm/suite") && !/^src.*\.ts$/u.test(text)) &&
+    !/example|no_such/u.test(text);
   assertEquals([...fromRoot, ...relative].filter(isOurs), []);
+});
+
+Deno.test("every program among the tests is named by another file", () => {
+  const mentions = matches(/[\w-]+\.[mc]js\b/gu);
+  const isNamed = (path) => mentions.some(({ file, text }) => file !== path && path.endsWith(`/${text}`));
+  assertEquals(filesIn("tests").filter((path) => /\.[mc]js$/u.test(path) && !isNamed(path)), []);
 });
 
 Deno.test("every test file is run, and every place in the runner's lists has one", () => {

@@ -9,5 +9,5 @@ Deno.test("a harmless change is found neither by the simulator nor by tests", as
   assertEquals(await failingTest(changes, "tests/core/support_test.ts"), undefined);
 });
 
-// The others are in mutants_by_tests_test.ts, so that both halves can run at once.
+// The others are in mutants_by_tests_nightly_test.ts, so that both halves can run at once.
 MUTANTS.filter(({ byTests }) => byTests === undefined).forEach(testMutant);

@@ -6,7 +6,7 @@ import { planOf } from "../support/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../support/simulate/sweep.ts";
 import { FIRST, SEEDS, testParts } from "./sweep_parts.ts";
 
-// The other eight hundred are in long_sweep_test.ts.
+// The other eight hundred are in sweep_nightly_test.ts.
 testParts(FIRST, 2);
 
 Deno.test("the seeds vary in size, quorum and treatment", () => {

@@ -8,6 +8,7 @@ import type { SavedState } from "../../src/core/saved_state.ts";
 import { BOUNDS, LIMITS } from "../../src/base/limits.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { StateFile } from "../../src/worker/state_file.ts";
+import { skipIf } from "../tools.ts";
 
 const OWNER = { cluster: "shop", member: "m1", address: "127.0.0.1:7001", boot: "00000000000000a1" };
 const NEXT = { ...OWNER, boot: "00000000000000a2" };
@@ -19,8 +20,8 @@ const STATE: SavedState = {
   electorate: "2 of 3, 1",
 };
 
-function test(title: string, body: (path: string) => void | Promise<void>): void {
-  Deno.test(`state file: ${title}`, async () => {
+function test(title: string, body: (path: string) => void | Promise<void>, lack?: string | false): void {
+  Deno.test(skipIf(lack, `state file: ${title}`), async () => {
     const folder = await Deno.makeTempDir();
     try {
       await body(`${folder}/state`);
@@ -97,7 +98,6 @@ test("a second start leaves the file alone, and a member whose file another has 
 });
 
 test("a member that starts on a full disk, or whose write fails later, warns and recovers", async (state) => {
-  if (Deno.build.os !== "linux") return;
   const [source = ""] = await freeAddresses(1);
   const warnings: string[] = [];
   const logger = { ...quiet, warn: (text: string) => void (text.includes("state file") && warnings.push(text)) };
@@ -122,7 +122,7 @@ test("a member that starts on a full disk, or whose write fails later, warns and
   await until("the member leads both", () => member.isLeader() && jobs.isLeader());
   await until("it has said so", () => warnings.length >= 4);
   assertEquals(warnings.map((text) => text.endsWith("can be written again")), [false, true, false, true]);
-});
+}, Deno.build.os !== "linux" && "needs Linux");
 
 /** Makes the next `times` calls of a function fail with `code`, after `spared` calls that succeed. */
 function failing(name: "renameSync" | "fsyncSync", code: string, times: number, spared = 0): Disposable {

@@ -36,6 +36,9 @@ function evaluate(program, ...flags) {
 /** The entry points that a program can import. */
 const entries = Object.keys(manifest.exports).filter((entry) => !["./worker", "./package.json"].includes(entry));
 
+/** The name and options of a test. The reason is in the name, because Bun's report has no other place for it. */
+const unless = (skip, name, what) => [skip ? `${name} (skipped: this runtime cannot ${what})` : name, { skip }];
+
 describe("package", () => {
   it("is imported as an ES module", async () => {
     const module = await import("@polis/democracy");
@@ -101,8 +104,7 @@ describe("package", () => {
   for (const entry of entries) {
     const specifier = `@polis/democracy${entry.slice(1)}`;
     it(
-      `${specifier} is required where Node can`,
-      { skip: can ? false : "this runtime cannot require an ES module" },
+      ...unless(!can, `${specifier} is required where Node can`, "require an ES module"),
       async () => {
         const required = require(specifier);
         const imported = await import(specifier);
@@ -189,47 +191,55 @@ describe("package", () => {
     }
   });
 
-  it("maps stack traces to source lines", {
-    skip: "Bun" in globalThis ? "this runtime cannot read the source maps of packages" : false,
-  }, async () => {
-    const program = `import { Democracy } from "@polis/democracy"; new Democracy({ source: 5 });`;
-    const args = ["--enable-source-maps", "--input-type=module", "--eval", program];
-    const { stderr } = await execute(process.execPath, args, { cwd: import.meta.dirname }).catch((error) => error);
-    assert.match(stderr, /^ {4}at new Democracy \(.*api[\\/]democracy\.ts:\d+:\d+\)$/m);
-    assert.match(stderr, /^ {4}at resolveOptions \(.*options[\\/]options\.ts:\d+:\d+\)$/m);
-  });
+  it(
+    ...unless("Bun" in globalThis, "maps stack traces to source lines", "read the source maps of packages"),
+    async () => {
+      const program = `import { Democracy } from "@polis/democracy"; new Democracy({ source: 5 });`;
+      const args = ["--enable-source-maps", "--input-type=module", "--eval", program];
+      const { stderr } = await execute(process.execPath, args, { cwd: import.meta.dirname }).catch((error) => error);
+      assert.match(stderr, /^ {4}at new Democracy \(.*api[\\/]democracy\.ts:\d+:\d+\)$/m);
+      assert.match(stderr, /^ {4}at resolveOptions \(.*options[\\/]options\.ts:\d+:\d+\)$/m);
+    },
+  );
 
   for (const isolation of ["worker", "none"]) {
-    it(`maps stack traces of the loop to source lines, isolation ${isolation}`, {
-      skip: "Bun" in globalThis ? "this runtime cannot read the source maps of packages" : false,
-    }, async () => {
-      const { stdout } = await evaluate(
-        `const first = new Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none" });
+    it(
+      ...unless(
+        "Bun" in globalThis,
+        `maps stack traces of the loop to source lines, isolation ${isolation}`,
+        "read the source maps of packages",
+      ),
+      async () => {
+        const { stdout } = await evaluate(
+          `const first = new Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none" });
         await first.ready;
         const second = new Democracy({ source: first.source, peers: [], isolation: "${isolation}" });
         await second.ready.catch((error) => console.log(error));
         await first.close();`,
-        "--enable-source-maps",
-      );
-      const [, line] = /democracy[\\/]src[\\/]transport[\\/]open_socket\.ts:(\d+)/.exec(stdout) ?? assert.fail(stdout);
-      const source = await readFile(new URL("./src/transport/open_socket.ts", process.env.POLIS_SOURCE), "utf8");
-      assert.match(source.split("\n")[line - 1], /new AddressInUseError/);
-    });
+          "--enable-source-maps",
+        );
+        const [, line] = /democracy[\\/]src[\\/]transport[\\/]open_socket\.ts:(\d+)/.exec(stdout) ??
+          assert.fail(stdout);
+        const source = await readFile(new URL("./src/transport/open_socket.ts", process.env.POLIS_SOURCE), "utf8");
+        assert.match(source.split("\n")[line - 1], /new AddressInUseError/);
+      },
+    );
   }
 
-  it("loads no built-in module that a plain member does not need", {
-    skip: "Bun" in globalThis ? "this runtime cannot list its modules" : false,
-  }, async () => {
-    const { stdout } = await evaluate(
-      // Except on Linux, the host's name in the default id needs node:os.
-      `const id = process.platform === "linux" ? undefined : "alpha";
+  it(
+    ...unless("Bun" in globalThis, "loads no built-in module that a plain member does not need", "list its modules"),
+    async () => {
+      const { stdout } = await evaluate(
+        // Except on Linux, the host's name in the default id needs node:os.
+        `const id = process.platform === "linux" ? undefined : "alpha";
       const democracy = new Democracy({ id, source: "127.0.0.1:0", peers: [], quarantine: "until-idle" });
       await democracy.lead(() => console.log(process.moduleLoadList.slice(loadedBefore).join("\\n")));
       await democracy.close();`,
-    );
-    assert.match(stdout, /^NativeModule worker_threads$/m);
-    assert.equal(stdout.match(/^NativeModule (?:crypto|dgram|dns.*|https?|os|zlib|.*undici)$/gm), null);
-  });
+      );
+      assert.match(stdout, /^NativeModule worker_threads$/m);
+      assert.equal(stdout.match(/^NativeModule (?:crypto|dgram|dns.*|https?|os|zlib|.*undici)$/gm), null);
+    },
+  );
 
   it("starts its worker from each former path", async () => {
     const { stdout } = await evaluate(
