@@ -56,8 +56,9 @@ function purity(file: Facts): Finding[] {
 
 function readOnly(file: Facts): Finding[] {
   if (!/^src\/core\/(?!lease\/|voters\/)/.test(file.path)) return [];
-  return file.members.filter(({ name }) => name === "Object.assign").map((mark) =>
-    finding(file, mark, "read-only", "uses Object.assign, which writes read-only fields and copies the kernel's brands")
+  return [...file.members, ...file.names].filter(({ name }) => ["Object.assign", "structuredClone"].includes(name)).map(
+    (mark) =>
+      finding(file, mark, "read-only", `uses ${mark.name}, which gets around the kernel's brands and read-only types`),
   );
 }
 

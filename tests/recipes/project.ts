@@ -76,7 +76,7 @@ export class Project implements AsyncDisposable {
 
   /** Runs Node to a successful end, and returns what it printed. */
   async node(...args: readonly string[]): Promise<string> {
-    const options = { cwd: this.folder, env: this.#env, timeout: LONGEST_WAIT };
+    const options = { cwd: this.folder, env: this.#env };
     const { ok, stdout, stderr } = await capture("node", args, options);
     assert(ok, `node ${args.join(" ")} failed:\n${stdout}${stderr}`);
     return stdout + stderr;

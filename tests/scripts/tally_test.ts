@@ -4,12 +4,12 @@ import { skipIf } from "../tools.ts";
 
 Deno.test("tally: a JUnit report gives each test's name and outcome", () => {
   const report = `<testsuites>
-    <testcase name="a &gt; b"></testcase><testcase name="c > d"/><testcase name="e"><skipped/></testcase>
+    <testcase name="a &gt; b"></testcase><testcase name="c > &amp;quot;d"/><testcase name="e"><skipped/></testcase>
     <testcase name="f"><skipped type="skipped" message="no Bun"/></testcase>
     <testcase name="g"><failure message="no">&lt;skipped</failure></testcase><testcase name="h"><error/></testcase>
   </testsuites>`;
   assertEquals(readJUnit(report).map(({ name, outcome }) => `${outcome} ${name}`), [
-    ...["passed a > b", "passed c > d", "skipped e", "skipped f (skipped: no Bun)", "failed g", "failed h"],
+    ...["passed a > b", 'passed c > "d', "skipped e", "skipped f (skipped: no Bun)", "failed g", "failed h"],
   ]);
 });
 

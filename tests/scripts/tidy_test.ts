@@ -210,9 +210,10 @@ Deno.test("tidy: files and functions stay short", () => {
   assertEquals(found({ "src/a.ts": `class A {\n  f = () => {\n${lines(69, "    0;")}  };\n}` }), ["size src/a.ts:2"]);
 });
 
-Deno.test("tidy: in the core, only the kernel may use Object.assign", () => {
-  const text = "Object.assign({}, claim, { term: 1 });";
-  assertEquals(found({ "src/core/election/a.ts": text, "src/core/lease/a.ts": text }), [
-    "read-only src/core/election/a.ts:1",
-  ]);
+Deno.test("tidy: in the core, only the kernel may use Object.assign and structuredClone", () => {
+  for (const text of ["Object.assign({}, claim, { term: 1 });", "structuredClone(lease);"]) {
+    assertEquals(found({ "src/core/election/a.ts": text, "src/core/lease/a.ts": text }), [
+      "read-only src/core/election/a.ts:1",
+    ]);
+  }
 });
