@@ -1,7 +1,8 @@
 /** Tests the guards that depend on who is listed, and on the terms of one election. */
 
 import { assert, assertEquals } from "@std/assert";
-import { addressOf, claimOf, INTERVAL, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+import { hashOf } from "../../src/core/util/hash.ts";
+import { addressOf, claimOf, INTERVAL, messages, ofKind, puppetOf, Solo, statusOf, TIMEOUT } from "./harness.ts";
 
 Deno.test("a voter refuses a new claim of a former voter that is no longer listed", () => {
   const [removed, other] = [puppetOf(2), puppetOf(3)];
@@ -45,4 +46,37 @@ Deno.test("a delisted leader's own vote does not count toward the quorum of the 
     return solo.leads;
   };
   assertEquals([leadsWith([2, 3]), leadsWith([2])], [true, false]);
+});
+
+for (const kind of ["ping", "ack"]) {
+  Deno.test(`a late ${kind} with a voter's old list does not list a removed member again`, () => {
+    const voter = puppetOf(2);
+    const solo = new Solo([voter]);
+    solo.introduce(voter);
+    const listOf = (...members) => ({
+      ...(kind === "ping" ? { kind, nonce: 1, hears: true } : { kind, nonce: 0, cookie: "" }),
+      status: statusOf(voter),
+      voters: { listsReceiver: true, isMany: false, hashes: members.map((n) => hashOf(addressOf(n))) },
+    });
+    const [first, late, removal, readmission] = [listOf(1, 2), listOf(1, 2), listOf(2), listOf(1, 2)];
+    const changes = [first, removal, late, readmission].map((message) =>
+      ofKind([...solo.packet(voter, message), ...solo.advance(INTERVAL)], "listing").map(({ isDelisted }) => isDelisted)
+    );
+    assertEquals(changes, [[], [true], [], [false]]);
+  });
+}
+
+Deno.test("a removed voter gets the new list for as long as it votes, so no loss can hide it", () => {
+  const [removed, other] = [puppetOf(2), puppetOf(3)];
+  const solo = new Solo([removed, other], { eligible: false });
+  for (const puppet of solo.puppets) solo.introduce(puppet);
+  solo.input({ kind: "peers", addresses: [other.address], clusterSize: 2 });
+  const receiversLater = () => {
+    solo.advance(3 * TIMEOUT);
+    const told = messages(solo.advance(TIMEOUT), "ping").filter(({ message }) => message.voters !== undefined);
+    return [...new Set(told.map(({ address }) => address))];
+  };
+  assertEquals(receiversLater(), [removed.address]);
+  removed.voting = false;
+  assertEquals(receiversLater(), []);
 });

@@ -163,6 +163,7 @@ export function markAlive(self: Membership, peer: Peer, boot: Boot, word: Introd
   peer.boot = boot;
   peer.foreign = undefined;
   peer.votersTold = 0;
+  peer.voterListBeat = 0;
   peer.voterList = undefined;
   peer.mismatch = undefined;
   peer.abstainsSince = Infinity;

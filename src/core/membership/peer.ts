@@ -85,6 +85,8 @@ export interface Peer {
   removedAt: number;
   /** Number of datagrams that have carried this member's voter list to the current process. */
   votersTold: number;
+  /** The beat of the message that brought `voterList`. */
+  voterListBeat: number;
   /** The peer's last reported voter list, and any mismatch with the local one. */
   voterList: VoterList | undefined;
   mismatch: { readonly what: Mismatch["what"]; readonly since: number } | undefined;
@@ -129,6 +131,7 @@ export function unknownPeer(address: string): Peer {
     abstainsSince: Infinity,
     removedAt: -Infinity,
     votersTold: 0,
+    voterListBeat: 0,
     voterList: undefined,
     mismatch: undefined,
     foreign: undefined,

@@ -112,7 +112,7 @@ function takePing(self: Membership, packet: Packet, message: Ping): Heard | unde
   }
   if (message.voters !== undefined) {
     if (!isKin(self, peer, from, message)) return undefined;
-    takeVoterList(self, peer, message.voters);
+    takeVoterList(self, peer, message.voters, status.beat);
   }
   const isNews = learn(self, peer, status, metadataIn(message, from));
   if (isNews) {
@@ -183,7 +183,7 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
     accept(self, peer, from, message.cookie);
     showCookie(self, peer, from, shows ? NO_COOKIE : expected);
   }
-  if (message.voters !== undefined) takeVoterList(self, peer, message.voters);
+  if (message.voters !== undefined) takeVoterList(self, peer, message.voters, status.beat);
   const isNews = learn(self, peer, status, metadataIn(message, from));
   if (isAnswer || isNews) noteSign(self, peer);
   const leaderHint = hear(self, peer, message.gossip);

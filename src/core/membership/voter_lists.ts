@@ -10,7 +10,7 @@ import type { VoterList } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { hashOf } from "../util/hash.ts";
 import { nameOf, type Peer } from "./peer.ts";
-import { isVoter, type Membership } from "./state.ts";
+import { isOutgoing, isVoter, type Membership } from "./state.ts";
 
 /** Number of times that a new list is sent to each process, to tolerate loss. */
 const TELLINGS = 3;
@@ -47,6 +47,8 @@ export function voterListFor(
 
 /** Returns the voter list unless it has been sent to this peer often enough. */
 export function voterListDue(self: Membership, peer: Peer): VoterList | undefined {
+  // It may have no other way to learn that it was removed.
+  if (isOutgoing(self, peer)) return voterListFor(self, peer);
   if (peer.votersTold >= TELLINGS) return undefined;
   peer.votersTold += 1;
   return voterListFor(self, peer);
@@ -79,8 +81,10 @@ export function votersApart({ voterList: { told }, context }: Membership, { vote
   return told.hashes.length + voterList.hashes.length - 2 * shared;
 }
 
-/** Records the voter list of a peer in the same cluster. */
-export function takeVoterList(self: Membership, peer: Peer, theirs: VoterList): void {
+/** Records the voter list of a peer in the same cluster, unless a later one has overtaken it. */
+export function takeVoterList(self: Membership, peer: Peer, theirs: VoterList, beat: number): void {
+  if (beat < peer.voterListBeat) return;
+  peer.voterListBeat = beat;
   peer.voterList = theirs;
   compare(self, peer);
 }
