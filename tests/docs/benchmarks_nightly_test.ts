@@ -94,7 +94,9 @@ async function smoke(command: string, options, t): Promise<void> {
   const limit = setTimeout(task.kill, LIMIT);
   const { code } = await task.ended;
   clearTimeout(limit);
-  for (const line of new Set(output.match(/.*skipped.*/gu))) await t.step({ name: line.trim(), ignore: true, fn() {} });
+  for (const line of new Set(output.match(/.*skipped(?!: its lease is too short for a smoke run).*/gu))) {
+    await t.step({ name: line.trim(), ignore: true, fn() {} });
+  }
   try {
     assertEquals(code, 0, "the exit code");
     assertStringIncludes(output, SMOKE_NOTICE);
@@ -109,6 +111,8 @@ Deno.test(skipIf(Deno.build.os !== "linux" && "some need Linux", "the documented
   // Each lane has its own copy, because the commands install packages and write reports. One build serves all.
   using stack = new DisposableStack();
   const copies = Array.from({ length: LANES }, () => stack.use(repositoryCopy()).cwd);
+  // The footprint asks git for the files to publish.
+  for (const cwd of copies) for (const args of [["init"], ["add", "."]]) await mustRun("git", args, { cwd });
   await mustRun(Deno.execPath(), ["task", "build:npm"], { cwd: copies[0] });
   for (const copy of copies.slice(1)) cpSync(`${copies[0]}/npm`, `${copy}/npm`, { recursive: true });
   const jobs = (await commandsLike(/^deno task bench\b/u)).map((name) => ({
