@@ -164,22 +164,19 @@ test("a worker that dies takes the lead with it, and is reported", async () => {
   democracy.on("resigned", ({ reason }) => heard.push([reason, democracy.isLeader()]));
   democracy.on("leader", (leader) => heard.push(leader === null ? "nobody" : "somebody"));
   democracy.on("error", (error) => heard.push(error instanceof WorkerError));
-  let reason: unknown;
-  const work = democracy.lead(({ signal }) =>
-    new Promise<void>((resolve) =>
-      signal.addEventListener("abort", () => {
-        reason = signal.reason;
-        resolve();
-      })
-    )
-  );
-  await until("it leads", () => democracy.isLeader());
+  let signal: AbortSignal | undefined;
+  const work = democracy.lead((lead) => {
+    signal = lead.signal;
+    return new Promise((resolve) => lead.signal.addEventListener("abort", resolve));
+  });
+  // `isLeader()` reads shared memory, so it turns true before the worker's reports arrive.
+  await until("the work has begun, and the leader is known", () => signal !== undefined && heard.includes("somebody"));
   const channel = new BroadcastChannel("mortal worker");
   channel.postMessage("die");
   await work;
   channel.close();
   await until("the listener has been notified", () => heard.includes(true));
-  assert(reason instanceof Error && reason.message.includes("worker-died"));
+  assert(signal.reason instanceof Error && signal.reason.message.includes("worker-died"));
   assertEquals(heard, ["somebody", ["worker-died", false], "nobody", true]);
   assertEquals(Object.keys(democracy.nodes()), [democracy.id]);
   assertThrows(() => democracy.send("ciao"), WorkerError);
