@@ -25,33 +25,69 @@ export interface CheckedStore {
   swap(key: string, expected: string | undefined, next: string): Promise<boolean>;
 }
 
-/** What ends a call early. */
+/** What a call is for, the most urgent first. A newcomer's admission counts as a lease. */
+export type Priority = "voters" | "lease" | "job" | "history";
+
+/** What ends a call early, and how urgent it is. */
 export interface CallLimits {
   readonly clock: Pick<Clock, "after">;
   /** The member's `timeout`, in ms. The deadline is never shorter. */
   readonly timeout: number;
   readonly signal: AbortSignal;
+  readonly priority: Priority;
+  /** Called when the call leaves the queue of one of this package's stores. */
+  readonly onSent?: () => void;
+}
+
+/** What this package's stores learn of a call. It travels on the signal, which also passes an application's wrapper. */
+export interface CallTerms extends Pick<CallLimits, "priority" | "onSent"> {
+  /** Leaves the deadline to the store, which can tell its queue from silence. Returns the way to start it anew. */
+  suspendDeadline(): () => void;
+}
+
+const CALL_TERMS = Symbol.for("@polis/democracy/call-terms");
+/** The last ms of a deadline have a timer of their own, so that an answer is still read after a blocked thread. */
+const LAST_WAIT = 1000;
+
+/** Returns the terms of the call that has this signal, if {@linkcode callStore} has made it. */
+export function termsOf(signal: AbortSignal): CallTerms | undefined {
+  return Reflect.get(signal, CALL_TERMS);
+}
+
+/** Returns the error for a silent store. Stores tell an abort from their own failures by its name. */
+export function noAnswer(ms: number): Error {
+  return new DOMException(`no answer within ${ms} ms`, "AbortError");
 }
 
 /** Gives `use` one deadline for all its calls. Rejects then, or when the signal aborts, even if the store ignores that. */
 export async function callStore<Result>(
   store: UncheckedStore,
-  { clock, timeout, signal }: CallLimits,
+  { clock, timeout, signal, priority, onSent }: CallLimits,
   use: (store: CheckedStore) => Promise<Result>,
 ): Promise<Result> {
   signal.throwIfAborted();
   const controller = new AbortController();
   const ms = Math.max(LIMITS.storeCallTimeout, timeout);
-  // Stores tell an abort from their own failures by this name.
-  const cancel = clock.after(ms, () => controller.abort(new DOMException(`no answer within ${ms} ms`, "AbortError")));
-  const callOff = onAbort(signal, () => {
+  let [cancel, suspensions] = [(): void => {}, 1];
+  const resume = (): void => {
+    if (--suspensions > 0) return;
+    cancel = clock.after(ms - LAST_WAIT, () => cancel = clock.after(LAST_WAIT, () => controller.abort(noAnswer(ms))));
+  };
+  const suspendDeadline = (): () => void => {
+    suspensions++;
     cancel();
+    return resume;
+  };
+  Reflect.set(controller.signal, CALL_TERMS, { priority, onSent, suspendDeadline } satisfies CallTerms);
+  resume();
+  const callOff = onAbort(signal, () => {
+    suspendDeadline();
     controller.abort(signal.reason);
   });
   try {
     return await unlessAborted(use(checked(store, controller.signal)), controller.signal);
   } finally {
-    cancel();
+    suspendDeadline();
     callOff();
   }
 }

@@ -47,6 +47,8 @@ export interface HostStart {
   readonly warn: (text: string) => void;
   /** Replaces the machine in tests of applications. */
   readonly platform: Platform | undefined;
+  /** Told why the witness refuses this member. */
+  readonly onDenial?: (reason: string) => void;
 }
 
 /** The host's callbacks. */
@@ -109,7 +111,11 @@ export class Host {
   }
 
   /** Finds this member's address, and makes it known to its witness. */
-  async #prepare(given: Settings, { search, warn }: HostStart, attach: Attach | undefined): Promise<Settings> {
+  async #prepare(
+    given: Settings,
+    { search, warn, onDenial }: HostStart,
+    attach: Attach | undefined,
+  ): Promise<Settings> {
     const { signal } = this.#ended;
     const { cluster: key, timeout, advertise, witness } = this.#settings;
     const source = search === undefined ? this.#settings.source : await findSource(search, { signal, warn });
@@ -120,7 +126,7 @@ export class Host {
     const onEnds = (ends: Ends): void =>
       this.post({ type: "ends", ...ends, isAlone: ends.isAlone && !this.#isStarted });
     const onProvable = (): void => void (this.isEndProvable = true);
-    await attach({ key, id, settings: given, timeout, signal, warn, onEnds, onProvable });
+    await attach({ key, id, settings: given, timeout, signal, warn, onDenial, onEnds, onProvable });
     return { ...settings, witness: { ...witness!, ownPlace: id } };
   }
 

@@ -11,7 +11,7 @@ import { decodeValue, encodeValue } from "../wire/value.ts";
 import type { Runs } from "./election_handle.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
-import { platformOf } from "./seams.ts";
+import { JOIN_STORE, platformOf, type StoreUser } from "./seams.ts";
 import type { Roster } from "./roster.ts";
 import type { Witness } from "./witness.ts";
 
@@ -54,6 +54,8 @@ export interface JobHost {
   warn(message: string, error?: unknown): void;
   /** Warns that a store fails. The member adds the reason, unless it has just given it. */
   warnOfStore(message: string, reason: string): void;
+  /** Tells a store that this member uses it, until the member closes. */
+  use(store: Witness): void;
 }
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
@@ -72,6 +74,12 @@ export function hostJobs(
   const { settings, waits, over, host, named, roster } = member;
   const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
   const isFake = platform?.jobs !== undefined;
+  const user: StoreUser = {
+    timeout: settings.timeout,
+    signal: over,
+    warn: (message) => member.advise(message),
+    onDenial: (reason) => member.logDenial(reason),
+  };
   const value: JobHost = {
     settings,
     settle: waits.settle,
@@ -104,6 +112,8 @@ export function hostJobs(
     },
     warn: (message, error) => error === undefined ? member.advise(message) : member.warn(message, error),
     warnOfStore: (message, reason) => member.warnOfStore(`${message}: ${reason}`, reason),
+    // The calls report a missing driver.
+    use: (other) => void (other === witness || Object(other)[JOIN_STORE]?.(user).catch(() => {})),
   };
   Object.defineProperty(democracy, JOB_HOST, { value });
 }

@@ -98,7 +98,8 @@ export class LocalMember {
     this.roster = new Roster({ id, source, weight, eligible, voter: !witness, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const warn = (text: string): void => logger.warn(text);
-    this.host = new Host(settings, { workerUrl, fenced: fencing !== undefined, platform, witness, search, warn }, {
+    const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, warn };
+    this.host = new Host(settings, { ...start, onDenial: (reason) => this.logDenial(reason) }, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
@@ -242,6 +243,13 @@ export class LocalMember {
   /** Logs a warning that may quote why a store fails, if one does. */
   warnOfStore(text: string, reason: string | undefined): void {
     this.#logger.warn(reason === undefined ? text : this.#storeReason.abridge(text, reason, this.host.clock.now()));
+  }
+
+  /** Logs that a store refuses this member, which only a person can cure. */
+  logDenial(reason: string): void {
+    const text = `The store refuses this member until you correct the login, its rights or the store's name: ${reason}`;
+    this.#storeReason.abridge(text, reason, this.host.clock.now());
+    this.#logger.error(text);
   }
 
   /** Logs a warning of one line. */

@@ -13,19 +13,29 @@ import type { Clock } from "../base/clock.ts";
 import type { Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 
-/** One member's use of a witness. */
-export interface Attachment {
-  /** The record's key. */
-  readonly key: string;
-  /** Stands for this member in `Ends`, and in the record's text while it is a voter: 16 random hex digits. */
-  readonly id: string;
-  /** Identifies the member. Its jobs see the same object. */
-  readonly settings?: object;
+/** A member, as a store sees it. */
+export interface StoreUser {
+  /** The key of the voters' record, unless the member keeps only jobs there. */
+  readonly key?: string;
   /** The longest lease that this member can have, in ms. */
   readonly timeout: number;
   /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */
   readonly signal: AbortSignal;
   warn(message: string): void;
+  /** Told now and then why the store refuses the login or a right. */
+  onDenial?(reason: string): void;
+}
+
+/** The method by which a store with connections takes a {@linkcode StoreUser}. A repetition changes nothing. */
+export const JOIN_STORE: unique symbol = Symbol.for("@polis/democracy/join-store");
+
+/** One member's use of a witness. */
+export interface Attachment extends StoreUser {
+  readonly key: string;
+  /** Stands for this member in `Ends`, and in the record's text while it is a voter: 16 random hex digits. */
+  readonly id: string;
+  /** Identifies the member. Its jobs see the same object. */
+  readonly settings?: object;
   /** Takes what the host has proved about other members. A false proof can cause two leaders. */
   onEnds(ends: Ends): void;
   /** Called once this member's successors can expect a proof of its end. */

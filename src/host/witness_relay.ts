@@ -5,7 +5,7 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { type CallLimits, callStore, type CheckedStore, describeFailure } from "../base/store_calls.ts";
+import { type CallLimits, callStore, type CheckedStore, describeFailure, type Priority } from "../base/store_calls.ts";
 import type { NonceCall, NonceResult, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
@@ -17,7 +17,7 @@ export class WitnessRelay {
   readonly #witness: Witness;
   readonly #key: string;
   readonly #stopped = new AbortController();
-  readonly #limits: CallLimits;
+  readonly #limits: Omit<CallLimits, "priority">;
 
   constructor(witness: Witness, { cluster, timeout }: Settings, clock: Clock) {
     this.#witness = witness;
@@ -29,6 +29,7 @@ export class WitnessRelay {
   serve({ ticket, swap }: WitnessCall, answer: (result: WitnessResult) => void): void {
     const key = this.#key;
     this.#run(
+      "voters",
       async (store) =>
         swap !== undefined && await store.swap(key, swap.expected, swap.next) ? swap.next : store.read(key),
       (text) => answer({ ticket, text }),
@@ -42,7 +43,7 @@ export class WitnessRelay {
       call.action === "store"
         ? { ...call, nonce: await storeNonce(store, this.#key, call.nonce), outcome: "present" }
         : { ...call, outcome: await findNonce(store, this.#key, call.nonce) };
-    this.#run(use, answer, (error) => answer({ ...call, error: describeFailure(error) }));
+    this.#run("lease", use, answer, (error) => answer({ ...call, error: describeFailure(error) }));
   }
 
   /** Abandons all calls. */
@@ -51,12 +52,13 @@ export class WitnessRelay {
   }
 
   #run<Result>(
+    priority: Priority,
     use: (store: CheckedStore) => Promise<Result>,
     onResult: (result: Result) => void,
     onError: (error: unknown) => void,
   ): void {
     const { signal } = this.#stopped;
-    callStore(this.#witness, this.#limits, use)
+    callStore(this.#witness, { ...this.#limits, priority }, use)
       .then((result) => signal.aborted || onResult(result), (error) => signal.aborted || onError(error));
   }
 }

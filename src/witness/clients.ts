@@ -25,3 +25,10 @@ export function replyText(value: unknown): string {
   if (ArrayBuffer.isView(value)) return REPLY_DECODER.decode(value as Uint8Array);
   throw new TypeError(`the client returned ${describe(value)} in place of a text`);
 }
+
+/** Finds the driver's own class by one of its methods, because the constructor of a subclass may take anything. */
+export function driverClassOf<Class>(value: unknown, method: string): Class | undefined {
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === null) return undefined;
+  return driverClassOf(prototype, method) ?? (Object.hasOwn(prototype, method) ? prototype.constructor : undefined);
+}

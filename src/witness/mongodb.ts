@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { clientWitness, type MongodbClient, type MongodbDatabase, withoutMongoose } from "./mongodb/client.ts";
+import { type MongodbClient, mongodbCopies, type MongodbDatabase, withoutMongoose } from "./mongodb/client.ts";
 import { checkCollectionName, checkDatabaseName } from "./mongodb/names.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
@@ -33,9 +33,9 @@ export interface MongodbOptions extends StoreOptions {
  * the primary with the concern `linearizable`, and writes to a majority's journals, whatever the URL or the client say.
  * A standalone server works too.
  *
- * With a URL, it loads the package `mongodb`, and has a client of its own. That closes after the last member, or without
- * a member half a second after the last call. If the package is not installed, `ready` rejects with a `WitnessError`.
- * With a client, await the member's `close()` before you close the client.
+ * With a URL, it loads the package `mongodb`. If that is not installed, `ready` rejects with a `WitnessError`. With a
+ * client, it copies the client's settings. Either way it opens one connection of its own, and up to four under load, beside
+ * the driver's monitors. They close after the last member, or without a member half a second after the last call.
  *
  * @param client A `mongodb://` or `mongodb+srv://` URL, or a `MongoClient` or `Db` of the package `mongodb` from version 6
  * on, or an open connection of Mongoose. The type allows `undefined` so that a variable of the environment fits.
@@ -65,6 +65,6 @@ export function mongodb(
     "mongodb",
     client,
     { ...common, schema, table },
-    (own) => clientWitness(withoutMongoose(own), schema, table),
+    (own) => mongodbCopies(withoutMongoose(own), schema, table),
   );
 }

@@ -6,11 +6,10 @@
 
 import type { Witness } from "../host/witness.ts";
 import { type MysqlClient, mysqlClientSource } from "./mysql/driver.ts";
-import { mysqlLink, readMysqlTable } from "./mysql/table.ts";
+import { mysqlConnector, readMysqlTable } from "./mysql/table.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
 import { TABLE_OPTIONS } from "./connection/table_options.ts";
-import { StoreConnection } from "./connection/store_connection.ts";
 
 export type { MysqlClient } from "./mysql/driver.ts";
 
@@ -65,6 +64,6 @@ export function mysql(
   };
   return storeWitness("mysql", client, checked, (own) => {
     const { url, open } = mysqlClientSource(own);
-    return new StoreConnection(url, () => () => mysqlLink(open, url.database, checked), checked);
-  });
+    return () => mysqlConnector(open, url.database, checked);
+  }, (own) => mysqlClientSource(own).url);
 }

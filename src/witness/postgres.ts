@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { poolWitness } from "./postgres/pool_witness.ts";
+import { postgresCopies } from "./postgres/copies.ts";
 import type { PostgresClient } from "./postgres/client.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
@@ -18,11 +18,12 @@ export type { PgClient, PostgresClient, PostgresJsClient } from "./postgres/clie
  * `public.democracy_witness` if the database has that. It creates the table if it may. Otherwise its calls fail with the
  * statements to run. They also fail on a replica, and if both tables exist.
  *
- * With a URL, it loads the package `pg` or else `postgres`, and has a connection of its own. That closes after the last
- * member, and keeps no idle process alive. If neither package is installed, `ready` rejects with a `WitnessError`.
+ * With a URL, it loads the package `pg` or else `postgres`. If neither is installed, `ready` rejects with a `WitnessError`.
+ * With a pool, it copies the pool's settings. Either way it opens one connection of its own, and up to four under load.
+ * They close after the last member, and keep no idle process alive.
  *
- * With a pool, it opens a separate connection while the pool is busy. Await the member's `close()` before you end the
- * pool. No call leaves a lock or session state behind, so PgBouncer in transaction mode works.
+ * Await the member's `close()` before you end a client. No call leaves a lock or session state behind, so PgBouncer in
+ * transaction mode works.
  *
  * @param client A `postgres://` URL, a `Pool` of the package `pg`, or an instance of the package `postgres`. A single
  * `Client` of `pg` works too, but not while it is inside a transaction. The type allows `undefined` so that a variable
@@ -49,5 +50,5 @@ export function postgres(
     ...readStoreOptions(options, TABLE_OPTIONS),
     ...readTableOptions(options),
   };
-  return storeWitness("postgres", client, checked, (own) => poolWitness(own, checked));
+  return storeWitness("postgres", client, checked, (own) => postgresCopies(own, checked));
 }

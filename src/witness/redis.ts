@@ -5,8 +5,8 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { evaluateThrough, type RedisClient } from "./redis/client.ts";
-import { keyWitness } from "./redis/key.ts";
+import type { RedisClient } from "./redis/client.ts";
+import { redisCopies } from "./redis/copies.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
 
@@ -19,9 +19,9 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client
  * Redis can lose a key by itself, so the option `patient` defaults to `true`: a new cluster waits one `outage` for its
  * first leader. The member warns if the server may evict the key, or has no append-only file.
  *
- * With a URL, it loads the package `ioredis` or else `redis`, and has a connection of its own. That closes after the last
- * member, and keeps no idle process alive. If neither package is installed, `ready` rejects with a `WitnessError`. With
- * a client, await the member's `close()` before you close the client.
+ * With a URL, it loads the package `ioredis` or else `redis`. If neither is installed, `ready` rejects with a
+ * `WitnessError`. With a client, it copies the client's settings. Either way it opens one connection of its own, and up to
+ * four under load. They close after the last member. Await the member's `close()` before you close a client.
  *
  * @param client A `redis://` or `rediss://` URL, or a client of the package `ioredis`, or of `redis` from version 4 on. A
  * client may still be connecting. The type allows `undefined` so that a variable of the environment fits.
@@ -40,5 +40,8 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client
  * ```
  */
 export function redis(client: string | URL | RedisClient | undefined, options: StoreOptions = {}): Witness {
-  return storeWitness("redis", client, readStoreOptions(options), (own) => keyWitness(evaluateThrough(own)));
+  return storeWitness("redis", client, readStoreOptions(options), (own) => {
+    const connector = redisCopies(own);
+    return () => connector;
+  });
 }

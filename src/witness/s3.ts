@@ -7,7 +7,9 @@
 import type { Witness } from "../host/witness.ts";
 import { clientError, hasMethods } from "./clients.ts";
 import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Client, type S3Driver } from "./s3/bucket.ts";
-import { objectWitness } from "./s3/objects.ts";
+import { objectLink } from "./s3/objects.ts";
+import { ConditionProbe } from "./s3/probe.ts";
+import type { Connector } from "./connection/link.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
 import { exportsOf, importPackage, loadDriver, throughDriver } from "./connection/drivers.ts";
@@ -57,10 +59,11 @@ export function s3(client: string | URL | S3Client | undefined, options: S3Optio
   if ((typeof client === "string" || client instanceof URL) && (options.bucket ?? options.prefix) !== undefined) {
     throw new TypeError('s3() takes "bucket" and "prefix" only with a client; a URL has them as s3://BUCKET/PREFIX');
   }
-  return storeWitness("s3", client, checked, (own) => clientWitness(own, options));
+  return storeWitness("s3", client, checked, (own) => throughClient(own, options));
 }
 
-function clientWitness(client: S3Client, { bucket, prefix = "", driver }: S3Options): Witness {
+/** The client is not copied, which would lose its middleware and agents. Aborting a request closes its socket anyway. */
+function throughClient(client: S3Client, { bucket, prefix = "", driver }: S3Options): () => Promise<Connector> {
   if (!hasMethods(client, "send") || Object(client.config).serviceId !== "S3") {
     throw clientError("s3", "or an S3Client of the package @aws-sdk/client-s3", client);
   }
@@ -71,14 +74,13 @@ function clientWitness(client: S3Client, { bucket, prefix = "", driver }: S3Opti
   const folder = typeof prefix === "string" ? folderOf(prefix) : undefined;
   if (folder === undefined) throw new TypeError(`s3() needs a "prefix" that is ${PREFIX_RULE}`);
   if (driver !== undefined) throughDriver("s3", driver);
-  let module: unknown = driver;
-  const load = async (): Promise<S3Driver> => {
-    if (module === undefined) {
-      let found: unknown;
-      await loadDriver("s3", async (name) => found = await importPackage(name));
-      module = found;
-    }
-    return exportsOf(module) as S3Driver;
+  return async () => {
+    let module: unknown = driver;
+    if (module === undefined) await loadDriver("s3", async (name) => module = await importPackage(name));
+    const [objects, probe] = [
+      new Bucket(client, () => exportsOf(module) as S3Driver, bucket, folder),
+      new ConditionProbe(),
+    ];
+    return { open: (owner) => objectLink(objects, probe, owner) };
   };
-  return objectWitness(new Bucket(client, load, bucket, folder));
 }

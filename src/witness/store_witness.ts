@@ -4,31 +4,33 @@
  * @module
  */
 
-import { attachOf, withAttach } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import { cleaned } from "../base/typed_text.ts";
-import { warnOfKillTimeout } from "./pm2.ts";
 import type { StoreOptions } from "./proofs/store_options.ts";
 import { withProofs } from "./proofs/with_proofs.ts";
 import type { TableOptions } from "./connection/table_options.ts";
 import { loadDriver, throughDriver } from "./connection/drivers.ts";
 import { kindOfUrl, STORE_KINDS, storeUrlIn } from "./connection/kinds.ts";
+import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 
 /**
- * Returns the witness for a URL, or the one that `onClient` builds on the application's client. Throws a TypeError that
- * quotes nothing. The options are validated.
+ * Returns the witness for a URL or for the application's client. `onClient` checks that client, and returns the way to
+ * load its connector. `urlOf` names its server for errors. Throws a TypeError that quotes nothing. The options are validated.
  */
 export function storeWitness<Client extends object>(
   kind: StoreUrl["kind"],
   given: string | URL | Client | undefined,
   options: StoreOptions & TableOptions,
-  onClient: (client: Client) => Witness,
+  onClient: (client: Client) => () => Connector | Promise<Connector>,
+  urlOf?: (client: Client) => StoreUrl,
 ): Witness {
   // An unset variable gives undefined.
   const isUrl = given === undefined || typeof given === "string" || given instanceof URL;
-  const witness = isUrl ? urlWitness(kind, given, options) : withAdvice(onClient(given));
+  const witness = isUrl
+    ? urlWitness(kind, given, options)
+    : new StoreConnection(urlOf?.(given) ?? { kind }, onClient(given));
   return withProofs(witness, options, false);
 }
 
@@ -48,13 +50,5 @@ function urlWitness(
   }
   const url = storeUrlIn(text, `The URL for ${kind}()`);
   const connect = options.driver === undefined ? undefined : throughDriver(kind, options.driver);
-  return new StoreConnection(url, () => connect ?? loadDriver(kind), options);
-}
-
-function withAdvice(witness: Witness): Witness {
-  const attach = attachOf(witness);
-  return withAttach(witness, async (attachment) => {
-    warnOfKillTimeout(attachment);
-    await attach?.(attachment);
-  });
+  return new StoreConnection(url, async () => (connect ?? await loadDriver(kind))(url, options));
 }

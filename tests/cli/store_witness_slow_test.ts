@@ -8,7 +8,7 @@ import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } 
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
-import { attachOf, isSplit, withAttach } from "../../src/host/seams.ts";
+import { isSplit } from "../../src/host/seams.ts";
 import { listEntries } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
 import { STORES_SECTION } from "../../src/witness/proofs/store_attach.ts";
@@ -42,7 +42,7 @@ async function open(driver: string, text: string): Promise<StoreConnection & Asy
   const load = (name) =>
     driver.startsWith(`${name}@`) ? import(`npm:${driver}`) : Promise.reject(new Error(`No "${name}"`));
   const connect = await commandDriver(url.kind, load);
-  const connection = new StoreConnection(url, () => connect, {});
+  const connection = new StoreConnection(url, () => connect(url, {}));
   return Object.assign(connection, { [Symbol.asyncDispose]: () => connection.close() });
 }
 
@@ -210,53 +210,4 @@ Deno.test("a server that accepts and never answers holds up neither a call nor t
       await failure;
     }
   }
-});
-
-Deno.test("a warning about the server comes once, however often the client is replaced", async () => {
-  const fail = () => Promise.reject(new Error("away"));
-  const warning = ({ warn }) => Promise.resolve(warn("no append-only file"));
-  const connect = () => ({ witness: withAttach({ read: fail, swap: fail }, warning), close() {} });
-  const witness = new StoreConnection(parseWitness("redis://cache", "--witness"), () => connect, {});
-  const warnings = [];
-  await attachOf(witness)({ signal: NEVER, warn: (message) => warnings.push(message) });
-  for (const _ of [1, 2]) await assertRejects(() => witness.read("billing", NEVER));
-  assertEquals([warnings, witness.patient], [["no append-only file"], true]);
-});
-
-Deno.test("a call gets a new client while an earlier one is overdue, and the earlier one may still answer", async () => {
-  let now = 0;
-  const links = [];
-  const connect = () => {
-    const link = { ...Promise.withResolvers(), isClosed: false };
-    links.push(link);
-    return { witness: { read: () => link.promise }, close: () => link.isClosed = true };
-  };
-  const witness = new StoreConnection(parseWitness("redis://cache", "--witness"), () => connect, {}, () => now);
-  await attachOf(witness)({ signal: NEVER, timeout: 200 });
-  const calls = [];
-  for (now of [0, 99, 100, 200]) {
-    calls.push(witness.read("k", NEVER));
-    await Promise.resolve();
-  }
-  const [first, second, third, fourth] = calls;
-  const closed = () => links.map(({ isClosed }) => isClosed);
-  assertEquals(closed(), [false, false, false]);
-  links[2].resolve("new");
-  assertEquals(await fourth, "new");
-  links[0].resolve("late");
-  assertEquals([await first, await second, closed()], ["late", "late", [true, false, false]]);
-  await witness.close();
-  assertEquals(closed(), [true, true, true]);
-  links[1].reject(new Error("closed"));
-  await assertRejects(() => third);
-});
-
-Deno.test("a burst of calls shares one client, however long the caller takes to make them", async () => {
-  let [now, links] = [0, 0];
-  const connect = () => (links++, { witness: { read: () => Promise.resolve("text") }, close() {} });
-  const witness = new StoreConnection(parseWitness("redis://cache", "--witness"), () => connect, {}, () => now);
-  await attachOf(witness)({ signal: NEVER, timeout: 200 });
-  await Promise.all([0, 1000, 2000].map((time) => (now = time, witness.read("k", NEVER))));
-  await witness.close();
-  assertEquals(links, 1);
 });

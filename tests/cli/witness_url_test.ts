@@ -115,8 +115,8 @@ Deno.test("a driver's error names the server, and loses the password only where 
   ];
   for (const [message, shown] of messages) {
     const fail = () => Promise.reject(new Error(message));
-    const connect = () => ({ witness: { read: fail, swap: fail }, close() {} });
-    const connection = new StoreConnection(parse("redis://:democracy@cache:7"), () => connect, {});
+    const connect = () => ({ open: fail });
+    const connection = new StoreConnection(parse("redis://:democracy@cache:7"), connect);
     const error = await assertRejects(() => connection.read("billing", new AbortController().signal));
     assertEquals([error.message, error.cause.message], [`Redis at cache:7: ${shown}`, shown]);
   }

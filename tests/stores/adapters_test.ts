@@ -1,9 +1,7 @@
-import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertMatch, assertThrows } from "@std/assert";
 import { capture } from "../support/harness/process.ts";
-import { Calls } from "../../src/witness/connection/calls.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { redis } from "../../src/witness/redis.ts";
-import { abandon, NEVER } from "./support.ts";
 
 Deno.test("stores: what is no client gets a TypeError that quotes no URL", () => {
   const url = "postgres://app:hunter2@db/app";
@@ -34,37 +32,6 @@ Deno.test("stores: invalid options are refused", () => {
       assertMatch(assertThrows(() => adapter(client, options as never), TypeError).message, expected);
     }
   }
-});
-
-Deno.test("stores: a client that loses calls gets ever fewer, and all again once it answers", async () => {
-  let now = 0;
-  const calls = new Calls("Redis", () => now);
-  const sent: number[] = [];
-  const lose = (): Promise<never> => new Promise(() => sent.push(now / 1000));
-  for (; now < 700_000; now += 10_000) await abandon((signal) => calls.run(signal, lose));
-  assertEquals(sent, [0, 10, 20, 30, 50, 90, 170, 330, 650]);
-  await assertRejects(() => calls.run(NEVER, lose), Error, "Redis has not answered 9 earlier calls");
-  now += 640_000;
-  for (const value of [1, 2]) assertEquals(await calls.run(NEVER, () => Promise.resolve(value)), value);
-});
-
-Deno.test("stores: calls may overlap, but four overdue ones stop the next", async () => {
-  let now = 0;
-  const calls = new Calls("Postgres", () => now);
-  const answer = Promise.withResolvers<string>();
-  const burst = Array.from({ length: 10 }, () => calls.run(NEVER, async () => await answer.promise));
-  now = 1000;
-  await assertRejects(() => calls.run(NEVER, () => answer.promise), Error, "has not answered 10 earlier calls");
-  answer.resolve("late");
-  assertEquals(await Promise.all(burst), Array(10).fill("late"));
-  assertEquals(await calls.run(NEVER, () => answer.promise), "late");
-});
-
-Deno.test("stores: a call whose signal has aborted is not started", async () => {
-  let started = 0;
-  const call = () => Promise.resolve(++started);
-  await assertRejects(() => new Calls("Redis").run(AbortSignal.abort(new Error("closed")), call), Error, "closed");
-  assertEquals(started, 0);
 });
 
 Deno.test("stores: both warn of PM2's kill_timeout, if they may read it", async () => {

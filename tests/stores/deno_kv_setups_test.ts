@@ -76,10 +76,12 @@ await serverTest([], "denoKv: a server that is down keeps no process alive", asy
 
 await serverTest([], "denoKv: the calls that Deno repeats for ever do not pile up", async () => {
   await using server = await startKvConnect();
-  const program = `const witness = denoKv("${server.url}", { proofs: false });
+  const program = `let opened = 0;
+    const witness = denoKv("${server.url}", { proofs: false, driver: { openKv: (url) => (opened++, Deno.openKv(url)) } });
     const read = (ms) => witness.read("billing", AbortSignal.timeout(ms)).then(() => "", ({ message }) => message);
     await (await fetch("${server.url}fail")).text();
-    while (!(await read(200)).includes("has not answered 4 earlier calls"));
+    for (let call = 0; call < 20; call++) await read(100);
+    if (opened > 4) throw new Error(opened + " clients are repeating a call");
     await (await fetch("${server.url}recover")).text();
     while (await read(5000) !== "") await new Promise((resolve) => setTimeout(resolve, 20));`;
   await run(IN_DENO, program);

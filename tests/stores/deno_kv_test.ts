@@ -109,28 +109,6 @@ Deno.test("denoKv: another value is left as it is, and keys and texts are exact"
   await assertRejects(() => witness.read("k".repeat(2001), NEVER), RangeError, "at most 2000 bytes");
 });
 
-Deno.test("denoKv: the calls of jobs queue, and those for the record pass them", async () => {
-  using kv = await Deno.openKv(":memory:");
-  const { promise: released, resolve: release } = Promise.withResolvers<void>();
-  let started = 0;
-  const witness = denoKv({
-    async get(key, options) {
-      if (key[1] !== "billing" && ++started) await released;
-      return await kv.get(key, options);
-    },
-    atomic: () => kv.atomic(),
-  }, PLAIN);
-  const stop = new AbortController();
-  const swaps = Array.from({ length: 100 }, (_, n) => witness.swap(`billing/jobs/${n}`, undefined, "A", NEVER));
-  const abandoned = witness.read("billing/jobs/late", stop.signal);
-  assert(await witness.swap("billing", undefined, "A", NEVER));
-  assertEquals(started, 16);
-  stop.abort();
-  await assertRejects(() => abandoned);
-  release();
-  assertEquals([new Set(await Promise.all(swaps)), started], [new Set([true]), 100]);
-});
-
 await serverTest([], "denoKv: a file is created by no peek, keeps the contract, and is waited for", async () => {
   await using store = await DENO_KV_FILE.start();
   const path = store.url.slice("denokv:".length);

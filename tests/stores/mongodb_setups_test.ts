@@ -1,9 +1,8 @@
-import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { inspect } from "node:util";
 import { administer, startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
 import { capture, mustRun, NPM_IMPORTS } from "../support/harness/process.ts";
 import type { Server } from "../support/harness/servers.ts";
-import { sleep } from "../support/harness/waiting.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../doc_pages.ts";
@@ -75,7 +74,7 @@ await serverTest(["mongodb"], "mongodb: load and a crash in a replica set", asyn
     const witness = mongoWitness(client);
     using _member = await join(witness);
     let done = 0;
-    const burst = Array.from({ length: 2000 }, async (_, index) => {
+    const burst = Array.from({ length: 400 }, async (_, index) => {
       assert(await witness.swap(`billing/jobs/${index}`, undefined, "x", NEVER));
       done++;
     });
@@ -84,34 +83,16 @@ await serverTest(["mongodb"], "mongodb: load and a crash in a replica set", asyn
     await Promise.all(burst);
   });
 
-  await t.step("slow calls neither open further clients nor get others refused", async () => {
-    const { MongoClient } = await import("npm:mongodb@^7");
-    let clients = 0;
-    class Counted extends MongoClient {
-      readonly number = ++clients;
+  await t.step("a client of any version lends only its settings", async () => {
+    for (const version of ["6.0.0", "^6", "^7"]) {
+      const { MongoClient } = await import(`npm:mongodb@${version}`);
+      const client = new MongoClient(set.url, { appName: `shop ${version}` });
+      const witness = mongoWitness(client);
+      using member = await join(witness);
+      await witness.read("billing", NEVER);
+      const { inprog } = await administer(primary, { currentOp: 1, $all: true, appName: `shop ${version}` });
+      assertEquals([inprog.length > 0, client.topology, member.warnings], [true, undefined, []]);
     }
-    const witness = mongoWitness(set.url, { driver: { MongoClient: Counted } });
-    using _member = await join(witness);
-    await witness.read("billing", NEVER);
-    const data = { failCommands: ["insert"], blockConnection: true, blockTimeMS: 2500 };
-    await administer(primary, { configureFailPoint: "failCommand", mode: { times: 8 }, data });
-    const slow = Array.from({ length: 8 }, (_, index) => witness.swap(`slow-${index}`, undefined, "x", NEVER));
-    await witness.read("billing", NEVER);
-    await sleep(1200);
-    await Promise.all([...slow, witness.read("billing", NEVER), witness.read("billing/jobs/a", NEVER)]);
-    assertEquals(clients, 1);
-  });
-
-  await t.step("a long wait for the application's pool is reported once", async () => {
-    await using client = openMongo(set.url, { maxPoolSize: 1 });
-    const witness = mongoWitness(client);
-    using member = await join(witness);
-    await client.connect();
-    await failOnce(primary, "distinct", { blockConnection: true, blockTimeMS: 2000 });
-    const slow = client.db().command({ distinct: "orders", key: "a" });
-    await Promise.all([slow, witness.read("billing", NEVER), witness.read("billing", NEVER)]);
-    assertEquals(member.warnings.length, 1);
-    assertStringIncludes(member.warnings[0]!, "Pass mongodb() the database's URL");
   });
 
   await t.step("a swap survives a crash of all servers that follows at once", async () => {

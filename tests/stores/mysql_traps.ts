@@ -11,7 +11,7 @@ import type { Witness } from "../../src/host/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql, type MysqlTableOptions } from "../../src/witness/mysql.ts";
 import { MYSQL_KIND } from "../../src/witness/mysql/kind.ts";
-import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
+import type { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { callbacks, promises } from "./mysql_clients.ts";
 import { eventually, NEVER } from "./support.ts";
 import { join } from "./url_support.ts";
@@ -37,11 +37,12 @@ export async function outcomeAt(url: string, options: MysqlTableOptions = {}): P
   return await witness.read("billing", NEVER).then(() => "works", (error: Error) => error.message);
 }
 
-/** Waits until a statement of a witness is held up by a lock. */
-function untilBlocked(sql: Sql, verb: string): Promise<void> {
-  const blocked = `SELECT 1 FROM information_schema.PROCESSLIST WHERE INFO LIKE '${verb} %democracy\\_witness%' ` +
-    "AND ID <> CONNECTION_ID()";
-  return eventually(async () => assert((await sql(blocked)).length > 0));
+/** Starts calls, and waits until as many statements with this verb have reached the server. MariaDB refuses them at once. */
+async function whenSent<Value>(sql: Sql, verb: string, count: number, start: () => Value): Promise<[Value]> {
+  const sent = async () => Number((await sql(`SHOW GLOBAL STATUS LIKE 'Com_${verb}'`))[0]![1]);
+  const [before, calls] = [await sent(), start()];
+  await eventually(async () => assert(await sent() >= before + count));
+  return [calls];
 }
 
 interface Scene {
@@ -58,7 +59,7 @@ interface Scene {
 /** Each goes on from the rows that the ones before have left. */
 const TRAPS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   "a look creates nothing, and members that start together create one table and one record": async ({ url, sql }) => {
-    const looker = new StoreConnection(MYSQL_KIND.readUrl(url, "URL"), () => MYSQL_KIND.through(callbacks)!, {});
+    const looker = byUrl(url) as StoreConnection;
     assertEquals(await looker.peek("first", NEVER), undefined);
     assertEquals(await sql("SHOW TABLES"), []);
     const swaps = Array.from({ length: 8 }, async (_, index) => {
@@ -121,16 +122,18 @@ const TRAPS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   "a read never sees a write that is rolled back": async ({ url, sql }) => {
     await sql("SET GLOBAL TRANSACTION ISOLATION LEVEL READ UNCOMMITTED");
     await sql("BEGIN; UPDATE democracy_witness SET value = 'dirty' WHERE `key` = 'K'");
-    const reading = byUrl(url).read("K", NEVER);
-    await Promise.race([reading, untilBlocked(sql, "SELECT")]);
+    const [reading] = await whenSent(sql, "select", 2, () => byUrl(url).read("K", NEVER));
     await sql("ROLLBACK; SET GLOBAL TRANSACTION ISOLATION LEVEL REPEATABLE READ");
     assertEquals(await reading, "K");
   },
   "inserts that deadlock have one winner": async ({ url, sql }) => {
     await sql("BEGIN; INSERT INTO democracy_witness VALUES ('race', 'undone')");
-    const swaps = ["a", "b", "c"].map((text) => byUrl(url).swap("race", undefined, text, NEVER));
-    const waiting = "SELECT 1 FROM information_schema.PROCESSLIST WHERE INFO LIKE 'INSERT%'";
-    await eventually(async () => assertEquals((await sql(waiting)).length, 3));
+    const [swaps] = await whenSent(
+      sql,
+      "insert_select",
+      3,
+      () => ["a", "b", "c"].map((text) => byUrl(url).swap("race", undefined, text, NEVER)),
+    );
     await sql("ROLLBACK");
     assertEquals((await Promise.all(swaps)).filter(Boolean).length, 1);
   },
@@ -138,8 +141,13 @@ const TRAPS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     assert(await witness.swap("a/jobs/held", undefined, "0", NEVER));
     await sql("BEGIN; UPDATE democracy_witness SET value = '1' WHERE `key` = 'a/jobs/held'");
     const own = byUrl(url);
-    const jobs = Array.from({ length: 20 }, () => own.read("a/jobs/held", NEVER));
-    await untilBlocked(sql, "SELECT");
+    using _member = await join(own, "K");
+    const [jobs] = await whenSent(
+      sql,
+      "select",
+      1,
+      () => Array.from({ length: 20 }, () => own.read("a/jobs/held", NEVER)),
+    );
     assertEquals(await own.read("K", NEVER), "K");
     await sql("COMMIT");
     assertEquals(new Set(await Promise.all(jobs)), new Set(["1"]));

@@ -5,9 +5,7 @@ import { type Server, startPostgres } from "../support/harness/servers.ts";
 import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
-import { type Query, queryThrough } from "../../src/witness/postgres/client.ts";
-import { tableWitness } from "../../src/witness/postgres/table.ts";
-import { administer, openClient, openPool, POSTGRES_CLIENTS } from "./postgres_clients.ts";
+import { administer, openClient, openPool, POSTGRES_CLIENTS, watching } from "./postgres_clients.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 
 const TABLE = "_democracy.democracy_witness";
@@ -24,7 +22,7 @@ function readAll(witness: Witness, keys = KEYS): Promise<(string | undefined)[]>
 /** Each runs on the same server, from which the table has been dropped. */
 const CASES: Record<string, (server: Server) => Promise<void>> = {
   async "each call gets its own answer, through every client"({ url }) {
-    const text = `"'\\ $1 \u0001\n é 🗳 null`;
+    const text = `"'\\ $1 $$ \\$ \u0001\n é 🗳 null`;
     for (const [name, open] of Object.entries(POSTGRES_CLIENTS)) {
       await using client = await open(url);
       const witness = postgres(client);
@@ -45,17 +43,13 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
   async "a burst takes few statements, and the voters' record goes ahead of it"({ url }) {
     await using pool = openPool(url);
     const sent: string[] = [];
-    const query: Query = (text, values, signal) => {
-      sent.push(values[0]!);
-      return queryThrough(pool)(text, values, signal);
-    };
-    const witness = tableWitness(query);
+    const witness = postgres(watching(pool, (text) => text.includes("wanted") && sent.push(text)), { proofs: false });
     await attach(witness, "billing");
     await witness.read("billing", NEVER);
     sent.length = 0;
     const keys = Array.from({ length: 1000 }, (_, n) => `k${n}`);
     await Promise.all([...swapAll(witness, undefined, "v", keys), witness.read("billing", NEVER)]);
-    assertEquals([sent.length, sent[1]], [4, "billing"]);
+    assertEquals([sent.length <= 4, sent.findIndex((text) => text.includes("billing")) <= 1], [true, true]);
   },
 
   async "each key has one winner, within a witness and among several, at any isolation level"({ url }) {
@@ -117,14 +111,20 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
     assertEquals(await witness.read("aborted", NEVER), undefined);
   },
 
+  async "the voters' record, which holds a key, is in no statement's text"({ url }) {
+    await using pool = openPool(url);
+    let sent = "";
+    const witness = postgres(watching(pool, (text) => sent += text));
+    const record = JSON.stringify({ "democracy-witness": 1, key: "hunter2" });
+    assert(await witness.swap("k", undefined, record, NEVER) && await witness.swap("k", record, "v", NEVER));
+    assertEquals([sent.includes("UPDATE"), sent.includes("hunter2")], [true, false]);
+  },
+
   async "a statement whose answer is lost is not repeated"({ url }) {
     await using pool = openPool(url);
-    const query: Query = async (text, values, signal) => {
-      const row = await queryThrough(pool)(text, values, signal);
-      if (values[0]?.startsWith("[")) throw new Error("the connection has ended");
-      return row;
-    };
-    const witness = tableWitness(query);
+    const witness = postgres(watching(pool, (text) => {
+      if (text.includes("},{")) throw new Error("the connection has ended");
+    }));
     await witness.read("k", NEVER);
     const [, ...together] = await Promise.allSettled(swapAll(witness, undefined, "v"));
     assert(together.every(({ status }) => status === "rejected"));

@@ -66,3 +66,16 @@ export async function administer(url: string, text: string): Promise<unknown[]> 
 export function asRole(url: string, role: string): string {
   return url.replace("postgres@", `${encodeURIComponent(role)}@`);
 }
+
+/** Makes each connection of a pool, and of its copies, call `onResult` with a statement that the server has answered. */
+export function watching<Pool extends pg.Pool>(pool: Pool, onResult: (text: string) => unknown): Pool {
+  return pool.on("connect", (client) => {
+    const send = client.query.bind(client);
+    const query = async (config: pg.QueryConfig): Promise<unknown> => {
+      const result = await send(config);
+      onResult(config.text);
+      return result;
+    };
+    Object.assign(client, { query });
+  });
+}

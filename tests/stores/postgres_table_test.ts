@@ -5,11 +5,11 @@ import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { isSplit } from "../../src/host/seams.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
-import { type PostgresClient, type Query, queryThrough } from "../../src/witness/postgres/client.ts";
-import { lacksTable, readTableOptions, type TableOptions, tableWitness } from "../../src/witness/postgres/table.ts";
+import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
+import { readTableOptions, type TableOptions } from "../../src/witness/connection/table_options.ts";
 import { COLUMNS, CREATION_LOCK } from "../../src/witness/postgres/creation.ts";
 import { docBlock } from "../doc_pages.ts";
-import { administer, asRole, LIBRARIES, openClient, openPool } from "./postgres_clients.ts";
+import { administer, asRole, LIBRARIES, openClient, openPool, watching } from "./postgres_clients.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 
 const OWN = "_democracy.democracy_witness";
@@ -25,7 +25,7 @@ const ROLES = "CREATE ROLE app LOGIN; CREATE ROLE modest LOGIN; CREATE ROLE anon
 const RIGHTS = "GRANT CREATE ON DATABASE scene TO app; GRANT CREATE ON SCHEMA public TO app, modest";
 
 function witnessOf(client: PostgresClient, options?: TableOptions): Witness {
-  return tableWitness(queryThrough(client), options);
+  return postgres(client, { ...options, proofs: false });
 }
 
 function tablesIn(url: string): Promise<unknown[]> {
@@ -71,16 +71,16 @@ const CASES: Record<string, (url: string) => Promise<void>> = {
   async "a steady call is one statement, and asking for the table creates nothing"(url) {
     await using pool = openPool(url);
     let statements = 0;
-    const query: Query = (...call) => (statements++, queryThrough(pool)(...call));
+    watching(pool, () => statements++);
     for (const options of [{}, CHOSEN]) {
-      assertEquals([await lacksTable(query, options, NEVER), await lacksTable(query, options, NEVER)], [true, true]);
-      const [witness, key] = [tableWitness(query, options), JSON.stringify(options)];
+      const [witness, key, before] = [witnessOf(pool, options), JSON.stringify(options), await tablesIn(url)];
+      assertEquals([await witness.peek(key, NEVER), await tablesIn(url)], [undefined, before]);
       await witness.read(key, NEVER);
       statements = 0;
       assert(await witness.swap(key, undefined, "v", NEVER) && await witness.swap(key, "v", "w", NEVER));
       assertEquals([await witness.read(key, NEVER), statements], ["w", 3]);
       await using anon = openPool(asRole(url, "anon"));
-      assertEquals(await lacksTable(queryThrough(anon), options, NEVER), false);
+      await assertRejects(() => witnessOf(anon, options).peek(key, NEVER), Error, "may not use");
     }
     assertEquals(await tablesIn(url), [OWN, "billing.leaders"]);
   },

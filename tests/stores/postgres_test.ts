@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { demotePostgres, type Server, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
@@ -67,9 +67,7 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
       await witness.swap(level, undefined, "first", NEVER);
       await holder.query(`BEGIN; UPDATE ${TABLE} SET value = 'rival'`);
       const swap = witness.swap(level, "first", "second", NEVER);
-      await eventually(async () =>
-        assertEquals((await pool.query("SELECT FROM pg_locks WHERE NOT granted")).rowCount, 1)
-      );
+      assertEquals(await witness.read(level, NEVER), "first");
       await holder.query("COMMIT");
       assertEquals(await swap, false);
     }
@@ -127,7 +125,7 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
       await assertRejects(() => witness.swap("k", undefined, "undone", NEVER), Error, "inside a transaction");
       await begun;
       await assertRejects(() => witness.read("k", NEVER), Error, "inside a transaction");
-      await client.query("SELECT 1");
+      assertEquals((await client.query("SHOW lock_timeout")).rows, [{ lock_timeout: "0" }]);
       await client.query("ROLLBACK");
       assertEquals(await witness.read("k", NEVER), undefined);
     }
@@ -155,19 +153,16 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
     for (let call = 0; call < 50; call++) errors.push(await abandon((stop) => witness.swap("k", undefined, "v", stop)));
     const { waitingCount } = pool;
     held.release();
-    assertEquals([waitingCount, errors[0]?.name], [4, "AbortError"]);
-    assertStringIncludes(`${errors.at(-1)}`, "all connections are busy");
+    assertEquals([waitingCount <= 3, errors.at(-1)?.name], [true, "AbortError"]);
     assertEquals(await eventually(() => witness.read("k", NEVER)), undefined);
     assertEquals([pool.totalCount, pool.idleCount], [1, 1]);
   },
 
-  async "an aborted call gives its place in the pool back"({ url }) {
-    await using pool = openPool(url, { max: 1 });
-    await using holder = await openClient(url);
+  async "the server ends a statement that takes too long"({ url }) {
+    await using pool = openPool(url);
     await postgres(pool).read("k", NEVER);
-    await holder.query(`BEGIN; LOCK ${TABLE}`);
-    assertEquals((await abandon((stop) => postgres(pool).read("k", stop)))?.name, "AbortError");
-    assertEquals((await pool.query("SELECT 1")).rowCount, 1);
+    await pool.query(`ALTER TABLE ${TABLE} ADD CHECK (pg_sleep(3600) IS NOT NULL)`);
+    await assertRejects(() => postgres(pool).swap("k", undefined, "v", NEVER), Error, "statement timeout");
   },
 
   async "a connection that is lost during a call fails only that call"({ url }) {

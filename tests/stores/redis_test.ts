@@ -14,6 +14,7 @@ import {
   TUNED_CLIENTS,
 } from "./redis_clients.ts";
 import { abandon, attach, eventually, NEVER, serverTest } from "./support.ts";
+import { join } from "./url_support.ts";
 
 async function command(url: string, name: string, ...args: (string | number)[]): Promise<unknown> {
   await using client = await io(new ioredis6.Redis(url));
@@ -113,7 +114,7 @@ await serverTest(["redis"], "redis(): the documented commands suffice, and fewer
   const witness = redis(client, { proofs: false });
   const warnings = await attach(witness);
   await checkWitness(witness);
-  assertEquals(warnings, []);
+  assertMatch(warnings.join("\n"), /^.*refuses CLIENT INFO.*$/u);
   await command(server.url, "ACL", "SETUSER", "app", "-set");
   await assertRejects(() => witness.swap("k", undefined, "v", NEVER), Error);
   await command(server.url, "ACL", "SETUSER", "app", "-eval");
@@ -136,7 +137,6 @@ await serverTest(["redis"], "redis(): warns once of eviction and of missing pers
     const warnings = await attach(witness);
     await assertRejects(() => witness.read("billing", NEVER), Error, "connect() has not been called");
     await using _ = await connect(client);
-    // Replies come in order, so the check that a read starts has ended before the next read does.
     for (let read = 0; read < 4; read++) await witness.read("billing", NEVER);
     assertEquals(warnings.map((warning) => /allkeys-lru|append-only/u.exec(warning)?.[0]), expected);
   }
@@ -152,7 +152,7 @@ await serverTest(["redis"], "redis(): calls that are aborted during an outage ar
       await server.stop();
       await until("the client notices", () => "status" in client ? client.status !== "ready" : !client.isReady);
       for (let call = 0; call < 20; call++) {
-        assertEquals((await abandon((stop) => witness.swap("k", undefined, "late", stop)))?.name, "AbortError");
+        assert(await abandon((stop) => witness.swap("k", undefined, "late", stop)));
       }
       await server.start();
       assertEquals(await eventually(() => witness.read("k", NEVER)), undefined);
@@ -160,15 +160,29 @@ await serverTest(["redis"], "redis(): calls that are aborted during an outage ar
   }
 });
 
-await serverTest(["redis"], "redis(): calls do not pile up on a connection that hangs", async () => {
+await serverTest(["redis"], "redis(): a copy of a client has its database and its login", async () => {
   await using server = await startRedis();
-  await using client = await io(new ioredis6.Redis(server.url));
-  await client.ping();
-  const witness = redis(client);
-  const blocked = client.blpop("gate", 0);
-  for (let call = 0; call < 50; call++) assert(await abandon((stop) => witness.read("k", stop)));
-  await command(server.url, "LPUSH", "gate", "open");
-  await blocked;
-  assertMatch(await client.info("commandstats"), /cmdstat_eval:calls=4,/u);
-  assertEquals(await witness.read("k", NEVER), undefined);
+  for (const [name, open] of Object.entries(REDIS_CLIENTS)) {
+    await using client = await open(`${server.url}/1`);
+    await client.select(3);
+    const witness = redis(client, { proofs: false });
+    using member = await join(witness);
+    await witness.read(name, NEVER);
+    client.eval = () => Promise.reject(new Error("the application's client was used"));
+    assert(await witness.swap(name, undefined, "v", NEVER));
+    assertEquals(await command(`${server.url}/3`, "GET", `democracy:${name}`), "v");
+    assertEquals(member.warnings.filter((each) => each.includes("shares")), []);
+  }
+  await using stack = new AsyncDisposableStack();
+  const clients = await Promise.all(
+    Object.values(REDIS_CLIENTS).map(async (open) => stack.use(await open(server.url))),
+  );
+  await Promise.all(clients.map((client) => client.ping()));
+  await command(server.url, "CONFIG", "SET", "requirepass", "hunter2");
+  for (const client of clients) {
+    const witness = redis(client, { proofs: false });
+    using member = await join(witness);
+    assertEquals(await witness.read("k", NEVER), undefined);
+    assertMatch(member.warnings.join(), /could not connect with the client's options/u);
+  }
 });

@@ -143,11 +143,12 @@ await serverTest(["minio"], "s3: queues and warnings", async (t) => {
     });
     using own = openClient(proxy);
     const queued = s3(own, { bucket: BUCKET, proofs: false, driver });
+    await attach(queued, "kept");
     const reads = Array.from({ length: 200 }, (_, job) => queued.read(`a/jobs/${job}`, NEVER));
-    await eventually(() => Promise.resolve(assert(held >= 32)));
+    await eventually(() => Promise.resolve(assert(held >= 3)));
     await assertRejects(() => queued.read("a/jobs/late", AbortSignal.timeout(10)));
     assertEquals(await queued.read("kept", AbortSignal.timeout(30_000)), "text");
-    assertLessOrEqual(held, 32);
+    assertLessOrEqual(held, 3);
     gate.resolve();
     await Promise.all(reads);
   });

@@ -4,7 +4,6 @@ import { inspect } from "node:util";
 import { capture } from "../support/harness/process.ts";
 import { freePort, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { WitnessError } from "../../src/base/errors.ts";
-import { asSplit, isSplit } from "../../src/host/seams.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
 import { loadDriver } from "../../src/witness/connection/drivers.ts";
@@ -14,8 +13,6 @@ import { openClient, pg } from "./postgres_clients.ts";
 import { io, ioredis6 } from "./redis_clients.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 import { join, outcomeOf, POSTGRES_DRIVERS, REDIS_DRIVERS, witnessOf } from "./url_support.ts";
-
-const LENIENT = { sanitizeOps: false, sanitizeResources: false };
 
 Deno.test("URLs: a missing, foreign or malformed one is refused at once, without being quoted", () => {
   const refusals: [() => unknown, RegExp][] = [
@@ -43,39 +40,9 @@ Deno.test("URLs: the witness has the defaults of its store, and does not show it
 
 Deno.test("URLs: a missing driver fails a member's start and every call, by name", async () => {
   const absent = (name: string): Promise<never> => Promise.reject(new Error(`Cannot find package '${name}'`));
-  const witness = new StoreConnection(storeUrlIn("postgres://db", ""), () => loadDriver("postgres", absent), {});
+  const witness = new StoreConnection(storeUrlIn("postgres://db", ""), () => loadDriver("postgres", absent));
   await assertRejects(() => join(witness), WitnessError, "deno add npm:pg");
   await assertRejects(() => witness.read("k", NEVER), WitnessError, '"pg" or "postgres"');
-});
-
-Deno.test("URLs: a failure keeps its cause, and spares the other calls of its client", LENIENT, async () => {
-  const write = Promise.withResolvers<boolean>();
-  let isClosed = false;
-  const inner = { read: () => Promise.reject(asSplit(new Error("two tables"))), swap: () => write.promise };
-  const connect = () => ({ witness: inner, close: () => isClosed = true });
-  const witness = new StoreConnection(storeUrlIn("postgres://db", ""), () => connect, {}, () => 0);
-  const swapped = witness.swap("one", undefined, "last", NEVER);
-  assert(isSplit(await assertRejects(() => witness.read("other", NEVER))));
-  assertEquals(isClosed, false);
-  write.resolve(true);
-  assertEquals([await swapped, isClosed], [true, true]);
-});
-
-Deno.test("URLs: a client with a queue is kept, and one that has fallen silent is replaced", LENIENT, async () => {
-  let [now, opened] = [0, 0];
-  const held = Promise.withResolvers<undefined>();
-  const inner = { read: (key) => key === "held" ? held.promise : Promise.resolve(undefined), swap: () => held.promise };
-  const connect = () => (opened++, { witness: inner, close() {} });
-  const witness = new StoreConnection(storeUrlIn("postgres://db", ""), () => connect, {}, () => now);
-  const waiting = witness.read("held", NEVER);
-  for (; now <= 2000; now += 400) await witness.read("other", NEVER);
-  assertEquals(opened, 1);
-  now += 400;
-  await witness.read("other", NEVER);
-  assertEquals(opened, 2);
-  held.resolve(undefined);
-  await waiting;
-  await witness.close();
 });
 
 /** `connections` lists the server's identifiers of the witness's connections. */

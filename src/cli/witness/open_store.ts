@@ -46,7 +46,7 @@ export async function openStore(
     table: values.witnessTable as string | undefined,
   });
   const connect = await commandDriver(choice.kind);
-  const witness = new StoreConnection(choice, () => connect, table ?? {});
+  const witness = new StoreConnection(choice, () => connect(choice, table ?? {}));
   withProofs(witness, options, IS_OUTLIVED);
   return { options: { witness }, peek: (key, signal) => witness.peek(key, signal), close: () => witness.close() };
 }

@@ -9,7 +9,7 @@ import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { JobError } from "../../base/errors.ts";
 import { DEFAULTS } from "../../base/limits.ts";
 import { WarningLimit } from "../../base/rate_limit.ts";
-import { callStore, type CheckedStore, describeFailure } from "../../base/store_calls.ts";
+import { callStore, type CheckedStore, describeFailure, type Priority } from "../../base/store_calls.ts";
 import type { Witness } from "../../host/witness.ts";
 import { sleep } from "../../base/waits.ts";
 
@@ -59,6 +59,8 @@ export class StoreCalls {
   readonly latency: Record<CallKind, number> = { read: 0, swap: 0 };
   trouble: Trouble | undefined;
   hasWritten = false;
+  /** That of the calls from now on. */
+  priority: Priority = "job";
   readonly #host: CallHost;
   readonly #listener: StoreListener | undefined;
   /** When the first of the failures in a row began, and when the last one ended, in monotonic ms. */
@@ -175,9 +177,13 @@ export class StoreCalls {
     use: (store: CheckedStore) => Promise<Result>,
   ): Promise<Result> {
     const { clock, settings: { timeout } } = this.#host;
-    const sentAt = clock.now();
-    const answer = await callStore(this.witness, { clock, timeout, signal }, use);
-    const took = this.latency[kind] = Math.round(clock.now() - sentAt);
+    const calledAt = clock.now();
+    let sentAt = calledAt;
+    const onSent = (): void => void (sentAt = clock.now());
+    const answer = await callStore(this.witness, { clock, timeout, signal, priority: this.priority, onSent }, use);
+    // A lease must outlast the queue too, but the store is not to blame for that.
+    this.latency[kind] = Math.round(clock.now() - calledAt);
+    const took = Math.round(clock.now() - sentAt);
     if (took > timeout) this.trouble = { at: clock.now(), what: `took ${took} ms to answer` };
     return answer;
   }

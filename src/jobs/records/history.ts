@@ -28,6 +28,7 @@ export class History {
 
   constructor(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal) {
     this.#calls = calls;
+    calls.priority = "history";
     this.#key = historyKey(cluster, name);
     this.#signal = signal;
   }

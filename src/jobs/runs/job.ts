@@ -58,6 +58,7 @@ export class Job {
 
   constructor(terms: JobTerms) {
     const { host, name, store, patience } = this.terms = terms;
+    host.use(store);
     warnOfSharedKeys(host, store);
     warnOfKilledJob(host, patience);
     this.host = host;

@@ -204,11 +204,12 @@ export class RunLease {
   }
 
   async #write(): Promise<void> {
-    const { store, host: { clock, over } } = this.#job;
+    const { store, calls, host: { clock, over } } = this.#job;
     const [sentAt, ms, renewals, record] = [this.#moment(), this.#duration(), ++this.#renewals, this.#record!];
     const lease = this.#nextLease(ms, renewals);
     this.#needsWinner &&= needsWinner(lease);
     if (lease === undefined) this.#lease = undefined;
+    calls.priority = "lease";
     try {
       if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over)) {
         return this.#expire("Another member has taken the job over");
@@ -216,6 +217,8 @@ export class RunLease {
     } catch {
       this.#writesAt = clock.now() + this.#backoff.next();
       return;
+    } finally {
+      calls.priority = "job";
     }
     this.#backoff.reset();
     this.#isChanged &&= record !== this.#record;

@@ -1,72 +1,77 @@
 /**
- * Queues a burst of jobs outside a store's client, so that it ends no lease.
+ * The calls that wait for a connection. Here they fill no client, and can be taken back.
  *
  * @module
  */
 
-import { clearTimeout, setTimeout } from "node:timers";
-import { onAbort } from "../../base/abort.ts";
-import type { Attachment } from "../../host/seams.ts";
-import { Calls } from "./calls.ts";
+import type { Priority } from "../../base/store_calls.ts";
+import type { Link } from "./link.ts";
 
-/** How many calls of jobs one client gets. */
-export interface JobSlots {
-  /** The most that run at once. */
-  readonly count: number;
-  /** A call keeps its slot until it settles, also if it is aborted, but for at most this many ms. */
-  readonly patience: number;
+/** The most calls that wait. A job has about two at a time. */
+export const QUEUE_LENGTH = 65_536;
+
+/** "blocked" is for a key whose last call has held a connection in vain. */
+export type Lane = Priority | "blocked";
+
+const LANES: readonly Lane[] = ["voters", "lease", "job", "blocked", "history"];
+
+/** One read or swap. */
+export interface Call {
+  readonly action: "read" | "swap";
+  readonly key: string;
+  lane: Lane;
+  /** When it first met a lock, in monotonic ms. */
+  lockedAt?: number;
+  /** Whether its caller has had an outcome. */
+  isSettled: boolean;
+  /** Sends it, and gives its caller the answer. */
+  run(link: Link): Promise<void>;
+  reject(error: unknown): void;
 }
 
-/**
- * The calls to one client. Those of jobs wait here in order, where they fill no pool and can be taken back. Those for
- * the voters' record pass them. Only these count in {@linkcode Calls}, which would otherwise refuse all calls once a
- * busy server takes a second for a few jobs.
- */
+/** Calls leave by their lane, and within a lane in order. */
 export class CallQueue {
-  readonly #voters: Calls;
-  readonly #clusters = new Set<string>();
-  readonly #waiting = new Set<() => Promise<void>>();
-  readonly #patience: number;
-  #free: number;
+  /** Each call, with the time at which it came. */
+  readonly #lanes = new Map(LANES.map((lane) => [lane, new Map<Call, number>()]));
 
-  /** `store` is its name in messages. */
-  constructor(store: string, { count, patience }: JobSlots) {
-    this.#voters = new Calls(store);
-    this.#free = count;
-    this.#patience = patience;
+  get size(): number {
+    return LANES.reduce((sum, lane) => sum + this.#of(lane).size, 0);
   }
 
-  /** Notes the key of a member's record. Before that, keys are judged by their looks, which a cluster's name can mimic. */
-  attach({ key }: Pick<Attachment, "key">): void {
-    this.#clusters.add(key);
+  /** If the queue is full, the oldest of the least urgent calls fails. */
+  add(call: Call, time: number): void {
+    this.#of(call.lane).set(call, time);
+    if (this.size <= QUEUE_LENGTH) return;
+    const [dropped] = this.take(this.lanes().at(-1)!, 1);
+    dropped!.reject(new Error(`this process already has ${QUEUE_LENGTH} calls that wait for the store`));
   }
 
-  /** Runs the call for `key` in its turn. Rejects as soon as `signal` aborts. */
-  run<Value>(key: string, signal: AbortSignal, call: () => Promise<Value>): Promise<Value> {
-    const isRecord = this.#clusters.size === 0 ? !key.includes("/jobs") : this.#clusters.has(key);
-    if (isRecord) return this.#voters.run(signal, call);
-    return new Promise((resolve, reject) => {
-      signal.throwIfAborted();
-      const begin = (): Promise<void> =>
-        new Promise<Value>((settle) => settle(call())).then(resolve, reject).finally(stopWatching);
-      const stopWatching = onAbort(signal, () => {
-        this.#waiting.delete(begin);
-        reject(signal.reason);
-      });
-      this.#waiting.add(begin);
-      if (this.#free > 0) void this.#drain();
-    });
+  delete(call: Call): void {
+    this.#of(call.lane).delete(call);
   }
 
-  async #drain(): Promise<void> {
-    this.#free--;
-    for (const begin of this.#waiting) {
-      this.#waiting.delete(begin);
-      await new Promise<void>((resolve) => {
-        const limit = setTimeout(resolve, this.#patience).unref();
-        void begin().finally(() => clearTimeout(limit)).then(resolve);
-      });
+  /** Returns the lanes in which calls wait, the most urgent first. */
+  lanes(): Lane[] {
+    return LANES.filter((lane) => this.#of(lane).size > 0);
+  }
+
+  /** Removes and returns up to `count` calls that came at `latest` or before. */
+  take(lane: Lane, count: number, latest = Infinity): Call[] {
+    const calls: Call[] = [];
+    for (const [call, time] of this.#of(lane)) {
+      if (calls.length === count || time > latest) break;
+      calls.push(call);
+      this.delete(call);
     }
-    this.#free++;
+    return calls;
+  }
+
+  /** Fails the calls that came at `latest` or before. */
+  reject(error: unknown, latest?: number): void {
+    for (const call of LANES.flatMap((lane) => this.take(lane, Infinity, latest))) call.reject(error);
+  }
+
+  #of(lane: Lane): Map<Call, number> {
+    return this.#lanes.get(lane)!;
   }
 }

@@ -5,6 +5,7 @@
  */
 
 import { withoutPasswords } from "../../base/passwords.ts";
+import type { StoreKind } from "./kind.ts";
 import { STORE_KINDS, titleOf } from "./kinds.ts";
 import { reasonOf } from "./reason.ts";
 import type { StoreUrl } from "./store_url.ts";
@@ -18,10 +19,21 @@ const LOGIN_FIELDS = ["command", "client", "input"];
 export function storeFailure(url: StoreUrl, cause: unknown): Error {
   const reason = masked(reasonOf(cause));
   const remedy = STORE_KINDS[url.kind].remedy?.(url, reason);
-  for (let each = cause, depth = 0; Object(each) === each && depth < 8; each = Object(each).cause, depth++) {
+  withoutLogin(cause);
+  return new Error(`${titleOf(url)}: ${reason}${remedy === undefined ? "" : `; ${remedy}`}`, { cause });
+}
+
+/** Removes whatever may hold the password from a driver's error and its causes. Returns that error. */
+export function withoutLogin(error: unknown): unknown {
+  for (let each = error, depth = 0; Object(each) === each && depth < 8; each = Object(each).cause, depth++) {
     removeLogin(Object(each));
   }
-  return new Error(`${titleOf(url)}: ${reason}${remedy === undefined ? "" : `; ${remedy}`}`, { cause });
+  return error;
+}
+
+/** Whether an error, or one of its causes, is a refusal by this kind of store that no waiting ends. */
+export function isDeniedBy(kind: StoreKind, error: unknown): boolean {
+  return error instanceof Error && (kind.isDenial(error) || isDeniedBy(kind, error.cause));
 }
 
 function masked(text: string): string {

@@ -1,35 +1,74 @@
 /**
- * One client that the library has opened. No client retries or queues: `StoreConnection` opens a new one.
+ * What a store provides: a way to open one connection, and the calls on it. `Pool` decides when to do either.
  *
  * @module
  */
 
+import type { Socket } from "node:net";
+import { setTimeout } from "node:timers";
 import type { Witness } from "../../host/witness.ts";
 import type { TableOptions } from "./table_options.ts";
 import type { StoreUrl } from "./store_url.ts";
 
-/** One client, and the witness on it. Its idle sockets do not keep the process alive. */
-export interface Link {
-  readonly witness: Witness;
-  /** Settles once the client takes calls, or has failed to connect. */
-  readonly ready?: Promise<unknown>;
-  /** Whether the client has lost its connection for good. A pool never has. */
-  isLost?(): boolean;
+/** The calls on one connection. None writes after its signal has aborted, or rejects while the server works on it. */
+export interface Link extends Pick<Witness, "read" | "swap"> {
+  /** How many calls it takes together, if more than one. */
+  readonly batchSize?: number;
   /** Whether the witness has yet to create its table, which its first read does. */
   lacksTable?(signal: AbortSignal): Promise<boolean>;
-  close(): unknown;
 }
 
-/** Opens a client. The options are validated. */
-export type Connect = (url: StoreUrl, options: TableOptions) => Link;
+/** What a connection knows of its owner. */
+export interface Owner {
+  /** Aborts when the connection must close, also during or after a failed login. */
+  readonly closed: AbortSignal;
+  /** Says that the connection has ended by itself. */
+  onLost(): void;
+  /** Each member logs each message once. */
+  warn(message: string): void;
+}
+
+/** Opens the connections of one store object. */
+export interface Connector {
+  open(owner: Owner): Link | Promise<Link>;
+  /** Whether an idle connection keeps the process alive. */
+  readonly holdsProcess?: boolean;
+  /** Returns a warning for the start of a member, if there is one. */
+  advice?(): string | undefined | Promise<string | undefined>;
+}
+
+/** Returns the connector for a URL. The options are validated. */
+export type Connect = (url: StoreUrl, options: TableOptions) => Connector;
 
 /** A client that reports its failures as events. */
 export interface Emitter {
-  on(event: "error", listener: (error: unknown) => void): unknown;
+  on(event: string, listener: (error: unknown) => void): unknown;
+}
+
+/** A call has had no effect because of another session's lock, and can be repeated. */
+export class LockedError extends Error {
+  constructor(options?: ErrorOptions) {
+    super("another transaction has locked the record or its table; commit it, or roll it back", options);
+  }
 }
 
 /** How long a client may take to connect, in ms. */
 export const CONNECTING_TIME = 5000;
+/** How long the server may work on a statement, in ms. It has stopped before the pool gives up on the connection. */
+export const STATEMENT_TIME = 5000;
+/** How long a driver has to say goodbye to its server, in ms. */
+export const CLOSING_TIME = 25;
 
 /** A client without an error listener ends the process when its server restarts. The next call reports the failure. */
 export function ignore(): void {}
+
+/** Drivers wait for the server to close, which a silent one never does. An application's own socket may be any stream. */
+export function destroySoon(socket: Partial<Socket> | undefined): void {
+  setTimeout(() => socket?.on?.("error", ignore).destroy(), CLOSING_TIME).unref();
+}
+
+/** Returns the warning for a witness that has to use the application's connections. */
+export function sharingWarning(why: string, remedy = "Pass the store's URL instead of the client"): string {
+  return `The witness shares its connections with the application, because ${why}. A long queue, a silent connection ` +
+    `or a failover can then end a lease or a job. ${remedy}.`;
+}

@@ -1,149 +1,176 @@
 /**
- * A witness whose client the library opens from a URL.
+ * The witness of every store, for a URL and for the application's client alike. It stands between the members and the pool.
  *
  * @module
  */
 
-import { DEFAULTS } from "../../base/limits.ts";
+import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
+import { onAbort } from "../../base/abort.ts";
+import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { WarningLimit } from "../../base/rate_limit.ts";
+import { describeFailure, termsOf } from "../../base/store_calls.ts";
 import { sleep } from "../../base/waits.ts";
-import { attachOf, withAttach } from "../../host/seams.ts";
+import { JOIN_STORE, type StoreUser, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { warnOfKillTimeout } from "../pm2.ts";
-import type { TableOptions } from "./table_options.ts";
-import { Usage } from "./usage.ts";
-import { storeFailure } from "./failures.ts";
+import type { Call } from "./call_queue.ts";
+import { isDeniedBy, storeFailure, withoutLogin } from "./failures.ts";
 import { STORE_KINDS } from "./kinds.ts";
-import { type Connect, ignore, type Link } from "./link.ts";
+import { CLOSING_TIME, type Connector, ignore, type Link } from "./link.ts";
+import { Pool } from "./pool.ts";
 import type { StoreUrl } from "./store_url.ts";
 
-/** How long a client has to say goodbye to its server, in ms. */
-const CLOSING_TIME = 250;
-/** A call is overdue after this share of the member's `timeout`. The member repeats it after a whole one. */
-const OVERDUE_SHARE = 1 / 2;
-/** How long an unused client stays open, in ms. It outlasts the pause between a voter's reads. */
-const IDLE_TIME = 60_000;
+const HOLDING_INTERVAL = 3_600_000;
+const UNHELD_CLOCK: Clock = {
+  ...SYSTEM_CLOCK,
+  after(ms, run): () => void {
+    const timer = setTimeout(run, ms).unref();
+    return () => clearTimeout(timer);
+  },
+};
 
-/**
- * Connects at the first call, and again after every failed, aborted or overdue one. That one rule covers a store that is
- * down at the start, a restart, a connection that hangs, and a name that has moved to a new primary. Errors name the
- * server, and never the password.
- */
+/** Connects at the first call, and closes after the last member. With a URL, errors name the server. */
 export class StoreConnection implements Witness {
-  /** As for the link's witness, which does not exist before the first call. */
   readonly patient: boolean;
   readonly adaptiveOutage = true;
-  readonly #url: StoreUrl;
-  readonly #load: () => Connect | Promise<Connect>;
-  readonly #options: TableOptions;
-  readonly #now: () => number;
-  /** The open links, each with its unanswered calls. */
-  readonly #calls = new Map<Link, Set<{ readonly start: number }>>();
-  readonly #usage = new Usage(IDLE_TIME, () => void this.close());
-  /** When each link last answered. */
-  readonly #answeredAt = new WeakMap<Link, number>();
-  /** The link for new calls. */
-  #link: Link | undefined;
-  #connect: Connect | undefined;
+  readonly #store: StoreUrl | Pick<StoreUrl, "kind">;
+  readonly #load: () => Connector | Promise<Connector>;
+  readonly #clock: Clock;
+  /** The members that have not closed, and when each may hear of a refusal again. */
+  readonly #members = new Map<StoreUser, WarningLimit>();
+  readonly #warnings = new Set<string>();
+  #loaded: { readonly connector: Connector; readonly pool: Pool } | undefined;
+  #calls = 0;
+  /** Keeps the process alive during calls, because the sockets do not. */
+  #hold: ReturnType<typeof setInterval> | undefined;
+  /** Whether the last member has closed during a call. */
+  #isDeserted = false;
 
-  /** `load` is called when a member or a call first needs the driver. The options are validated. */
+  /** `load` is called when a member or a call first needs the driver. */
   constructor(
-    url: StoreUrl,
-    load: () => Connect | Promise<Connect>,
-    options: TableOptions,
-    now: () => number = () => performance.now(),
+    store: StoreUrl | Pick<StoreUrl, "kind">,
+    load: () => Connector | Promise<Connector>,
+    clock: Clock = UNHELD_CLOCK,
   ) {
-    this.patient = STORE_KINDS[url.kind].isPatient ?? false;
-    this.#url = url;
+    this.patient = STORE_KINDS[store.kind].isPatient ?? false;
+    this.#store = store;
     this.#load = load;
-    this.#options = options;
-    this.#now = now;
-    withAttach(this, async (attachment) => {
-      this.#connect ??= await load();
-      warnOfKillTimeout(attachment);
-      const member = this.#usage.join(attachment);
-      const link = this.#link;
-      link?.ready?.then(() => attachOf(link.witness)?.(member)).catch(ignore);
+    this.#clock = clock;
+    withAttach(this, async (member) => {
+      await this[JOIN_STORE](member);
+      warnOfKillTimeout(member);
     });
   }
 
-  read(key: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#call(signal, ({ witness }) => witness.read(key, signal));
-  }
+  // These two are own properties, so that an application can spread the witness into another.
+  read: Witness["read"] = (key, signal) => this.#call("read", key, signal, (link) => link.read(key, signal));
 
-  swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
-    return this.#call(signal, ({ witness }) => witness.swap(key, expected, next, signal));
-  }
+  swap: Witness["swap"] = (key, expected, next, signal) =>
+    this.#call("swap", key, signal, (link) => link.swap(key, expected, next, signal));
 
   /** Reads without creating a table. */
   peek(key: string, signal: AbortSignal): Promise<string | undefined> {
     return this.#call(
+      "read",
+      key,
       signal,
-      async (link) => await link.lacksTable?.(signal) ? undefined : link.witness.read(key, signal),
+      async (link) => await link.lacksTable?.(signal) ? undefined : link.read(key, signal),
     );
   }
 
-  /** Closes the clients. Never rejects, and does not wait for a server that hangs. */
+  /** Closes the connections. Never rejects, and does not wait for a server that hangs. */
   async close(): Promise<void> {
-    const over = new AbortController();
-    const closed = Promise.all([...this.#calls.keys()].map((link) => this.#drop(link)));
-    await Promise.race([closed, sleep(CLOSING_TIME, over.signal)]);
-    over.abort();
+    this.#loaded?.pool.close();
+    await sleep(CLOSING_TIME, []);
   }
 
-  async #call<Result>(signal: AbortSignal, call: (link: Link) => Promise<Result>): Promise<Result> {
-    const connect = this.#connect ??= await this.#load();
+  /** Counts a member as a user until it closes. */
+  async [JOIN_STORE](member: StoreUser): Promise<void> {
+    if (this.#members.has(member)) return;
+    this.#members.set(member, new WarningLimit());
+    this.#isDeserted = false;
+    onAbort(member.signal, () => {
+      this.#members.delete(member);
+      this.#isDeserted = this.#members.size === 0;
+      this.#rest();
+    });
+    for (const warning of this.#warnings) member.warn(warning);
+    if (this.#loaded === undefined) await this.#start();
+    const advice = await this.#loaded!.connector.advice?.();
+    if (advice !== undefined) this.#warn(advice);
+  }
+
+  async #start(): Promise<void> {
+    const connector = await this.#load();
+    this.#loaded ??= {
+      connector,
+      pool: new Pool(connector, {
+        patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.keys()].map(({ timeout }) => timeout)),
+        hasMembers: () => this.#members.size > 0,
+        warn: (message) => this.#warn(message),
+        onFailure: (error) => this.#reportDenial(error),
+      }, this.#clock),
+    };
+  }
+
+  async #call<Result>(
+    action: Call["action"],
+    key: string,
+    signal: AbortSignal,
+    send: (link: Link) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#loaded === undefined) await this.#start();
     signal.throwIfAborted();
-    if (this.#link?.isLost?.()) void this.#drop(this.#link);
-    if (this.#link !== undefined && this.#isOverdue(this.#link)) this.#link = undefined;
+    const [{ pool }, terms] = [this.#loaded!, termsOf(signal)];
+    const lane = [...this.#members.keys()].some((each) => each.key === key) ? "voters" : terms?.priority ?? "job";
+    const call: Call = { action, key, lane, isSettled: false, run: () => Promise.resolve(), reject: ignore };
+    const answer = new Promise<Result>((resolve, reject) => {
+      call.run = (link) => (terms?.onSent?.(), send(link).then(resolve));
+      call.reject = (error) => {
+        call.isSettled = true;
+        pool.delete(call);
+        reject(error);
+      };
+    });
+    const callOff = onAbort(signal, () => call.reject(signal.reason));
+    // A member repeats a late call for the voters' record by itself, so those would pile up without their deadline.
+    const resumeDeadline = lane === "voters" ? undefined : terms?.suspendDeadline();
+    if (this.#calls++ === 0) this.#hold = setInterval(ignore, HOLDING_INTERVAL);
     try {
-      return await this.#callOn(this.#link ??= this.#open(connect), signal, call);
+      pool.add(call);
+      return await answer;
     } catch (error) {
-      throw storeFailure(this.#url, error);
-    }
-  }
-
-  async #callOn<Result>(link: Link, signal: AbortSignal, call: (link: Link) => Promise<Result>): Promise<Result> {
-    // Nothing is sent while the caller is still making calls, so that time is not the server's.
-    const pending = { start: Infinity };
-    queueMicrotask(() => pending.start = this.#now());
-    const calls = this.#calls.get(link) ?? new Set();
-    this.#calls.set(link, calls.add(pending));
-    try {
-      const result = await this.#usage.during(signal, () => Promise.resolve(link.ready).then(() => call(link)));
-      this.#answeredAt.set(link, this.#now());
-      return result;
-    } catch (error) {
-      if (link === this.#link) this.#link = undefined;
-      throw error;
+      throw this.#failure(error);
     } finally {
-      calls.delete(pending);
-      // A former link stays open for its other calls: the server may only be slow, and one may be a last write.
-      if (link !== this.#link && calls.size === 0) void this.#drop(link);
+      callOff();
+      resumeDeadline?.();
+      this.#calls--;
+      this.#rest();
     }
   }
 
-  #isOverdue(link: Link): boolean {
-    const timeouts = [...this.#usage.members].map(({ timeout }) => timeout);
-    const limit = this.#now() - OVERDUE_SHARE * (timeouts.length === 0 ? DEFAULTS.timeout : Math.min(...timeouts));
-    const [oldest] = this.#calls.get(link) ?? [];
-    // A link that still answers only has a queue, and further clients would make its server slower.
-    return oldest !== undefined && Math.max(oldest.start, this.#answeredAt.get(link) ?? -Infinity) <= limit;
+  #rest(): void {
+    if (this.#calls > 0) return;
+    clearInterval(this.#hold);
+    if (this.#isDeserted) this.#loaded?.pool.close();
+    this.#isDeserted = false;
   }
 
-  #open(connect: Connect): Link {
-    const link = connect(this.#url, this.#options);
-    const members = [...this.#usage.members];
-    const attach = (): Promise<unknown> => Promise.all(members.map((member) => attachOf(link.witness)?.(member)));
-    return { ...link, ready: Promise.resolve(link.ready).then(attach) };
+  #failure(error: unknown): unknown {
+    return "host" in this.#store ? storeFailure(this.#store, error) : withoutLogin(error);
   }
 
-  async #drop(link: Link): Promise<void> {
-    if (link === this.#link) this.#link = undefined;
-    if (!this.#calls.delete(link)) return;
-    try {
-      await link.close();
-    } catch {
-      // It has already ended.
+  #warn(message: string): void {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    for (const member of this.#members.keys()) member.warn(message);
+  }
+
+  #reportDenial(error: unknown): void {
+    if (!isDeniedBy(STORE_KINDS[this.#store.kind], error)) return;
+    for (const [member, limit] of this.#members) {
+      if (limit.allows(this.#clock.now())) member.onDenial?.(describeFailure(this.#failure(error)));
     }
   }
 }

@@ -6,20 +6,16 @@
 
 import { describe } from "../../base/errors.ts";
 import { sleep } from "../../base/waits.ts";
-import { withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
-import { CallQueue, type JobSlots } from "../connection/call_queue.ts";
+import type { Link } from "../connection/link.ts";
 import type { DenoKvClient } from "./client.ts";
 
 const KV_NAMESPACE = "democracy";
 /** Deno KV takes 2048 bytes, with the namespace and its own encoding. */
 const LONGEST_KV_KEY = 2000;
 /** How long a locked file is tried, and the longest pause between two attempts, in ms. */
-const KV_LOCK = { patience: 10_000, pause: 50 };
+const KV_LOCK = { patience: 9000, pause: 50 };
 /** No remote client repeats a request sooner than this many ms after the first. */
 const KV_RESEND_PAUSE = 200;
-/** A file serves its calls in order. A remote client opens a connection for each, and repeats it until it is answered. */
-const KV_SLOTS: JobSlots = { count: 16, patience: 300_000 };
 const KV_ENCODER = new TextEncoder();
 const KV_DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -29,21 +25,13 @@ interface TextEntry {
   readonly versionstamp: string | null;
 }
 
-/** Returns the queue for the calls to one database. */
-export function kvQueue(): CallQueue {
-  return new CallQueue("Deno KV", KV_SLOTS);
-}
-
-/** Returns the two calls of a witness on the database that `database` gives. */
-export function entryWitness(database: () => Promise<DenoKvClient>, queue: CallQueue = kvQueue()): Witness {
-  const run = <Value>(key: string, signal: AbortSignal, call: (kv: DenoKvClient) => Promise<Value>): Promise<Value> =>
-    queue.run(key, signal, () => whenUnlocked(signal, () => database().then(call)));
-  const witness: Witness = {
-    adaptiveOutage: true,
-    read: (key, signal) => run(key, signal, async (kv) => (await readEntry(kv, key)).text),
-    swap: (key, expected, next, signal) => run(key, signal, (kv) => swapEntry(kv, key, expected, next, signal)),
+/** Returns the calls on the database that `database` gives. */
+export function entryLink(database: () => DenoKvClient | Promise<DenoKvClient>): Link {
+  return {
+    read: (key, signal) => whenUnlocked(signal, async () => (await readEntry(await database(), key)).text),
+    swap: (key, expected, next, signal) =>
+      whenUnlocked(signal, async () => swapEntry(await database(), key, expected, next, signal)),
   };
-  return withAttach(witness, (member) => Promise.resolve(queue.attach(member)));
 }
 
 /** Repeats an attempt that another process's write has made fail. SQLite has then changed nothing. */

@@ -7,7 +7,7 @@
 import { WitnessError } from "../../base/errors.ts";
 import { hasMethods } from "../clients.ts";
 import type { StoreKind } from "../connection/kind.ts";
-import { type KvDriver, kvLink } from "./link.ts";
+import { kvConnector, type KvDriver } from "./link.ts";
 import { KV_SCHEME, KV_TOKEN_VARIABLE, kvUrlIn } from "./location.ts";
 
 /** Deno KV, through Deno itself or the package `@deno/kv`. */
@@ -26,7 +26,7 @@ export const DENO_KV_KIND: StoreKind = {
     );
   },
   readUrl: kvUrlIn,
-  through: (driver) => hasMethods(driver, "openKv") ? (url) => kvLink(driver as KvDriver, url) : undefined,
+  through: (driver) => hasMethods(driver, "openKv") ? (url) => kvConnector(driver as KvDriver, url) : undefined,
   isDenial: ({ name, message }) => name === "NotCapable" || message.includes(KV_TOKEN_VARIABLE),
   remedy: (_, reason) =>
     reason.includes("unable to open database file") ? "its directory must exist, and be writable" : undefined,

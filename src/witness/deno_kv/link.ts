@@ -7,13 +7,12 @@
 import { statSync } from "node:fs";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
-import type { CallQueue } from "../connection/call_queue.ts";
-import { CONNECTING_TIME, type Link } from "../connection/link.ts";
+import { CONNECTING_TIME, type Connector, ignore } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
-import { entryWitness, kvQueue, whenUnlocked } from "./entries.ts";
+import { entryLink, whenUnlocked } from "./entries.ts";
 import { KV_TOKEN_VARIABLE } from "./location.ts";
-import { fileRisk, warningOf } from "./sharing.ts";
+import { fileRisk } from "./sharing.ts";
 
 type OpenKv = DenoKvClient & { close(): void };
 
@@ -22,29 +21,28 @@ export interface KvDriver {
   openKv(location: string, options: { maxRetries: number; fetcher: typeof fetch }): Promise<OpenKv>;
 }
 
-/** Deno's remote client repeats a call until the server answers, even once closed. So a witness's links count together. */
-const QUEUES_BY_KV_URL = new WeakMap<StoreUrl, CallQueue>();
-
-/** Opens the database at the first call, because that creates a missing file. */
-export function kvLink(driver: KvDriver, url: StoreUrl): Link {
-  const closed = new AbortController();
-  const queue = QUEUES_BY_KV_URL.get(url) ?? kvQueue();
-  QUEUES_BY_KV_URL.set(url, queue);
-  let opened: Promise<OpenKv> | undefined;
-  const witness = entryWitness(() => opened ??= openDatabase(driver, url, closed.signal), queue);
+/** A connection opens the database at its first call, because that creates a missing file. */
+export function kvConnector(driver: KvDriver, url: StoreUrl): Connector {
   const isFile = url.scheme === "file";
   return {
-    witness: isFile ? warningOf(witness, () => fileRisk(url.database)) : witness,
-    lacksTable: () => Promise.resolve(isFile && statSync(url.database, { throwIfNoEntry: false }) === undefined),
-    async close(): Promise<void> {
-      closed.abort();
-      (await opened)?.close();
+    advice: () => isFile ? fileRisk(url.database) : undefined,
+    async open({ closed, onLost }) {
+      if (!isFile) await checkServer(url.database, closed);
+      let opened: Promise<OpenKv> | undefined;
+      onAbort(closed, () => void opened?.then((kv) => kv.close()).catch(ignore));
+      const fail = (error: unknown): never => {
+        onLost();
+        throw error;
+      };
+      return {
+        ...entryLink(() => opened ??= openDatabase(driver, url, closed).catch(fail)),
+        lacksTable: () => Promise.resolve(isFile && statSync(url.database, { throwIfNoEntry: false }) === undefined),
+      };
     },
   };
 }
 
-async function openDatabase(driver: KvDriver, { scheme, database }: StoreUrl, signal: AbortSignal): Promise<OpenKv> {
-  if (scheme !== "file") await checkServer(database, signal);
+async function openDatabase(driver: KvDriver, { database }: StoreUrl, signal: AbortSignal): Promise<OpenKv> {
   const fetcher: typeof fetch = (input, init) => fetch(input, { ...init, signal });
   try {
     return await whenUnlocked(signal, () => driver.openKv(database, { maxRetries: 0, fetcher }));

@@ -7,8 +7,6 @@
 import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { isGranted, optional } from "../../base/permission.ts";
-import { attachOf, withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";
 import type { DenoKvClient } from "./client.ts";
@@ -18,16 +16,6 @@ const NETWORK_TYPES = [0x6969, 0xff534d42, 0xfe534d42, 0x00c36400];
 /** Where `Deno.openKv()` puts a database without a path. */
 const DEFAULT_KV_FILE = /\/location_data\/[\da-f]+\/kv\.sqlite3$/u;
 const SHARED_KV = "Use a KV Connect server, or a file on a volume that all containers of one machine share";
-
-/** Returns the witness, changed so that each member warns of what `risk` finds. */
-export function warningOf(witness: Witness, risk: () => string | undefined | Promise<string | undefined>): Witness {
-  const attach = attachOf(witness);
-  return withAttach(witness, async (member) => {
-    await attach?.(member);
-    const warning = await risk();
-    if (warning !== undefined) member.warn(warning);
-  });
-}
 
 /** Says why a file may give two leaders, if there is a sign of that. */
 export async function fileRisk(

@@ -1,14 +1,13 @@
 /**
- * Builds the witness on a client of the application.
+ * Connects with the settings of the application's client, or else through that client.
  *
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
-import { type Attachment, attachOf, withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
-import { clientError, hasMethods } from "../clients.ts";
-import { collectionWitness, type MongodbDatabase } from "./collection.ts";
+import { clientError, driverClassOf, hasMethods } from "../clients.ts";
+import { type Connector, sharingWarning } from "../connection/link.ts";
+import { Documents, type MongodbDatabase } from "./collection.ts";
+import { MONGODB_LIMITS, mongodbConnector, type MongodbDriver } from "./link.ts";
 import { checkDatabaseName } from "./names.ts";
 
 export type { MongodbDatabase };
@@ -24,13 +23,6 @@ export interface MongodbClient {
   db(name?: string): MongodbDatabase;
 }
 
-type CheckOutListener = (event: { readonly durationMS?: number }) => void;
-
-interface PoolEvents {
-  on(event: "connectionCheckedOut", listener: CheckOutListener): unknown;
-  off(event: "connectionCheckedOut", listener: CheckOutListener): unknown;
-}
-
 /** Returns the client of Mongoose's connection, or anything else as it is. Throws a TypeError if there is none yet. */
 export function withoutMongoose(
   given: MongodbClient | MongodbDatabase | { getClient(): MongodbClient },
@@ -41,8 +33,8 @@ export function withoutMongoose(
   throw new TypeError("mongodb() takes Mongoose's connection only once it is open; await mongoose.connect() first");
 }
 
-/** Returns the witness on a client or a database. Throws a TypeError or RangeError if that cannot hold the records. */
-export function clientWitness(given: MongodbClient | MongodbDatabase, name?: string, collection?: string): Witness {
+/** Returns the way to load the connector of a client or a database. Throws a TypeError or RangeError if that cannot hold the records. */
+export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: string, table?: string): () => Connector {
   const isClient = hasMethods(given, "db");
   if (!isClient && !(hasMethods(given, "command") && "databaseName" in given)) {
     throw clientError("mongodb", "a MongoClient, a Db or Mongoose's connection", given);
@@ -54,27 +46,28 @@ export function clientWitness(given: MongodbClient | MongodbDatabase, name?: str
     );
   }
   checkDatabaseName("database", database.databaseName);
-  const witness = collectionWitness(database, collection);
-  const attach = attachOf(witness);
-  const client: unknown = isClient ? given : Reflect.get(given, "client");
-  return withAttach(witness, async (member) => {
-    if (hasMethods(client, "on", "off")) watchPool(client as PoolEvents, member);
-    await attach?.(member);
-  });
+  const client = Object(isClient ? given : Reflect.get(given, "client"));
+  const MongoClient = driverClassOf<MongodbDriver["MongoClient"]>(client, "startSession");
+  // Closing a copy would also close the encrypter that the two share.
+  if (MongoClient === undefined || optionsOf(client) === undefined || client.options.autoEncryption) {
+    const advice = (): string => sharingWarning("it cannot copy this kind of client");
+    return () => ({ open: () => new Documents(database, table), advice });
+  }
+  return () =>
+    mongodbConnector(() => {
+      // The constructor does not take parsed options, so they replace those of this placeholder.
+      const copy = new MongoClient("mongodb://placeholder.invalid");
+      const [from, to] = [optionsOf(client)!, optionsOf(copy)!];
+      for (const key of Reflect.ownKeys(from)) Reflect.set(to, key, Reflect.get(from, key));
+      const pool = { maxPoolSize: 1, minPoolSize: 0, timeoutMS: undefined };
+      Object.assign(to, MONGODB_LIMITS, pool, { hosts: [...from.hosts] });
+      return copy;
+    }, { schema: database.databaseName, table });
 }
 
-/** Warns once of a wait for a connection that takes half of the member's `timeout`. */
-function watchPool(client: PoolEvents, { timeout, signal, warn }: Attachment): void {
-  const stop = (): void => void client.off("connectionCheckedOut", listener);
-  const listener: CheckOutListener = ({ durationMS = 0 }) => {
-    if (durationMS < timeout / 2) return;
-    stop();
-    warn(
-      `An operation waited ${Math.round(durationMS)} ms for a connection of the MongoClient that the witness shares ` +
-        "with the application. A long queue can end a lease or a job. Pass mongodb() the database's URL, which gives " +
-        "it a client of its own.",
-    );
-  };
-  client.on("connectionCheckedOut", listener);
-  onAbort(signal, stop);
+/** Returns the parsed options by which a client connects. Early releases of version 6 keep them under a symbol. */
+function optionsOf(client: object): { readonly hosts: readonly unknown[] } | undefined {
+  const key = Reflect.ownKeys(client).find((each) => ["options", "Symbol(options)"].includes(String(each)));
+  const options = key && Reflect.get(client, key);
+  return Array.isArray(options?.hosts) && !Object.isFrozen(options) ? options : undefined;
 }

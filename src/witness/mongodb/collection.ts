@@ -5,9 +5,7 @@
  * @module
  */
 
-import { withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
-import { CallQueue, type JobSlots } from "../connection/call_queue.ts";
+import { type Link, STATEMENT_TIME } from "../connection/link.ts";
 
 /** The part of a `Db` of the package `mongodb` that the witness uses. */
 export interface MongodbDatabase {
@@ -47,39 +45,22 @@ export const MONGODB_CODES = {
   duplicateKey: 11_000,
 } as const;
 
-/** How long the server may work on a command, in ms. A primary without a majority would otherwise wait for ever. */
-export const COMMAND_TIME = 5000;
-
-const JOURNALED_MAJORITY = { w: "majority", j: true, wtimeout: COMMAND_TIME } as const;
+const JOURNALED_MAJORITY = { w: "majority", j: true, wtimeout: STATEMENT_TIME } as const;
 /** Asked for a majority, a standalone MongoDB 8.3 answers before its journal has the write, in spite of `j`. */
 const JOURNALED_ALONE = { w: 1, j: true } as const;
 /** Overrides a collection's default, which may ignore case or accents. */
 const EXACT_COLLATION = { locale: "simple" } as const;
 const DOCUMENT_ATTEMPTS = 3;
-/** Each call takes a connection, of which a client has 100 by default. */
-const MONGODB_SLOTS: JobSlots = { count: 32, patience: 2 * COMMAND_TIME };
-
-/** Returns the two calls of a witness. The names are validated. */
-export function collectionWitness(database: MongodbDatabase, name = "democracy_witness"): Witness {
-  const documents = new Documents(database, name);
-  const queue = new CallQueue("MongoDB", MONGODB_SLOTS);
-  const witness: Witness = {
-    adaptiveOutage: true,
-    read: (key, signal) => queue.run(key, signal, () => documents.read(key)),
-    swap: (key, expected, next, signal) => queue.run(key, signal, () => documents.swap(key, expected, next, signal)),
-  };
-  return withAttach(witness, (member) => Promise.resolve(queue.attach(member)));
-}
 
 /** One document `{ _id: KEY, text: TEXT }` for each key. */
-class Documents {
+export class Documents implements Link {
   readonly #database: MongodbDatabase;
   readonly #name: string;
   readonly #title: string;
   /** What the latest read has found. */
   #isStandalone: boolean | undefined;
 
-  constructor(database: MongodbDatabase, name: string) {
+  constructor(database: MongodbDatabase, name = "democracy_witness") {
     this.#database = database;
     this.#name = name;
     this.#title = `the collection ${database.databaseName}.${name}`;
@@ -167,7 +148,7 @@ class Documents {
 
   async #run(command: Record<string, unknown>): Promise<Reply> {
     try {
-      const bounded = { ...command, maxTimeMS: COMMAND_TIME };
+      const bounded = { ...command, maxTimeMS: STATEMENT_TIME };
       return await this.#database.command(bounded, { readPreference: "primary" }) as Reply;
     } catch (cause) {
       if (Object(cause).code !== MONGODB_CODES.unauthorized) throw cause;

@@ -5,8 +5,9 @@
  */
 
 import { connect, type Socket } from "node:net";
-import { clientError, hasMethods } from "../clients.ts";
-import { CONNECTING_TIME, ignore } from "../connection/link.ts";
+import { onAbort } from "../../base/abort.ts";
+import { clientError, driverClassOf, hasMethods } from "../clients.ts";
+import { CONNECTING_TIME, destroySoon, ignore, type Owner } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import { bareHost } from "../connection/tls.ts";
 import { mysqlTls } from "./url.ts";
@@ -28,11 +29,10 @@ export interface MysqlDriver {
 export interface MysqlSession {
   /** Resolves with the rows as arrays, or with the header of a write. */
   query(sql: string): Promise<unknown>;
-  close(): void;
 }
 
-/** Connects. `onLost` is called if the connection ends by itself. */
-export type OpenSession = (onLost: () => void) => Promise<MysqlSession>;
+/** Connects. */
+export type OpenSession = (owner: Owner) => Promise<MysqlSession>;
 
 interface DriverConnection {
   readonly stream: Partial<Socket>;
@@ -43,6 +43,7 @@ interface DriverConnection {
 }
 
 interface DriverPool {
+  readonly _allConnections?: { get(index: number): DriverConnection | undefined };
   getConnection(done: (error: unknown, connection: DriverConnection) => void): void;
   end(done: () => void): void;
 }
@@ -71,7 +72,7 @@ export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession 
     // The driver gives TLS no name for an IP address, whose certificate would then be checked against "localhost".
     return isSocket ? socket : Object.assign(socket, { _host: host });
   };
-  return async (onLost) => {
+  return async (owner) => {
     const pool = driver.createPool({
       ...SESSION_SETTINGS,
       ...isSocket ? { socketPath: host } : { host, port },
@@ -85,7 +86,7 @@ export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession 
       ssl: mysqlTls(url),
       connectionLimit: 1,
     });
-    return await sessionInPool(pool.pool ?? pool, onLost);
+    return await sessionInPool(pool.pool ?? pool, owner);
   };
 }
 
@@ -95,8 +96,8 @@ export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession 
  */
 export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl; readonly open: OpenSession } {
   const core = Object(Object(client).connection ?? Object(client).pool ?? client);
-  const Pool = driverClassOf<DriverPool>(core, "releaseConnection");
-  const Connection = driverClassOf<DriverConnection>(core, "addCommand");
+  const Pool = driverClassOf<DriverClass<DriverPool>>(core, "releaseConnection");
+  const Connection = driverClassOf<DriverClass<DriverConnection>>(core, "addCommand");
   const config = Pool === undefined ? Connection && core.config : core.config?.connectionConfig;
   if (config === undefined || !hasMethods(core, "execute")) {
     throw clientError("mysql", 'or a pool or connection of the package "mysql2"', client);
@@ -106,16 +107,16 @@ export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl
   }
   // A later changeUser() must not move the records to another database.
   const { host, port, socketPath, database } = config;
-  const open: OpenSession = async (onLost) => {
+  const open: OpenSession = async (owner) => {
     const copy = Object.create(Object.getPrototypeOf(config), Object.getOwnPropertyDescriptors(config));
     Object.assign(copy, SESSION_SETTINGS, { database, pool: undefined });
     if (Pool !== undefined) {
-      return await sessionInPool(new Pool({ config: { connectionConfig: copy, connectionLimit: 1 } }), onLost);
+      return await sessionInPool(new Pool({ config: { connectionConfig: copy, connectionLimit: 1 } }), owner);
     }
     const connection = new Connection!({ config: copy });
-    connection.on("error", ignore);
+    closeWith(owner, connection, connection);
     await new Promise<void>((resolve, reject) => connection.connect((error) => error ? reject(error) : resolve()));
-    return sessionOn(connection, connection, onLost);
+    return sessionOn(connection, owner);
   };
   const url: StoreUrl = {
     kind: "mysql",
@@ -130,30 +131,30 @@ export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl
   return { url, open };
 }
 
-/** Finds the driver's own class, because the constructor of a subclass may take anything. */
-function driverClassOf<Instance>(value: object, method: string): DriverClass<Instance> | undefined {
-  const prototype = Object.getPrototypeOf(value);
-  if (prototype === null) return undefined;
-  return driverClassOf(prototype, method) ?? (Object.hasOwn(prototype, method) ? prototype.constructor : undefined);
-}
-
-function sessionInPool(pool: DriverPool, onLost: () => void): Promise<MysqlSession> {
+function sessionInPool(pool: DriverPool, owner: Owner): Promise<MysqlSession> {
   return new Promise((resolve, reject) => {
-    pool.getConnection((error, connection) => error ? reject(error) : resolve(sessionOn(connection, pool, onLost)));
+    pool.getConnection((error, connection) => error ? reject(error) : resolve(sessionOn(connection, owner)));
+    closeWith(owner, pool, pool._allConnections?.get(0));
   });
 }
 
-function sessionOn(connection: DriverConnection, owner: Pick<DriverPool, "end">, onLost: () => void): MysqlSession {
-  let isBusy = false;
+/** The driver's goodbye would wait behind a login or a statement that hangs. */
+function closeWith({ closed }: Owner, client: Pick<DriverPool, "end">, connection: DriverConnection | undefined): void {
+  connection?.on("error", ignore);
+  onAbort(closed, () => {
+    client.end(ignore);
+    destroySoon(connection?.stream);
+  });
+}
+
+function sessionOn(connection: DriverConnection, { onLost }: Owner): MysqlSession {
   connection.on("error", onLost);
   connection.on("end", onLost);
   connection.stream.unref?.();
   return {
     query: (sql) =>
       new Promise((resolve, reject) => {
-        isBusy = true;
         connection.query(sql, (error, result) => {
-          isBusy = false;
           if (!error) return resolve(result);
           // The driver attaches the statement, and a record may hold its cluster's key.
           Reflect.deleteProperty(Object(error), "sql");
@@ -161,10 +162,5 @@ function sessionOn(connection: DriverConnection, owner: Pick<DriverPool, "end">,
           reject(error);
         });
       }),
-    close(): void {
-      // The driver's goodbye would wait behind a statement that hangs.
-      if (isBusy) connection.stream.destroy?.();
-      else owner.end(ignore);
-    },
   };
 }

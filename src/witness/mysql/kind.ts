@@ -9,7 +9,7 @@ import { hasMethods } from "../clients.ts";
 import type { StoreKind } from "../connection/kind.ts";
 import { type CertificateParameters, certificateRemedy } from "../connection/tls_remedies.ts";
 import { type MysqlDriver, mysqlUrlSource } from "./driver.ts";
-import { mysqlLink, readMysqlTable } from "./table.ts";
+import { mysqlConnector, readMysqlTable } from "./table.ts";
 import { mysqlUrlIn } from "./url.ts";
 
 const MYSQL_DENIAL = /^ER_(?:\w*ACCESS_DENIED\w*|BAD_DB_ERROR|NO_DB_ERROR|HOST_NOT_PRIVILEGED)$/u;
@@ -32,7 +32,7 @@ export const MYSQL_KIND: StoreKind = {
   through(driver) {
     // The packages `mysql` and `mariadb` have a createPool too.
     if (!hasMethods(driver, "createPool", "clearParserCache")) return undefined;
-    return (url, options) => mysqlLink(mysqlUrlSource(driver as MysqlDriver, url), url.database, options);
+    return (url, options) => mysqlConnector(mysqlUrlSource(driver as MysqlDriver, url), url.database, options);
   },
   isDenial: (error) => MYSQL_DENIAL.test(codeOf(error) ?? ""),
   hidesSecret: (name, value) => name === "ssl" && /"(?:passphrase|key|pfx)"/u.test(value),

@@ -5,6 +5,7 @@
  */
 
 import { replyText } from "../clients.ts";
+import { STATEMENT_TIME } from "../connection/link.ts";
 import type { MysqlSession } from "./driver.ts";
 
 const MYSQL_VARIABLES = [
@@ -12,13 +13,15 @@ const MYSQL_VARIABLES = [
   "group_replication_group_name",
   "innodb_flush_log_at_trx_commit",
   "log_bin",
+  "max_execution_time",
+  "max_statement_time",
   "sync_binlog",
   "wsrep_on",
 ];
 
 /** The strict mode refuses what it would cut short. The time limits end the statements of abandoned calls. */
 const MYSQL_SESSION = "NAMES utf8mb4, autocommit = 1, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', " +
-  "sql_select_limit = 100, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10";
+  "sql_select_limit = 100, innodb_lock_wait_timeout = 1, lock_wait_timeout = 2";
 
 /** Sets up the session. Resolves with a warning for each setting that puts the records at risk. */
 export async function prepareSession(session: MysqlSession): Promise<string[]> {
@@ -31,6 +34,11 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
   // A replica would evaluate a write's test of read_only again, and skip the write.
   if (hasLog && settings.binlog_format === "STATEMENT") {
     throw new Error("binlog_format is STATEMENT, so replicas would miss the witness's writes; set it to ROW or MIXED");
+  }
+  // Only MariaDB has the second of these variables, and can refuse to wait for a row at all.
+  if ("max_execution_time" in settings) await session.query(`SET max_execution_time = ${STATEMENT_TIME}`);
+  else if ("max_statement_time" in settings) {
+    await session.query(`SET max_statement_time = ${STATEMENT_TIME / 1000}, innodb_lock_wait_timeout = 0`);
   }
   // With these, a node first applies all that its cluster has committed, and fails if it is cut off.
   if (settings.wsrep_on === "ON") await session.query("SET wsrep_sync_wait = 7, wsrep_dirty_reads = 0");

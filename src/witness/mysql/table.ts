@@ -6,16 +6,12 @@
  */
 
 import { Buffer } from "node:buffer";
-import { type Attachment, withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
 import { JOIN } from "../../base/checks.ts";
-import { CallQueue } from "../connection/call_queue.ts";
 import { replyText } from "../clients.ts";
 import type { TableOptions } from "../connection/table_options.ts";
-import type { Link } from "../connection/link.ts";
+import { type Connector, LockedError } from "../connection/link.ts";
 import type { MysqlSession, OpenSession } from "./driver.ts";
 import { prepareSession } from "./server.ts";
-import { MYSQL_SLOTS, MysqlSessions } from "./sessions.ts";
 
 /** Binary columns have no collation, which could ignore case or trailing blanks. */
 const MYSQL_COLUMNS = "(`key` VARBINARY(767) NOT NULL PRIMARY KEY, `value` BLOB NOT NULL) ENGINE=InnoDB";
@@ -35,6 +31,7 @@ const MYSQL_ERRNO = {
   noDatabase: [1049],
   noTable: [1049, 1146],
   denied: [1044, 1142, 1143],
+  locked: [1205],
   readOnly: [1290, 1792, 1836],
   /** The statement lost a race, and had no effect: a changed row, a duplicate, a deadlock or a cluster's conflict. */
   conflict: [1020, 1062, 1213, 3101],
@@ -47,48 +44,32 @@ export function readMysqlTable({ schema, table }: TableOptions): TableOptions {
   return { schema, table };
 }
 
-/** Returns a link that connects at its first call. `database` is that of the login, or empty. */
-export function mysqlLink(open: OpenSession, database: string, options: TableOptions): Link {
-  const table = new MysqlTable(options.schema ?? database, options.table ?? "democracy_witness");
-  const members = new Set<Attachment>();
-  let risks: readonly string[] = [];
-  const advise = ({ warn }: Attachment): void => risks.forEach((risk) => warn(risk));
-  const sessions = new MysqlSessions(async (onLost) => {
-    const session = await open(onLost);
-    try {
-      risks = await prepareSession(session);
-    } catch (error) {
-      session.close();
-      throw error;
-    }
-    members.forEach(advise);
-    return session;
-  });
-  const queue = new CallQueue("MySQL", MYSQL_SLOTS);
-  let created: Promise<void> | undefined;
-  const onTable = async <Value>(session: MysqlSession, work: (on: MysqlSession) => Promise<Value>): Promise<Value> => {
-    try {
-      await (created ??= table.ensure(session));
-      return await work(session);
-    } catch (error) {
-      throw await table.explained(session, error);
-    }
-  };
-  const run = <Value>(key: string, signal: AbortSignal, work: (on: MysqlSession) => Promise<Value>): Promise<Value> =>
-    queue.run(key, signal, () => sessions.run(signal, (session) => onTable(session, work)));
-  const witness: Witness = {
-    read: (key, signal) => run(key, signal, (session) => table.read(session, key)),
-    swap: (key, expected, next, signal) => run(key, signal, (session) => table.swap(session, key, expected, next)),
-  };
+/** Returns the connector whose statements run on what `open` gives. `database` is that of the login, or empty. */
+export function mysqlConnector(open: OpenSession, database: string, options: TableOptions): Connector {
   return {
-    witness: withAttach(witness, (member) => {
-      queue.attach(member);
-      members.add(member);
-      advise(member);
-      return Promise.resolve();
-    }),
-    lacksTable: (signal) => sessions.run(signal, async (session) => !await table.exists(session)),
-    close: () => sessions.close(),
+    async open(owner) {
+      const table = new MysqlTable(options.schema ?? database, options.table ?? "democracy_witness");
+      const session = await open(owner);
+      for (const risk of await prepareSession(session)) owner.warn(risk);
+      let hasTable = false;
+      const run = async <Value>(signal: AbortSignal, work: () => Promise<Value>): Promise<Value> => {
+        try {
+          if (!hasTable) await table.ensure(session);
+          hasTable = true;
+          signal.throwIfAborted();
+          return await work();
+        } catch (cause) {
+          if (hasErrno(cause, "locked")) throw new LockedError({ cause });
+          hasTable = false;
+          throw await table.explained(session, cause);
+        }
+      };
+      return {
+        read: (key, signal) => run(signal, () => table.read(session, key)),
+        swap: (key, expected, next, signal) => run(signal, () => table.swap(session, key, expected, next)),
+        lacksTable: async () => !await table.exists(session),
+      };
+    },
   };
 }
 

@@ -6,6 +6,7 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { clientError, hasMethods, replyText } from "../clients.ts";
+import type { Owner } from "../connection/link.ts";
 
 /** What {@linkcode PostgresClient} needs of a `Pool` or `Client` of the package `pg`. */
 export interface PgClient {
@@ -40,16 +41,20 @@ export type PostgresClient = PgClient | PostgresJsClient;
 /** The columns of one row. All are texts. */
 export type Row = readonly (string | undefined)[];
 
-/** Runs a statement as a transaction of its own, and returns its first row, if any. */
+/** Runs statements as a transaction of their own, and returns the first row of the last, if any. */
 export type Query = (text: string, values: string[], signal: AbortSignal) => Promise<Row | undefined>;
 
+/** Connects, and returns the way to run statements. */
+export type OpenQuery = (owner: Owner) => Query | Promise<Query>;
+
 interface Connection {
-  query(config: object): Promise<{ readonly rows: unknown }>;
+  query(config: object): Promise<{ readonly rows: unknown } | { readonly rows: unknown }[]>;
   getTransactionStatus?(): string | null;
   readonly connection?: { on(event: "readyForQuery", listener: (message: { status: string }) => void): unknown };
 }
 
-interface PooledConnection extends Connection {
+/** A connection that a pool of `pg` has lent. */
+export interface PooledConnection extends Connection {
   on(event: "error", listener: () => void): unknown;
   removeListener(event: "error", listener: () => void): unknown;
   release(isBroken: boolean): void;
@@ -60,14 +65,14 @@ const UNPARSED = { getTypeParser: () => (value: unknown): unknown => value };
 
 const transactionStatus = new WeakMap<Connection, string>();
 
-/** Returns the way to run statements through `client`, or throws a TypeError. */
-export function queryThrough(client: PostgresClient): Query {
+/** Returns the way to run statements through the application's client, or throws a TypeError. */
+export function sharedQueries(client: PostgresClient): OpenQuery {
   const flaw = flawOf(client);
   if (flaw !== undefined) {
     throw new TypeError(`postgres() cannot use ${flaw}. Pass the database's URL instead, and install the package "pg"`);
   }
   if (hasMethods(client, "unsafe")) {
-    if (hasMethods(client, "begin", "end")) return throughPostgresJs(client as PostgresJsClient);
+    if (hasMethods(client, "begin", "end")) return () => throughPostgresJs(client as PostgresJsClient);
     if (hasMethods(client, "savepoint") || hasMethods(client, "release")) {
       throw new TypeError(
         "postgres() takes a URL or the instance itself, not the sql of a transaction or a reserved connection",
@@ -75,9 +80,9 @@ export function queryThrough(client: PostgresClient): Query {
     }
   }
   if (hasMethods(client, "query", "connect")) {
-    if ("totalCount" in client) return throughPool(client as PgClient);
+    if ("totalCount" in client) return ({ closed }) => throughPool(client as PgClient, closed);
     if (hasMethods(client, "escapeLiteral")) {
-      return (text, values) => outsideTransaction(client as Connection, text, values);
+      return () => (text, values) => outsideTransaction(client as Connection, text, values);
     }
   }
   throw clientError("postgres", 'a Pool or Client of the package "pg", or an instance of "postgres"', client);
@@ -94,6 +99,11 @@ function flawOf(client: PostgresClient): string | undefined {
   return undefined;
 }
 
+/** Whether the row of a statement on records says that the server is a replica. */
+function isFromReplica(row: Row | undefined): boolean {
+  return row?.[0] === "true";
+}
+
 function firstRow(rows: unknown): Row | undefined {
   const [row] = rows as readonly unknown[];
   if (row === undefined) return undefined;
@@ -102,17 +112,21 @@ function firstRow(rows: unknown): Row | undefined {
 }
 
 /** `unsafe` only means that the statement is no template. It is not prepared, and `raw` bypasses the transforms. */
-function throughPostgresJs(sql: PostgresJsClient): Query {
-  return async (text, values) => firstRow(await sql.unsafe(text, values).raw());
+export function throughPostgresJs(sql: PostgresJsClient): Query {
+  return async (text, values) => {
+    const result = await sql.unsafe(text, values).raw() as unknown[];
+    // Several statements give a list of results.
+    return firstRow("command" in Object(result.at(-1)) ? result.at(-1) : result);
+  };
 }
 
 /** Unlike `pool.query`, this sends nothing after an abort, and frees the place of a connection that hangs. */
-function throughPool(pool: PgClient): Query {
+function throughPool(pool: PgClient, closed: AbortSignal): Query {
   return async (text, values, signal) => {
     const connection = await pool.connect() as PooledConnection;
-    if (signal.aborted) {
+    if (signal.aborted || closed.aborted) {
       connection.release(false);
-      throw signal.reason;
+      throw signal.reason ?? closed.reason;
     }
     let isReleased = false;
     const release = (isBroken: boolean): void => {
@@ -122,9 +136,10 @@ function throughPool(pool: PgClient): Query {
     const discard = (): void => release(true);
     // Without a listener, a lost connection would end the process.
     connection.on("error", discard);
-    const stopWatching = onAbort(signal, discard);
+    const stopWatching = onAbort(closed, discard);
     try {
       const row = await outsideTransaction(connection, text, values);
+      if (isFromReplica(row)) return row;
       connection.removeListener("error", discard);
       release(false);
       return row;
@@ -137,11 +152,15 @@ function throughPool(pool: PgClient): Query {
 }
 
 /** Checks afterwards too, because the application's BEGIN may have been ahead in the client's queue. */
-async function outsideTransaction(connection: Connection, text: string, values: string[]): Promise<Row | undefined> {
+export async function outsideTransaction(
+  connection: Connection,
+  text: string,
+  values: string[],
+): Promise<Row | undefined> {
   refuseTransaction(connection);
-  const { rows } = await connection.query({ text, values, rowMode: "array", types: UNPARSED });
+  const results = await connection.query({ text, values, rowMode: "array", types: UNPARSED });
   refuseTransaction(connection);
-  return firstRow(rows);
+  return firstRow([results].flat().at(-1)!.rows);
 }
 
 function refuseTransaction(connection: Connection): void {

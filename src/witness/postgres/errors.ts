@@ -17,6 +17,8 @@ export const SQLSTATE = {
   serialization: "40001",
   noPrivilege: "42501",
   noTable: "42P01",
+  noConnection: "53300",
+  locked: "55P03",
 } as const;
 
 const NEEDS_PRIMARY = "connect the witness to the primary, because a replica's answers can be out of date";

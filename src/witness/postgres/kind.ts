@@ -8,7 +8,8 @@ import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
 import { readTableOptions } from "../connection/table_options.ts";
 import type { StoreKind } from "../connection/kind.ts";
-import { isPostgresJs, type PgDriver, throughPg, throughPostgres } from "./links.ts";
+import { isPostgresJs } from "./postgres_js.ts";
+import { type PgDriver, throughPg, throughPostgres } from "./links.ts";
 import { serverUrlIn, type UrlForm } from "../connection/store_url.ts";
 import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 
@@ -32,6 +33,8 @@ const POSTGRES_URL: UrlForm = {
 
 /** A missing right, a refused login and an unknown database. */
 const DENIAL_CODES: readonly unknown[] = ["42501", "28000", "28P01", "3D000"];
+/** PgBouncer has one code for all its errors, and `pg` has none for a missing password. */
+const DENIAL_WORDS = /authentication failed|no such (?:database|user)|login rejected|password must be a/u;
 const DEMANDS_TLS = /no encryption|SSL off|(?:SSL|TLS)(?: connection)? (?:is )?required|connection is insecure/iu;
 const AUTHORITY_ONLY = "sslmode=verify-ca&uselibpqcompat=true&sslrootcert=FILE";
 
@@ -49,12 +52,13 @@ export const POSTGRES_KIND: StoreKind = {
     if (hasMethods(driver, "Pool")) return throughPg(driver as PgDriver);
     return isPostgresJs(driver) ? throughPostgres(driver) : undefined;
   },
-  isDenial: (error) => DENIAL_CODES.includes(codeOf(error)),
+  isDenial: (error) => DENIAL_CODES.includes(codeOf(error)) || DENIAL_WORDS.test(error.message),
   remedy: (_, reason) =>
     certificateRemedy(reason, { ...SSL_PARAMETERS, authorityOnly: AUTHORITY_ONLY }) ?? postgresRemedy(reason),
 };
 
 function postgresRemedy(reason: string): string | undefined {
+  if (/password must be a/u.test(reason)) return "the server wants a password, so put it into the URL or PGPASSWORD";
   if (NO_TLS.test(reason)) return "if the server has no TLS, set sslmode=disable in the URL";
   if (DEMANDS_TLS.test(reason)) return "if the server demands TLS, set sslmode=verify-full in the URL";
   if (/unrecognized configuration parameter|unsupported startup parameter/u.test(reason)) {

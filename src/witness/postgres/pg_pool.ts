@@ -1,21 +1,20 @@
 /**
- * Reads the queue of a `Pool` of the package `pg`, and makes a spare from its options.
+ * Opens one connection of the package `pg`. A pool of one does that, because it runs the hooks among its options.
  *
  * @module
  */
 
-import type { PgClient } from "./client.ts";
-import { CONNECTING_TIME, ignore } from "../connection/link.ts";
-import type { SpareClient } from "./spare.ts";
+import type { Socket } from "node:net";
+import { onAbort } from "../../base/abort.ts";
+import { driverClassOf } from "../clients.ts";
+import { CONNECTING_TIME, destroySoon, ignore, type Owner } from "../connection/link.ts";
+import { outsideTransaction, type PgClient, type PooledConnection, type Query } from "./client.ts";
 
 /** A real pool. */
 export interface PgPool extends PgClient {
   readonly options: { readonly max: number; readonly password?: unknown };
   readonly Client: { readonly prototype: object };
-  readonly totalCount: number;
-  readonly idleCount: number;
-  readonly waitingCount: number;
-  readonly ending: boolean;
+  readonly _clients?: readonly { readonly connection?: { readonly stream?: Socket } }[];
   on(event: string, listener: (...values: unknown[]) => void): unknown;
   emit(event: string, ...values: unknown[]): unknown;
   end(): Promise<void>;
@@ -26,41 +25,48 @@ type PoolClass = new (options: object, Client: unknown) => PgPool;
 /** Their listeners may prepare a connection, as by setting a role, or count connections. */
 const POOL_EVENTS = ["connect", "acquire", "release", "remove"];
 
-/** Whether a spare would be like the pool's own connections. A replaced `connect` or `newClient` may do anything to those. */
+/** Whether a copy would be like the pool's own connections. A replaced `connect` or `newClient` may do anything to those. */
 export function isPgPool(client: unknown): client is PgPool {
   const { connect, newClient, options, Client } = Object(client);
-  const base = poolClassOf(client);
+  const base = driverClassOf<PoolClass>(client, "newClient");
   return base !== undefined && base.prototype.connect === connect && base.prototype.newClient === newClient &&
     typeof options?.max === "number" &&
     typeof Client?.prototype?.unref === "function";
 }
 
-/** Whether a statement would have to wait for the application's. A pool that has ended refuses it instead. */
-export function isFull({ options, totalCount, idleCount, waitingCount, ending }: PgPool): boolean {
-  return !ending && waitingCount >= idleCount + options.max - totalCount;
+/** The options of a pool that keeps one connection, and lets the process end. */
+export const POOL_OF_ONE = {
+  max: 1,
+  min: 0,
+  connectionTimeoutMillis: CONNECTING_TIME,
+  idleTimeoutMillis: 0,
+  maxUses: Infinity,
+  maxLifetimeSeconds: 0,
+  allowExitOnIdle: true,
+} as const;
+
+/** Connects a new pool that has those options. */
+export async function openPgPool(pool: PgPool, { closed, onLost }: Owner): Promise<Query> {
+  pool.on("error", ignore);
+  const connecting = pool.connect();
+  // The pool forgets a client whose login fails, and leaves its socket open.
+  const [first] = pool._clients ?? [];
+  onAbort(closed, () => {
+    Promise.resolve(pool.end()).catch(ignore);
+    destroySoon(first?.connection?.stream);
+  });
+  const connection = await connecting as PooledConnection;
+  connection.on("error", onLost);
+  // Nobody else takes it from this pool, and the application's listeners should not see a leak.
+  connection.release(false);
+  return (text, values) => outsideTransaction(connection, text, values);
 }
 
-/** Opens a spare with the pool's present options and listeners. */
-export function pgSpare(pool: PgPool): SpareClient {
-  const Pool = poolClassOf(pool) as PoolClass;
-  const spare = new Pool({
-    ...pool.options,
-    // It is not enumerable.
-    password: pool.options.password,
-    max: 1,
-    min: 0,
-    connectionTimeoutMillis: CONNECTING_TIME,
-    idleTimeoutMillis: 0,
-    allowExitOnIdle: true,
-  }, pool.Client);
-  spare.on("error", ignore);
-  for (const event of POOL_EVENTS) spare.on(event, (...values) => pool.emit(event, ...values));
-  return { client: spare, close: () => spare.end() };
-}
-
-/** Finds the driver's own class, because the constructor of an application's subclass may take anything. */
-function poolClassOf(client: unknown): PoolClass | undefined {
-  const prototype = Object.getPrototypeOf(client);
-  if (prototype === null) return undefined;
-  return poolClassOf(prototype) ?? (Object.hasOwn(prototype, "newClient") ? prototype.constructor : undefined);
+/** Connects with the present options and listeners of the application's pool. */
+export function copyPgPool(pool: PgPool, owner: Owner): Promise<Query> {
+  const Pool = driverClassOf<PoolClass>(pool, "newClient")!;
+  // The password is not enumerable.
+  const copy = new Pool({ ...pool.options, password: pool.options.password, ...POOL_OF_ONE }, pool.Client);
+  for (const event of POOL_EVENTS) copy.on(event, (...values) => pool.emit(event, ...values));
+  return openPgPool(copy, owner);
 }

@@ -4,21 +4,16 @@
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
-import { type Attachment, withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
-import { Calls } from "../connection/calls.ts";
-import type { Query } from "./client.ts";
-import { Batches, type Call, type Send, sendAlone } from "./batches.ts";
+import type { Connector } from "../connection/link.ts";
+import type { OpenQuery, Query, Row } from "./client.ts";
+import { batchingLink } from "./batches.ts";
 import { creationSql } from "./creation.ts";
 import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./layout.ts";
-import { readTableOptions, type TableOptions } from "../connection/table_options.ts";
+import type { TableOptions } from "../connection/table_options.ts";
 import { type Plan, planOf } from "./names.ts";
-import { type Action, type Form, guardedSql } from "./statements.ts";
-
-export { readTableOptions, TABLE_OPTIONS, type TableOptions } from "../connection/table_options.ts";
+import { type Action, limited, statementsFor, type Wanted } from "./statements.ts";
 
 /** What a statement fails with if a table has gone, moved or lost a grant since the last look at the catalog. */
 const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLSTATE.noPrivilege];
@@ -26,39 +21,27 @@ const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLST
 const CREATED_MEANWHILE: readonly unknown[] = ["23505", "42710", "42P06", "42P07"];
 const CALL_ATTEMPTS = 8;
 
-/** Returns the two calls of a witness, which run their statements through `query`. Throws if an option is invalid. */
-export function tableWitness(query: Query, options: TableOptions = {}): Witness {
-  const calls = new Calls("Postgres");
-  const members = new Set<Attachment>();
-  const warnOfFallback = (): void => members.forEach(({ warn }) => warn(FALLBACK_WARNING));
-  const table = new Table(query, planOf(readTableOptions(options)), warnOfFallback);
-  const send: Send = (form, action, values, signal) => calls.run(signal, () => table.run(form, action, values, signal));
-  const batches = new Batches(send);
-  // Leases depend on the voters' record, so it never waits behind the jobs.
-  const run = (call: Call): Promise<string | undefined> =>
-    [...members].some(({ key }) => key === call.key) ? sendAlone(send, call) : batches.run(call);
-  const witness: Witness = {
-    adaptiveOutage: true,
-    read: (key, signal) => run({ action: "read", key, signal }),
-    async swap(key, expected, next, signal) {
-      const action = expected === undefined ? "insert" : "update";
-      return await run({ action, key, next, expected, signal }) !== undefined;
+/** Returns the connector whose statements run on what `open` gives. The options are validated. */
+export function tableConnector(open: OpenQuery, options: TableOptions): Connector {
+  const plan = planOf(options);
+  return {
+    async open(owner) {
+      const opened = await open(owner);
+      const query: Query = (text, values, signal) => {
+        for (const each of [signal, owner.closed]) each.throwIfAborted();
+        return opened(text, values, signal);
+      };
+      const table = new Table(query, plan, () => owner.warn(FALLBACK_WARNING));
+      return {
+        ...batchingLink((action, records, signal) => table.run(action, records, signal)),
+        lacksTable: async (signal) => (await look(query, plan, signal)).tables.length === 0,
+      };
     },
   };
-  return withAttach(witness, (member) => {
-    members.add(member);
-    onAbort(member.signal, () => members.delete(member));
-    return Promise.resolve();
-  });
-}
-
-/** Whether a witness with these options has yet to create its table. This creates nothing, and needs no rights. */
-export async function lacksTable(query: Query, options: TableOptions, signal: AbortSignal): Promise<boolean> {
-  return (await look(query, planOf(readTableOptions(options)), signal)).tables.length === 0;
 }
 
 async function look(query: Query, plan: Plan, signal: AbortSignal): Promise<Layout> {
-  const [code = ""] = await query(`SELECT ${layoutSql(plan)}`, [], signal) ?? [];
+  const [code = ""] = await query(limited(`SELECT ${layoutSql(plan)}`), [], signal) ?? [];
   return layoutOf(plan, code);
 }
 
@@ -72,25 +55,22 @@ class Table {
   /** `onFallback` is called when the table had to be created in `public`. */
   constructor(query: Query, plan: Plan, onFallback: () => void) {
     this.#onFallback = onFallback;
-    this.#query = (text, values, signal) => {
-      signal.throwIfAborted();
-      return query(text, values, signal);
-    };
+    this.#query = query;
     this.#plan = plan;
   }
 
   /** Returns the action's text. Repeats it only after an outcome that proves that it had no effect. */
-  async run(form: Form, action: Action, values: string[], signal: AbortSignal): Promise<string | undefined> {
+  async run(action: Action, records: readonly Wanted[], signal: AbortSignal): Promise<string | undefined> {
     for (let attempt = 1; attempt <= CALL_ATTEMPTS; attempt++) {
       const layout = this.#layout?.tables.length === 1 ? this.#layout : await this.#look(signal);
       if (layout.tables.length > 1) throw twoTablesError();
       try {
         if (layout.tables.length === 0) {
           // With a rival, a new table would only be in the way of the move that cures it.
-          if (await this.#act(layout, form, "none", values.slice(0, 1), signal)) await this.#create(signal);
+          if (await this.#act(layout, "none", records.map(({ key }) => ({ key })), signal)) await this.#create(signal);
           continue;
         }
-        const outcome = await this.#act(layout, form, action, values, signal);
+        const outcome = await this.#act(layout, action, records, signal);
         if (outcome !== undefined) return outcome.text;
       } catch (error) {
         if (await this.#isPassing(error, layout, signal) && attempt < CALL_ATTEMPTS) continue;
@@ -107,19 +87,19 @@ class Table {
   /** Returns undefined if the layout has changed, and the action has therefore not run. */
   async #act(
     layout: Layout,
-    form: Form,
     action: Action,
-    values: string[],
+    records: readonly Wanted[],
     signal: AbortSignal,
   ): Promise<{ readonly text: string | undefined } | undefined> {
-    const row = await this.#query(guardedSql(this.#plan, layout, form, action), values, signal);
+    let row: Row | undefined;
+    for (const each of statementsFor(this.#plan, layout, action, records)) row = await this.#query(...each, signal);
     const [isReplica, code = "", rival, text] = row ?? [];
     if (isReplica !== "false") throw replicaError();
     if (code !== layout.code) {
       this.#layout = layoutOf(this.#plan, code);
       return undefined;
     }
-    if (rival !== undefined) throw rivalError(this.#plan.wanted, layout.neighbours[Number(rival)]!, values[0]!);
+    if (rival !== undefined) throw rivalError(this.#plan.wanted, layout.neighbours[Number(rival)]!, records[0]!.key);
     return { text };
   }
 

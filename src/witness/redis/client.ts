@@ -51,21 +51,20 @@ export type Evaluate = (script: string, key: string, values: string[], signal: A
 const CONNECTING = { maxWait: 5000, interval: 20 };
 
 /** With "wait", the first command makes ioredis connect. With "end", it rejects the command. */
-const SENDING_STATES = ["ready", "wait", "end"];
+const SENDING_STATES = ["wait", "end"];
 
 /** Returns the way to run scripts through `client`, or throws a TypeError. */
 export function evaluateThrough(client: RedisClient): Evaluate {
   if (hasMethods(client, "eval", "defineCommand") && "status" in client) {
     return async (script, key, values, signal) => {
-      await connected(() => SENDING_STATES.includes(client.status), signal);
+      await untilConnected(client, signal);
       return replyTexts(await client.eval(script, 1, key, ...values));
     };
   }
   if (hasMethods(client, "eval") && "isOpen" in client) {
     const modern = modernized(client);
     return async (script, key, values, signal) => {
-      await connected(() => !client.isOpen || isReady(client), signal);
-      if (!client.isOpen) throw new Error("the Redis client is closed, or its connect() has not been called");
+      await untilConnected(client, signal);
       return replyTexts(await modern.eval(script, { keys: [key], arguments: values }));
     };
   }
@@ -73,8 +72,10 @@ export function evaluateThrough(client: RedisClient): Evaluate {
 }
 
 /** A cluster is open before it knows its nodes, and then fails with a TypeError. Not every version has `isReady`. */
-function isReady(client: NodeRedisClient): boolean {
-  return client.isReady !== false && !(hasMethods(client, "getSlotMaster") && Object(client).masters?.length === 0);
+export function isReady(client: RedisClient): boolean {
+  if ("status" in client) return client.status === "ready";
+  return client.isOpen && client.isReady !== false &&
+    !(hasMethods(client, "getSlotMaster") && Object(client).masters?.length === 0);
 }
 
 /** Evens out the ways in which version 4 differs. */
@@ -91,8 +92,12 @@ function modernized(client: NodeRedisClient): Pick<NodeRedisClient, "eval"> {
 }
 
 /** Keeps a command out of the client's offline queue, which would send it long after its call was aborted. */
-async function connected(isConnected: () => boolean, signal: AbortSignal): Promise<void> {
-  for (let waited = 0; !isConnected(); waited += CONNECTING.interval) {
+export async function untilConnected(client: RedisClient, signal: AbortSignal): Promise<void> {
+  for (let waited = 0; !isReady(client); waited += CONNECTING.interval) {
+    if ("status" in client && SENDING_STATES.includes(client.status)) return;
+    if ("isOpen" in client && !client.isOpen) {
+      throw new Error("the Redis client is closed, or its connect() has not been called");
+    }
     if (waited >= CONNECTING.maxWait) throw new Error("the Redis client is not connected");
     await sleep(CONNECTING.interval, signal);
     signal.throwIfAborted();

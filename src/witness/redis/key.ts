@@ -4,12 +4,11 @@
  * @module
  */
 
-import { type Attachment, withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
-import { Calls } from "../connection/calls.ts";
+import type { Link, Owner } from "../connection/link.ts";
 import type { Evaluate } from "./client.ts";
 
 const REDIS_NAMESPACE = "democracy:";
+const PIPELINED_CALLS = 256;
 
 /**
  * An ACL or a provider may hide INFO. PERSIST changes nothing, but counts as a write, so a read-only replica refuses it,
@@ -38,28 +37,17 @@ return {'stored'}`,
   settings: `${ON_PRIMARY}return {info('memory'), info('persistence')}`,
 };
 
-/** Returns the two calls of a witness, which run their scripts through `evaluate`. */
-export function keyWitness(evaluate: Evaluate): Witness {
-  const calls = new Calls("Redis");
-  const run: Evaluate = (script, key, values, signal) =>
-    calls.run(signal, () => evaluate(script, REDIS_NAMESPACE + key, values, signal));
-  /** The members that have yet to hear of the server's settings. */
-  const unadvised = new Map<string, Attachment>();
-  const advise = (attachment: Attachment): void => {
-    const { key, signal, warn } = attachment;
-    unadvised.delete(key);
-    run(LUA.settings, key, [], signal).then(
-      (sections) => risksIn(sections.join("\n")).forEach((risk) => warn(risk)),
-      () => signal.aborted || unadvised.set(key, attachment),
-    );
-  };
-  const witness: Witness = {
-    patient: true,
-    adaptiveOutage: true,
+/** Returns the calls of a connection, which run their scripts through `evaluate`. The first read checks the settings. */
+export function keyLink(evaluate: Evaluate, { warn }: Owner): Link {
+  const run: Evaluate = (script, key, values, signal) => evaluate(script, REDIS_NAMESPACE + key, values, signal);
+  let isChecked = false;
+  return {
+    batchSize: PIPELINED_CALLS,
     async read(key, signal) {
       const [text] = await run(LUA.read, key, [], signal);
-      const attachment = unadvised.get(key);
-      if (attachment !== undefined) advise(attachment);
+      if (isChecked) return text;
+      isChecked = true;
+      for (const risk of risksIn((await run(LUA.settings, key, [], signal)).join("\n"))) warn(risk);
       return text;
     },
     async swap(key, expected, next, signal) {
@@ -68,10 +56,6 @@ export function keyWitness(evaluate: Evaluate): Witness {
       return reply.length > 0;
     },
   };
-  return withAttach(witness, (attachment) => {
-    advise(attachment);
-    return Promise.resolve();
-  });
 }
 
 /** Returns a warning for each setting in the output of INFO that puts the record at risk. */

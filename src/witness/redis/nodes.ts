@@ -4,95 +4,99 @@
  * @module
  */
 
+import { onAbort } from "../../base/abort.ts";
 import type { IoredisClient, NodeRedisClient, RedisClient } from "./client.ts";
-import { CONNECTING_TIME, type Emitter, ignore } from "../connection/link.ts";
+import { CONNECTING_TIME, type Emitter, ignore, type Owner } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import { redisTls } from "../connection/tls.ts";
 
-/** A client of one server. */
-export interface RedisNode {
-  readonly client: RedisClient;
-  readonly ready: Promise<unknown>;
-  isLost(): boolean;
-  close(): unknown;
-}
+/** Connects to the server at `host` and `port`, with the rest of the URL. */
+export type OpenNode = (url: StoreUrl, host: string, port: number, owner: Owner) => Promise<RedisClient>;
 
-/** Opens a client of the server at `host` and `port`, with the rest of the URL. */
-export type OpenNode = (url: StoreUrl, host: string, port: number) => RedisNode;
-
-/** The default export of the package `ioredis`. */
-export type IoredisDriver = new (options: object) => IoredisClient & Emitter & {
-  readonly stream: { unref(): void };
+interface OwnIoredis extends IoredisClient, Emitter {
+  /** A cluster has none. */
+  readonly stream?: { unref?(): void };
   connect(): Promise<unknown>;
   disconnect(): void;
-};
+}
+
+interface OwnNodeRedis extends NodeRedisClient, Emitter {
+  connect(): Promise<unknown>;
+  /** Since version 4.2. */
+  unref?(): void;
+  /** Version 5 renamed `disconnect`. */
+  destroy?(): unknown;
+  disconnect(): Promise<void>;
+}
+
+/** The default export of the package `ioredis`. */
+export type IoredisDriver = new (options: object) => OwnIoredis;
 
 /** The exports of the package `redis`. */
 export interface NodeRedisDriver {
-  createClient(options: object): NodeRedisClient & Emitter & {
-    connect(): Promise<unknown>;
-    /** Since version 4.2. */
-    unref?(): void;
-    /** Version 5 renamed `disconnect`. */
-    destroy?(): void;
-    disconnect(): Promise<void>;
-  };
+  createClient(options: object): OwnNodeRedis;
+}
+
+/** With these, a client of `ioredis` connects once. */
+export const IOREDIS_SETTINGS = {
+  connectTimeout: CONNECTING_TIME,
+  lazyConnect: true,
+  retryStrategy: (): null => null,
+  reconnectOnError: null,
+  // It needs INFO, and prints a line if an ACL denies that.
+  enableReadyCheck: false,
+  // This timer would keep the process alive after a failed connection.
+  disconnectTimeout: 0,
+} as const;
+
+/** With these options of its socket, a client of `redis` connects once. Version 4 needs the signal while it does. */
+export function nodeRedisSocket({ closed }: Owner): object {
+  return { connectTimeout: CONNECTING_TIME, reconnectStrategy: false, signal: closed };
+}
+
+/** Connects a new client of `ioredis`. */
+export async function openIoredis(client: OwnIoredis, { closed, onLost }: Owner): Promise<RedisClient> {
+  // `connect` does not say why it fails, and stays in database 0 if the server refuses another.
+  const failed = new Promise((_, reject) => client.on("error", reject));
+  const ready = Promise.race([failed, client.connect()]);
+  client.on("end", onLost);
+  onAbort(closed, () => client.disconnect());
+  await ready;
+  client.stream?.unref?.();
+  return client;
+}
+
+/** Connects a new client of `redis`. */
+export async function openNodeRedis(client: OwnNodeRedis, { closed, onLost }: Owner): Promise<RedisClient> {
+  const close = async (): Promise<unknown> => await (client.destroy ?? client.disconnect).call(client);
+  const closeWithOwner = (): unknown => onAbort(closed, () => void close().catch(ignore));
+  client.on("error", () => queueMicrotask(() => client.isOpen || onLost()));
+  client.unref?.();
+  closeWithOwner();
+  // A cluster goes on to connect after it has been closed.
+  await client.connect().finally(closeWithOwner);
+  return client;
 }
 
 /** Connects with the package `ioredis`. */
 export function ioredisNodes(Redis: IoredisDriver): OpenNode {
-  return (url, host, port) => {
-    const client = new Redis({
-      ...socketOf(url, host, port),
-      ...loginOf(url),
-      tls: redisTls(url, host),
-      db: Number(url.database),
-      lazyConnect: true,
-      retryStrategy: () => null,
-      // It needs INFO, and prints a line if an ACL denies that.
-      enableReadyCheck: false,
-      // This timer would keep the process alive after a failed connection.
-      disconnectTimeout: 0,
-    });
-    // `connect` does not say why it fails, and stays in database 0 if the server refuses another.
-    const failed = new Promise((_, reject) => client.on("error", reject));
-    return {
-      client,
-      ready: Promise.race([failed, client.connect()]).then(() => client.stream.unref()),
-      isLost: () => client.status === "end",
-      close: () => client.disconnect(),
-    };
+  return (url, host, port, owner) => {
+    const server = { ...socketOf(url, host, port), tls: redisTls(url, host), db: Number(url.database) };
+    return openIoredis(new Redis({ ...server, ...loginOf(url), ...IOREDIS_SETTINGS }), owner);
   };
 }
 
 /** Connects with the package `redis`. */
 export function nodeRedisNodes(driver: NodeRedisDriver): OpenNode {
-  return (url, host, port) => {
-    // Version 4 does not close a socket that is still connecting.
-    const closing = new AbortController();
-    const socket = { ...socketOf(url, host, port), ...redisTls(url, host), signal: closing.signal };
-    const client = driver.createClient({
-      ...loginOf(url),
-      database: Number(url.database),
-      socket: { ...socket, tls: url.scheme === "rediss", reconnectStrategy: false },
-    });
-    client.on("error", ignore);
-    client.unref?.();
-    return {
-      client,
-      ready: client.connect(),
-      isLost: () => !client.isOpen,
-      close(): unknown {
-        const closed = client.destroy === undefined ? client.disconnect() : client.destroy();
-        closing.abort();
-        return closed;
-      },
-    };
+  return (url, host, port, owner) => {
+    const tls = { ...redisTls(url, host), tls: url.scheme === "rediss" };
+    const socket = { ...socketOf(url, host, port), ...tls, ...nodeRedisSocket(owner) };
+    return openNodeRedis(driver.createClient({ ...loginOf(url), database: Number(url.database), socket }), owner);
   };
 }
 
 function socketOf({ parameters }: StoreUrl, host: string, port: number): object {
-  return { host, port, family: Number(parameters.family ?? 0), connectTimeout: CONNECTING_TIME };
+  return { host, port, family: Number(parameters.family ?? 0) };
 }
 
 function loginOf({ user, password }: StoreUrl): object {

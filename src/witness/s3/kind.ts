@@ -6,15 +6,16 @@
 
 import { readFileSync } from "node:fs";
 import process from "node:process";
+import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { optional } from "../../base/permission.ts";
 import { hasMethods } from "../clients.ts";
 import type { StoreKind } from "../connection/kind.ts";
-import { CONNECTING_TIME, type Link } from "../connection/link.ts";
+import { CONNECTING_TIME, type Connector } from "../connection/link.ts";
 import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_url.ts";
 import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Driver } from "./bucket.ts";
-import { objectWitness } from "./objects.ts";
+import { objectLink } from "./objects.ts";
 import { CONDITION_IGNORED, ConditionProbe } from "./probe.ts";
 
 const S3_URL: UrlForm = {
@@ -33,15 +34,13 @@ const S3_DENIALS: readonly unknown[] = [
   "AuthorizationHeaderMalformed",
   "InvalidAccessKeyId",
   "InvalidBucketName",
+  "InvalidToken",
   "NoSuchBucket",
   "NotImplemented",
   "PermanentRedirect",
   "SignatureDoesNotMatch",
   CONDITION_IGNORED,
 ];
-
-/** A client is replaced after each failure, which is no reason to check its store again. */
-const PROBES_BY_URL = new WeakMap<StoreUrl, ConditionProbe>();
 
 /** Amazon S3 and compatible stores, through the package `@aws-sdk/client-s3`. */
 export const S3_KIND: StoreKind = {
@@ -60,9 +59,9 @@ export const S3_KIND: StoreKind = {
   },
   through: (driver) =>
     hasMethods(driver, "S3Client", "GetObjectCommand", "PutObjectCommand")
-      ? (url) => s3Link(driver as S3Driver, url)
+      ? (url) => s3Connector(driver as S3Driver, url)
       : undefined,
-  isDenial: (error) => S3_DENIALS.includes(codeOf(error)),
+  isDenial: (error) => S3_DENIALS.includes(codeOf(error)) || /^\w+ \(401\): /u.test(error.message),
   remedy: (_, reason) => certificateRemedy(reason, SSL_PARAMETERS) ?? s3Remedy(reason),
 };
 
@@ -88,12 +87,15 @@ function withScheme(endpoint: string): string {
   return endpoint.includes("://") ? endpoint : `https://${endpoint}`;
 }
 
-function s3Link(driver: S3Driver, url: StoreUrl): Link {
-  const client = new driver.S3Client(s3Config(url));
-  const probe = PROBES_BY_URL.get(url) ?? new ConditionProbe();
-  PROBES_BY_URL.set(url, probe);
-  const bucket = new Bucket(client, () => driver, url.host, folderOf(url.database)!);
-  return { witness: objectWitness(bucket, probe), close: () => client.destroy() };
+function s3Connector(driver: S3Driver, url: StoreUrl): Connector {
+  const probe = new ConditionProbe();
+  return {
+    open(owner) {
+      const client = new driver.S3Client(s3Config(url));
+      onAbort(owner.closed, () => client.destroy());
+      return objectLink(new Bucket(client, () => driver, url.host, folderOf(url.database)!), probe, owner);
+    },
+  };
 }
 
 /** What is left out comes from the SDK's variables and files. */

@@ -6,14 +6,9 @@
 
 import { createHash, randomUUID } from "node:crypto";
 import { onAbort } from "../../base/abort.ts";
-import { type Attachment, withAttach } from "../../host/seams.ts";
-import type { Witness } from "../../host/witness.ts";
-import { CallQueue, type JobSlots } from "../connection/call_queue.ts";
+import type { Link, Owner } from "../connection/link.ts";
 import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
-import { ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
-
-/** These leave some of a client's 50 sockets free. */
-const S3_SLOTS: JobSlots = { count: 32, patience: 60_000 };
+import { type ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
 
 const S3_WARNINGS = {
   busy: "All sockets of the witness's S3 client are in use. A long queue of requests can end a lease or a job. Pass " +
@@ -30,41 +25,28 @@ export function objectNameOf(key: string): string {
   return `${key.replace(/[^A-Za-z\d-]/gu, "_").slice(0, 100)}.${createHash("sha256").update(key).digest("hex")}`;
 }
 
-/** Returns the witness. `probe` may be that of an earlier client of the same store. */
-export function objectWitness(bucket: Bucket, probe: ConditionProbe = new ConditionProbe()): Witness {
-  const queue = new CallQueue("S3", S3_SLOTS);
-  /** The members that have not closed, and the warnings that each has had. */
-  const members = new Map<Attachment, Set<string>>();
-  const warn = (message: string): void => {
-    for (const [member, said] of members) {
-      if (!said.has(message)) member.warn(message);
-      said.add(message);
-    }
-  };
-  const run = <Value>(key: string, signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
+/** Returns the calls of a connection. `probe` belongs to all connections to the store. */
+export function objectLink(bucket: Bucket, probe: ConditionProbe, { closed, warn }: Owner): Link {
+  const run = <Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
     if (bucket.isBusy()) warn(S3_WARNINGS.busy);
-    return queue.run(key, signal, () => withOwnSignal(signal, call));
+    // The SDK adds a listener to the signal for each request, and Node warns of eleven.
+    const own = new AbortController();
+    const callOffs = [signal, closed].map((each) => onAbort(each, () => own.abort(each.reason)));
+    return call(own.signal).finally(() => callOffs.forEach((callOff) => callOff()));
   };
-  const witness: Witness = {
-    adaptiveOutage: true,
+  return {
     read: (key, signal) =>
-      run(key, signal, async (own) => {
+      run(signal, async (own) => {
         const found = await bucket.get(objectNameOf(key), own);
         if (found?.expires) warn(S3_WARNINGS.expires);
         return found?.text;
       }),
     swap: (key, expected, next, signal) =>
-      run(key, signal, async (own) => {
+      run(signal, async (own) => {
         await probe.pass(bucket, own);
         return await swapObject(bucket, objectNameOf(key), expected, next, own);
       }),
   };
-  return withAttach(witness, async (member) => {
-    await bucket.driver();
-    queue.attach(member);
-    members.set(member, new Set());
-    onAbort(member.signal, () => members.delete(member));
-  });
 }
 
 /**
@@ -98,11 +80,4 @@ async function swapObject(
     isUnsure = isRepeated;
     if (outcome === "conflict") await pauseAfter(tries, signal);
   }
-}
-
-/** The SDK adds a listener to the signal for each request, and Node warns of eleven. */
-function withOwnSignal<Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> {
-  const own = new AbortController();
-  const stopWatching = onAbort(signal, () => own.abort(signal.reason));
-  return call(own.signal).finally(stopWatching);
 }

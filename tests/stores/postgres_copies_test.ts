@@ -1,10 +1,10 @@
-import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { capture } from "../support/harness/process.ts";
-import { startPostgres } from "../support/harness/servers.ts";
+import { freePort, startPostgres } from "../support/harness/servers.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { ending, oldPg, openClient, openPool, pg, postgres3, postgres4 } from "./postgres_clients.ts";
-import { eventually, NEVER, serverTest } from "./support.ts";
+import { eventually, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";
 
 const NO_PROOFS = { proofs: false };
@@ -16,12 +16,8 @@ async function assertAnswers(witness: Witness): Promise<void> {
   assertEquals(await witness.read(key, signal), "text");
 }
 
-function untilWarned(warnings: string[], expected: RegExp): Promise<void> {
-  return eventually(() => Promise.resolve(assertMatch(warnings.join(), expected)));
-}
-
 const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<void>> = {
-  async "a full Pool gets a spare with its password function and listeners, until the member closes"(url, admin) {
+  async "a Pool is copied with its password function and listeners, until the member closes"(url, admin) {
     const { hostname: host, port } = new URL(url);
     const login = { host, port: Number(port), user: "guest", database: "postgres", password: () => "hunter2" };
     const sessions = async (): Promise<unknown> =>
@@ -36,7 +32,7 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
       const witness = postgres(pool, NO_PROOFS);
       using member = await join(witness);
       await assertAnswers(witness);
-      await eventually(async () => assertEquals(await sessions(), 1, "a pool with room needs no spare"));
+      await eventually(async () => assertEquals([await sessions(), pool.totalCount], [1, 0]));
       const held = await pool.connect();
       await assertAnswers(witness).finally(() => held.release());
       assertEquals([await sessions(), member.warnings], [2, []]);
@@ -45,7 +41,7 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
     }
   },
 
-  async "a busy instance of postgres gets a spare"(url, administrator) {
+  async "a busy instance of postgres is copied"(url, administrator) {
     for (const driver of [postgres3, postgres4]) {
       await using sql = ending(driver(url, { max: 1, onnotice() {} }));
       const witness = postgres(sql, { proofs: false, driver });
@@ -58,15 +54,14 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
     }
   },
 
-  async "at the connection limit, a call waits in the pool, and the member warns"(url, administrator) {
+  async "at the connection limit, calls go through the pool, and the member warns"(url, administrator) {
     await administrator.query("CREATE ROLE limited LOGIN CONNECTION LIMIT 1 IN ROLE postgres");
     await using pool = openPool(url.replace("postgres@", "limited@"), { max: 1 });
     const witness = postgres(pool, NO_PROOFS);
     using member = await join(witness);
-    const held = await pool.connect();
-    const answered = assertAnswers(witness);
-    await untilWarned(member.warnings, /separate connection: too many connections/u).finally(() => held.release());
-    await answered;
+    await pool.query("SELECT 1");
+    await assertAnswers(witness);
+    assertMatch(member.warnings.join(), /no free connection/u);
   },
 
   async "what cannot be copied is used, with a warning"(url) {
@@ -91,18 +86,17 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
     }
   },
 
-  async "a pool that has ended gets no spare"(url) {
-    const pool = openPool(url, { max: 1 });
-    const held = await pool.connect();
-    const ended = pool.end();
-    await assertRejects(() => postgres(pool).read("k", NEVER), Error, "after calling end").finally(() =>
-      held.release()
-    );
-    await ended;
+  async "a copy of an instance with several hosts passes one that is down"(url) {
+    for (const driver of [postgres3, postgres4]) {
+      await using sql = ending(driver(url.replace("@", `@127.0.0.1:${await freePort()},`)));
+      const witness = postgres(sql, { proofs: false, driver });
+      using _member = await join(witness);
+      await assertAnswers(witness);
+    }
   },
 
-  async "a program that ends its pool exits, although it has a spare"(url) {
-    // The timer does not hold the process, so it fires only if something else does, before the spares close by themselves.
+  async "a program that ends its pool exits, although it has a copy"(url) {
+    // The timer does not hold the process, so it fires only if something else does, before the copies close by themselves.
     const program = `import { pg, postgres3, postgres4 } from "${SUPPORT}";
       import { postgres } from "${import.meta.resolve("../../src/witness/postgres.ts")}";
       const read = (client, driver) => postgres(client, { driver }).read("k", new AbortController().signal);

@@ -1,0 +1,249 @@
+/**
+ * The one owner of a store object's connections and calls. Times are in ms.
+ *
+ * A connection keeps its place until the server has answered, even if the caller has left. Only silence that outlasts
+ * the server's own time limits frees the place without an answer. So the server's count agrees with this one.
+ *
+ * @module
+ */
+
+import { Backoff } from "../../base/backoff.ts";
+import type { Clock } from "../../base/clock.ts";
+import { noAnswer } from "../../base/store_calls.ts";
+import { type Call, CallQueue, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
+import { type Connector, ignore, type Link, LockedError } from "./link.ts";
+
+/** One more is opened for the voters' record while all these are overdue. Being new, it has not fallen silent with them. */
+const USUAL_CONNECTIONS = 3;
+const OVERDUE_AFTER = 750;
+/** While calls are open, the pool looks at them this often, and may then grow. */
+const POOL_TICK = 100;
+/** The pauses between attempts to connect, and the time without an attempt after which they start anew. */
+const CONNECTING_PAUSE = { first: 100, longest: 1000, reset: 5000 };
+const LOCKED_PAUSE = { first: 10, longest: 1000 };
+/** The last connection outlasts the pause between a voter's reads, unless only it keeps the process alive. */
+const IDLE_TIME = { last: 60_000, others: 5000, holding: 500 };
+/** Any error may mean a replica, so it closes its connection. Not before this age, or each bad record would cost a login. */
+const LEAST_AGE = 2000;
+
+/** What the pool needs to know of the members. */
+export interface PoolUsers {
+  /** How long a connection may be silent. */
+  patience(): number;
+  hasMembers(): boolean;
+  warn(message: string): void;
+  /** Told of a failure that concerns more than one job. */
+  onFailure(error: unknown): void;
+}
+
+interface Connection {
+  readonly closing: AbortController;
+  readonly openedAt: number;
+  /** Undefined while it connects. */
+  link?: Link;
+  /** Empty while it connects or is idle. */
+  calls: readonly Call[];
+  /** When it last got or finished a call, in the pool's time. */
+  activeAt: number;
+  /** From when it takes no more calls. */
+  retiresAt: number;
+  cancelTimer(): void;
+}
+
+/** Runs calls on at most four connections. The clock's timers must not keep the process alive. */
+export class Pool {
+  readonly #connector: Connector;
+  readonly #users: PoolUsers;
+  readonly #clock: Clock;
+  readonly #backoff: Backoff;
+  readonly #queue = new CallQueue();
+  /** The keys whose calls share one connection, each with the action whose success ends that. */
+  readonly #blocked = new Map<string, Call["action"]>();
+  #connections: Connection[] = [];
+  /** The pool's time. It passes only while calls are open and this thread runs, so a busy thread is no silent store. */
+  #time = 0;
+  #isTicking = false;
+  #opensAt = -Infinity;
+  /** When a job's call was last answered, in the pool's time. */
+  #servedAt = -Infinity;
+  /** The last error and the first silence since an answer. */
+  #failure: unknown;
+  #silentAt = Infinity;
+
+  constructor(connector: Connector, users: PoolUsers, clock: Clock) {
+    this.#connector = connector;
+    this.#users = users;
+    this.#clock = clock;
+    this.#backoff = new Backoff(CONNECTING_PAUSE.first, CONNECTING_PAUSE.longest, clock);
+  }
+
+  /** Settles the call. It waits only for as long as the store answers others. */
+  add(call: Call): void {
+    if (call.isSettled) return;
+    const isUrgent = call.lockedAt === undefined && (call.lane === "voters" || call.lane === "lease");
+    if (!isUrgent && this.#blocked.has(call.key)) call.lane = "blocked";
+    this.#queue.add(call, this.#time);
+    this.#dispatch();
+  }
+
+  /** Takes a call back, unless it has been sent. */
+  delete(call: Call): void {
+    this.#queue.delete(call);
+  }
+
+  /** Closes all connections. A later call opens another. */
+  close(): void {
+    for (const connection of this.#connections) this.#drop(connection);
+    this.#opensAt = -Infinity;
+  }
+
+  #dispatch(): void {
+    for (const connection of this.#connections) {
+      const lane = isIdle(connection) ? this.#nextLane() : undefined;
+      if (lane === undefined) continue;
+      void this.#serve(connection, this.#queue.take(lane, connection.link!.batchSize ?? 1));
+    }
+    if (this.#connections.length === 0) this.#grow();
+    if (this.#isTicking || (this.#queue.size === 0 && this.#connections.every(isIdle))) return;
+    const start = this.#clock.now();
+    this.#isTicking = true;
+    this.#clock.after(POOL_TICK, () => this.#tick(this.#clock.now() - start));
+  }
+
+  #nextLane(): Lane | undefined {
+    const running = this.#connections.flatMap(({ calls: [first] }) => first?.lane ?? []);
+    return this.#queue.lanes().find((lane) =>
+      lane === "voters" || (running.length < USUAL_CONNECTIONS && !(lane === "blocked" && running.includes(lane)))
+    );
+  }
+
+  #tick(elapsed: number): void {
+    this.#isTicking = false;
+    this.#time += Math.min(elapsed, 2 * POOL_TICK);
+    const patience = this.#users.patience();
+    for (const silent of this.#waitingFor(patience)) {
+      this.#silentAt = Math.min(this.#silentAt, this.#clock.now());
+      this.#failure = noAnswer(patience);
+      this.#drop(silent);
+      for (const call of silent.calls) call.reject(this.#failure);
+    }
+    const limit = this.#time - patience;
+    if (this.#servedAt <= limit) this.#queue.reject(this.#failure ?? noAnswer(patience), limit);
+    this.#dispatch();
+    this.#grow();
+  }
+
+  /** Returns the connections that have waited for the server for at least this long. */
+  #waitingFor(ms: number): Connection[] {
+    return this.#connections.filter((each) => !isIdle(each) && this.#time - each.activeAt >= ms);
+  }
+
+  #grow(): void {
+    const [lane, now, all] = [this.#nextLane(), this.#clock.now(), this.#connections];
+    if (lane === undefined || now < this.#opensAt) return;
+    const overdue = this.#waitingFor(OVERDUE_AFTER);
+    const extra = lane === "voters" && overdue.length === all.length ? 1 : 0;
+    if (all.length >= USUAL_CONNECTIONS + extra) return;
+    // A close may not reach a silent server, so one connection at a time finds out whether it is back.
+    if (all.filter(({ openedAt }) => openedAt >= this.#silentAt).length > extra) return;
+    const opening = all.filter(({ link }) => link === undefined);
+    if (opening.length >= this.#queue.size || opening.some((each) => !overdue.includes(each))) return;
+    if (now - this.#opensAt >= CONNECTING_PAUSE.reset) this.#backoff.reset();
+    this.#opensAt = now + this.#backoff.next();
+    void this.#open();
+  }
+
+  async #open(): Promise<void> {
+    const connection: Connection = {
+      closing: new AbortController(),
+      openedAt: this.#clock.now(),
+      calls: [],
+      activeAt: this.#time,
+      retiresAt: Infinity,
+      cancelTimer: ignore,
+    };
+    const closed = connection.closing.signal;
+    const onLost = (): void => {
+      connection.retiresAt = -Infinity;
+      if (isIdle(connection)) this.#drop(connection);
+    };
+    this.#connections = [...this.#connections, connection];
+    try {
+      connection.link = await this.#connector.open({ closed, onLost, warn: this.#users.warn });
+      this.#release(connection);
+    } catch (error) {
+      if (closed.aborted) return;
+      this.#drop(connection);
+      this.#users.onFailure(this.#failure = error);
+      if (this.#connections.every(({ link }) => link === undefined)) this.#queue.reject(error);
+    }
+  }
+
+  async #serve(connection: Connection, calls: readonly Call[]): Promise<void> {
+    const sentAt = connection.activeAt = this.#time;
+    connection.calls = calls;
+    connection.cancelTimer();
+    await Promise.all(calls.map(async (call) => {
+      try {
+        await call.run(connection.link!);
+        this.#noteAnswer(call);
+      } catch (error) {
+        if (connection.closing.signal.aborted) return call.reject(error);
+        if (!(error instanceof LockedError)) {
+          connection.retiresAt = Math.min(connection.retiresAt, connection.openedAt + LEAST_AGE);
+        }
+        this.#noteFailure(call, error, sentAt);
+      }
+      connection.activeAt = this.#time;
+    }));
+    this.#release(connection);
+  }
+
+  #noteAnswer({ action, key, lane }: Call): void {
+    this.#failure = undefined;
+    this.#silentAt = Infinity;
+    if (lane !== "voters") this.#servedAt = this.#time;
+    if (this.#blocked.get(key) === action) this.#blocked.delete(key);
+  }
+
+  /** A call that has met a lock waits without a connection, and tries again. */
+  #noteFailure(call: Call, error: unknown, sentAt: number): void {
+    if (call.isSettled) return;
+    this.#failure = error;
+    if (this.#blocked.size >= QUEUE_LENGTH) this.#blocked.clear();
+    if (this.#time - sentAt >= OVERDUE_AFTER) this.#blocked.set(call.key, call.action);
+    if (call.lane === "voters" || (call.lane === "job" && this.#servedAt === -Infinity)) this.#users.onFailure(error);
+    const now = this.#clock.now();
+    const waited = error instanceof LockedError ? now - (call.lockedAt ??= now) : Infinity;
+    // The caller should hear of the lock before a deadline of its own.
+    if (waited >= this.#users.patience() / 2) return call.reject(error);
+    const pause = Math.min(LOCKED_PAUSE.first + waited, LOCKED_PAUSE.longest);
+    this.#clock.after(pause * (1 + this.#clock.jitter()) / 2, () => this.add(call));
+  }
+
+  #release(connection: Connection): void {
+    if (connection.closing.signal.aborted) return;
+    connection.calls = [];
+    const isSurplus = this.#connections.length > USUAL_CONNECTIONS &&
+      this.#waitingFor(OVERDUE_AFTER).length < USUAL_CONNECTIONS;
+    const isHolding = this.#connector.holdsProcess && !this.#users.hasMembers();
+    // The first idle connection gets the next call, so the others run out of work.
+    const idleTime = IDLE_TIME[isHolding ? "holding" : connection === this.#connections[0] ? "last" : "others"];
+    const left = Math.min(idleTime, connection.retiresAt - this.#clock.now());
+    if (isSurplus || left <= 0) this.#drop(connection);
+    else connection.cancelTimer = this.#clock.after(left, () => this.#drop(connection));
+    this.#dispatch();
+  }
+
+  #drop(connection: Connection): void {
+    this.#connections = this.#connections.filter((each) => each !== connection);
+    // The server needs a moment to notice.
+    if (this.#connections.length > 0) this.#opensAt = Math.max(this.#opensAt, this.#clock.now() + POOL_TICK);
+    connection.cancelTimer();
+    connection.closing.abort();
+  }
+}
+
+function isIdle({ link, calls }: Connection): boolean {
+  return link !== undefined && calls.length === 0;
+}

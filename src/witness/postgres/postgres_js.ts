@@ -1,0 +1,86 @@
+/**
+ * Opens one connection of the package `postgres`.
+ *
+ * @module
+ */
+
+import { connect, type Socket } from "node:net";
+import { onAbort } from "../../base/abort.ts";
+import { CONNECTING_TIME, destroySoon, ignore, type Owner } from "../connection/link.ts";
+import { type PostgresJsClient, type Query, throughPostgresJs } from "./client.ts";
+
+type Instance = PostgresJsClient & { end(options: object): Promise<void> };
+
+/** The default export of the package. */
+export type PostgresJsDriver = (urlOrOptions: string | object, options?: object) => Instance;
+
+/** What an instance has made of its URL and options. */
+interface ParsedOptions {
+  readonly host: readonly string[];
+  readonly port: readonly number[];
+  readonly path?: string | false;
+}
+
+/** The option `socket`. Only version 4 says which server it wants. */
+type OpenSocket = (options: ParsedOptions, host?: string, port?: number) => Socket | Promise<Socket>;
+
+/** Whether these are the exports of the package. */
+export function isPostgresJs(driver: unknown): driver is PostgresJsDriver {
+  return typeof driver === "function" && "PostgresError" in driver && "toCamel" in driver;
+}
+
+/** Connects an instance that `create` makes with the given options. It holds no socket or timer that keeps the process alive. */
+export async function openPostgresJs(
+  create: (options: object) => Instance,
+  { closed, onLost }: Owner,
+  open: OpenSocket = inTurn(closed),
+): Promise<Query> {
+  let [sockets, isReady] = [0, false];
+  const socket: OpenSocket = async (options, ...target) => {
+    // The driver would connect again without a pause or an end. It needs two rounds to choose among several hosts.
+    if (closed.aborted || isReady || ++sockets > 2 * options.host.length) throw new Error("the connection has ended");
+    const opened = await open(options, ...target);
+    opened.unref?.();
+    onAbort(closed, () => destroySoon(opened));
+    return opened;
+  };
+  const sql = create({
+    socket,
+    max: 1,
+    connect_timeout: CONNECTING_TIME / 1000,
+    idle_timeout: null,
+    max_lifetime: null,
+    // Nobody awaits the query for the types, so its failure at a close would end the process.
+    fetch_types: false,
+    // By default notices go to standard output.
+    onnotice: ignore,
+    onclose: () => isReady && onLost(),
+  });
+  onAbort(closed, () => void sql.end({ timeout: 0 }).catch(ignore));
+  const query = throughPostgresJs(sql);
+  await query("SELECT 1", [], closed);
+  isReady = true;
+  return query;
+}
+
+function inTurn(closed: AbortSignal): OpenSocket {
+  let turn = 0;
+  const open: OpenSocket = (options, wantedHost, wantedPort) => {
+    const index = turn++ % options.host.length;
+    const host = wantedHost ?? options.host[index];
+    const port = wantedPort ?? options.port[index] ?? 0;
+    const socket = options.path ? connect(options.path) : connect({ host, port, noDelay: true });
+    const giveUp = (): unknown => socket.connecting && socket.destroy(new Error("connect ETIMEDOUT"));
+    return new Promise<Socket>((resolve, reject) => {
+      // Version 3 takes the name for TLS from the socket.
+      socket.unref().on("error", reject).once("connect", () => resolve(Object.assign(socket, { host, port })));
+      socket.setTimeout(CONNECTING_TIME, giveUp);
+      onAbort(closed, giveUp);
+    }).catch((error) => {
+      // Version 3 would not go on to the next host.
+      if (wantedHost !== undefined || closed.aborted || turn >= options.host.length) throw error;
+      return open(options);
+    });
+  };
+  return open;
+}

@@ -1,0 +1,248 @@
+/** The rules for connections and calls that all stores share, in virtual time. */
+
+import { assert, assertEquals, assertLessOrEqual, assertMatch } from "@std/assert";
+import { callStore } from "../../src/base/store_calls.ts";
+import { sleep } from "../../src/base/waits.ts";
+import { jobHostOf } from "../../src/host/job_host.ts";
+import { JOIN_STORE } from "../../src/host/seams.ts";
+import { schedule } from "../../src/jobs/mod.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
+import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+import { QUEUE_LENGTH } from "../../src/witness/connection/call_queue.ts";
+import { LockedError } from "../../src/witness/connection/link.ts";
+import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
+
+const hang = () => new Promise(() => {});
+const refuse = (message) => () => Promise.reject(new Error(message));
+
+/** A store object with one member. `connect` and `serve` stand for its server. */
+class Scene {
+  readonly open = new Set();
+  readonly sent = [];
+  readonly denials = [];
+  readonly warnings = [];
+  readonly stop = new AbortController();
+  opened = 0;
+  most = 0;
+  connect = (_owner) => this.wait(5);
+  serve = (_key, _owner) => this.wait(5);
+
+  constructor(readonly clock = new VirtualClock(1), records = { read: () => "text", swap: () => true }) {
+    const open = async (owner) => {
+      this.opened++;
+      this.most = Math.max(this.most, this.open.add(owner).size);
+      owner.closed.addEventListener("abort", () => this.open.delete(owner));
+      await this.connect(owner);
+      const call = (name) => async (key, ...rest) => {
+        this.sent.push(key);
+        await this.serve(key, owner);
+        return records[name](key, ...rest);
+      };
+      return { read: call("read"), swap: call("swap") };
+    };
+    this.store = new StoreConnection({ kind: "redis" }, () => ({ open }), clock);
+  }
+
+  static async joined(clock?) {
+    const scene = new Scene(clock);
+    await scene.store[JOIN_STORE]({
+      key: "voters",
+      timeout: 1000,
+      signal: scene.stop.signal,
+      warn: (text) => scene.warnings.push(text),
+      onDenial: (text) => scene.denials.push(text),
+    });
+    return scene;
+  }
+
+  wait = (ms) => sleep(ms, [], this.clock);
+  pass = (ms) => this.clock.run(ms, () => {});
+
+  /** Returns an object that gets the call's outcome. */
+  read(key, priority = "job", signal = this.stop.signal) {
+    const call = {};
+    callStore(this.store, { clock: this.clock, timeout: 1000, signal, priority }, (store) => store.read(key))
+      .catch(({ message }) => message).then((outcome) => call.outcome = outcome);
+    return call;
+  }
+
+  burst(count, name = "job") {
+    return Array.from({ length: count }, (_, n) => this.read(`${name}${n}`));
+  }
+
+  async [Symbol.asyncDispose]() {
+    this.stop.abort();
+    await this.pass(0);
+    assertEquals(this.open.size, 0);
+    assertLessOrEqual(this.most, 4);
+  }
+}
+
+const outcomes = (calls) => [...new Set(calls.map(({ outcome }) => outcome))];
+
+Deno.test("pool: a queue of a minute fails no call, and its connections close again", async () => {
+  await using scene = await Scene.joined();
+  scene.serve = () => scene.wait(600);
+  const calls = scene.burst(300);
+  await scene.pass(70_000);
+  assertEquals([outcomes(calls), scene.opened, scene.open.size], [["text"], 3, 1]);
+  await scene.pass(60_000);
+  assertEquals(scene.open.size, 0);
+});
+
+Deno.test("pool: urgent calls go first, and one that is taken back is never sent", async () => {
+  await using scene = await Scene.joined();
+  const stop = new AbortController();
+  scene.read("aborted", "lease", stop.signal);
+  for (const each of ["history", "job", "lease", "voters"]) scene.read(each, each);
+  scene.read("later job");
+  stop.abort();
+  await scene.pass(1000);
+  assertEquals([scene.sent, scene.opened], [["voters", "lease", "job", "later job", "history"], 1]);
+});
+
+Deno.test("pool: a full queue drops history, and takes the voters' record", async () => {
+  await using scene = await Scene.joined();
+  scene.connect = hang;
+  const history = scene.read("history", "history");
+  let failed = 0;
+  for (let n = 1; n < QUEUE_LENGTH; n++) scene.store.read("job", scene.stop.signal).catch(() => failed++);
+  const voters = scene.read("voters");
+  await scene.pass(1);
+  assertMatch(history.outcome, /65536 calls that wait/u);
+  assertEquals([failed, voters.outcome], [0, undefined]);
+});
+
+Deno.test("pool: an abandoned call keeps its connection until the server answers", async () => {
+  await using scene = await Scene.joined();
+  scene.serve = () => scene.wait(5000);
+  for (let n = 0; n < 20; n++) {
+    const stop = new AbortController();
+    scene.read("job", "job", stop.signal);
+    await scene.pass(240);
+    stop.abort();
+  }
+  assertEquals([scene.sent.length, scene.opened], [3, 3]);
+});
+
+Deno.test("pool: the voters' record gets through within a second when all connections fall silent under load", async () => {
+  await using scene = await Scene.joined();
+  scene.serve = () => scene.wait(100);
+  scene.burst(200);
+  await scene.pass(2000);
+  const silent = new Set(scene.open);
+  scene.serve = (_, owner) => silent.has(owner) ? hang() : scene.wait(5);
+  await scene.pass(100);
+  const voters = scene.read("voters");
+  await scene.pass(1000);
+  assertEquals([voters.outcome, silent.size], ["text", 3]);
+  const job = scene.read("job");
+  await scene.pass(10_000);
+  assertEquals([job.outcome, scene.open.intersection(silent).size], ["text", 0]);
+});
+
+Deno.test("pool: a blocked thread is no silent store", async () => {
+  const clock = new VirtualClock(1);
+  const after = clock.after.bind(clock);
+  // No timer fires during the first half minute.
+  clock.after = (ms, run) => after(Math.max(ms, 30_000 - clock.now()), run);
+  await using scene = await Scene.joined(clock);
+  scene.connect = () => {};
+  scene.serve = (key) => scene.wait(key === "voters" ? 30_001 : 1);
+  const calls = [scene.read("voters"), scene.read("job")];
+  await scene.pass(32_000);
+  assertEquals(outcomes(calls), ["text"]);
+});
+
+Deno.test("pool: rows whose locks the server waits for share one connection, and the error names the lock", async () => {
+  await using scene = await Scene.joined();
+  scene.serve = (key) => key.startsWith("locked") ? scene.wait(1000).then(() => Promise.reject(new LockedError())) : 0;
+  const locked = scene.burst(9, "locked");
+  await scene.pass(5000);
+  for (let n = 0; n < 100; n++) {
+    const other = scene.read("other");
+    await scene.pass(200);
+    assertEquals(other.outcome, "text");
+  }
+  assertMatch(outcomes(locked).join(), /^another transaction has locked [^,]*, or roll it back$/u);
+  const waiting = scene.read("locked0");
+  await scene.pass(500);
+  scene.serve = () => {};
+  await scene.pass(1000);
+  assertEquals(waiting.outcome, "text");
+});
+
+Deno.test("pool: a server that has one free connection serves all calls", async () => {
+  await using scene = await Scene.joined();
+  scene.connect = () => scene.open.size > 1 && refuse("too many")();
+  scene.serve = () => scene.wait(100);
+  const calls = scene.burst(100);
+  await scene.pass(11_000);
+  assertEquals(outcomes(calls), ["text"]);
+  assertLessOrEqual(scene.opened, 20);
+});
+
+Deno.test("pool: a refusal is told every ten minutes, a warning once, and an outage is no refusal", async () => {
+  await using scene = await Scene.joined();
+  for (const reason of ["ECONNREFUSED", ...Array(15).fill("WRONGPASS")]) {
+    scene.connect = ({ warn }) => (warn("risk"), refuse(reason)());
+    const calls = scene.burst(10);
+    await scene.pass(60_000);
+    assertEquals(outcomes(calls), [reason]);
+  }
+  assertEquals([scene.denials, scene.warnings], [["WRONGPASS", "WRONGPASS"], ["risk"]]);
+});
+
+/** What a fault does to a new connection and to a call, and the most connections that it may cost in a minute. */
+const FAULTS = {
+  "a server that is down": [refuse("ECONNREFUSED"), refuse("ECONNRESET"), 90],
+  "a replica": [() => {}, refuse("READONLY"), 40],
+  "silent logins": [hang, hang, 18],
+  "silent calls": [() => {}, hang, 18],
+};
+
+/** Returns a scene in the time of a network, whose store keeps records. */
+function sceneIn(network) {
+  const clock = jobHostOf(network.cluster(1, { cluster: "clock" })[0]).clock;
+  return new Scene(clock, network.witness());
+}
+
+for (const [name, [connect, serve, perMinute]] of Object.entries(FAULTS)) {
+  Deno.test(`pool: a member and its job use the store within 12 s after ${name}`, async () => {
+    for (const away of [60_000, 61_700, 63_400, 65_100, 66_800, 68_500, 600_000]) {
+      const network = memoryNetwork();
+      const scene = sceneIn(network);
+      const logger = { debug() {}, info() {}, warn() {}, error() {} };
+      const [member] = network.cluster(1, { cluster: "shop", witness: scene.store, logger });
+      schedule(member, "tick", "* * * * * *", () => {});
+      await network.advance(5000);
+      // A connection that has met the fault never recovers.
+      const [broken, answered] = [new Set(scene.open), new Set()];
+      scene.connect = (owner) => (broken.add(owner), connect());
+      scene.serve = (key, owner) => broken.has(owner) ? serve() : answered.add(key);
+      await network.advance(away);
+      assertLessOrEqual(scene.opened, perMinute * away / 60_000);
+      scene.connect = () => {};
+      await network.advance(12_000);
+      assert(answered.has("shop") && answered.has("shop/jobs/tick"), `after ${away} ms: ${[...answered]}`);
+      assertLessOrEqual(scene.most, 4);
+      await Promise.all([member.close(), network.advance(20_000)]);
+    }
+  });
+}
+
+Deno.test("pool: a store that keeps only jobs logs a refusal as an error, and closes with its member", async () => {
+  const network = memoryNetwork();
+  const [scene, errors] = [sceneIn(network), []];
+  const logger = { debug() {}, info() {}, warn() {}, error: (text) => errors.push(text) };
+  const [member] = network.cluster(1, { cluster: "shop", logger });
+  scene.connect = refuse("WRONGPASS");
+  for (const name of ["one", "other"]) schedule(member, name, "* * * * * *", () => {}, { store: scene.store });
+  await network.advance(20_000);
+  assertMatch(errors.join("\n"), /^.*correct the login.*WRONGPASS$/u);
+  scene.connect = () => {};
+  await network.advance(20_000);
+  assert(scene.open.size > 0);
+  await Promise.all([member.close(), network.advance(3000)]);
+  assertEquals(scene.open.size, 0);
+});
