@@ -10,6 +10,8 @@ import { docBlock } from "../doc_pages.ts";
 import { allowProxies, driver, openClient, refusal, RIGHTS, startProxy, witnessAt } from "./s3_support.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";
 
+const MISMATCH = refusal(412, "PreconditionFailed");
+
 Deno.test("s3: the types of the real client fit", async () => {
   const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/stores/subjects/s3.ts"]);
   assert(ok, stderr);
@@ -51,8 +53,8 @@ await serverTest(["minio"], "s3: races and ETags", async (t) => {
     await assertRejects(() => witnessAt(proxy).swap("kept", "text", "next", NEVER), Error, "without its ETag");
   });
 
-  await t.step("an ETag that never matches is an error", async () => {
-    using proxy = await withHeaders({ etag: '"other"' });
+  await t.step("a record whose ETag never matches is an error", async () => {
+    using proxy = await startProxy(server, ({ isSwap, forward }) => isSwap ? MISMATCH : forward());
     await assertRejects(() => witnessAt(proxy).swap("kept", "text", "next", NEVER), Error, "has refused 6");
   });
 
@@ -69,6 +71,45 @@ await serverTest(["minio"], "s3: races and ETags", async (t) => {
       return refusal(404, "NoSuchKey");
     });
     assertEquals(await witnessAt(proxy).swap("gone", "text", "next", NEVER), false);
+  });
+});
+
+await serverTest(["minio"], "s3: the forms of an ETag", async (t) => {
+  await using server = await startMinio();
+  await allowProxies(server, ...RIGHTS);
+
+  await t.step("a store that matches only without quotes keeps the contract", async () => {
+    using proxy = await startProxy(
+      server,
+      ({ headers, forward }) => headers["if-match"]?.includes('"') ? MISMATCH : forward(),
+    );
+    await checkWitness(witnessAt(proxy), { second: witnessAt(server) });
+  });
+
+  await t.step("one that ignores an ETag without quotes gets no record", async () => {
+    using proxy = await startProxy(server, ({ headers, forward }) => {
+      if (headers["if-match"]?.includes('"')) return MISMATCH;
+      delete headers["if-match"];
+      return forward();
+    });
+    await assertRejects(() => witnessAt(proxy).swap("new", undefined, "text", NEVER), Error, "despite its If-Match");
+  });
+
+  await t.step("nor does one that matches no form", async () => {
+    using proxy = await startProxy(server, ({ headers, forward }) => headers["if-match"] ? MISMATCH : forward());
+    await assertRejects(() => witnessAt(proxy).swap("new", undefined, "text", NEVER), Error, "with or without quotes");
+    assertEquals(await witnessAt(server).read("new", NEVER), undefined);
+  });
+
+  await t.step("rivals that keep changing the probe's ETag do not fail the check", async () => {
+    let rivals = 0;
+    using proxy = await startProxy(server, async ({ method, path, forward }) => {
+      if (method !== "GET" || !path.includes("/probe")) return forward();
+      await witnessAt(server).swap("rival", undefined, "text", NEVER);
+      const reply = await forward();
+      return { ...reply, headers: { ...reply.headers, etag: `"${++rivals}"` } };
+    });
+    assertEquals(await witnessAt(proxy).swap("raced", undefined, "text", NEVER), true);
   });
 });
 
@@ -109,13 +150,13 @@ await serverTest(["minio"], "s3: failed requests", async (t) => {
     using proxy = await startProxy(server, ({ method, path, isSwap, forward }) => {
       if (path.includes("broken")) return refusal(400, "InvalidRequest");
       requests.push(isSwap ? "swap" : method);
-      return requests.length === 4 ? refusal(503, "SlowDown") : forward();
+      return requests.length === 6 ? refusal(503, "SlowDown") : forward();
     });
     const witness = witnessAt(proxy);
     assert(await witness.swap("slow", undefined, "one", NEVER));
     await assertRejects(() => witness.read("broken", NEVER));
     assert(await witness.swap("slow", "one", "two", NEVER));
-    assertEquals(requests, ["PUT", "PUT", "GET", "swap", "swap", "GET", "swap"]);
+    assertEquals(requests, ["PUT", "PUT", "GET", "PUT", "GET", "swap", "swap", "GET", "swap"]);
   });
 
   await t.step("no error has the token that a store quotes", async () => {

@@ -9,8 +9,8 @@ import { onAbort } from "../../base/abort.ts";
 import { type Attachment, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { CallQueue, type JobSlots } from "../connection/call_queue.ts";
-import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
-import { ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
+import type { Bucket, S3Write } from "./bucket.ts";
+import { ConditionProbe, ifUnchanged, pauseAfter, WRITE_TRIES } from "./probe.ts";
 
 /** These leave some of a client's 50 sockets free. */
 const S3_SLOTS: JobSlots = { count: 32, patience: 60_000 };
@@ -54,10 +54,7 @@ export function objectWitness(bucket: Bucket, probe: ConditionProbe = new Condit
         return found?.text;
       }),
     swap: (key, expected, next, signal) =>
-      run(key, signal, async (own) => {
-        await probe.pass(bucket, own);
-        return await swapObject(bucket, objectNameOf(key), expected, next, own);
-      }),
+      run(key, signal, (own) => swapObject(bucket, probe, objectNameOf(key), expected, next, own)),
   };
   return withAttach(witness, async (member) => {
     await bucket.driver();
@@ -73,11 +70,13 @@ export function objectWitness(bucket: Bucket, probe: ConditionProbe = new Condit
  */
 async function swapObject(
   bucket: Bucket,
+  probe: ConditionProbe,
   name: string,
   expected: string | undefined,
   next: string,
   signal: AbortSignal,
 ): Promise<boolean> {
+  const form = await probe.pass(bucket, signal);
   const write: S3Write = { text: next, id: randomUUID() };
   let isUnsure = false;
   for (let tries = 0;; tries++) {
@@ -89,11 +88,7 @@ async function swapObject(
     if (tries === WRITE_TRIES) {
       throw new Error(`the store has refused ${tries} conditional writes of an object that has the expected text`);
     }
-    if (found !== undefined && !found.etag) {
-      throw new Error("the store, or a proxy, has sent an object without its ETag");
-    }
-    const condition: WriteCondition = found?.etag ? { IfMatch: found.etag } : { IfNoneMatch: "*" };
-    const { outcome, isRepeated = false } = await bucket.put(name, write, condition, signal);
+    const { outcome, isRepeated = false } = await bucket.put(name, write, ifUnchanged(found, form), signal);
     if (outcome === "stored") return true;
     isUnsure = isRepeated;
     if (outcome === "conflict") await pauseAfter(tries, signal);

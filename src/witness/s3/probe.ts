@@ -6,17 +6,23 @@
 
 import { sleep } from "../../base/waits.ts";
 import { ignore } from "../connection/link.ts";
-import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
+import type { Bucket, S3Object, WriteCondition } from "./bucket.ts";
 
 /** No record has this name, because theirs end in a hash. */
 const PROBE_OBJECT = "probe";
-const PROBE_WRITE: S3Write = { text: "@polis/democracy checks conditional writes on this object.\n", id: "probe" };
+const PROBE_TEXT = "@polis/democracy checks conditional writes on this object.\n";
 const WRONG_ETAG = `"${"0".repeat(32)}"`;
+
+/** Ceph's gateway is reported to send an ETag in quotes, and to match it only without them. */
+const ETAG_FORMS = ["unchanged", "unquoted"] as const;
+
+/** How a store wants an ETag in `If-Match`. */
+export type EtagForm = typeof ETAG_FORMS[number];
 
 /** How often a write is tried while others get in its way. */
 export const WRITE_TRIES = 6;
 
-/** The code of the error for a store that ignores a condition. */
+/** The code of the error for a store that ignores a condition, or never finds it met. */
 export const CONDITION_IGNORED = "ConditionIgnored";
 
 /** Waits before another try, for a random time so that rivals part. */
@@ -24,25 +30,33 @@ export function pauseAfter(tries: number, signal: AbortSignal): Promise<unknown>
   return sleep(Math.random() * 20 * 2 ** tries, signal);
 }
 
+/** Returns the condition that an object is still as it was found, or still missing. */
+export function ifUnchanged(found: Pick<S3Object, "etag"> | undefined, form: EtagForm): WriteCondition {
+  if (found === undefined) return { IfNoneMatch: "*" };
+  const etag = form === "unquoted" ? found.etag?.replaceAll('"', "") : found.etag;
+  if (!etag) throw new Error("the store, or a proxy, has sent an object without its ETag");
+  return { IfMatch: etag };
+}
+
 /** The check of one store. Only a success is remembered. */
 export class ConditionProbe {
-  #hasPassed = false;
-  #running: Promise<void> | undefined;
+  #form: EtagForm | undefined;
+  #running: Promise<EtagForm> | undefined;
 
-  /** Resolves once the store has refused a write for each of the two conditions. */
-  async pass(bucket: Bucket, signal: AbortSignal): Promise<void> {
+  /** Resolves once the store has refused a write for each of the two conditions, and has matched an ETag. */
+  async pass(bucket: Bucket, signal: AbortSignal): Promise<EtagForm> {
     // Another call's check may fail only because that call was aborted.
     while (this.#running !== undefined) await this.#running.catch(ignore);
-    if (this.#hasPassed) return;
+    if (this.#form !== undefined) return this.#form;
     signal.throwIfAborted();
     this.#running = this.#check(bucket, signal).finally(() => this.#running = undefined);
-    await this.#running;
+    return await this.#running;
   }
 
-  async #check(bucket: Bucket, signal: AbortSignal): Promise<void> {
-    const isRefused = async (condition: WriteCondition): Promise<boolean> => {
+  async #check(bucket: Bucket, signal: AbortSignal): Promise<EtagForm> {
+    const isRefused = async (condition: WriteCondition, id = "probe"): Promise<boolean> => {
       for (let tries = 0; tries < WRITE_TRIES; tries++) {
-        const { outcome } = await bucket.put(PROBE_OBJECT, PROBE_WRITE, condition, signal);
+        const { outcome } = await bucket.put(PROBE_OBJECT, { text: PROBE_TEXT, id }, condition, signal);
         if (outcome !== "conflict") return outcome === "refused";
         await pauseAfter(tries, signal);
       }
@@ -52,8 +66,17 @@ export class ConditionProbe {
     if (!await isRefused({ IfNoneMatch: "*" }) && !await isRefused({ IfNoneMatch: "*" })) {
       throw ignoredCondition("If-None-Match");
     }
-    if (!await isRefused({ IfMatch: WRONG_ETAG })) throw ignoredCondition("If-Match");
-    this.#hasPassed = true;
+    for (const form of ETAG_FORMS) {
+      if (!await isRefused(ifUnchanged({ etag: WRONG_ETAG }, form))) throw ignoredCondition("If-Match");
+      const { etag } = await bucket.get(PROBE_OBJECT, signal) ?? {};
+      if (!await isRefused(ifUnchanged({ etag }, form), form)) return this.#form = form;
+      // Where each write gives a new ETag, a faster member has shown that this form matches.
+      const after = await bucket.get(PROBE_OBJECT, signal);
+      if (after?.writeId === form && after.etag !== etag) return this.#form = form;
+    }
+    const message = "If-Match does not match an object's own ETag, with or without quotes, so no record is written. " +
+      "Use a store with conditional writes, and no proxy that changes ETags";
+    throw Object.assign(new Error(message), { code: CONDITION_IGNORED });
   }
 }
 
