@@ -54,6 +54,32 @@ Deno.test("s3: a malformed URL is refused with the reason", () => {
   assertThrows(() => s3(undefined), TypeError, "S3_URL");
 });
 
+Deno.test("s3: R2 does not inherit AWS_REGION", async () => {
+  const before = Deno.env.get("AWS_REGION");
+  using _variable = {
+    [Symbol.dispose]: () => before ? Deno.env.set("AWS_REGION", before) : Deno.env.delete("AWS_REGION"),
+  };
+  Deno.env.set("AWS_REGION", "eu-west-1");
+  /** Sends nothing. */
+  function S3Client({ region }) {
+    throw new Error(`region ${region}`);
+  }
+  const regions = {
+    "https://account.r2.cloudflarestorage.com": "auto",
+    "account.eu.r2.cloudflarestorage.com/": "auto",
+    "account.r2.cloudflarestorage.com&region=weur": "weur",
+    "127.0.0.1": "eu-west-1",
+  };
+  const options = { proofs: false, driver: { S3Client, GetObjectCommand() {}, PutObjectCommand() {} } };
+  for (const [endpoint, region] of Object.entries(regions)) {
+    await assertRejects(
+      () => s3(`s3://state?endpoint=${endpoint}`, options).read("k", NEVER),
+      Error,
+      `region ${region}`,
+    );
+  }
+});
+
 Deno.test("s3: wrong arguments are refused", () => {
   using client = openClient({ port: 1 });
   assertThrows(() => s3("s3://state", { prefix: "a" }), TypeError, "only with a client");

@@ -113,6 +113,8 @@ function s3Config({ user, password, parameters }: StoreUrl): object {
     config.endpoint = withScheme(endpoint);
     // Most such stores have no regions, and no DNS name for each bucket.
     config.region = optional({ name: "env", variable: "AWS_REGION" }, () => process.env.AWS_REGION) || "us-east-1";
+    // R2 refuses Amazon's regions, which the variable may hold for other services.
+    if (/\.r2\.cloudflarestorage\.com\b/iu.test(endpoint)) config.region = "auto";
     config.forcePathStyle = true;
   }
   if (region !== undefined) config.region = region;
