@@ -3,8 +3,8 @@ import { startMariadb } from "../support/harness/mysql_servers.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { mysqlTls, mysqlUrlIn } from "../../src/witness/mysql/url.ts";
 import { callbacks } from "./mysql_clients.ts";
-import { runTraps } from "./mysql_traps.ts";
-import { serverTest } from "./support.ts";
+import { byUrl, openSql, runTraps } from "./mysql_traps.ts";
+import { NEVER, serverTest } from "./support.ts";
 
 const ADDRESS = "mysql://app:hunter2@127.0.0.1/app";
 
@@ -53,4 +53,17 @@ Deno.test("mysql: each way to ask for TLS keeps its checks", () => {
 await serverTest(["mariadb"], "mysql: the traps of MariaDB", async (t) => {
   await using server = await startMariadb();
   await runTraps(server, t);
+});
+
+await serverTest(["mariadb"], "mysql: no statement is one that a proxy sends to a replica", async () => {
+  await using server = await startMariadb();
+  await using sql = await openSql(server.url);
+  await sql("SET GLOBAL log_output = 'TABLE', GLOBAL general_log = 1");
+  const witness = byUrl(server.url);
+  assert(await witness.swap("k", undefined, "v", NEVER) && !await witness.swap("k", "other", "w", NEVER));
+  const selects = await sql(
+    "SELECT argument FROM mysql.general_log WHERE argument LIKE 'SELECT%' AND thread_id <> CONNECTION_ID()",
+  );
+  assert(selects.length > 0);
+  assertEquals(selects.flat().filter((text) => !text.endsWith("FOR UPDATE")), []);
 });

@@ -157,7 +157,8 @@ class MysqlTable {
 
   async ensure(session: MysqlSession): Promise<void> {
     if (await this.exists(session)) return;
-    const [[isPrimary]] = await session.query(`SELECT ${MYSQL_IS_PRIMARY}`) as [[unknown]];
+    // A proxy may send a plain SELECT to a replica.
+    const [[isPrimary]] = await session.query(`SELECT ${MYSQL_IS_PRIMARY} FOR UPDATE`) as [[unknown]];
     if (Number(isPrimary) !== 1) throw readOnlyError();
     await session.query(this.#creation()).catch(async (error) => {
       if (!hasErrno(error, "noDatabase")) throw error;
@@ -170,7 +171,7 @@ class MysqlTable {
   async explained(session: MysqlSession, cause: unknown): Promise<unknown> {
     if (hasErrno(cause, "readOnly")) return readOnlyError({ cause });
     if (!hasErrno(cause, "denied")) return cause;
-    const [[login]] = await session.query("SELECT CURRENT_USER()") as [[unknown]];
+    const [[login]] = await session.query("SELECT CURRENT_USER() FOR UPDATE") as [[unknown]];
     const account = `\`${replyText(login).replaceAll("`", "``").replace(/@(?=[^@]*$)/u, "`@`")}\``;
     return new Error(
       `the login ${account} may not create or use the table ${this.#name}. Run as an administrator: ` +
