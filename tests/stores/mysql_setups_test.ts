@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import {
   GALERA_LIBRARY,
   missingGalera,
@@ -11,6 +11,7 @@ import { freePort, type Server } from "../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql } from "../../src/witness/mysql.ts";
 import { docBlock } from "../doc_pages.ts";
+import { temporaryFolder } from "../repository_copy.ts";
 import { promises } from "./mysql_clients.ts";
 import { byUrl, openSql, outcomeAt, runTraps } from "./mysql_traps.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
@@ -157,6 +158,20 @@ await serverTest(["mariadb"], "mysql: TLS checks what the URL asks for", async (
     };
     for (const [query, outcome] of Object.entries(outcomes)) {
       assertMatch(await outcomeAt(`${server.url}?${query}`), outcome);
+    }
+  }
+});
+
+await serverTest(["mariadb"], "mysql: no version of the driver skips the check of the host", async () => {
+  using folder = temporaryFolder();
+  await using server = await startTlsMariadb(folder.cwd, "DNS:other.test");
+  const url = server.url.replace("127.0.0.1", "localhost");
+  for (const version of ["2.3.3", "3.2.0", "3.6.5/promise", "3.11.5"]) {
+    const options = { proofs: false, driver: await import(`npm:mysql2@${version}`) };
+    const read = (query) => mysql(`${url}?ssl-ca=${folder.cwd}/server.crt&${query}`, options).read("k", NEVER);
+    for (const query of ["ssl-mode=VERIFY_IDENTITY", "ssl=true", 'ssl={"verifyIdentity":true}']) {
+      const { message } = await assertRejects(() => read(query), Error, undefined, version);
+      assertMatch(message, version === "2.3.3" ? /install mysql2 3/u : /use a host that the certificate names/u);
     }
   }
 });

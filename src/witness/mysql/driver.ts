@@ -9,7 +9,7 @@ import { clientError, hasMethods } from "../clients.ts";
 import { CONNECTING_TIME, ignore } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import { bareHost } from "../connection/tls.ts";
-import { mysqlTls } from "./url.ts";
+import { mysqlTlsFor } from "./url.ts";
 
 /** A pool or a connection of the package `mysql2` or of `mysql2/promise`. */
 export interface MysqlClient {
@@ -82,7 +82,7 @@ export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession 
       user: url.user,
       password: url.password,
       database: url.database || undefined,
-      ssl: mysqlTls(url),
+      ssl: mysqlTlsFor(driver, url),
       connectionLimit: 1,
     });
     return await sessionInPool(pool.pool ?? pool, onLost);

@@ -91,6 +91,17 @@ export function mysqlTls({ parameters }: StoreUrl): object | string | undefined 
   return Object.keys(given).length === 0 ? undefined : given;
 }
 
+/** Like {@linkcode mysqlTls}, but throws if the driver would skip the check of the host. */
+export function mysqlTlsFor(driver: object, url: StoreUrl): object | string | undefined {
+  const tls = mysqlTls(url);
+  // The package does not export its version. Its promise API of version 2 is not accepted as a driver.
+  const isVersion2 = "createServer" in driver && !("ConnectionConfig" in driver);
+  if (!isVersion2 || !Object(tls).verifyIdentity) return tls;
+  throw new Error(
+    "mysql2 2 cannot check the server's name, as the URL asks; install mysql2 3, or set only ssl-mode=VERIFY_CA",
+  );
+}
+
 function checkOfMode(mode: string): typeof MYSQL_TLS_MODES[number][1] | undefined {
   return MYSQL_TLS_MODES.find(([pattern]) => pattern.test(mode))?.[1];
 }
