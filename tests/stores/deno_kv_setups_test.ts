@@ -182,3 +182,14 @@ await serverTest([], "docs/deno-kv.md: the programs lead", async () => {
     assertMatch(stdout, /Leading under token \d+/u);
   }
 });
+
+await serverTest([], "denoKv: the package needs no serializer of V8, which Bun lacks", async () => {
+  await using file = await DENO_KV_FILE.start();
+  using kv = await Deno.openKv(file.url.replace("denokv:", ""));
+  await kv.set(["democracy", "foreign"], "a string");
+  const program = `globalThis.Bun = {};
+    const witness = denoKv(${JSON.stringify(file.url)}, { proofs: false });
+    await witness.swap("k", undefined, "text", signal);
+    console.log(await witness.read("k", signal), await witness.swap("foreign", undefined, "", signal).catch(String));`;
+  assertMatch((await run(IN_NODE, program)).stdout, /^text .*holds something else/u);
+});

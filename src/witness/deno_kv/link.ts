@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import type { CallQueue } from "../connection/call_queue.ts";
-import { CONNECTING_TIME, type Link } from "../connection/link.ts";
+import { CONNECTING_TIME, ignore, type Link } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
 import { entryWitness, kvQueue, whenUnlocked } from "./entries.ts";
@@ -19,7 +19,7 @@ type OpenKv = DenoKvClient & { close(): void };
 
 /** The namespace `Deno`, which ignores the options, or the package `@deno/kv`. */
 export interface KvDriver {
-  openKv(location: string, options: { maxRetries: number; fetcher: typeof fetch }): Promise<OpenKv>;
+  openKv(location: string, options: object): Promise<OpenKv>;
 }
 
 /** Deno's remote client repeats a call until the server answers, even once closed. So a witness's links count together. */
@@ -46,8 +46,10 @@ export function kvLink(driver: KvDriver, url: StoreUrl): Link {
 async function openDatabase(driver: KvDriver, { scheme, database }: StoreUrl, signal: AbortSignal): Promise<OpenKv> {
   if (scheme !== "file") await checkServer(database, signal);
   const fetcher: typeof fetch = (input, init) => fetch(input, { ...init, signal });
+  // In Bun, the package demands a serializer. The records are plain bytes, which never pass through it.
+  const options = { maxRetries: 0, fetcher, encodeV8: ignore, decodeV8: ignore };
   try {
-    return await whenUnlocked(signal, () => driver.openKv(database, { maxRetries: 0, fetcher }));
+    return await whenUnlocked(signal, () => driver.openKv(database, options));
   } catch (error) {
     // The package quotes an answer that it does not understand, with the token in it.
     if (/^Bad DatabaseMetadata/u.test(Object(error).message)) throw new Error("its answer is not that of KV Connect");
