@@ -11,6 +11,7 @@ import { storeUrlIn } from "../../src/witness/connection/kinds.ts";
 import type { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { DENO_KV_FILE } from "./subjects/deno_kv.ts";
 import { NEVER, serverTest } from "./support.ts";
+import { join } from "./url_support.ts";
 
 const PLAIN = { proofs: false };
 const KEY = ["democracy", "billing"];
@@ -171,4 +172,15 @@ await serverTest([], "denoKv: a server's refusal, absence and lost reply are err
 Deno.test("denoKv: a file on a network file system gets a warning", async () => {
   assertMatch(await fileRisk("/missing/kv", () => Promise.resolve(0x6969)) ?? "", /network file system/u);
   assertEquals(await fileRisk("/missing/kv", () => Promise.resolve(0xef53)), undefined);
+});
+
+await serverTest([], "denoKv: a path that looks like a host gets a warning", async () => {
+  const driver = { openKv: () => Deno.openKv(":memory:") };
+  const hosts = ["kv.internal", "kv", "denokv:10.0.0.5", "kv.example/databases/1/connect", "localhost/kv"];
+  for (const path of [...hosts, "./kv.internal", "/kv.internal", "kv.sqlite3", "app.v2.db", "data/kv", ".kv"]) {
+    const witness = denoKv(path, { ...PLAIN, driver });
+    using member = await join(witness);
+    await witness.read("billing", NEVER);
+    assertEquals(member.warnings.some((text) => text.includes("looks like a host")), hosts.includes(path), path);
+  }
 });

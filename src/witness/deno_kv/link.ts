@@ -13,7 +13,7 @@ import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
 import { entryWitness, kvQueue, whenUnlocked } from "./entries.ts";
 import { KV_TOKEN_VARIABLE } from "./location.ts";
-import { fileRisk, warningOf } from "./sharing.ts";
+import { fileRisk, nameRisk, warningOf } from "./sharing.ts";
 
 type OpenKv = DenoKvClient & { close(): void };
 
@@ -34,7 +34,7 @@ export function kvLink(driver: KvDriver, url: StoreUrl): Link {
   const witness = entryWitness(() => opened ??= openDatabase(driver, url, closed.signal), queue);
   const isFile = url.scheme === "file";
   return {
-    witness: isFile ? warningOf(witness, () => fileRisk(url.database)) : witness,
+    witness: isFile ? warningOf(witness, () => nameRisk(url) ?? fileRisk(url.database)) : witness,
     lacksTable: () => Promise.resolve(isFile && statSync(url.database, { throwIfNoEntry: false }) === undefined),
     async close(): Promise<void> {
       closed.abort();

@@ -22,7 +22,8 @@ export function withKvScheme(given: string): string {
 
 /**
  * Parses a text that begins with {@linkcode KV_SCHEME}. The result's `database` is the argument for `openKv`, and its
- * `scheme` is "file" for a path. Throws a TypeError that begins with `label`.
+ * `scheme` is "file" for a path, whose parameter `typed` is that path as it was given. Throws a TypeError that begins
+ * with `label`.
  */
 export function kvUrlIn(text: string, label: string): StoreUrl {
   const given = text.slice(KV_SCHEME.length);
@@ -56,7 +57,7 @@ export function kvUrlIn(text: string, label: string): StoreUrl {
     host: path,
     port: undefined,
     database: path,
-    parameters: {},
+    parameters: { typed: location },
   };
 }
 

@@ -11,12 +11,16 @@ import { attachOf, withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";
+import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
 
 /** The types that `statfs` gives for NFS, CIFS, SMB2 and Ceph. */
 const NETWORK_TYPES = [0x6969, 0xff534d42, 0xfe534d42, 0x00c36400];
 /** Where `Deno.openKv()` puts a database without a path. */
 const DEFAULT_KV_FILE = /\/location_data\/[\da-f]+\/kv\.sqlite3$/u;
+/** One word, or a name with dots that a path may follow. */
+const LIKE_HOST = /^(?:[\w-]+$|(?:localhost|\[[\da-f:.]+\]|[\w-]+(?:\.[\w-]+)+\.?)(?:\/|$))/iu;
+const LIKE_KV_FILE = /\.(?:db|kv|sqlite)3?$/iu;
 const SHARED_KV = "Use a KV Connect server, or a file on a volume that all containers of one machine share";
 
 /** Returns the witness, changed so that each member warns of what `risk` finds. */
@@ -27,6 +31,13 @@ export function warningOf(witness: Witness, risk: () => string | undefined | Pro
     const warning = await risk();
     if (warning !== undefined) member.warn(warning);
   });
+}
+
+/** Says that the path of a file may be meant as a server, if it looks so. */
+export function nameRisk({ database, parameters: { typed = "" } }: StoreUrl): string | undefined {
+  if (!LIKE_HOST.test(typed) || LIKE_KV_FILE.test(typed)) return undefined;
+  return `Deno KV's location looks like a host, but names the file ${database}, so every other machine elects its own ` +
+    "leader. Begin a server with http:// or https://, and a file with ./";
 }
 
 /** Says why a file may give two leaders, if there is a sign of that. */
