@@ -17,6 +17,7 @@ export class Lifecycle {
   readonly #defaults: JobDefaults;
   #stopWatching: (() => void) | undefined;
   #started: Promise<void> | undefined;
+  #closed: Promise<void> | undefined;
 
   constructor(democracy: Democracy, modules: NestModules, defaults: JobDefaults) {
     this.#democracy = democracy;
@@ -35,10 +36,10 @@ export class Lifecycle {
     return this.#started ??= startMarked(this.#democracy, findMarked(this.#modules), this.#defaults);
   }
 
-  /** Waits for running work, and closes the member. */
+  /** Waits for running work, and closes the member, once. */
   async close(): Promise<void> {
     this.#stopWatching?.();
     // Any other close would cut short the graceful one that SIGTERM has begun. A mock may lack the method.
-    await this.#democracy.close?.({ graceful: true });
+    await (this.#closed ??= this.#democracy.close?.({ graceful: true }));
   }
 }

@@ -74,7 +74,11 @@ async function join({ timeZone: _zone, store: _store, ...options }: DemocracyMod
 }
 
 function firstHooks(lifecycle: Lifecycle): object {
-  return { onModuleInit: (): void => lifecycle.watch() };
+  return {
+    onModuleInit: (): void => lifecycle.watch(),
+    // NestJS 10 destroys modules in the order of their start.
+    onModuleDestroy: (): Promise<void> => lifecycle.close(),
+  };
 }
 
 function lastHooks(lifecycle: Lifecycle): object {

@@ -1,4 +1,5 @@
 import { Scope } from "@nestjs/common";
+import { ModulesContainer } from "@nestjs/core";
 import { Test } from "@nestjs/testing";
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
@@ -65,6 +66,27 @@ Deno.test("work starts after every bootstrap hook, and ends before any provider 
   await app.close();
   assertEquals(steps, ["relayed", "root is down", "feature is down", "global is down"]);
   await app.close();
+});
+
+Deno.test("work also ends first if modules are destroyed in the order of their start, as in NestJS 10", async () => {
+  const steps: string[] = [];
+  class Service {
+    async relay({ signal }: LeadContext): Promise<void> {
+      await once(signal, "abort");
+      steps.push("relayed");
+    }
+    onModuleDestroy(): void {
+      steps.push("destroyed");
+    }
+  }
+  decorate(Service, "relay", WhileLeading());
+  const { app, fake } = await bootstrap({ imports: [{ module: class Shared {}, global: true, providers: [Service] }] });
+  await fake.elect();
+  const modules = [...app.get(ModulesContainer).values()].sort((one, other) => other.distance - one.distance);
+  for (const { providers } of modules) {
+    await Promise.all([...providers.values()].map(({ instance }) => instance?.onModuleDestroy?.()));
+  }
+  assertEquals(steps, ["relayed", "destroyed"]);
 });
 
 Deno.test("controllers, values and factories run, and an object under several tokens runs once", async () => {
