@@ -1,9 +1,10 @@
 /**
- * The statement that creates the table.
+ * Creates the table.
  *
  * @module
  */
 
+import { codeOf } from "../../base/error_code.ts";
 import { identifier, literal, nameOf, ofTable, type Plan, schemaOid, type TableName } from "./names.ts";
 
 /** The table's definition. */
@@ -12,11 +13,30 @@ export const COLUMNS = "(key text PRIMARY KEY, value text NOT NULL)";
 /** The key of the advisory lock: "democrac" in ASCII. Every release must take the same one. */
 export const CREATION_LOCK = "7234308701617807715";
 
+/** What a server answers that lacks the syntax, a feature or a function of the DO block. */
+const LACKS_DO_BLOCK: readonly unknown[] = ["42601", "0A000", "42883"];
+
+/** Creates the table. `run` resolves to the first row of a statement. */
+export async function createPlanned(
+  plan: Plan,
+  run: (sql: string) => Promise<readonly unknown[] | undefined>,
+): Promise<void> {
+  try {
+    await run(creationSql(plan));
+  } catch (error) {
+    if (!LACKS_DO_BLOCK.includes(codeOf(error))) throw error;
+    // CockroachDB creates nothing in a DO block. Without the lock, a fallback could give two roles a table each.
+    const [schema] = await run(`SELECT ${schemaOid(plan.wanted)}::text`) ?? [];
+    if (schema === undefined) await run(`CREATE SCHEMA ${identifier(plan.wanted.schema)}`);
+    await run(`CREATE TABLE ${nameOf(plan.wanted)} ${COLUMNS}`);
+  }
+}
+
 /**
  * Returns one statement that creates the table, unless a candidate exists. It changes to READ COMMITTED, because at a
  * stricter level it would see the catalog as it was before it waited for the lock.
  */
-export function creationSql({ wanted, fallback, candidates }: Plan): string {
+function creationSql({ wanted, fallback, candidates }: Plan): string {
   const fallBack = fallback === undefined ? "" : `
     IF NOT has_database_privilege(current_database(), 'CREATE') THEN
       ${createTable(fallback)}

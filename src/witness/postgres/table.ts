@@ -11,7 +11,7 @@ import type { Witness } from "../../host/witness.ts";
 import { Calls } from "../connection/calls.ts";
 import type { Query } from "./client.ts";
 import { Batches, type Call, type Send, sendAlone } from "./batches.ts";
-import { creationSql } from "./creation.ts";
+import { createPlanned } from "./creation.ts";
 import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./layout.ts";
 import { readTableOptions, type TableOptions } from "../connection/table_options.ts";
@@ -125,7 +125,7 @@ class Table {
 
   async #create(signal: AbortSignal): Promise<void> {
     try {
-      await this.#query(creationSql(this.#plan), [], signal);
+      await createPlanned(this.#plan, (sql) => this.#query(sql, [], signal));
     } catch (error) {
       if (!CREATED_MEANWHILE.includes(codeOf(error))) throw error;
     }
