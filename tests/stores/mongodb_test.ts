@@ -105,6 +105,27 @@ await serverTest(["mongodb"], "mongodb: a standalone server", async (t) => {
   });
 });
 
+await serverTest([], "mongodb: a server without collations is asked for none, but for all else", async () => {
+  let refusals = 0;
+  const lacking = (option: string) =>
+    mongoWitness({
+      databaseName: "app",
+      command(given) {
+        const reply = { operationTime: 1, n: 1, cursor: { firstBatch: [{ text: "old" }] } };
+        if (!JSON.stringify(given).includes(option)) return Promise.resolve(reply);
+        refusals++;
+        return Promise.reject(Object.assign(new Error(`option ${option} is currently not supported.`), { code: 303 }));
+      },
+    });
+  const witness = lacking("collation");
+  assertEquals([await witness.swap("k", "old", "new", NEVER), await witness.read("k", NEVER), refusals], [
+    true,
+    "old",
+    1,
+  ]);
+  await assertRejects(() => lacking("linearizable").read("k", NEVER), Error, "not supported");
+});
+
 /** Shortens the time limits that a command has, and adds none. */
 function hurried(database: MongodbDatabase): MongodbDatabase {
   return {

@@ -43,6 +43,7 @@ export const MONGODB_CODES = {
   unauthorized: 13,
   authenticationFailed: 18,
   notAReplicaSet: 123,
+  documentDbLacks: 303,
   atlasRefusal: 8000,
   duplicateKey: 11_000,
 } as const;
@@ -78,6 +79,8 @@ class Documents {
   readonly #title: string;
   /** What the latest read has found. */
   #isStandalone: boolean | undefined;
+  /** Empty for a server without collations, such as DocumentDB before 8, which always compares exactly. */
+  #exactly: object = { collation: EXACT_COLLATION };
 
   constructor(database: MongodbDatabase, name: string) {
     this.#database = database;
@@ -87,7 +90,12 @@ class Documents {
 
   async read(key: string): Promise<string | undefined> {
     const document = await this.#find(key).catch((error) => {
-      if (Object(error).code !== MONGODB_CODES.notAReplicaSet) throw error;
+      const { code, message } = Object(error);
+      if (code === MONGODB_CODES.documentDbLacks && /collation\W+is .*not .*supported/iu.test(message)) {
+        this.#exactly = {};
+        return this.#find(key);
+      }
+      if (code !== MONGODB_CODES.notAReplicaSet) throw error;
       this.#isStandalone = true;
       return this.#findStandalone(key);
     });
@@ -123,7 +131,7 @@ class Documents {
       filter: { _id: key },
       limit: 1,
       singleBatch: true,
-      collation: EXACT_COLLATION,
+      ...this.#exactly,
       readConcern: { level: "linearizable" },
     });
     if (cursor === undefined) throw new Error("the reply to find has no cursor");
@@ -137,14 +145,14 @@ class Documents {
       findAndModify: this.#name,
       query: { _id: key },
       update: { $setOnInsert: { text: "" } },
-      collation: EXACT_COLLATION,
+      ...this.#exactly,
     });
     return value ?? undefined;
   }
 
   /** Resolves to whether it has written. */
   async #write(key: string, expected: string | undefined, text: string): Promise<boolean> {
-    const update = { q: { _id: key, text: expected }, u: { $set: { text } }, collation: EXACT_COLLATION };
+    const update = { q: { _id: key, text: expected }, u: { $set: { text } }, ...this.#exactly };
     const command = expected === undefined
       ? { insert: this.#name, documents: [{ _id: key, text }] }
       : { update: this.#name, updates: [update] };
