@@ -28,7 +28,7 @@ export function plainWordOf(text: string): string {
 const OTHER_WITNESSES = [
   { adapter: "local", prefix: /^local:/iu },
   { adapter: "postgres", prefix: /^postgres(?:ql)?:/iu },
-  { adapter: "redis", prefix: /^rediss?:/iu },
+  { adapter: "redis", prefix: /^(?:redis|valkey)s?:/iu },
   { adapter: "mysql", prefix: /^(?:mysql|mariadb):/iu },
   { adapter: "mongodb", prefix: /^mongodb(?:\+srv)?:/iu },
   { adapter: "s3", prefix: /^s3:/iu },

@@ -76,6 +76,9 @@ await serverTest(["redis"], "redis(url): rediss:// checks the certificate, or na
     [`rediss://127.0.0.1:${port}?sslmode=require`, UNTRUSTED],
     [`rediss://127.0.0.1:${port}?sslmode=no-verify`, WORKS],
     [`rediss://127.0.0.1:${port}?sslrootcert=${certificate}`, WORKS],
+    [`valkey://127.0.0.1:${port}`, DEMANDED],
+    [`valkeys://127.0.0.1:${port}`, UNTRUSTED],
+    [`valkeys://127.0.0.1:${port}?sslrootcert=${certificate}`, WORKS],
     [`rediss://localhost:${port}?family=4&sslrootcert=${certificate}`, OTHER_HOST],
   ];
   await assertOutcomes(table.flatMap((row) => REDIS_DRIVERS.map((driver) => [driver, ...row] as const)));

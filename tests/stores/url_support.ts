@@ -28,7 +28,7 @@ export async function join(witness: Witness, key = "billing"): Promise<Member> {
 
 /** Returns the witness of a URL, with this driver. */
 export async function witnessOf(driver: string, url: string): Promise<Witness> {
-  const adapter = url.startsWith("redis") ? redis : postgres;
+  const adapter = url.startsWith("postgres") ? postgres : redis;
   return adapter(url, { proofs: false, driver: await import(`npm:${driver}`) });
 }
 

@@ -25,13 +25,13 @@ const HUNG_UP = /ECONNRESET|EPIPE|Connection is closed|closed unexpectedly/u;
 export const REDIS_KIND: StoreKind = {
   name: "redis",
   title: "Redis",
-  prefixes: ["redis://", "rediss://"],
+  prefixes: ["redis://", "rediss://", "valkey://", "valkeys://"],
   variable: "REDIS_URL",
   isPatient: true,
   packages: ["ioredis", "redis"],
   fetched: "npm:ioredis@6",
   readUrl(text, label) {
-    const url = serverUrlIn(text, label, REDIS_URL);
+    const url = serverUrlIn(text.replace(/^valkey/iu, "redis"), label, REDIS_URL);
     if (url.scheme === "redis" && (url.parameters.sslmode ?? url.parameters.sslrootcert) !== undefined) {
       throw new TypeError(`${label} must begin with rediss:// to use sslmode or sslrootcert`);
     }
