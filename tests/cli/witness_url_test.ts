@@ -171,6 +171,7 @@ Deno.test("children get no copy of the command line with any secret of any store
     "redis://127.0.0.1?password=hunter2",
     "mysql://127.0.0.1/shop?sslpassword=hunter2",
     'mysql://127.0.0.1/shop?ssl={"passphrase":"hunter2"}',
+    'mysql://127.0.0.1/shop?ssl={"passphrase":+"hunter2"}',
     "mongodb://app:hunter2@127.0.0.1:1,127.0.0.1:2/shop",
     "mongodb://127.0.0.1/shop?tlsCertificateKeyFilePassword=hunter2",
     "mongodb://127.0.0.1/shop?PROXYPASSWORD=hunter%402",

@@ -16,7 +16,9 @@ export function isCommandWith(text: string, url: StoreUrl): boolean {
   if (start === undefined) return false;
   const unquoted = (part: string): string => part.replace(/["'\\]/gu, "");
   const typed = text.slice(start);
-  const spellings = [typed, typed.replace(/(?:%[\da-f]{2})+/giu, decoded)].map(unquoted);
+  const spellings = [typed, typed.replaceAll("+", " ")].flatMap((
+    each,
+  ) => [each, each.replace(/(?:%[\da-f]{2})+/giu, decoded)]).map(unquoted);
   const has = (part: string): boolean => spellings.some((each) => each.includes(unquoted(part)));
   return has(url.host) && secretsOfUrl(url).some((each) => has(`:${each}@`) || has(`=${each}`));
 }

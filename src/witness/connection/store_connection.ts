@@ -14,6 +14,7 @@ import { Usage } from "./usage.ts";
 import { storeFailure } from "./failures.ts";
 import { STORE_KINDS } from "./kinds.ts";
 import { type Connect, ignore, type Link } from "./link.ts";
+import { withEitherPassword } from "./plus_signs.ts";
 import type { StoreUrl } from "./store_url.ts";
 
 /** How long a client has to say goodbye to its server, in ms. */
@@ -96,7 +97,10 @@ export class StoreConnection implements Witness {
     if (this.#link?.isLost?.()) void this.#drop(this.#link);
     if (this.#link !== undefined && this.#isOverdue(this.#link)) this.#link = undefined;
     try {
-      return await this.#callOn(this.#link ??= this.#open(connect), signal, call);
+      return await withEitherPassword(
+        this.#url,
+        (url) => this.#callOn(this.#link ??= this.#open(connect, url), signal, call),
+      );
     } catch (error) {
       throw storeFailure(this.#url, error);
     }
@@ -130,8 +134,8 @@ export class StoreConnection implements Witness {
     return oldest !== undefined && Math.max(oldest.start, this.#answeredAt.get(link) ?? -Infinity) <= limit;
   }
 
-  #open(connect: Connect): Link {
-    const link = connect(this.#url, this.#options);
+  #open(connect: Connect, url: StoreUrl): Link {
+    const link = connect(url, this.#options);
     const members = [...this.#usage.members];
     const attach = (): Promise<unknown> => Promise.all(members.map((member) => attachOf(link.witness)?.(member)));
     return { ...link, ready: Promise.resolve(link.ready).then(attach) };

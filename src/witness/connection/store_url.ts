@@ -5,6 +5,8 @@
  * @module
  */
 
+import { plusOrSpace } from "./plus_signs.ts";
+
 /** A server and how to log in. All texts are decoded, and empty if they were left out. */
 export interface StoreUrl {
   readonly kind: "postgres" | "redis" | "mysql" | "mongodb" | "denoKv" | "s3";
@@ -12,6 +14,8 @@ export interface StoreUrl {
   readonly scheme: string;
   readonly user: string;
   readonly password: string;
+  /** The parameter `password` as the drivers read it, if it has a +. */
+  readonly spacedPassword?: string;
   /** An IPv6 address keeps its brackets. Several hosts are joined by commas, each with its port. */
   readonly host: string;
   readonly port: number | undefined;
@@ -29,6 +33,8 @@ export interface UrlForm {
   readonly parameters: RegExp;
   /** If set, all other parameters are refused, and the error lists these. */
   readonly only?: string;
+  /** Limits that refusal to the parameters that may concern TLS, a secret or the place of the records. */
+  readonly ignoresHarmless?: boolean;
   /** The parameters that are left out of the result. */
   readonly ignored?: readonly RegExp[];
   /** The parameters, other than those of the login, whose values may hold an @. */
@@ -41,6 +47,10 @@ export interface UrlForm {
 
 const URL_PARTS = /^(?:([^/?]*)@)?([^/?@]*)(?:\/([^?@]*))?(?:\?(.*))?$/u;
 const HOST_PARTS = /^(\[[\da-f:.]+\]|[\p{L}\d._%-]*)(?::(\d{0,5}))?$/iu;
+/** A driver would silently ignore a misspelt request for TLS, such as `ssl-mode`. */
+const PARAMETER_PARTS = /^(\w+|(?!ssl|tls)[\w.-]+)=(.*)$/iu;
+const WEIGHTY_PARAMETER =
+  /ssl|tls|secure(?!Auth)|cert|crypt|key|pas+w|pwd|secret|token|prefix|sentinel|^(?:host|port|path|uri|db|dbname|database)$/iu;
 const MALFORMED_HOST = "its host or port is malformed";
 const SEVERAL_HOSTS = /^(?:[^/?]*@)?[^/?@,]*,[^/?@]*(?:[/?][^@]*)?$/u;
 const ENCODE = "in a user name or password, write / as %2F, ? as %3F, # as %23 and & as %26";
@@ -69,11 +79,13 @@ export function serverUrlIn(text: string, label: string, form: UrlForm): StoreUr
     throw new TypeError(`${label} must name its server by host and port: the drivers do not read hostaddr or service`);
   }
   if (/[?#]/u.test(database)) refuse("its database has a ? or # in its name");
+  const [, ambiguous] = /(?:^|&)password=([^&+]*\+[^&]*)/u.exec(query) ?? [];
   const url: StoreUrl = {
     kind: form.kind,
     scheme,
     user: user ?? username ?? decoded(name),
     password: password ?? decoded(rest.join(":")),
+    ...ambiguous === undefined ? {} : { spacedPassword: spaced(ambiguous) },
     host,
     port,
     database,
@@ -102,17 +114,22 @@ function hostListIn(list: string, refuse: (why: string) => never): Pick<StoreUrl
 function parametersIn(query: string, form: UrlForm, refuse: (why: string) => never): Record<string, string> {
   const parameters = new Map<string, string>();
   for (const pair of query.split("&").filter((each) => each !== "")) {
-    const [, name = "", value = ""] = /^(\w+)=(.*)$/u.exec(pair) ?? refuse("a parameter is not NAME=VALUE");
+    const [, name = "", value = ""] = PARAMETER_PARTS.exec(pair) ?? refuse("a parameter is not NAME=VALUE");
     const isCredential = /^(?:user|username|password|sslpassword)$/u.test(name);
     if (value.includes("@") && !isCredential && !form.withAt?.test(name)) refuse("it has an @ after the host");
     if (form.ignored?.some((each) => each.test(name))) continue;
     if (!isCredential && !form.parameters.test(name)) {
+      if (form.ignoresHarmless && !WEIGHTY_PARAMETER.test(name)) continue;
       if (form.only !== undefined) refuse(`it has a parameter other than ${form.only}`);
       if (parameters.has("password")) refuse("an unknown parameter follows the password, which should come last");
     }
-    if (value !== "") parameters.set(name, decoded(value));
+    if (value !== "") parameters.set(name, plusOrSpace(name, decoded(value), spaced(value)));
   }
   return Object.fromEntries(parameters);
+}
+
+function spaced(value: string): string {
+  return decoded(value.replaceAll("+", " "));
 }
 
 /** Text that is no valid percent-encoding was typed without any. */

@@ -29,7 +29,6 @@ const MYSQL_SPELLINGS: Readonly<Record<string, string>> = {
   socketPath: "host",
 };
 
-/** Unknown parameters are refused, because one of them may ask for TLS. */
 const MYSQL_URL: UrlForm = {
   kind: "mysql",
   path: "DATABASE",
@@ -37,14 +36,8 @@ const MYSQL_URL: UrlForm = {
     /^(?:ssl(?:mode|accept|rootcert|cert|key)?|host|database|allowPublicKeyRetrieval|enableCleartextPlugin)$/u,
   only: "user, password, database, socket, ssl, ssl-mode, ssl-ca, ssl-cert, ssl-key, sslaccept, sslpassword, " +
     "allowPublicKeyRetrieval, enableCleartextPlugin and the usual ones for pools and results",
-  ignored: [
-    /^(?:schema|connection_limit|(?:connect|pool|socket)_timeout|statement_cache_size|prefer_socket|reconnect|pool)$/u,
-    /^(?:max_(?:idle_)?connection_lifetime|charset(?:Number)?|encoding|collation|(?:serverT|t)imezone|serverVersion)$/u,
-    /^(?:(?:connection|queue)Limit|(?:connect|idle|acquire)Timeout|maxIdle|waitForConnections|resetOnRelease)$/u,
-    /^(?:enableKeepAlive|keepAliveInitialDelay|compress|flags|debug|trace|gracefulEnd|maxPreparedStatements)$/u,
-    /^(?:multipleStatements|namedPlaceholders|nestTables|rowsAsArray|typeCast|stringifyObjects|disableEval)$/u,
-    /^(?:(?:date|json|bigNumber)Strings|supportBigNumbers|decimalNumbers)$/u,
-  ],
+  ignoresHarmless: true,
+  withAt: /^(?:ssl\w*|connectAttributes)$/u,
   fault({ parameters }): string | undefined {
     const { ssl, sslmode, sslaccept, sslrootcert, sslcert, sslkey } = parameters;
     if ([sslmode, sslaccept].some((mode) => mode !== undefined && checkOfMode(mode) === undefined)) {

@@ -28,6 +28,7 @@ const POSTGRES_URL: UrlForm = {
   parameters:
     /^(?:ssl\w*|host|port|user|db|dbname|database|options|application_name|connect_timeout|channel_binding|uselibpqcompat)$/u,
   ignored: IGNORED_PARAMETERS,
+  withAt: /^(?:(?:fallback_)?application_name|options|ssl\w+)$/u,
 };
 
 /** A missing right, a refused login and an unknown database. */

@@ -15,7 +15,9 @@ const REDIS_URL: UrlForm = {
   kind: "redis",
   path: "NUMBER",
   parameters: /^(?:user|username|db|family|sslmode|sslrootcert)$/u,
-  only: "user, password, db, family, sslmode and sslrootcert",
+  only: "user, password, db, family, sslmode, sslrootcert and those that only tune a client",
+  ignoresHarmless: true,
+  withAt: /^(?:sslrootcert|connectionName)$/u,
   fault: ({ database }) => /^\d{0,5}$/u.test(database) ? undefined : "its database is not a number",
 };
 
