@@ -5,9 +5,10 @@
  */
 
 import process from "node:process";
+import { codeOf } from "../../base/error_code.ts";
 import { WitnessError } from "../../base/errors.ts";
 import { STORE_KINDS } from "./kinds.ts";
-import type { Connect } from "./link.ts";
+import { type Connect, tryOpening } from "./link.ts";
 import type { StoreUrl } from "./store_url.ts";
 
 /** Loads a package by its name. */
@@ -55,8 +56,25 @@ export function lackOfDriver(kind: StoreUrl["kind"]): string {
 /** Returns the way to connect with an imported package, or throws a TypeError if it is no driver of this store. */
 export function throughDriver(kind: StoreUrl["kind"], module: unknown): Connect {
   const connect = STORE_KINDS[kind].through(exportsOf(module));
-  if (connect !== undefined) return connect;
+  if (connect !== undefined) return withEitherPassword(connect);
   throw new TypeError(`Cannot join: "driver" must be the imported package ${STORE_KINDS[kind].packages.join(" or ")}`);
+}
+
+/** Logs in again with the password's other reading, if there is one and Postgres or Redis refuses the first. */
+function withEitherPassword(connect: Connect): Connect {
+  return (url, options) => {
+    const first = connect(url, options);
+    if (url.spacedPassword === undefined) return first;
+    const second = connect({ ...url, password: url.spacedPassword }, options);
+    return {
+      ...first,
+      open: (owner) =>
+        tryOpening(owner, first.open).catch((error) => {
+          if (codeOf(error) !== "28P01" && !/authentication failed|WRONGPASS/u.test(Object(error).message)) throw error;
+          return second.open(owner);
+        }),
+    };
+  };
 }
 
 /** A CommonJS package's exports are the default export. */

@@ -6,6 +6,7 @@
 
 import type { Socket } from "node:net";
 import { setTimeout } from "node:timers";
+import { onAbort } from "../../base/abort.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { TableOptions } from "./table_options.ts";
 import type { StoreUrl } from "./store_url.ts";
@@ -65,6 +66,24 @@ export function ignore(): void {}
 /** Drivers wait for the server to close, which a silent one never does. An application's own socket may be any stream. */
 export function destroySoon(socket: Partial<Socket> | undefined): void {
   setTimeout(() => socket?.on?.("error", ignore).destroy(), CLOSING_TIME).unref();
+}
+
+/** Connects in one of several ways. If that fails, what it has opened is closed, and the owner can try the next. */
+export async function tryOpening<Opened>(
+  owner: Owner,
+  open: (owner: Owner) => Opened | Promise<Opened>,
+): Promise<Opened> {
+  const closing = new AbortController();
+  let isOpen = false;
+  onAbort(owner.closed, () => closing.abort());
+  try {
+    const opened = await open({ ...owner, closed: closing.signal, onLost: () => isOpen && owner.onLost() });
+    isOpen = true;
+    return opened;
+  } catch (error) {
+    closing.abort();
+    throw owner.closed.reason ?? error;
+  }
 }
 
 /** Returns the warning for a witness that has to use the application's connections. */

@@ -12,20 +12,20 @@ import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
 import { entryLink, whenUnlocked } from "./entries.ts";
 import { KV_TOKEN_VARIABLE } from "./location.ts";
-import { fileRisk } from "./sharing.ts";
+import { fileRisk, nameRisk } from "./sharing.ts";
 
 type OpenKv = DenoKvClient & { close(): void };
 
 /** The namespace `Deno`, which ignores the options, or the package `@deno/kv`. */
 export interface KvDriver {
-  openKv(location: string, options: { maxRetries: number; fetcher: typeof fetch }): Promise<OpenKv>;
+  openKv(location: string, options: object): Promise<OpenKv>;
 }
 
 /** A connection opens the database at its first call, because that creates a missing file. */
 export function kvConnector(driver: KvDriver, url: StoreUrl): Connector {
   const isFile = url.scheme === "file";
   return {
-    advice: () => isFile ? fileRisk(url.database) : undefined,
+    advice: () => isFile ? nameRisk(url) ?? fileRisk(url.database) : undefined,
     async open({ closed, onLost }) {
       if (!isFile) await checkServer(url.database, closed);
       let opened: Promise<OpenKv> | undefined;
@@ -44,8 +44,10 @@ export function kvConnector(driver: KvDriver, url: StoreUrl): Connector {
 
 async function openDatabase(driver: KvDriver, { database }: StoreUrl, signal: AbortSignal): Promise<OpenKv> {
   const fetcher: typeof fetch = (input, init) => fetch(input, { ...init, signal });
+  // In Bun, the package demands a serializer. The records are plain bytes, which never pass through it.
+  const options = { maxRetries: 0, fetcher, encodeV8: ignore, decodeV8: ignore };
   try {
-    return await whenUnlocked(signal, () => driver.openKv(database, { maxRetries: 0, fetcher }));
+    return await whenUnlocked(signal, () => driver.openKv(database, options));
   } catch (error) {
     // The package quotes an answer that it does not understand, with the token in it.
     if (/^Bad DatabaseMetadata/u.test(Object(error).message)) throw new Error("its answer is not that of KV Connect");

@@ -41,6 +41,7 @@ export const MONGODB_CODES = {
   unauthorized: 13,
   authenticationFailed: 18,
   notAReplicaSet: 123,
+  documentDbLacks: 303,
   atlasRefusal: 8000,
   duplicateKey: 11_000,
 } as const;
@@ -59,6 +60,8 @@ export class Documents implements Link {
   readonly #title: string;
   /** What the latest read has found. */
   #isStandalone: boolean | undefined;
+  /** Empty for a server without collations, such as DocumentDB before 8, which always compares exactly. */
+  #exactly: object = { collation: EXACT_COLLATION };
 
   constructor(database: MongodbDatabase, name = "democracy_witness") {
     this.#database = database;
@@ -68,7 +71,12 @@ export class Documents implements Link {
 
   async read(key: string): Promise<string | undefined> {
     const document = await this.#find(key).catch((error) => {
-      if (Object(error).code !== MONGODB_CODES.notAReplicaSet) throw error;
+      const { code, message } = Object(error);
+      if (code === MONGODB_CODES.documentDbLacks && /collation\W+is .*not .*supported/iu.test(message)) {
+        this.#exactly = {};
+        return this.#find(key);
+      }
+      if (code !== MONGODB_CODES.notAReplicaSet) throw error;
       this.#isStandalone = true;
       return this.#findStandalone(key);
     });
@@ -104,7 +112,7 @@ export class Documents implements Link {
       filter: { _id: key },
       limit: 1,
       singleBatch: true,
-      collation: EXACT_COLLATION,
+      ...this.#exactly,
       readConcern: { level: "linearizable" },
     });
     if (cursor === undefined) throw new Error("the reply to find has no cursor");
@@ -118,14 +126,14 @@ export class Documents implements Link {
       findAndModify: this.#name,
       query: { _id: key },
       update: { $setOnInsert: { text: "" } },
-      collation: EXACT_COLLATION,
+      ...this.#exactly,
     });
     return value ?? undefined;
   }
 
   /** Resolves to whether it has written. */
   async #write(key: string, expected: string | undefined, text: string): Promise<boolean> {
-    const update = { q: { _id: key, text: expected }, u: { $set: { text } }, collation: EXACT_COLLATION };
+    const update = { q: { _id: key, text: expected }, u: { $set: { text } }, ...this.#exactly };
     const command = expected === undefined
       ? { insert: this.#name, documents: [{ _id: key, text }] }
       : { update: this.#name, updates: [update] };

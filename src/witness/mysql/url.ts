@@ -29,7 +29,6 @@ const MYSQL_SPELLINGS: Readonly<Record<string, string>> = {
   socketPath: "host",
 };
 
-/** Unknown parameters are refused, because one of them may ask for TLS. */
 const MYSQL_URL: UrlForm = {
   kind: "mysql",
   path: "DATABASE",
@@ -37,14 +36,8 @@ const MYSQL_URL: UrlForm = {
     /^(?:ssl(?:mode|accept|rootcert|cert|key)?|host|database|allowPublicKeyRetrieval|enableCleartextPlugin)$/u,
   only: "user, password, database, socket, ssl, ssl-mode, ssl-ca, ssl-cert, ssl-key, sslaccept, sslpassword, " +
     "allowPublicKeyRetrieval, enableCleartextPlugin and the usual ones for pools and results",
-  ignored: [
-    /^(?:schema|connection_limit|(?:connect|pool|socket)_timeout|statement_cache_size|prefer_socket|reconnect|pool)$/u,
-    /^(?:max_(?:idle_)?connection_lifetime|charset(?:Number)?|encoding|collation|(?:serverT|t)imezone|serverVersion)$/u,
-    /^(?:(?:connection|queue)Limit|(?:connect|idle|acquire)Timeout|maxIdle|waitForConnections|resetOnRelease)$/u,
-    /^(?:enableKeepAlive|keepAliveInitialDelay|compress|flags|debug|trace|gracefulEnd|maxPreparedStatements)$/u,
-    /^(?:multipleStatements|namedPlaceholders|nestTables|rowsAsArray|typeCast|stringifyObjects|disableEval)$/u,
-    /^(?:(?:date|json|bigNumber)Strings|supportBigNumbers|decimalNumbers)$/u,
-  ],
+  ignoresHarmless: true,
+  withAt: /^(?:ssl\w*|connectAttributes)$/u,
   fault({ parameters }): string | undefined {
     const { ssl, sslmode, sslaccept, sslrootcert, sslcert, sslkey } = parameters;
     if ([sslmode, sslaccept].some((mode) => mode !== undefined && checkOfMode(mode) === undefined)) {
@@ -89,6 +82,17 @@ export function mysqlTls({ parameters }: StoreUrl): object | string | undefined 
   if (checks.includes("nothing")) return { ...given, rejectUnauthorized: false };
   if (checks.includes("given")) return { ...given, rejectUnauthorized: given.ca !== undefined };
   return Object.keys(given).length === 0 ? undefined : given;
+}
+
+/** Like {@linkcode mysqlTls}, but throws if the driver would skip the check of the host. */
+export function mysqlTlsFor(driver: object, url: StoreUrl): object | string | undefined {
+  const tls = mysqlTls(url);
+  // The package does not export its version. Its promise API of version 2 is not accepted as a driver.
+  const isVersion2 = "createServer" in driver && !("ConnectionConfig" in driver);
+  if (!isVersion2 || !Object(tls).verifyIdentity) return tls;
+  throw new Error(
+    "mysql2 2 cannot check the server's name, as the URL asks; install mysql2 3, or set only ssl-mode=VERIFY_CA",
+  );
 }
 
 function checkOfMode(mode: string): typeof MYSQL_TLS_MODES[number][1] | undefined {

@@ -7,7 +7,7 @@
 import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
 import { exportsOf, importPackage } from "../connection/drivers.ts";
-import { type Connector, ignore, sharingWarning } from "../connection/link.ts";
+import { type Connector, ignore, sharingWarning, tryOpening } from "../connection/link.ts";
 import { reasonOf } from "../connection/reason.ts";
 import type { TableOptions } from "../connection/table_options.ts";
 import type { StoreOptions } from "../proofs/store_options.ts";
@@ -32,7 +32,7 @@ export function postgresCopies(client: PostgresClient, options: StoreOptions & T
     if (typeof copy === "string") return { ...tableConnector(share, options), advice: () => sharingWarning(copy) };
     return tableConnector(async (owner) => {
       try {
-        return await copy(owner);
+        return await tryOpening(owner, copy);
       } catch (error) {
         // The application's pool may have taken the last one.
         if (codeOf(error) !== SQLSTATE.noConnection && !POOLER_IS_FULL.test(reasonOf(error))) throw error;

@@ -20,7 +20,7 @@ export interface Wanted {
 }
 
 /** Limits the waits for a lock until the transaction ends. */
-export const LOCK_LIMIT = "set_config('lock_timeout', '2s', true)";
+const LOCK_LIMIT = "set_config('lock_timeout', '2s', true)";
 
 /** Makes this one commit wait for the disk, even where the default is not to. */
 const DURABLY = "CASE current_setting('synchronous_commit') " +

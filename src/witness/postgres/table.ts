@@ -8,7 +8,7 @@ import { codeOf } from "../../base/error_code.ts";
 import type { Connector } from "../connection/link.ts";
 import type { OpenQuery, Query, Row } from "./client.ts";
 import { batchingLink } from "./batches.ts";
-import { creationSql } from "./creation.ts";
+import { createPlanned } from "./creation.ts";
 import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./layout.ts";
 import type { TableOptions } from "../connection/table_options.ts";
@@ -105,7 +105,7 @@ class Table {
 
   async #create(signal: AbortSignal): Promise<void> {
     try {
-      await this.#query(creationSql(this.#plan), [], signal);
+      await createPlanned(this.#plan, (sql) => this.#query(sql, [], signal));
     } catch (error) {
       if (!CREATED_MEANWHILE.includes(codeOf(error))) throw error;
     }

@@ -6,7 +6,7 @@
 
 import { unlessAborted } from "../../base/waits.ts";
 import { hasMethods, replyText } from "../clients.ts";
-import { type Connector, ignore, type Owner, sharingWarning } from "../connection/link.ts";
+import { type Connector, type Owner, sharingWarning, tryOpening } from "../connection/link.ts";
 import { reasonOf } from "../connection/reason.ts";
 import { evaluateThrough, isReady, type RedisClient, untilConnected } from "./client.ts";
 import { keyLink } from "./key.ts";
@@ -41,7 +41,7 @@ export function redisCopies(client: RedisClient): Connector {
       const database = await unlessAborted(asked, owner.closed);
       if (database === undefined) return owner.warn(REDIS_SHARING.database), keyLink(shared, owner);
       try {
-        return keyLink(evaluateThrough(await copyOf(client, database, owner)), owner);
+        return keyLink(evaluateThrough(await tryOpening(owner, (own) => copyOf(client, database, own))), owner);
       } catch (error) {
         if (owner.closed.aborted || !isReady(client)) throw error;
         await ping(client);
@@ -69,17 +69,15 @@ async function databaseOf(client: RedisClient, signal: AbortSignal): Promise<num
 
 async function copyOf(client: RedisClient, database: number, owner: Owner): Promise<RedisClient> {
   const original = Object(client);
-  let onLost = ignore;
-  const own: Owner = { ...owner, onLost: () => onLost() };
   let copy: RedisClient;
   if ("status" in client) {
     const settings = isCluster(client)
       ? [[], { lazyConnect: true, clusterRetryStrategy: () => null }]
       : [{ ...IOREDIS_SETTINGS, db: database, sentinelRetryStrategy: () => null }];
-    copy = await openIoredis(original.duplicate(...settings), own);
+    copy = await openIoredis(original.duplicate(...settings), owner);
   } else {
     const socket = { ...original.options?.socket, ...nodeRedisSocket(owner) };
-    copy = await openNodeRedis(original.duplicate({ socket, legacyMode: false, clientSideCache: undefined }), own);
+    copy = await openNodeRedis(original.duplicate({ socket, legacyMode: false, clientSideCache: undefined }), owner);
     // A URL among the options would override `database`.
     if (hasMethods(copy, "select") && database !== (original.options?.database ?? 0)) {
       await Object(copy).select(database);
@@ -87,7 +85,6 @@ async function copyOf(client: RedisClient, database: number, owner: Owner): Prom
   }
   // This fails if the application has logged in with `auth()`.
   await ping(copy);
-  onLost = owner.onLost;
   return copy;
 }
 

@@ -81,14 +81,13 @@ export function folderOf(prefix: string): string | undefined {
 
 /** One folder of a bucket. */
 export class Bucket {
-  /** Resolves to the package, whose classes make the commands. */
-  readonly driver: () => S3Driver | Promise<S3Driver>;
+  readonly #driver: S3Driver;
   readonly #client: S3Client;
   readonly #name: string;
   readonly #folder: string;
 
-  constructor(client: S3Client, driver: () => S3Driver | Promise<S3Driver>, name: string, folder: string) {
-    this.driver = driver;
+  constructor(client: S3Client, driver: S3Driver, name: string, folder: string) {
+    this.#driver = driver;
     this.#client = client;
     this.#name = name;
     this.#folder = folder;
@@ -102,7 +101,7 @@ export class Bucket {
 
   /** Returns the object, or undefined if the store says that there is none. */
   async get(name: string, signal: AbortSignal): Promise<S3Object | undefined> {
-    const { GetObjectCommand } = await this.driver();
+    const { GetObjectCommand } = this.#driver;
     try {
       const output = await this.#send(new GetObjectCommand(this.#place(name)), signal) as GetOutput;
       // An unread body would hold its socket.
@@ -122,7 +121,7 @@ export class Bucket {
 
   /** Writes if the condition holds. Throws if the outcome is unknown. */
   async put(name: string, write: S3Write, condition: WriteCondition, signal: AbortSignal): Promise<WriteAnswer> {
-    const { PutObjectCommand } = await this.driver();
+    const { PutObjectCommand } = this.#driver;
     const command = new PutObjectCommand({
       ...this.#place(name),
       ...condition,

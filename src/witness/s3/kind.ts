@@ -93,7 +93,7 @@ function s3Connector(driver: S3Driver, url: StoreUrl): Connector {
     open(owner) {
       const client = new driver.S3Client(s3Config(url));
       onAbort(owner.closed, () => client.destroy());
-      return objectLink(new Bucket(client, () => driver, url.host, folderOf(url.database)!), probe, owner);
+      return objectLink(new Bucket(client, driver, url.host, folderOf(url.database)!), probe, owner);
     },
   };
 }
@@ -115,6 +115,8 @@ function s3Config({ user, password, parameters }: StoreUrl): object {
     config.endpoint = withScheme(endpoint);
     // Most such stores have no regions, and no DNS name for each bucket.
     config.region = optional({ name: "env", variable: "AWS_REGION" }, () => process.env.AWS_REGION) || "us-east-1";
+    // R2 refuses Amazon's regions, which the variable may hold for other services.
+    if (/\.r2\.cloudflarestorage\.com\b/iu.test(endpoint)) config.region = "auto";
     config.forcePathStyle = true;
   }
   if (region !== undefined) config.region = region;

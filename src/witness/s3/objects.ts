@@ -7,8 +7,8 @@
 import { createHash, randomUUID } from "node:crypto";
 import { onAbort } from "../../base/abort.ts";
 import type { Link, Owner } from "../connection/link.ts";
-import type { Bucket, S3Write, WriteCondition } from "./bucket.ts";
-import { type ConditionProbe, pauseAfter, WRITE_TRIES } from "./probe.ts";
+import type { Bucket, S3Write } from "./bucket.ts";
+import { type ConditionProbe, ifUnchanged, pauseAfter, WRITE_TRIES } from "./probe.ts";
 
 const S3_WARNINGS = {
   busy: "All sockets of the witness's S3 client are in use. A long queue of requests can end a lease or a job. Pass " +
@@ -42,10 +42,7 @@ export function objectLink(bucket: Bucket, probe: ConditionProbe, { closed, warn
         return found?.text;
       }),
     swap: (key, expected, next, signal) =>
-      run(signal, async (own) => {
-        await probe.pass(bucket, own);
-        return await swapObject(bucket, objectNameOf(key), expected, next, own);
-      }),
+      run(signal, (own) => swapObject(bucket, probe, objectNameOf(key), expected, next, own)),
   };
 }
 
@@ -55,11 +52,13 @@ export function objectLink(bucket: Bucket, probe: ConditionProbe, { closed, warn
  */
 async function swapObject(
   bucket: Bucket,
+  probe: ConditionProbe,
   name: string,
   expected: string | undefined,
   next: string,
   signal: AbortSignal,
 ): Promise<boolean> {
+  const form = await probe.pass(bucket, signal);
   const write: S3Write = { text: next, id: randomUUID() };
   let isUnsure = false;
   for (let tries = 0;; tries++) {
@@ -71,11 +70,7 @@ async function swapObject(
     if (tries === WRITE_TRIES) {
       throw new Error(`the store has refused ${tries} conditional writes of an object that has the expected text`);
     }
-    if (found !== undefined && !found.etag) {
-      throw new Error("the store, or a proxy, has sent an object without its ETag");
-    }
-    const condition: WriteCondition = found?.etag ? { IfMatch: found.etag } : { IfNoneMatch: "*" };
-    const { outcome, isRepeated = false } = await bucket.put(name, write, condition, signal);
+    const { outcome, isRepeated = false } = await bucket.put(name, write, ifUnchanged(found, form), signal);
     if (outcome === "stored") return true;
     isUnsure = isRepeated;
     if (outcome === "conflict") await pauseAfter(tries, signal);
