@@ -205,6 +205,22 @@ await serverTest(["postgres"], "postgres(): on a real server", async (t) => {
   }
 });
 
+await serverTest(["postgres"], "postgres(): no write joins the commits that wait for a standby", async () => {
+  await using server = await startPostgres({
+    settings: { fsync: "off", synchronous_standby_names: "absent", synchronous_commit: "local" },
+  });
+  await using local = openPool(server.url);
+  await postgres(local).read("k", NEVER);
+  await using pool = openPool(server.url, { options: "-c synchronous_commit=on" });
+  const witness = postgres(pool);
+  await assertRejects(() => witness.swap("first", undefined, "v", NEVER), Error, "no answer");
+  await assertRejects(() => witness.swap("k", undefined, "v", NEVER), Error, "synchronous standby");
+  assertEquals(await witness.read("first", NEVER), undefined);
+  const release = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+  assertEquals(await administer(server.url, release), [true]);
+  assertEquals(await eventually(() => witness.swap("k", "other", "v", NEVER)), false);
+});
+
 await serverTest(["postgres", "pgbouncer"], "postgres(): behind PgBouncer in transaction mode", async (t) => {
   await using server = await startPostgres({ settings: { fsync: "off" } });
   // No state of a session outlives a transaction.

@@ -126,7 +126,10 @@ export class StoreConnection implements Witness {
     const lane = [...this.#members.keys()].some((each) => each.key === key) ? "voters" : terms?.priority ?? "job";
     const call: Call = { action, key, lane, isSettled: false, run: () => Promise.resolve(), reject: ignore };
     const answer = new Promise<Result>((resolve, reject) => {
-      call.run = (link) => (terms?.onSent?.(), send(link).then(resolve));
+      call.run = (link) => {
+        terms?.onSent?.();
+        return send(link).then(resolve);
+      };
       call.reject = (error) => {
         call.isSettled = true;
         pool.delete(call);

@@ -22,6 +22,10 @@ export interface Wanted {
 /** Limits the waits for a lock until the transaction ends. */
 const LOCK_LIMIT = "set_config('lock_timeout', '2s', true)";
 
+/** Has a row if a commit has long been waiting for a synchronous standby. */
+export const STANDBY_IS_LATE: string = "SELECT 'late' FROM pg_catalog.pg_stat_activity WHERE wait_event = 'SyncRep' " +
+  `AND query_start < now() - interval '${STATEMENT_TIME} ms' LIMIT 1`;
+
 /** Makes this one commit wait for the disk, even where the default is not to. */
 const DURABLY = "CASE current_setting('synchronous_commit') " +
   "WHEN 'off' THEN set_config('synchronous_commit', 'on', true) ELSE 'on' END";

@@ -5,15 +5,23 @@
  */
 
 import { codeOf } from "../../base/error_code.ts";
-import type { Connector } from "../connection/link.ts";
+import { type Connector, ignore } from "../connection/link.ts";
 import type { OpenQuery, Query, Row } from "./client.ts";
 import { batchingLink } from "./batches.ts";
 import { createPlanned } from "./creation.ts";
-import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
+import {
+  explained,
+  FALLBACK_WARNING,
+  replicaError,
+  rivalError,
+  SQLSTATE,
+  standbyError,
+  twoTablesError,
+} from "./errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./layout.ts";
 import type { TableOptions } from "../connection/table_options.ts";
 import { type Plan, planOf } from "./names.ts";
-import { type Action, limited, statementsFor, type Wanted } from "./statements.ts";
+import { type Action, limited, STANDBY_IS_LATE, statementsFor, type Wanted } from "./statements.ts";
 
 /** What a statement fails with if a table has gone, moved or lost a grant since the last look at the catalog. */
 const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLSTATE.noPrivilege];
@@ -51,6 +59,7 @@ class Table {
   readonly #plan: Plan;
   readonly #onFallback: () => void;
   #layout: Layout | undefined;
+  #mayCommit = false;
 
   /** `onFallback` is called when the table had to be created in `public`. */
   constructor(query: Query, plan: Plan, onFallback: () => void) {
@@ -64,6 +73,7 @@ class Table {
     for (let attempt = 1; attempt <= CALL_ATTEMPTS; attempt++) {
       const layout = this.#layout?.tables.length === 1 ? this.#layout : await this.#look(signal);
       if (layout.tables.length > 1) throw twoTablesError();
+      if (!this.#mayCommit && (action !== "read" || layout.tables.length === 0)) await this.#checkStandby(signal);
       try {
         if (layout.tables.length === 0) {
           // With a rival, a new table would only be in the way of the move that cures it.
@@ -78,6 +88,15 @@ class Table {
       }
     }
     throw new Error(`the witness's table in Postgres has been dropped or moved ${CALL_ATTEMPTS} times during one call`);
+  }
+
+  /**
+   * Neither a time limit nor a close ends a commit that waits for a standby, and cancelling it would show a write that a
+   * failover can lose. So a new connection does not join those that wait. Not every server shows its sessions.
+   */
+  async #checkStandby(signal: AbortSignal): Promise<void> {
+    if (await this.#query(STANDBY_IS_LATE, [], signal).catch(ignore)) throw standbyError();
+    this.#mayCommit = true;
   }
 
   async #look(signal: AbortSignal): Promise<Layout> {

@@ -39,7 +39,10 @@ export function redisCopies(client: RedisClient): Connector {
         throw error;
       });
       const database = await unlessAborted(asked, owner.closed);
-      if (database === undefined) return owner.warn(REDIS_SHARING.database), keyLink(shared, owner);
+      if (database === undefined) {
+        owner.warn(REDIS_SHARING.database);
+        return keyLink(shared, owner);
+      }
       try {
         return keyLink(evaluateThrough(await tryOpening(owner, (own) => copyOf(client, database, own))), owner);
       } catch (error) {
