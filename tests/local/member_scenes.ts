@@ -14,6 +14,7 @@ import { type Logged, type Runner, Stage } from "./stage.ts";
 export const BRISK = { interval: 100, timeout: 600, outage: 600_000 };
 /** No test lasts for a lease either. */
 const ENDLESS = { interval: 100, timeout: 60_000, outage: 600_000 };
+const PM2 = "node_modules/pm2/bin/pm2";
 
 type Scene = (installed: string, runner: Runner) => Promise<unknown>;
 
@@ -118,8 +119,8 @@ export async function pm2Scene(installed: string, runtime: string): Promise<void
   await Deno.writeTextFile(`${env.PM2_HOME}/touch`, "");
   const pm2 = async (...args: string[]): Promise<void> => {
     const options = { cwd: installed, env, timeout: 60_000 };
-    const { ok, stdout, stderr } = await capture(runtime, ["node_modules/pm2/bin/pm2", ...args], options);
-    assert(ok, stdout + stderr);
+    const { ok, code, timedOut, stdout, stderr } = await capture(runtime, [PM2, ...args], options);
+    assert(ok, `pm2 ${args.join(" ")} ${timedOut ? "timed out" : `ended with ${code}`}:\n${stderr}${stdout}`);
   };
   try {
     await pm2("start", "member.mjs", "--instances", "4", "--name", "app");
@@ -134,13 +135,26 @@ export async function pm2Scene(installed: string, runtime: string): Promise<void
       await stage.settled(count, stage.all("ready").filter((event) => !isRunning(event)));
       await stage.leader();
     }
-  } finally {
     await pm2("kill");
+  } catch (cause) {
+    killPm2(env.PM2_HOME);
+    const log = await Deno.readTextFile(`${env.PM2_HOME}/pm2.log`).catch(String);
+    throw new Error(`${cause}\nThe end of PM2's log:\n${log.slice(-2000)}`, { cause });
   }
   const { token } = stage.all("leads").at(-1)!;
   stage.start([runtime], "member.mjs", { options: ENDLESS });
   await stage.leader(token);
   stage.assertSafe();
+}
+
+/** Kills the daemon's process group. `pm2 kill` would miss the instances of a daemon that has crashed. */
+function killPm2(home: string): void {
+  try {
+    const pid = Number(Deno.readTextFileSync(`${home}/pm2.pid`));
+    if (pid > 1) Deno.kill(-pid, "SIGKILL");
+  } catch {
+    // It never started, or all have ended.
+  }
 }
 
 function isRunning({ pid }: Logged): boolean {
