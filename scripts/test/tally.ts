@@ -4,43 +4,75 @@
  * @module
  */
 
+import { stripVTControlCharacters } from "node:util";
 import { isAllowedSkip } from "./skips.ts";
 
 /** The outcome of one test or step. */
 export interface Result {
   readonly name: string;
   readonly outcome: "passed" | "failed" | "skipped";
+  /** Why it failed. */
+  readonly message?: string;
 }
 
+/** In characters: the room for all failures, which a short tail of the output must hold, and for one excerpt. */
+const ROOM = { failures: 1000, longest: 600, shortest: 40 };
+
 const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'", amp: "&" };
+
+function unescapeXml(text: string): string {
+  // Node escapes a quotation mark twice.
+  return text.replaceAll(
+    /&(?:amp;(?=quot;))?(#?)(\w+);/gu,
+    (whole, hash, entity) => hash ? String.fromCodePoint(Number(`0${entity}`)) : ENTITIES[entity] ?? whole,
+  );
+}
 
 /** Reads a JUnit report of Deno, Node or Bun. */
 export function readJUnit(report: string): Result[] {
   return report.split('<testcase name="').slice(1).map((text) => {
     const reason = /<skipped [^>]*message="([^"]+)"/u.exec(text)?.[1];
     const name = text.slice(0, text.indexOf('"')) + (reason === undefined ? "" : ` (skipped: ${reason})`);
+    const message = /<(?:failure|error) [^>]*?message="([^"]+)"/u.exec(text)?.[1];
     return {
-      // Node escapes a quotation mark twice.
-      name: name.replaceAll(/&(?:amp;(?=quot;))?(\w+);/gu, (whole, entity) => ENTITIES[entity] ?? whole),
+      name: unescapeXml(name),
+      ...message === undefined ? {} : { message: unescapeXml(message) },
       outcome: /<(failure|error)\b/u.test(text) ? "failed" : text.includes("<skipped") ? "skipped" : "passed",
     };
   });
 }
 
+/** Returns a message as one indented line of at most `length` characters. A long one loses its middle. */
+function excerptOf(message: string, length: number): string {
+  const line = `  ${stripVTControlCharacters(message).replaceAll(/\s+/gu, " ").trim()}`;
+  const tail = Math.floor(length / 3);
+  return line.length <= length ? line : `${line.slice(0, length - tail - 1)}…${line.slice(-tail)}`;
+}
+
+/** Names each failure. Their messages share the room that the names leave. */
+function listFailures(failures: readonly Result[]): string[] {
+  const left = ROOM.failures - failures.map(({ name }) => `FAILED ${name}\n`).join("").length;
+  const share = Math.min(Math.floor(left / failures.length), ROOM.longest);
+  return failures.map(({ name, message }) =>
+    message && share >= ROOM.shortest ? `FAILED ${name}\n${excerptOf(message, share)}` : `FAILED ${name}`
+  );
+}
+
 /** Lists the skips and failures, and ends with `N passed, N failed, N skipped`. In CI, most skips count as failures. */
 export function summarize(results: readonly Result[], isCi: boolean): { text: string; ok: boolean } {
-  const names: Record<Result["outcome"], string[]> = { passed: [], failed: [], skipped: [] };
-  for (const { name, outcome } of results) {
-    if (isCi && outcome === "skipped" && !isAllowedSkip(name)) names.failed.push(`${name}: CI may not skip this`);
-    else names[outcome].push(name);
-  }
-  if (results.length === 0) names.failed.push("no test was selected");
+  const judged = results.map((result): Result =>
+    isCi && result.outcome === "skipped" && !isAllowedSkip(result.name)
+      ? { name: `${result.name}: CI may not skip this`, outcome: "failed" }
+      : result
+  );
+  const { passed = [], failed = [], skipped = [] } = Object.groupBy(judged, ({ outcome }) => outcome);
+  if (results.length === 0) failed.push({ name: "no test was selected", outcome: "failed" });
   const lines = [
-    ...names.skipped.map((name) => `SKIPPED ${name}`),
-    ...names.failed.map((name) => `FAILED ${name}`),
-    `${names.passed.length} passed, ${names.failed.length} failed, ${names.skipped.length} skipped`,
+    ...skipped.map(({ name }) => `SKIPPED ${name}`),
+    ...listFailures(failed),
+    `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ];
-  return { text: lines.join("\n"), ok: names.failed.length === 0 };
+  return { text: lines.join("\n"), ok: failed.length === 0 };
 }
 
 /** Prints the summary, and ends the task. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { stripVTControlCharacters } from "node:util";
 import { follow, print, type RunOptions } from "../../tests/support/harness/process.ts";
 import { lowerPriority } from "./priority.ts";
 import { readJUnit, type Result } from "./tally.ts";
@@ -50,6 +51,10 @@ export async function runTestProcess(options: TestProcess): Promise<Result[]> {
   const results = readJUnit(report);
   if (!report.includes("<testsuites")) trouble ??= `ended with ${code}, without a report`;
   if (!success && !results.some(({ outcome }) => outcome === "failed")) trouble ??= `ended with ${code}`;
-  if (trouble !== undefined) results.push({ name: trouble, outcome: "failed" });
+  if (trouble !== undefined) {
+    // An error outside the tests is not in the report.
+    const message = /^error: .+(?:\n.+)*/mu.exec(stripVTControlCharacters(output))?.[0] ?? output.trimEnd().slice(-300);
+    results.push({ name: trouble, outcome: "failed", message });
+  }
   return results.map((result) => ({ ...result, name: `${name}: ${result.name}` }));
 }

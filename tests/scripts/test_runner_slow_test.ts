@@ -4,6 +4,7 @@ import { select } from "../../scripts/test.ts";
 import { groupOf, testFiles } from "../../scripts/test/groups.ts";
 import { NICENESS } from "../../scripts/test/priority.ts";
 import { denoTest } from "../../scripts/test/run_files.ts";
+import { summarize } from "../../scripts/test/tally.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { runJobs } from "../support/harness/lanes.ts";
 import { capture, follow } from "../support/harness/process.ts";
@@ -27,7 +28,8 @@ async function runSource(source, { limit = 120_000, ...options } = {}) {
     write,
     ...options,
   });
-  return { results: results.map(({ name, outcome }) => `${outcome} ${name}`), output };
+  const summary = summarize(results, false).text;
+  return { results: results.map(({ name, outcome }) => `${outcome} ${name}`), output, summary };
 }
 
 Deno.test(skipIf(LINUX, "runner: a test that hangs or spins fails alone, and its processes end"), async () => {
@@ -58,6 +60,13 @@ Deno.test(skipIf(LINUX, "runner: a test that hangs or spins fails alone, and its
 
 Deno.test("runner: a file that hangs outside its tests is killed", async () => {
   assertEquals((await runSource(`await ${FOREVER};`, { timeout: 1000 })).results, ["failed some: killed after 1 s"]);
+});
+
+Deno.test("runner: the summary shows what was thrown, in a test or outside", async () => {
+  const fail = `throw new Error("one\\n<two>");`;
+  for (const source of [`Deno.test("fails", () => { ${fail} });`, fail]) {
+    assertMatch((await runSource(source)).summary, /^FAILED some: .+\n {2}.*Error: one <two>/u);
+  }
 });
 
 Deno.test("runner: a file that breaks outside its tests fails", async () => {
