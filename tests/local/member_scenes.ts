@@ -122,9 +122,14 @@ export async function pm2Scene(installed: string, runtime: string): Promise<void
     const { ok, code, timedOut, stdout, stderr } = await capture(runtime, [PM2, ...args], options);
     assert(ok, `pm2 ${args.join(" ")} ${timedOut ? "timed out" : `ended with ${code}`}:\n${stderr}${stdout}`);
   };
+  // With `--instances` alone, PM2 takes fork mode for npm's Bun, whose file is named bun.exe.
+  const app = { name: "app", script: "member.mjs", cwd: installed, instances: 4, "exec_mode": "cluster" };
+  await Deno.writeTextFile(`${stage.home}/apps.json`, JSON.stringify({ apps: [app] }));
+  const readLog = (): Promise<string> => Deno.readTextFile(`${env.PM2_HOME}/pm2.log`).catch(String);
   try {
-    await pm2("start", "member.mjs", "--instances", "4", "--name", "app");
+    await pm2("start", `${stage.home}/apps.json`);
     const first = await stage.settled(4);
+    assert((await readLog()).includes("cluster mode"), "PM2 should use its cluster mode");
     const { token } = await stage.leader();
     await pm2("reload", "app");
     await stage.settled(4, first);
@@ -138,8 +143,7 @@ export async function pm2Scene(installed: string, runtime: string): Promise<void
     await pm2("kill");
   } catch (cause) {
     killPm2(env.PM2_HOME);
-    const log = await Deno.readTextFile(`${env.PM2_HOME}/pm2.log`).catch(String);
-    throw new Error(`${cause}\nThe end of PM2's log:\n${log.slice(-2000)}`, { cause });
+    throw new Error(`${cause}\nThe end of PM2's log:\n${(await readLog()).slice(-2000)}`, { cause });
   }
   const { token } = stage.all("leads").at(-1)!;
   stage.start([runtime], "member.mjs", { options: ENDLESS });

@@ -6,7 +6,7 @@ import { BRISK, killLeader, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, type Runner } from "./stage.ts";
 
-// In Bun, the daemon of PM2 6 can crash if an instance takes over 500 ms to start: it reports it as online twice.
+// In Bun, the daemon of PM2 6 can crash if an instance takes over 500 ms to listen: it reports it as online twice.
 const installed = await install("pm2@^7.0.4");
 const bun = await fetchRuntime("Bun", "1", installed);
 const runners: Runner[] = [DENO, { name: "Bun", command: [bun.program] }];
