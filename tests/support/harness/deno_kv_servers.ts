@@ -7,11 +7,11 @@
 import { ROOT } from "./process.ts";
 import { launch, type Server, type ServerOptions } from "./servers.ts";
 
-/** The access token that the server expects. */
+/** The access token that the server expects by default. */
 export const KV_TOKEN = "token-of-the-tests";
 
 /** Starts the program in `kv_connect.ts`. The URL is what `Deno.openKv` takes. */
-export function startKvConnect(options: ServerOptions = {}): Promise<Server> {
+export function startKvConnect(options: ServerOptions = {}, token: string = KV_TOKEN): Promise<Server> {
   return launch(options, ({ host, port, folder }) => ({
     url: `http://${host}:${port}/`,
     command: [
@@ -25,7 +25,7 @@ export function startKvConnect(options: ServerOptions = {}): Promise<Server> {
       host,
       String(port),
       `${folder}/kv.sqlite3`,
-      KV_TOKEN,
+      token,
     ],
     ready: /Listening/u,
     crash: "SIGKILL",

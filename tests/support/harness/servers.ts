@@ -160,13 +160,24 @@ export async function launch(
   }
 }
 
+/** How Postgres runs. */
+export interface PostgresOptions extends ServerOptions {
+  /** The lines of `pg_hba.conf`. By default it asks for no password. */
+  readonly rules?: readonly string[];
+  /** Makes it a standby of this server, whose rules must allow replication. */
+  readonly primary?: Server;
+}
+
 /** Starts Postgres, with the superuser and database `postgres`. */
-export function startPostgres(options: ServerOptions = {}): Promise<Server> {
+export function startPostgres(options: PostgresOptions = {}): Promise<Server> {
+  const { primary, rules = ["host all all samenet trust"] } = options;
   return launch(options, async ({ host, port, folder }) => {
-    const flags = ["-U", "postgres", "--auth=trust", "--no-sync", "--encoding=UTF8", "--locale=C"];
-    const [program = "", ...args] = unprivileged("initdb", "-D", folder, ...flags);
+    const creation = primary === undefined
+      ? ["initdb", "-U", "postgres", "--auth=trust", "--encoding=UTF8", "--locale=C"]
+      : ["pg_basebackup", "-d", primary.url, "--write-recovery-conf", "--checkpoint=fast"];
+    const [program = "", ...args] = unprivileged(...creation, "--no-sync", "-D", folder);
     await mustRun(program, args, { cwd: folder });
-    await Deno.writeTextFile(`${folder}/pg_hba.conf`, "host all all samenet trust\n");
+    await Deno.writeTextFile(`${folder}/pg_hba.conf`, `${rules.join("\n")}\n`);
     const settings = { listen_addresses: host, port, unix_socket_directories: "", ...options.settings };
     const given = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
     return {
@@ -185,13 +196,14 @@ export async function demotePostgres(server: Server): Promise<void> {
   await server.start();
 }
 
-/** Starts PgBouncer in transaction mode, in front of all databases of `postgres`. */
+/** Starts PgBouncer in transaction mode, in front of all databases of `postgres`. With `auth_type`, roles stay apart. */
 export function startPgBouncer(postgres: Server, options: ServerOptions = {}): Promise<Server> {
   return launch(options, async ({ host, port, folder }) => {
     const listening = { listen_addr: host, listen_port: port, unix_socket_dir: "" };
     const settings = { ...listening, auth_type: "any", pool_mode: "transaction", ...options.settings };
+    const user = settings.auth_type === "any" ? " user=postgres" : "";
     const lines = [
-      ...["[databases]", `* = host=${postgres.host} port=${postgres.port} user=postgres`, "[pgbouncer]"],
+      ...["[databases]", `* = host=${postgres.host} port=${postgres.port}${user}`, "[pgbouncer]"],
       ...Object.entries(settings).map(([name, value]) => `${name} = ${value}`),
     ];
     await Deno.writeTextFile(`${folder}/pgbouncer.ini`, `${lines.join("\n")}\n`);
