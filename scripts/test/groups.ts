@@ -51,6 +51,7 @@ export const PLACES = {
     "tests/recipes",
     "tests/releases",
     "tests/stores/every_store_test.ts",
+    "tests/stores/faults",
     "tests/local",
     "tests/install_slow_test.ts",
     "tests/nestjs",

@@ -9,7 +9,7 @@ import { clientError, hasMethods } from "./clients.ts";
 import type { DenoKvClient } from "./deno_kv/client.ts";
 import { entryLink } from "./deno_kv/entries.ts";
 import { withKvScheme } from "./deno_kv/location.ts";
-import { clientRisk } from "./deno_kv/sharing.ts";
+import { clientRisk, remoteRisk } from "./deno_kv/sharing.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
 
@@ -47,6 +47,6 @@ export function denoKv(client: string | URL | DenoKvClient | undefined, options:
   const given = typeof client === "string" || client instanceof URL ? withKvScheme(String(client)) : client;
   return storeWitness<DenoKvClient>("denoKv", given, readStoreOptions(options), (kv) => {
     if (!hasMethods(kv, "get", "atomic")) throw clientError("denoKv", "a path, or an open Deno.Kv", kv);
-    return () => ({ open: () => entryLink(() => kv), advice: () => clientRisk(kv) });
+    return () => ({ open: () => entryLink(() => kv), advice: () => clientRisk(kv) ?? remoteRisk() });
   });
 }

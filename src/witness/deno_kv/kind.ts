@@ -27,7 +27,9 @@ export const DENO_KV_KIND: StoreKind = {
   },
   readUrl: kvUrlIn,
   through: (driver) => hasMethods(driver, "openKv") ? (url) => kvConnector(driver as KvDriver, url) : undefined,
-  isDenial: ({ name, message }) => name === "NotCapable" || message.includes(KV_TOKEN_VARIABLE),
+  isDenial: ({ name, message }) =>
+    name === "NotCapable" || message.includes(KV_TOKEN_VARIABLE) ||
+    /^Failed to fetch metadata: .*(?:token|unauthorized)/iu.test(message),
   remedy: (_, reason) =>
     reason.includes("unable to open database file") ? "its directory must exist, and be writable" : undefined,
 };

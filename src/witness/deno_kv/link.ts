@@ -68,7 +68,7 @@ async function checkServer(location: string, closed: AbortSignal): Promise<void>
   try {
     const { status, body } = await fetch(location, {
       method: "POST",
-      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json", connection: "close" },
       body: JSON.stringify({ supportedVersions: [1, 2, 3] }),
       redirect: "manual",
       signal: request.signal,

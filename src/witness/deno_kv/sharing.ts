@@ -1,16 +1,19 @@
 /**
- * The signs that other members cannot share a database.
+ * The signs that a database is shared with too few, or with the application.
  *
  * @module
  */
 
 import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
+import process from "node:process";
 import { isGranted, optional } from "../../base/permission.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
+import { KV_TOKEN_VARIABLE } from "./location.ts";
+import { sharingWarning } from "../connection/link.ts";
 
 /** The types that `statfs` gives for NFS, CIFS, SMB2 and Ceph. */
 const NETWORK_TYPES = [0x6969, 0xff534d42, 0xfe534d42, 0x00c36400];
@@ -53,6 +56,12 @@ export function clientRisk(kv: DenoKvClient): string | undefined {
   if (!files.some((path) => DEFAULT_KV_FILE.test(path) && isContainersOwn(path))) return undefined;
   return "Deno.openKv() without a path has opened a file inside this container. If denoKv() has that database, every " +
     `other container elects its own leader. ${SHARED_KV}`;
+}
+
+/** Returns a warning if an open database may be remote. It does not tell, but only a server needs a token. */
+export function remoteRisk(): string | undefined {
+  const token = optional({ name: "env", variable: KV_TOKEN_VARIABLE }, () => process.env[KV_TOKEN_VARIABLE]);
+  return token ? sharingWarning("it cannot copy an open database") : undefined;
 }
 
 /** A volume has another device than the root. Overlayfs gives its own device only to directories. */

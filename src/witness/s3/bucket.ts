@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Agent } from "node:http";
+import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { replyText } from "../clients.ts";
 import { reasonOf } from "../connection/reason.ts";
@@ -95,15 +97,14 @@ export class Bucket {
 
   /** Whether requests are waiting for one of the client's sockets. */
   isBusy(): boolean {
-    const { httpAgent, httpsAgent } = Object(this.#client.config).requestHandler?.httpHandlerConfigs?.() ?? {};
-    return [httpAgent, httpsAgent].some((agent) => Object.keys(agent?.requests ?? {}).length > 0);
+    return this.#agents().some((agent) => Object.keys(agent?.requests ?? {}).length > 0);
   }
 
   /** Returns the object, or undefined if the store says that there is none. */
   async get(name: string, signal: AbortSignal): Promise<S3Object | undefined> {
     const { GetObjectCommand } = this.#driver;
     try {
-      const output = await this.#send(new GetObjectCommand(this.#place(name)), signal) as GetOutput;
+      const output = await this.#send(name, new GetObjectCommand(this.#place(name)), signal) as GetOutput;
       // An unread body would hold its socket.
       const text = replyText(await output.Body.transformToByteArray());
       if (output.ReplicationStatus === "REPLICA") {
@@ -131,7 +132,7 @@ export class Bucket {
       CacheControl: "no-store, no-transform",
     });
     try {
-      await this.#send(command, signal);
+      await this.#send(name, command, signal);
       return { outcome: "stored" };
     } catch (error) {
       const { name: code, $metadata: { httpStatusCode: status = 0, attempts = 1 } = {} } = Object(error);
@@ -144,8 +145,26 @@ export class Bucket {
     return { Bucket: this.#name, Key: `${this.#folder}/${name}` };
   }
 
-  #send(command: object, abortSignal: AbortSignal): unknown {
-    return this.#client.send(command as never, { abortSignal } as never);
+  async #send(name: string, command: object, abortSignal: AbortSignal): Promise<unknown> {
+    const callOff = onAbort(abortSignal, () => this.#preventResend(name));
+    try {
+      return await this.#client.send(command as never, { abortSignal } as never);
+    } finally {
+      callOff();
+    }
+  }
+
+  /** Deno sends even a destroyed request again if its socket was reused, and nobody would close the new one. */
+  #preventResend(name: string): void {
+    for (const socket of this.#agents().flatMap((agent) => Object.values(agent?.sockets ?? {}).flat())) {
+      const request = Object(socket)._httpMessage;
+      if (request?.path?.includes(name)) Reflect.set(request, "reusedSocket", false);
+    }
+  }
+
+  #agents(): (Agent | undefined)[] {
+    const { httpAgent, httpsAgent } = Object(this.#client.config).requestHandler?.httpHandlerConfigs?.() ?? {};
+    return [httpAgent, httpsAgent];
   }
 }
 

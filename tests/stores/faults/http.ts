@@ -55,7 +55,7 @@ export const DENO_KV: Store = {
   needs: [],
   without,
   clients: {
-    "URL": { open: ({ port }) => ({ witness: denoKv(`http://127.0.0.1:${port}/`, NO_PROOFS) }) },
+    "URL": { keepsSilent: true, open: ({ port }) => ({ witness: denoKv(`http://127.0.0.1:${port}/`, NO_PROOFS) }) },
     "open Kv": {
       staysSilent: true,
       isShared: true,

@@ -159,12 +159,18 @@ export const SCENES: Readonly<Record<SceneName, Scene>> = {
       await trial.join();
       await trial.write(trial.keys("free", 6));
       const resume = relay.silence();
+      if (client.keepsSilent) trial.apart = relay.open().length;
       if (client.staysSilent) {
         assertMatch(trial.warnings.join("\n"), /connection/u, "no warning that it cannot recover");
         await underLoad(() => [trial.read(trial.seat.name, 500)], 1000, () => trial.until("a call waits", isWaiting));
       } else {
         await recovers(trial);
-        await trial.time("dropped", trial.until("the silent connections are closed", () => !isWaiting()));
+        if (!client.keepsSilent) {
+          await trial.time(
+            "dropped",
+            trial.until("the silent connections are closed", () => !isWaiting()),
+          );
+        }
       }
       resume();
       await trial.write([trial.seat.name]);

@@ -38,6 +38,8 @@ export interface Client {
   readonly isSingle?: boolean;
   /** Whether nobody can make it leave a silent connection, so that the member must warn. */
   readonly staysSilent?: boolean;
+  /** Whether the driver offers no way to close a silent connection, which then counts apart. */
+  readonly keepsSilent?: boolean;
   /** The scenes in which the library borrows the application's open connection, because the server refuses a copy. */
   readonly lendsIn?: readonly SceneName[];
   /** The scenes that do not exist for it. */

@@ -27,13 +27,14 @@ export class Trial implements AsyncDisposable {
   readonly errors: string[] = [];
   /** The highest lasting count of the store object's connections. */
   peak = 0;
+  /** How many connections do not count, such as the application's. */
+  apart = 0;
   /** What the scene has measured, for the report. */
   readonly figures: string[] = [];
   readonly #opened: Opened;
   readonly #members = new AsyncDisposableStack();
   readonly #looks: { readonly held: number; readonly busy: number }[] = [];
   #application: { readonly settings: unknown } | undefined;
-  #applicationHolds = 0;
   #isEnded = false;
 
   constructor(seat: Seat, client: Client, opened: Opened) {
@@ -44,7 +45,7 @@ export class Trial implements AsyncDisposable {
 
   /** Takes the server's list. The relay also sees connections that have not logged in, or that lead elsewhere. */
   count(sessions: readonly { readonly isBusy: boolean }[]): void {
-    const held = Math.max(sessions.length, this.seat.relay.open().length) - this.#applicationHolds;
+    const held = Math.max(sessions.length, this.seat.relay.open().length) - this.apart;
     this.#looks.push({ held, busy: sessions.filter(({ isBusy }) => isBusy).length });
     if (this.#looks.length < LOOKS) return;
     this.peak = Math.max(this.peak, Math.min(...this.#looks.slice(-LOOKS).map(({ held }) => held)));
@@ -54,7 +55,7 @@ export class Trial implements AsyncDisposable {
   async startApplication(): Promise<void> {
     if (this.#opened.use === undefined) return;
     this.#application = { settings: await this.#retry("the application connects", this.#opened.use) };
-    if (!this.client.isShared) this.#applicationHolds = this.seat.relay.open().length;
+    if (!this.client.isShared) this.apart = this.seat.relay.open().length;
   }
 
   /** Attaches a member that makes no calls of its own, and waits until the store works. */
@@ -138,7 +139,7 @@ export class Trial implements AsyncDisposable {
       assertEquals(await this.#retry("the application's client works", this.#opened.use!), this.#application.settings);
     }
     await this[Symbol.asyncDispose]();
-    this.#applicationHolds = 0;
+    this.apart = 0;
     await this.fallsTo(0, "held");
   }
 
