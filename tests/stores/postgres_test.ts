@@ -169,12 +169,11 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
     await using pool = openPool(url);
     await using holder = await openClient(url);
     await postgres(pool).read("k", NEVER);
-    await holder.query(`BEGIN; LOCK ${TABLE}`);
-    const failed = assertRejects(() => postgres(pool).read("k", NEVER), Error, "terminat");
-    const terminate = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE NOT granted";
+    await holder.query(`ALTER TABLE ${TABLE} ADD CHECK (pg_sleep(3600) IS NOT NULL)`);
+    const failed = assertRejects(() => postgres(pool).swap("k", undefined, "v", NEVER), Error, "terminat");
+    const terminate = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
     await eventually(async () => assertEquals((await holder.query(terminate)).rowCount, 1));
     await failed;
-    await holder.query("ROLLBACK");
     assertEquals(await postgres(pool).read("k", NEVER), undefined);
   },
 

@@ -185,4 +185,6 @@ await serverTest(["redis"], "redis(): a copy of a client has its database and it
     assertEquals(await witness.read("k", NEVER), undefined);
     assertMatch(member.warnings.join(), /could not connect with the client's options/u);
   }
+  await using refused = await io(new ioredis6.Redis(server.url, { password: "wrong" }));
+  await assertRejects(() => redis(refused).read("k", NEVER), Error, "WRONGPASS");
 });

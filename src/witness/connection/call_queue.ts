@@ -55,6 +55,11 @@ export class CallQueue {
     return LANES.filter((lane) => this.#of(lane).size > 0);
   }
 
+  /** Returns when the oldest call of a lane came. */
+  oldest(lane: Lane): number {
+    return this.#of(lane).values().next().value ?? Infinity;
+  }
+
   /** Removes and returns up to `count` calls that came at `latest` or before. */
   take(lane: Lane, count: number, latest = Infinity): Call[] {
     const calls: Call[] = [];

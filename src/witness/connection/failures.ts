@@ -20,7 +20,9 @@ export function storeFailure(url: StoreUrl, cause: unknown): Error {
   const reason = masked(reasonOf(cause));
   const remedy = STORE_KINDS[url.kind].remedy?.(url, reason);
   withoutLogin(cause);
-  return new Error(`${titleOf(url)}: ${reason}${remedy === undefined ? "" : `; ${remedy}`}`, { cause });
+  return new Error(`${titleOf(url)}: ${remedy === undefined ? reason : `${reason.replace(/\.$/u, "")}; ${remedy}`}`, {
+    cause,
+  });
 }
 
 /** Removes whatever may hold the password from a driver's error and its causes. Returns that error. */

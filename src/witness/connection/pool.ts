@@ -16,8 +16,10 @@ import { type Connector, ignore, type Link, LockedError } from "./link.ts";
 /** One more is opened for the voters' record while all these are overdue. Being new, it has not fallen silent with them. */
 const USUAL_CONNECTIONS = 3;
 const OVERDUE_AFTER = 750;
-/** While calls are open, the pool looks at them this often, and may then grow. */
+/** While calls are open, the pool looks at them this often. */
 const POOL_TICK = 100;
+/** A shorter wait in the queue is not worth one of the server's connections. */
+const GROW_AFTER = 300;
 /** The pauses between attempts to connect, and the time without an attempt after which they start anew. */
 const CONNECTING_PAUSE = { first: 100, longest: 1000, reset: 5000 };
 const LOCKED_PAUSE = { first: 10, longest: 1000 };
@@ -141,6 +143,7 @@ export class Pool {
   #grow(): void {
     const [lane, now, all] = [this.#nextLane(), this.#clock.now(), this.#connections];
     if (lane === undefined || now < this.#opensAt) return;
+    if (all.length > 0 && this.#time - this.#queue.oldest(lane) < GROW_AFTER) return;
     const overdue = this.#waitingFor(OVERDUE_AFTER);
     const extra = lane === "voters" && overdue.length === all.length ? 1 : 0;
     if (all.length >= USUAL_CONNECTIONS + extra) return;
@@ -211,12 +214,13 @@ export class Pool {
     if (call.isSettled) return;
     this.#failure = error;
     if (this.#blocked.size >= QUEUE_LENGTH) this.#blocked.clear();
-    if (this.#time - sentAt >= OVERDUE_AFTER) this.#blocked.set(call.key, call.action);
+    const isLate = this.#time - sentAt >= OVERDUE_AFTER;
+    if (isLate) this.#blocked.set(call.key, call.action);
     if (call.lane === "voters" || (call.lane === "job" && this.#servedAt === -Infinity)) this.#users.onFailure(error);
     const now = this.#clock.now();
     const waited = error instanceof LockedError ? now - (call.lockedAt ??= now) : Infinity;
     // The caller should hear of the lock before a deadline of its own.
-    if (waited >= this.#users.patience() / 2) return call.reject(error);
+    if (waited >= this.#users.patience() / 2 || (isLate && call.lane === "voters")) return call.reject(error);
     const pause = Math.min(LOCKED_PAUSE.first + waited, LOCKED_PAUSE.longest);
     this.#clock.after(pause * (1 + this.#clock.jitter()) / 2, () => this.add(call));
   }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { isSplit } from "../../host/seams.ts";
@@ -18,6 +19,9 @@ const BATCH_SIZE = { calls: 500, characters: 1_000_000 } as const;
  * trigger, a conflict, or row-level security.
  */
 const OF_ONE_RECORD = /^((22|23|54|P0)...|40001|40P01|42501)$/u;
+
+/** The ms for which a connection rests after a lock. A wait on the server takes a pooler's slot, and each failure is logged. */
+const LOCKED_TABLE_PAUSE = 1500;
 
 /** Runs one statement, and returns its text. */
 export type Send = (action: Action, records: readonly Wanted[], signal: AbortSignal) => Promise<string | undefined>;
@@ -83,6 +87,7 @@ async function settle(send: Send, given: readonly Waiting[]): Promise<void> {
   } catch (cause) {
     if (calls.length === 1 || !(isSplit(cause) || OF_ONE_RECORD.test(String(codeOf(cause))))) {
       const error = codeOf(cause) === SQLSTATE.locked ? new LockedError({ cause }) : cause;
+      if (error !== cause) await delay(LOCKED_TABLE_PAUSE, undefined, { ref: false });
       return calls.forEach(({ reject }) => reject(error));
     }
     const half = Math.ceil(calls.length / 2);

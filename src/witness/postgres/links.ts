@@ -4,7 +4,7 @@
  * @module
  */
 
-import { openPgPool, type PgPool, POOL_OF_ONE } from "./pg_pool.ts";
+import { APPLICATION_NAME, openPgPool, type PgPool, POOL_OF_ONE } from "./pg_pool.ts";
 import { openPostgresJs, type PostgresJsDriver } from "./postgres_js.ts";
 import { tableConnector } from "./table.ts";
 import type { Connect } from "../connection/link.ts";
@@ -15,8 +15,6 @@ import { postgresTls, TLS_PARAMETER } from "../connection/tls.ts";
 export interface PgDriver {
   readonly Pool: new (options: object) => PgPool;
 }
-
-const APPLICATION_NAME = "democracy";
 
 /** The modes to which `uselibpqcompat` gives the weaker meaning of libpq. */
 const LIBPQ_MODES = ["prefer", "require", "verify-ca"];

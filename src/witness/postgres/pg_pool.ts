@@ -34,6 +34,9 @@ export function isPgPool(client: unknown): client is PgPool {
     typeof Client?.prototype?.unref === "function";
 }
 
+/** How the server lists a connection that the application has given no name. */
+export const APPLICATION_NAME = "democracy";
+
 /** The options of a pool that keeps one connection, and lets the process end. */
 export const POOL_OF_ONE = {
   max: 1,
@@ -66,7 +69,12 @@ export async function openPgPool(pool: PgPool, { closed, onLost }: Owner): Promi
 export function copyPgPool(pool: PgPool, owner: Owner): Promise<Query> {
   const Pool = driverClassOf<PoolClass>(pool, "newClient")!;
   // The password is not enumerable.
-  const copy = new Pool({ ...pool.options, password: pool.options.password, ...POOL_OF_ONE }, pool.Client);
+  const copy = new Pool({
+    fallback_application_name: APPLICATION_NAME,
+    ...pool.options,
+    password: pool.options.password,
+    ...POOL_OF_ONE,
+  }, pool.Client);
   for (const event of POOL_EVENTS) copy.on(event, (...values) => pool.emit(event, ...values));
   return openPgPool(copy, owner);
 }

@@ -20,7 +20,7 @@ export interface Wanted {
 }
 
 /** Limits the waits for a lock until the transaction ends. */
-const LOCK_LIMIT = "set_config('lock_timeout', '2s', true)";
+const LOCK_LIMIT = "set_config('lock_timeout', '500ms', true)";
 
 /** Has a row if a commit has long been waiting for a synchronous standby. */
 export const STANDBY_IS_LATE: string = "SELECT 'late' FROM pg_catalog.pg_stat_activity WHERE wait_event = 'SyncRep' " +

@@ -38,7 +38,11 @@ export function redisCopies(client: RedisClient): Connector {
         asked = undefined;
         throw error;
       });
-      const database = await unlessAborted(asked, owner.closed);
+      const database = await unlessAborted(asked, owner.closed).catch(async (error) => {
+        // A client tells only its listeners why it cannot connect. A copy fails in the same way.
+        if (!owner.closed.aborted) await copyOf(client, 0, owner);
+        throw error;
+      });
       if (database === undefined) {
         owner.warn(REDIS_SHARING.database);
         return keyLink(shared, owner);

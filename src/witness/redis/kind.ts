@@ -49,8 +49,8 @@ export const REDIS_KIND: StoreKind = {
   remedy: (url, reason) => certificateRemedy(reason, SSL_PARAMETERS) ?? redisRemedy(url, reason),
 };
 
-function redisRemedy({ scheme, user, password }: StoreUrl, reason: string): string | undefined {
-  if (/NOAUTH|WRONGPASS/u.test(reason) && user !== "" && password === "") {
+function redisRemedy({ scheme, password }: StoreUrl, reason: string): string | undefined {
+  if (/NOAUTH|WRONGPASS/u.test(reason) && password === "") {
     return "a password without a user follows a colon, as in redis://:PASSWORD@HOST";
   }
   if (scheme === "redis") {
