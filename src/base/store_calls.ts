@@ -25,6 +25,19 @@ export interface CheckedStore {
   swap(key: string, expected: string | undefined, next: string): Promise<boolean>;
 }
 
+/** A member, as a store sees it. */
+export interface StoreUser {
+  /** The key of the voters' record, if the store is known to hold it. */
+  readonly key?: string;
+  /** The longest lease that this member can have, in ms. */
+  readonly timeout: number;
+  /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */
+  readonly signal: AbortSignal;
+  warn(message: string): void;
+  /** Told now and then why the store refuses the login or a right. */
+  onDenial?(reason: string): void;
+}
+
 /** What a call is for, the most urgent first. A newcomer's admission counts as a lease. */
 export type Priority = "voters" | "lease" | "job" | "history";
 
@@ -35,12 +48,13 @@ export interface CallLimits {
   readonly timeout: number;
   readonly signal: AbortSignal;
   readonly priority: Priority;
+  readonly user?: StoreUser;
   /** Called when the call leaves the queue of one of this package's stores. */
   readonly onSent?: () => void;
 }
 
 /** What this package's stores learn of a call. It travels on the signal, which also passes an application's wrapper. */
-export interface CallTerms extends Pick<CallLimits, "priority" | "onSent"> {
+export interface CallTerms extends Pick<CallLimits, "priority" | "user" | "onSent"> {
   /** Leaves the deadline to the store, which can tell its queue from silence. Returns the way to start it anew. */
   suspendDeadline(): () => void;
 }
@@ -62,7 +76,7 @@ export function noAnswer(ms: number): Error {
 /** Gives `use` one deadline for all its calls. Rejects then, or when the signal aborts, even if the store ignores that. */
 export async function callStore<Result>(
   store: UncheckedStore,
-  { clock, timeout, signal, priority, onSent }: CallLimits,
+  { clock, timeout, signal, priority, user, onSent }: CallLimits,
   use: (store: CheckedStore) => Promise<Result>,
 ): Promise<Result> {
   signal.throwIfAborted();
@@ -78,7 +92,7 @@ export async function callStore<Result>(
     cancel();
     return resume;
   };
-  Reflect.set(controller.signal, CALL_TERMS, { priority, onSent, suspendDeadline } satisfies CallTerms);
+  Reflect.set(controller.signal, CALL_TERMS, { priority, user, onSent, suspendDeadline } satisfies CallTerms);
   resume();
   const callOff = onAbort(signal, () => {
     suspendDeadline();

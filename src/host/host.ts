@@ -27,6 +27,7 @@ import type { LeaveListener } from "../ipc/prepared_leave.ts";
 import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 import type { Witness } from "./witness.ts";
+import type { StoreUser } from "../base/store_calls.ts";
 import { WitnessRelay } from "./witness_relay.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
@@ -47,7 +48,7 @@ export interface HostStart {
   readonly warn: (text: string) => void;
   /** Replaces the machine in tests of applications. */
   readonly platform: Platform | undefined;
-  /** Told why the witness refuses this member. */
+  /** Told why a store refuses this member. */
   readonly onDenial?: (reason: string) => void;
 }
 
@@ -68,6 +69,8 @@ const CLOSE_GRACE = 1000;
 
 /** A loop and the memory that it shares with this thread. */
 export class Host {
+  /** This member, as its stores see it. */
+  readonly user: StoreUser;
   readonly clock: Clock;
   readonly view: LeaseView;
   readonly leases: SharedLeases = new SharedLeases();
@@ -98,7 +101,8 @@ export class Host {
     // The members of a test have only the hosts of their addresses.
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
-    this.#relay = witness && new WitnessRelay(witness, settings, this.clock);
+    this.user = { timeout: settings.timeout, signal: this.#ended.signal, warn: start.warn, onDenial: start.onDenial };
+    this.#relay = witness && new WitnessRelay(witness, settings, this.clock, this.user);
     const watched = settings.isolation === "worker";
     if (watched) this.#stamps = this.#stamp();
     this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
@@ -113,11 +117,11 @@ export class Host {
   /** Finds this member's address, and makes it known to its witness. */
   async #prepare(
     given: Settings,
-    { search, warn, onDenial }: HostStart,
+    { search, warn }: HostStart,
     attach: Attach | undefined,
   ): Promise<Settings> {
     const { signal } = this.#ended;
-    const { cluster: key, timeout, advertise, witness } = this.#settings;
+    const { cluster: key, advertise, witness } = this.#settings;
     const source = search === undefined ? this.#settings.source : await findSource(search, { signal, warn });
     const settings = { ...this.#settings, source, advertise: advertise || source };
     if (attach === undefined) return settings;
@@ -126,7 +130,7 @@ export class Host {
     const onEnds = (ends: Ends): void =>
       this.post({ type: "ends", ...ends, isAlone: ends.isAlone && !this.#isStarted });
     const onProvable = (): void => void (this.isEndProvable = true);
-    await attach({ key, id, settings: given, timeout, signal, warn, onDenial, onEnds, onProvable });
+    await attach({ ...this.user, key, id, settings: given, onEnds, onProvable });
     return { ...settings, witness: { ...witness!, ownPlace: id } };
   }
 

@@ -11,7 +11,8 @@ import { decodeValue, encodeValue } from "../wire/value.ts";
 import type { Runs } from "./election_handle.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
-import { JOIN_STORE, platformOf, type StoreUser } from "./seams.ts";
+import type { StoreUser } from "../base/store_calls.ts";
+import { platformOf } from "./seams.ts";
 import type { Roster } from "./roster.ts";
 import type { Witness } from "./witness.ts";
 
@@ -26,6 +27,8 @@ export interface JobHost {
   readonly clock: Clock;
   /** The default store for job records. */
   readonly store: Witness | undefined;
+  /** This member, as its stores see it. */
+  readonly user: StoreUser;
   /** Whether nobody chose the cluster's name, so that another service may have the same. */
   readonly isUnnamed: boolean;
   /** Aborts with a reason once the member has closed or failed. */
@@ -54,8 +57,6 @@ export interface JobHost {
   warn(message: string, error?: unknown): void;
   /** Warns that a store fails. The member adds the reason, unless it has just given it. */
   warnOfStore(message: string, reason: string): void;
-  /** Tells a store that this member uses it, until the member closes. */
-  use(store: Witness): void;
 }
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
@@ -74,12 +75,6 @@ export function hostJobs(
   const { settings, waits, over, host, named, roster } = member;
   const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
   const isFake = platform?.jobs !== undefined;
-  const user: StoreUser = {
-    timeout: settings.timeout,
-    signal: over,
-    warn: (message) => member.advise(message),
-    onDenial: (reason) => member.logDenial(reason),
-  };
   const value: JobHost = {
     settings,
     settle: waits.settle,
@@ -87,6 +82,7 @@ export function hostJobs(
     isFake,
     clock,
     store,
+    user: host.user,
     over,
     onWait,
     jobs: new Map(),
@@ -112,8 +108,6 @@ export function hostJobs(
     },
     warn: (message, error) => error === undefined ? member.advise(message) : member.warn(message, error),
     warnOfStore: (message, reason) => member.warnOfStore(`${message}: ${reason}`, reason),
-    // The calls report a missing driver.
-    use: (other) => void (other === witness || Object(other)[JOIN_STORE]?.(user).catch(() => {})),
   };
   Object.defineProperty(democracy, JOB_HOST, { value });
 }

@@ -10,24 +10,9 @@
 import type { Ends } from "../core/input.ts";
 import type { Witness } from "./witness.ts";
 import type { Clock } from "../base/clock.ts";
+import type { StoreUser } from "../base/store_calls.ts";
 import type { Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
-
-/** A member, as a store sees it. */
-export interface StoreUser {
-  /** The key of the voters' record, unless the member keeps only jobs there. */
-  readonly key?: string;
-  /** The longest lease that this member can have, in ms. */
-  readonly timeout: number;
-  /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */
-  readonly signal: AbortSignal;
-  warn(message: string): void;
-  /** Told now and then why the store refuses the login or a right. */
-  onDenial?(reason: string): void;
-}
-
-/** The method by which a store with connections takes a {@linkcode StoreUser}. A repetition changes nothing. */
-export const JOIN_STORE: unique symbol = Symbol.for("@polis/democracy/join-store");
 
 /** One member's use of a witness. */
 export interface Attachment extends StoreUser {

@@ -5,7 +5,14 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { type CallLimits, callStore, type CheckedStore, describeFailure, type Priority } from "../base/store_calls.ts";
+import {
+  type CallLimits,
+  callStore,
+  type CheckedStore,
+  describeFailure,
+  type Priority,
+  type StoreUser,
+} from "../base/store_calls.ts";
 import type { NonceCall, NonceResult, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
@@ -19,10 +26,10 @@ export class WitnessRelay {
   readonly #stopped = new AbortController();
   readonly #limits: Omit<CallLimits, "priority">;
 
-  constructor(witness: Witness, { cluster, timeout }: Settings, clock: Clock) {
+  constructor(witness: Witness, { cluster, timeout }: Settings, clock: Clock, user?: StoreUser) {
     this.#witness = witness;
     this.#key = cluster;
-    this.#limits = { clock, timeout, signal: this.#stopped.signal };
+    this.#limits = { clock, timeout, user, signal: this.#stopped.signal };
   }
 
   /** Reads or swaps, and passes the text that is stored afterwards to `answer`. */

@@ -61,10 +61,10 @@ export function mongodb(
   const common = readStoreOptions(options, ["database", "collection"]);
   const schema = checkDatabaseName("database", options.database);
   const table = checkCollectionName("collection", options.collection);
-  return storeWitness(
+  return storeWitness<MongodbClient | MongodbDatabase>(
     "mongodb",
-    client,
+    withoutMongoose(client),
     { ...common, schema, table },
-    (own) => mongodbCopies(withoutMongoose(own), schema, table),
+    (own) => mongodbCopies(own, schema, table),
   );
 }

@@ -15,6 +15,10 @@ import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 
+/** The stores whose clients are copied, and the connections that each client has led to, by the place of the records. */
+const COPIED_KINDS: readonly StoreUrl["kind"][] = ["postgres", "redis", "mysql", "mongodb"];
+const COPIES_BY_CLIENT = new WeakMap<object, Map<string, StoreConnection>>();
+
 /**
  * Returns the witness for a URL or for the application's client. `onClient` checks that client, and returns the way to
  * load its connector. `urlOf` names its server for errors. Throws a TypeError that quotes nothing. The options are validated.
@@ -30,8 +34,22 @@ export function storeWitness<Client extends object>(
   const isUrl = given === undefined || typeof given === "string" || given instanceof URL;
   const witness = isUrl
     ? urlWitness(kind, given, options)
-    : new StoreConnection(urlOf?.(given) ?? { kind }, onClient(given));
+    : clientWitness(given, urlOf?.(given) ?? { kind }, options, onClient(given));
   return withProofs(witness, options, false);
+}
+
+/** A program may make a witness for each request, so those of one client share their connections. */
+function clientWitness(
+  client: object,
+  store: Pick<StoreUrl, "kind">,
+  { schema, table, driver }: StoreOptions & TableOptions,
+  load: () => Connector | Promise<Connector>,
+): Witness {
+  const copies = COPIES_BY_CLIENT.get(client) ?? new Map<string, StoreConnection>();
+  const place = JSON.stringify([store, schema, table, driver === undefined]);
+  const connection = copies.get(place) ?? new StoreConnection(store, load);
+  if (COPIED_KINDS.includes(store.kind)) COPIES_BY_CLIENT.set(client, copies.set(place, connection));
+  return { ...connection };
 }
 
 function urlWitness(

@@ -39,6 +39,18 @@ await serverTest(["mysql"], "mysql: the traps of MySQL", async (t) => {
   });
 });
 
+await serverTest(["mariadb"], "mysql: no write joins a commit that waits for a replica", async () => {
+  await using server = await startMariadb({ settings: { "log-bin": "log" } });
+  await using sql = await openSql(server.url);
+  const witness = byUrl(server.url);
+  await witness.read("k", NEVER);
+  await sql("SET GLOBAL rpl_semi_sync_master_timeout = 3600000, GLOBAL rpl_semi_sync_master_enabled = 1");
+  await assertRejects(() => witness.swap("first", undefined, "v", NEVER), Error, "no answer");
+  await assertRejects(() => witness.swap("k", undefined, "v", NEVER), Error, "synchronous standby");
+  await sql("SET GLOBAL rpl_semi_sync_master_enabled = 0");
+  assert(await eventually(() => witness.swap("k", undefined, "v", NEVER)));
+});
+
 await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", async ({ step }) => {
   await using server = await startMariadb({ settings: { "skip-name-resolve": "ON" } });
   await using sql = await openSql(server.url);

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertLessOrEqual, assertMatch } from "@std/asser
 import { callStore } from "../../src/base/store_calls.ts";
 import { sleep } from "../../src/base/waits.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
-import { JOIN_STORE } from "../../src/host/seams.ts";
+import { attachOf } from "../../src/host/seams.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
@@ -45,7 +45,7 @@ class Scene {
 
   static async joined(clock?) {
     const scene = new Scene(clock);
-    await scene.store[JOIN_STORE]({
+    await attachOf(scene.store)({
       key: "voters",
       timeout: 1000,
       signal: scene.stop.signal,
@@ -231,13 +231,14 @@ for (const [name, [connect, serve, perMinute]] of Object.entries(FAULTS)) {
   });
 }
 
-Deno.test("pool: a store that keeps only jobs logs a refusal as an error, and closes with its member", async () => {
+Deno.test("pool: a wrapped store that keeps only jobs logs a refusal as an error, and closes with its member", async () => {
   const network = memoryNetwork();
   const [scene, errors] = [sceneIn(network), []];
   const logger = { debug() {}, info() {}, warn() {}, error: (text) => errors.push(text) };
   const [member] = network.cluster(1, { cluster: "shop", logger });
   scene.connect = refuse("WRONGPASS");
-  for (const name of ["one", "other"]) schedule(member, name, "* * * * * *", () => {}, { store: scene.store });
+  const store = { read: scene.store.read, swap: scene.store.swap };
+  for (const name of ["one", "other"]) schedule(member, name, "* * * * * *", () => {}, { store });
   await network.advance(20_000);
   assertMatch(errors.join("\n"), /^.*correct the login.*WRONGPASS$/u);
   scene.connect = () => {};

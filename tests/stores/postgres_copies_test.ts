@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { capture } from "../support/harness/process.ts";
-import { freePort, startPostgres } from "../support/harness/servers.ts";
+import { freePort, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { ending, oldPg, openClient, openPool, pg, postgres3, postgres4 } from "./postgres_clients.ts";
@@ -86,6 +86,13 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
     }
   },
 
+  async "the witnesses of one pool share their connections"(url) {
+    let opened = 0;
+    await using pool = openPool(url).on("connect", () => opened++);
+    await Promise.all(Array.from({ length: 50 }, () => assertAnswers(postgres(pool))));
+    assert(opened <= 4, `${opened} connections`);
+  },
+
   async "a copy of an instance with several hosts passes one that is down"(url) {
     for (const driver of [postgres3, postgres4]) {
       await using sql = ending(driver(url.replace("@", `@127.0.0.1:${await freePort()},`)));
@@ -96,7 +103,7 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
   },
 
   async "a program that ends its pool exits, although it has a copy"(url) {
-    // The timer does not hold the process, so it fires only if something else does, before the copies close by themselves.
+    // The timer does not hold the process, so it fires only if something else does.
     const program = `import { pg, postgres3, postgres4 } from "${SUPPORT}";
       import { postgres } from "${import.meta.resolve("../../src/witness/postgres.ts")}";
       const read = (client, driver) => postgres(client, { driver }).read("k", new AbortController().signal);
@@ -126,6 +133,21 @@ await serverTest(["postgres"], "postgres(pool): the application's queue", async 
   await administrator.query("CREATE ROLE guest LOGIN NOINHERIT PASSWORD 'hunter2' IN ROLE postgres");
   for (const [name, check] of Object.entries(CASES)) await step(name, () => check(server.url, administrator));
 });
+
+await serverTest(
+  ["postgres", "pgbouncer"],
+  "postgres(pool): a pool that holds all of a pooler's sessions is shared",
+  async () => {
+    await using server = await startPostgres({ settings: { fsync: "off" } });
+    await using bouncer = await startPgBouncer(server, { settings: { pool_mode: "session", default_pool_size: "1" } });
+    await using pool = openPool(bouncer.url, { max: 1, idleTimeoutMillis: 0 });
+    await pool.query("SELECT 1");
+    const witness = postgres(pool, NO_PROOFS);
+    using member = await join(witness);
+    await assertAnswers(witness);
+    assertMatch(member.warnings.join(), /no free connection/u);
+  },
+);
 
 Deno.test("postgres(): look-alikes of the package postgres are refused for the true reason", () => {
   const shaped = (...names: string[]): never =>

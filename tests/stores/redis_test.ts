@@ -164,7 +164,7 @@ await serverTest(["redis"], "redis(): a copy of a client has its database and it
   await using server = await startRedis();
   for (const [name, open] of Object.entries(REDIS_CLIENTS)) {
     await using client = await open(`${server.url}/1`);
-    await client.select(3);
+    await ("status" in client ? client.call("SELECT", 3) : client.select(3));
     const witness = redis(client, { proofs: false });
     using member = await join(witness);
     await witness.read(name, NEVER);
@@ -172,6 +172,8 @@ await serverTest(["redis"], "redis(): a copy of a client has its database and it
     assert(await witness.swap(name, undefined, "v", NEVER));
     assertEquals(await command(`${server.url}/3`, "GET", `democracy:${name}`), "v");
     assertEquals(member.warnings.filter((each) => each.includes("shares")), []);
+    await client.select(4);
+    await eventually(async () => assertEquals(await witness.read(name, NEVER), undefined));
   }
   await using stack = new AsyncDisposableStack();
   const clients = await Promise.all(

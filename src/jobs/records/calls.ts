@@ -9,7 +9,13 @@ import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { JobError } from "../../base/errors.ts";
 import { DEFAULTS } from "../../base/limits.ts";
 import { WarningLimit } from "../../base/rate_limit.ts";
-import { callStore, type CheckedStore, describeFailure, type Priority } from "../../base/store_calls.ts";
+import {
+  callStore,
+  type CheckedStore,
+  describeFailure,
+  type Priority,
+  type StoreUser,
+} from "../../base/store_calls.ts";
 import type { Witness } from "../../host/witness.ts";
 import { sleep } from "../../base/waits.ts";
 
@@ -39,6 +45,7 @@ export interface StoreListener {
 export interface CallHost {
   readonly clock: Clock;
   readonly settings: { readonly timeout: number };
+  readonly user?: StoreUser;
 }
 
 /** For calls that belong to no member. */
@@ -176,11 +183,15 @@ export class StoreCalls {
     signal: AbortSignal,
     use: (store: CheckedStore) => Promise<Result>,
   ): Promise<Result> {
-    const { clock, settings: { timeout } } = this.#host;
+    const { clock, user, settings: { timeout } } = this.#host;
     const calledAt = clock.now();
     let sentAt = calledAt;
     const onSent = (): void => void (sentAt = clock.now());
-    const answer = await callStore(this.witness, { clock, timeout, signal, priority: this.priority, onSent }, use);
+    const answer = await callStore(
+      this.witness,
+      { clock, timeout, signal, priority: this.priority, user, onSent },
+      use,
+    );
     // A lease must outlast the queue too, but the store is not to blame for that.
     this.latency[kind] = Math.round(clock.now() - calledAt);
     const took = Math.round(clock.now() - sentAt);

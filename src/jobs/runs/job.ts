@@ -58,7 +58,6 @@ export class Job {
 
   constructor(terms: JobTerms) {
     const { host, name, store, patience } = this.terms = terms;
-    host.use(store);
     warnOfSharedKeys(host, store);
     warnOfKilledJob(host, patience);
     this.host = host;

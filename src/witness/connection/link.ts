@@ -23,7 +23,9 @@ export interface Link extends Pick<Witness, "read" | "swap"> {
 export interface Owner {
   /** Aborts when the connection must close, also during or after a failed login. */
   readonly closed: AbortSignal;
-  /** Says that the connection has ended by itself. */
+  /** Whether an earlier connection was closed without an answer. */
+  readonly followsSilence: boolean;
+  /** Says that the connection has ended by itself, or should be replaced. */
   onLost(): void;
   /** Each member logs each message once. */
   warn(message: string): void;
@@ -32,8 +34,6 @@ export interface Owner {
 /** Opens the connections of one store object. */
 export interface Connector {
   open(owner: Owner): Link | Promise<Link>;
-  /** Whether an idle connection keeps the process alive. */
-  readonly holdsProcess?: boolean;
   /** Returns a warning for the start of a member, if there is one. */
   advice?(): string | undefined | Promise<string | undefined>;
 }
@@ -59,6 +59,9 @@ export const CONNECTING_TIME = 5000;
 export const STATEMENT_TIME = 5000;
 /** How long a driver has to say goodbye to its server, in ms. */
 export const CLOSING_TIME = 25;
+
+/** After this many ms on the application's connections, the witness tries again to get its own. */
+export const BORROWING_TIME = 60_000;
 
 /** A client without an error listener ends the process when its server restarts. The next call reports the failure. */
 export function ignore(): void {}

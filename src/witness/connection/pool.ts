@@ -23,8 +23,8 @@ const GROW_AFTER = 300;
 /** The pauses between attempts to connect, and the time without an attempt after which they start anew. */
 const CONNECTING_PAUSE = { first: 100, longest: 1000, reset: 5000 };
 const LOCKED_PAUSE = { first: 10, longest: 1000 };
-/** The last connection outlasts the pause between a voter's reads, unless only it keeps the process alive. */
-const IDLE_TIME = { last: 60_000, others: 5000, holding: 500 };
+/** The last connection outlasts the pause between a voter's reads. Without a member, nothing else would close it. */
+const IDLE_TIME = { last: 60_000, others: 5000, memberless: 500 };
 /** Any error may mean a replica, so it closes its connection. Not before this age, or each bad record would cost a login. */
 const LEAST_AGE = 2000;
 
@@ -71,6 +71,7 @@ export class Pool {
   /** The last error and the first silence since an answer. */
   #failure: unknown;
   #silentAt = Infinity;
+  #hasMetSilence = false;
 
   constructor(connector: Connector, users: PoolUsers, clock: Clock) {
     this.#connector = connector;
@@ -126,6 +127,7 @@ export class Pool {
     for (const silent of this.#waitingFor(patience)) {
       this.#silentAt = Math.min(this.#silentAt, this.#clock.now());
       this.#failure = noAnswer(patience);
+      this.#hasMetSilence = true;
       this.#drop(silent);
       for (const call of silent.calls) call.reject(this.#failure);
     }
@@ -172,7 +174,12 @@ export class Pool {
     };
     this.#connections = [...this.#connections, connection];
     try {
-      connection.link = await this.#connector.open({ closed, onLost, warn: this.#users.warn });
+      connection.link = await this.#connector.open({
+        closed,
+        onLost,
+        warn: this.#users.warn,
+        followsSilence: this.#hasMetSilence,
+      });
       this.#release(connection);
     } catch (error) {
       if (closed.aborted) return;
@@ -230,9 +237,9 @@ export class Pool {
     connection.calls = [];
     const isSurplus = this.#connections.length > USUAL_CONNECTIONS &&
       this.#waitingFor(OVERDUE_AFTER).length < USUAL_CONNECTIONS;
-    const isHolding = this.#connector.holdsProcess && !this.#users.hasMembers();
     // The first idle connection gets the next call, so the others run out of work.
-    const idleTime = IDLE_TIME[isHolding ? "holding" : connection === this.#connections[0] ? "last" : "others"];
+    const idleTime =
+      IDLE_TIME[!this.#users.hasMembers() ? "memberless" : connection === this.#connections[0] ? "last" : "others"];
     const left = Math.min(idleTime, connection.retiresAt - this.#clock.now());
     if (isSurplus || left <= 0) this.#drop(connection);
     else connection.cancelTimer = this.#clock.after(left, () => this.#drop(connection));

@@ -9,9 +9,9 @@ import { onAbort } from "../../base/abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { WarningLimit } from "../../base/rate_limit.ts";
-import { describeFailure, termsOf } from "../../base/store_calls.ts";
+import { describeFailure, type StoreUser, termsOf } from "../../base/store_calls.ts";
 import { sleep } from "../../base/waits.ts";
-import { JOIN_STORE, type StoreUser, withAttach } from "../../host/seams.ts";
+import { withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { warnOfKillTimeout } from "../pm2.ts";
 import type { Call } from "./call_queue.ts";
@@ -37,8 +37,8 @@ export class StoreConnection implements Witness {
   readonly #store: StoreUrl | Pick<StoreUrl, "kind">;
   readonly #load: () => Connector | Promise<Connector>;
   readonly #clock: Clock;
-  /** The members that have not closed, and when each may hear of a refusal again. */
-  readonly #members = new Map<StoreUser, WarningLimit>();
+  /** The members that have not closed, by their signals, and when each may hear of a refusal again. */
+  readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimit }>();
   readonly #warnings = new Set<string>();
   #loaded: { readonly connector: Connector; readonly pool: Pool } | undefined;
   #calls = 0;
@@ -58,26 +58,25 @@ export class StoreConnection implements Witness {
     this.#load = load;
     this.#clock = clock;
     withAttach(this, async (member) => {
-      await this[JOIN_STORE](member);
+      await this.#join(member);
       warnOfKillTimeout(member);
     });
   }
 
-  // These two are own properties, so that an application can spread the witness into another.
+  // The calls are own properties, so that the witness can be spread into another.
   read: Witness["read"] = (key, signal) => this.#call("read", key, signal, (link) => link.read(key, signal));
 
   swap: Witness["swap"] = (key, expected, next, signal) =>
     this.#call("swap", key, signal, (link) => link.swap(key, expected, next, signal));
 
   /** Reads without creating a table. */
-  peek(key: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#call(
+  peek: Witness["read"] = (key, signal) =>
+    this.#call(
       "read",
       key,
       signal,
       async (link) => await link.lacksTable?.(signal) ? undefined : link.read(key, signal),
     );
-  }
 
   /** Closes the connections. Never rejects, and does not wait for a server that hangs. */
   async close(): Promise<void> {
@@ -86,16 +85,16 @@ export class StoreConnection implements Witness {
   }
 
   /** Counts a member as a user until it closes. */
-  async [JOIN_STORE](member: StoreUser): Promise<void> {
-    if (this.#members.has(member)) return;
-    this.#members.set(member, new WarningLimit());
+  async #join(member: StoreUser): Promise<void> {
+    const known = this.#members.get(member.signal);
+    this.#members.set(member.signal, { denials: new WarningLimit(), ...known, ...member });
     this.#isDeserted = false;
     onAbort(member.signal, () => {
-      this.#members.delete(member);
+      this.#members.delete(member.signal);
       this.#isDeserted = this.#members.size === 0;
       this.#rest();
     });
-    for (const warning of this.#warnings) member.warn(warning);
+    for (const warning of known ? [] : this.#warnings) member.warn(warning);
     if (this.#loaded === undefined) await this.#start();
     const advice = await this.#loaded!.connector.advice?.();
     if (advice !== undefined) this.#warn(advice);
@@ -106,7 +105,7 @@ export class StoreConnection implements Witness {
     this.#loaded ??= {
       connector,
       pool: new Pool(connector, {
-        patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.keys()].map(({ timeout }) => timeout)),
+        patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.values()].map(({ timeout }) => timeout)),
         hasMembers: () => this.#members.size > 0,
         warn: (message) => this.#warn(message),
         onFailure: (error) => this.#reportDenial(error),
@@ -123,7 +122,9 @@ export class StoreConnection implements Witness {
     if (this.#loaded === undefined) await this.#start();
     signal.throwIfAborted();
     const [{ pool }, terms] = [this.#loaded!, termsOf(signal)];
-    const lane = [...this.#members.keys()].some((each) => each.key === key) ? "voters" : terms?.priority ?? "job";
+    // No member attaches to a store that keeps only jobs, or that the application has wrapped.
+    if (terms?.user && !this.#members.has(terms.user.signal)) this.#join(terms.user).catch(ignore);
+    const lane = [...this.#members.values()].some((each) => each.key === key) ? "voters" : terms?.priority ?? "job";
     const call: Call = { action, key, lane, isSettled: false, run: () => Promise.resolve(), reject: ignore };
     const answer = new Promise<Result>((resolve, reject) => {
       call.run = (link) => {
@@ -167,13 +168,13 @@ export class StoreConnection implements Witness {
   #warn(message: string): void {
     if (this.#warnings.has(message)) return;
     this.#warnings.add(message);
-    for (const member of this.#members.keys()) member.warn(message);
+    for (const member of this.#members.values()) member.warn(message);
   }
 
   #reportDenial(error: unknown): void {
     if (!isDeniedBy(STORE_KINDS[this.#store.kind], error)) return;
-    for (const [member, limit] of this.#members) {
-      if (limit.allows(this.#clock.now())) member.onDenial?.(describeFailure(this.#failure(error)));
+    for (const member of this.#members.values()) {
+      if (member.denials.allows(this.#clock.now())) member.onDenial?.(describeFailure(this.#failure(error)));
     }
   }
 }

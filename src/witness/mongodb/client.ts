@@ -24,10 +24,8 @@ export interface MongodbClient {
 }
 
 /** Returns the client of Mongoose's connection, or anything else as it is. Throws a TypeError if there is none yet. */
-export function withoutMongoose(
-  given: MongodbClient | MongodbDatabase | { getClient(): MongodbClient },
-): MongodbClient | MongodbDatabase {
-  if (!hasMethods(given, "getClient")) return given as MongodbClient | MongodbDatabase;
+export function withoutMongoose<Other>(given: Other | { getClient(): MongodbClient }): Other | MongodbClient {
+  if (!hasMethods(given, "getClient")) return given as Other;
   const client = (given as { getClient(): MongodbClient | undefined }).getClient();
   if (client) return client;
   throw new TypeError("mongodb() takes Mongoose's connection only once it is open; await mongoose.connect() first");

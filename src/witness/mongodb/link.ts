@@ -45,7 +45,6 @@ export function throughMongodb({ MongoClient }: MongodbDriver): Connect {
 /** Returns the connector whose clients come from `create`. The options are validated. */
 export function mongodbConnector(create: () => OwnMongoClient, { schema, table }: TableOptions): Connector {
   return {
-    holdsProcess: true,
     async open({ closed }) {
       const client = create();
       const close = (): Promise<unknown> => client.close().catch(ignore);

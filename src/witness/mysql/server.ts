@@ -5,7 +5,8 @@
  */
 
 import { replyText } from "../clients.ts";
-import { STATEMENT_TIME } from "../connection/link.ts";
+import { hungWriteCheck } from "../connection/hung_writes.ts";
+import { type Owner, STATEMENT_TIME } from "../connection/link.ts";
 import type { MysqlSession } from "./driver.ts";
 
 const MYSQL_VARIABLES = [
@@ -50,4 +51,21 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
       `The MySQL server confirms writes before they are on disk, because ${name} is ${settings[name]}. A crash can ` +
       "bring back an older record of the witness, which can give two leaders. Set it to 1."
     );
+}
+
+/** Returns a session that tags its writes, and sends none while an earlier one with that tag hangs. */
+export function guardWrites(session: MysqlSession, tag: string, owner: Owner): MysqlSession {
+  const check = hungWriteCheck(owner, async () => {
+    const sessions = await session.query("SHOW PROCESSLIST") as unknown[][];
+    return sessions.some(({ 5: seconds, 7: text }) =>
+      Number(seconds) * 1000 > STATEMENT_TIME && `${text}`.includes(tag)
+    );
+  });
+  return {
+    async query(sql) {
+      const tagged = sql.replace(/^(?:INSERT|UPDATE)/u, `$& ${tag}`);
+      if (tagged !== sql) await check();
+      return await session.query(tagged);
+    },
+  };
 }

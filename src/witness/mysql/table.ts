@@ -11,7 +11,8 @@ import { replyText } from "../clients.ts";
 import type { TableOptions } from "../connection/table_options.ts";
 import { type Connector, LockedError } from "../connection/link.ts";
 import type { MysqlSession, OpenSession } from "./driver.ts";
-import { prepareSession } from "./server.ts";
+import { statementTag } from "../connection/hung_writes.ts";
+import { guardWrites, prepareSession } from "./server.ts";
 
 /** Binary columns have no collation, which could ignore case or trailing blanks. */
 const MYSQL_COLUMNS = "(`key` VARBINARY(767) NOT NULL PRIMARY KEY, `value` BLOB NOT NULL) ENGINE=InnoDB";
@@ -46,10 +47,11 @@ export function readMysqlTable({ schema, table }: TableOptions): TableOptions {
 
 /** Returns the connector whose statements run on what `open` gives. `database` is that of the login, or empty. */
 export function mysqlConnector(open: OpenSession, database: string, options: TableOptions): Connector {
+  const tag = statementTag();
   return {
     async open(owner) {
       const table = new MysqlTable(options.schema ?? database, options.table ?? "democracy_witness");
-      const session = await open(owner);
+      const session = guardWrites(await open(owner), tag, owner);
       for (const risk of await prepareSession(session)) owner.warn(risk);
       let hasTable = false;
       const run = async <Value>(signal: AbortSignal, work: () => Promise<Value>): Promise<Value> => {

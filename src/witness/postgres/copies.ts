@@ -4,14 +4,24 @@
  * @module
  */
 
+import { setTimeout } from "node:timers";
+import { unlessAborted } from "../../base/waits.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
 import { exportsOf, importPackage } from "../connection/drivers.ts";
-import { type Connector, ignore, sharingWarning, tryOpening } from "../connection/link.ts";
+import {
+  BORROWING_TIME,
+  CONNECTING_TIME,
+  type Connector,
+  ignore,
+  type Owner,
+  sharingWarning,
+  tryOpening,
+} from "../connection/link.ts";
 import { reasonOf } from "../connection/reason.ts";
 import type { TableOptions } from "../connection/table_options.ts";
 import type { StoreOptions } from "../proofs/store_options.ts";
-import { type OpenQuery, type PostgresClient, sharedQueries } from "./client.ts";
+import { type OpenQuery, type PostgresClient, type Query, sharedQueries } from "./client.ts";
 import { SQLSTATE } from "./errors.ts";
 import { copyPgPool, isPgPool } from "./pg_pool.ts";
 import { isPostgresJs, openPostgresJs } from "./postgres_js.ts";
@@ -20,7 +30,7 @@ import { tableConnector } from "./table.ts";
 /** How poolers say that they have no free connection. */
 const POOLER_IS_FULL = /no more connections|max[ _]?client|too many/iu;
 const SERVER_IS_FULL = sharingWarning(
-  "the server has no free connection for it",
+  "the server has no free connection for it, or is slow to give one",
   "Leave at least one of the server's connections free for each member",
 );
 
@@ -30,19 +40,34 @@ export function postgresCopies(client: PostgresClient, options: StoreOptions & T
   return async () => {
     const copy = await copierOf(client, options.driver);
     if (typeof copy === "string") return { ...tableConnector(share, options), advice: () => sharingWarning(copy) };
-    return tableConnector(async (owner) => {
-      try {
-        return await tryOpening(owner, copy);
-      } catch (error) {
-        // The application's pool may have taken the last one.
-        if (codeOf(error) !== SQLSTATE.noConnection && !POOLER_IS_FULL.test(reasonOf(error))) throw error;
-        const query = await share(owner);
-        await query("SELECT 1", [], owner.closed);
-        owner.warn(SERVER_IS_FULL);
-        return query;
-      }
-    }, options);
+    return tableConnector(copyOrBorrow(copy, share), options);
   };
+}
+
+/** The application's pool may have taken the last connection. A server then refuses, and a pooler may let the copy wait. */
+function copyOrBorrow(copy: OpenQuery, share: OpenQuery): OpenQuery {
+  let isAsking = false;
+  return async (owner) => {
+    // This comes before the driver's own limit.
+    const late = AbortSignal.timeout(0.9 * CONNECTING_TIME);
+    try {
+      return await tryOpening(owner, (own) => unlessAborted(answering(copy, own), late));
+    } catch (error) {
+      const isFull = codeOf(error) === SQLSTATE.noConnection || POOLER_IS_FULL.test(reasonOf(error));
+      if (isAsking || owner.closed.aborted || !(isFull || late.aborted)) throw error;
+      isAsking = true;
+      const query = await answering(share, owner).finally(() => isAsking = false);
+      if (isFull) setTimeout(owner.onLost, BORROWING_TIME).unref();
+      owner.warn(SERVER_IS_FULL);
+      return query;
+    }
+  };
+}
+
+async function answering(open: OpenQuery, owner: Owner): Promise<Query> {
+  const query = await open(owner);
+  await query("SELECT 1", [], owner.closed);
+  return query;
 }
 
 /** Returns the way to open a connection like the client's, or the reason why there is none. */

@@ -40,11 +40,6 @@ export function replicaError(): Error {
   return new Error(`the Postgres server is a read-only replica; ${NEEDS_PRIMARY}`);
 }
 
-/** A write would wait without an end. */
-export function standbyError(): Error {
-  return new Error("commits are waiting for a synchronous standby; bring it back, or change synchronous_standby_names");
-}
-
 /** Both usual tables exist. */
 export function twoTablesError(): Error {
   const [own, released] = [nameOf(OWN), nameOf(RELEASED)];

@@ -62,7 +62,12 @@ export async function openPgPool(pool: PgPool, { closed, onLost }: Owner): Promi
   connection.on("error", onLost);
   // Nobody else takes it from this pool, and the application's listeners should not see a leak.
   connection.release(false);
-  return (text, values) => outsideTransaction(connection, text, values);
+  return (text, values) =>
+    outsideTransaction(connection, text, values).catch((error) => {
+      // The socket ends only after this error, and the next call would still get the connection.
+      if (Object(error).severity === "FATAL") onLost();
+      throw error;
+    });
 }
 
 /** Connects with the present options and listeners of the application's pool. */

@@ -22,10 +22,6 @@ export interface Wanted {
 /** Limits the waits for a lock until the transaction ends. */
 const LOCK_LIMIT = "set_config('lock_timeout', '500ms', true)";
 
-/** Has a row if a commit has long been waiting for a synchronous standby. */
-export const STANDBY_IS_LATE: string = "SELECT 'late' FROM pg_catalog.pg_stat_activity WHERE wait_event = 'SyncRep' " +
-  `AND query_start < now() - interval '${STATEMENT_TIME} ms' LIMIT 1`;
-
 /** Makes this one commit wait for the disk, even where the default is not to. */
 const DURABLY = "CASE current_setting('synchronous_commit') " +
   "WHEN 'off' THEN set_config('synchronous_commit', 'on', true) ELSE 'on' END";
@@ -93,4 +89,10 @@ export function statementsFor(
   // Without a dollar sign, no text can end the quotation, whatever the session's settings are.
   if (!json.includes(WITNESS_FIELD)) return [[limited(sql(`$$${json.replaceAll("$", "\\u0024")}$$`)), []]];
   return [[limited(sql("'[]'")), []], [sql(`(SELECT $1::text FROM ${LOCK_LIMIT})`), [json]]];
+}
+
+/** Has a row if a statement with this tag has outlasted its time limit, and not for want of its client. */
+export function hungSql(tag: string): string {
+  return `SELECT 'hung' FROM pg_catalog.pg_stat_activity WHERE query LIKE ${literal(`${tag}%`)} AND state = 'active' ` +
+    `AND wait_event_type IS DISTINCT FROM 'Client' AND query_start < now() - interval '${STATEMENT_TIME} ms' LIMIT 1`;
 }

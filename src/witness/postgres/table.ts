@@ -5,23 +5,16 @@
  */
 
 import { codeOf } from "../../base/error_code.ts";
-import { type Connector, ignore } from "../connection/link.ts";
+import { hungWriteCheck, statementTag } from "../connection/hung_writes.ts";
+import type { Connector } from "../connection/link.ts";
 import type { OpenQuery, Query, Row } from "./client.ts";
 import { batchingLink } from "./batches.ts";
 import { createPlanned } from "./creation.ts";
-import {
-  explained,
-  FALLBACK_WARNING,
-  replicaError,
-  rivalError,
-  SQLSTATE,
-  standbyError,
-  twoTablesError,
-} from "./errors.ts";
+import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./layout.ts";
 import type { TableOptions } from "../connection/table_options.ts";
 import { type Plan, planOf } from "./names.ts";
-import { type Action, limited, STANDBY_IS_LATE, statementsFor, type Wanted } from "./statements.ts";
+import { type Action, hungSql, limited, statementsFor, type Wanted } from "./statements.ts";
 
 /** What a statement fails with if a table has gone, moved or lost a grant since the last look at the catalog. */
 const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLSTATE.noPrivilege];
@@ -31,15 +24,16 @@ const CALL_ATTEMPTS = 8;
 
 /** Returns the connector whose statements run on what `open` gives. The options are validated. */
 export function tableConnector(open: OpenQuery, options: TableOptions): Connector {
-  const plan = planOf(options);
+  const [plan, tag] = [planOf(options), statementTag()];
   return {
     async open(owner) {
       const opened = await open(owner);
       const query: Query = (text, values, signal) => {
         for (const each of [signal, owner.closed]) each.throwIfAborted();
-        return opened(text, values, signal);
+        return opened(`${tag} ${text}`, values, signal);
       };
-      const table = new Table(query, plan, () => owner.warn(FALLBACK_WARNING));
+      const check = hungWriteCheck(owner, () => query(hungSql(tag), [], owner.closed));
+      const table = new Table(query, plan, check, () => owner.warn(FALLBACK_WARNING));
       return {
         ...batchingLink((action, records, signal) => table.run(action, records, signal)),
         lacksTable: async (signal) => (await look(query, plan, signal)).tables.length === 0,
@@ -57,12 +51,13 @@ async function look(query: Query, plan: Plan, signal: AbortSignal): Promise<Layo
 class Table {
   readonly #query: Query;
   readonly #plan: Plan;
+  readonly #beforeWrite: () => Promise<void>;
   readonly #onFallback: () => void;
   #layout: Layout | undefined;
-  #mayCommit = false;
 
   /** `onFallback` is called when the table had to be created in `public`. */
-  constructor(query: Query, plan: Plan, onFallback: () => void) {
+  constructor(query: Query, plan: Plan, beforeWrite: () => Promise<void>, onFallback: () => void) {
+    this.#beforeWrite = beforeWrite;
     this.#onFallback = onFallback;
     this.#query = query;
     this.#plan = plan;
@@ -73,7 +68,7 @@ class Table {
     for (let attempt = 1; attempt <= CALL_ATTEMPTS; attempt++) {
       const layout = this.#layout?.tables.length === 1 ? this.#layout : await this.#look(signal);
       if (layout.tables.length > 1) throw twoTablesError();
-      if (!this.#mayCommit && (action !== "read" || layout.tables.length === 0)) await this.#checkStandby(signal);
+      if (action !== "read" || layout.tables.length === 0) await this.#beforeWrite();
       try {
         if (layout.tables.length === 0) {
           // With a rival, a new table would only be in the way of the move that cures it.
@@ -88,15 +83,6 @@ class Table {
       }
     }
     throw new Error(`the witness's table in Postgres has been dropped or moved ${CALL_ATTEMPTS} times during one call`);
-  }
-
-  /**
-   * Neither a time limit nor a close ends a commit that waits for a standby, and cancelling it would show a write that a
-   * failover can lose. So a new connection does not join those that wait. Not every server shows its sessions.
-   */
-  async #checkStandby(signal: AbortSignal): Promise<void> {
-    if (await this.#query(STANDBY_IS_LATE, [], signal).catch(ignore)) throw standbyError();
-    this.#mayCommit = true;
   }
 
   async #look(signal: AbortSignal): Promise<Layout> {

@@ -4,16 +4,17 @@
  * @module
  */
 
+import { setTimeout } from "node:timers";
 import { unlessAborted } from "../../base/waits.ts";
-import { hasMethods, replyText } from "../clients.ts";
-import { type Connector, type Owner, sharingWarning, tryOpening } from "../connection/link.ts";
+import { hasMethods } from "../clients.ts";
+import { BORROWING_TIME, type Connector, ignore, type Owner, sharingWarning, tryOpening } from "../connection/link.ts";
 import { reasonOf } from "../connection/reason.ts";
 import { evaluateThrough, isReady, type RedisClient, untilConnected } from "./client.ts";
 import { keyLink } from "./key.ts";
 import { IOREDIS_SETTINGS, nodeRedisSocket, openIoredis, openNodeRedis } from "./nodes.ts";
 
 const REDIS_SHARING = {
-  kind: sharingWarning("it cannot copy this kind of client"),
+  kind: sharingWarning("it cannot copy this kind of client", "Pass the store's URL, or a client of ioredis"),
   database: sharingWarning("the server refuses CLIENT INFO, which tells the client's database"),
   refused: sharingWarning(
     "it could not connect with the client's options",
@@ -30,15 +31,10 @@ export function redisCopies(client: RedisClient): Connector {
   if (!hasMethods(client, "duplicate") || "_mgr" in client) {
     return { open: (owner) => keyLink(shared, owner), advice: () => REDIS_SHARING.kind };
   }
-  let asked: Promise<number | undefined> | undefined;
+  const selected = new SelectedDatabase(client);
   return {
-    holdsProcess: isCluster(client) || isSentinel(client),
     async open(owner) {
-      asked ??= databaseOf(client, owner.closed).catch((error) => {
-        asked = undefined;
-        throw error;
-      });
-      const database = await unlessAborted(asked, owner.closed).catch(async (error) => {
+      const database = await selected.get(owner.closed).catch(async (error) => {
         // A client tells only its listeners why it cannot connect. A copy fails in the same way.
         if (!owner.closed.aborted) await copyOf(client, 0, owner);
         throw error;
@@ -48,10 +44,16 @@ export function redisCopies(client: RedisClient): Connector {
         return keyLink(shared, owner);
       }
       try {
-        return keyLink(evaluateThrough(await tryOpening(owner, (own) => copyOf(client, database, own))), owner);
+        const evaluate = evaluateThrough(await tryOpening(owner, (own) => copyOf(client, database, own)));
+        return keyLink((...script) => {
+          if (selected.isStill(database)) return evaluate(...script);
+          owner.onLost();
+          return shared(...script);
+        }, owner);
       } catch (error) {
         if (owner.closed.aborted || !isReady(client)) throw error;
         await ping(client);
+        setTimeout(owner.onLost, BORROWING_TIME).unref();
         owner.warn(REDIS_SHARING.refused);
         return keyLink(shared, owner);
       }
@@ -60,18 +62,56 @@ export function redisCopies(client: RedisClient): Connector {
 }
 
 /** The options do not show a `select()`, and a copy in another database would elect another leader. */
-async function databaseOf(client: RedisClient, signal: AbortSignal): Promise<number | undefined> {
-  if (isCluster(client)) return 0;
-  await untilConnected(client, signal);
-  if ("status" in client) return await ping(client).then(() => Number(Object(client).condition?.select ?? 0));
-  try {
-    const info = await commandsOf(client).sendCommand(...isSentinel(client) ? [false] : [], ["CLIENT", "INFO"]);
-    const [, digits] = / db=(\d+)/u.exec(replyText(info)) ?? [];
-    return digits === undefined ? undefined : Number(digits);
-  } catch (error) {
-    if (NO_SUCH_COMMAND.test(reasonOf(error))) return undefined;
-    throw error;
+class SelectedDatabase {
+  readonly #client: RedisClient;
+  readonly #since = performance.now();
+  #answer: { readonly database: number | undefined } | undefined;
+  #asking: Promise<unknown> | undefined;
+  #asksAt = 0;
+
+  constructor(client: RedisClient) {
+    this.#client = client;
   }
+
+  /** Resolves to undefined if the server does not tell. Only the first answer depends on the client's connection. */
+  async get(signal: AbortSignal): Promise<number | undefined> {
+    if (this.#answer === undefined) {
+      await untilConnected(this.#client, signal);
+      await unlessAborted(this.#ask(), signal);
+    }
+    return this.#answer!.database;
+  }
+
+  /** A program may select late in its start, so this asks again, at doubling intervals. */
+  isStill(database: number): boolean {
+    if (performance.now() >= this.#asksAt && isReady(this.#client)) this.#ask().catch(ignore);
+    return this.#answer!.database === database;
+  }
+
+  #ask(): Promise<unknown> {
+    this.#asksAt = 2 * performance.now() - this.#since;
+    return this.#asking ??= databaseOf(this.#client)
+      .then((database) => this.#answer = { database: database ?? this.#answer?.database })
+      .finally(() => this.#asking = undefined);
+  }
+}
+
+async function databaseOf(client: RedisClient): Promise<number | undefined> {
+  if (isCluster(client)) return 0;
+  try {
+    const info = "status" in client
+      ? await Object(client).call?.("CLIENT", "INFO")
+      : await commandsOf(client).sendCommand(...hasMethods(client, "getSentinelNode") ? [false] : [], [
+        "CLIENT",
+        "INFO",
+      ]);
+    const [, digits] = / db=(\d+)/u.exec(String(info)) ?? [];
+    if (digits !== undefined) return Number(digits);
+  } catch (error) {
+    if (!NO_SUCH_COMMAND.test(reasonOf(error))) throw error;
+  }
+  const noted = Object(client).condition?.select;
+  return noted === undefined ? undefined : Number(noted);
 }
 
 async function copyOf(client: RedisClient, database: number, owner: Owner): Promise<RedisClient> {
@@ -84,7 +124,14 @@ async function copyOf(client: RedisClient, database: number, owner: Owner): Prom
     copy = await openIoredis(original.duplicate(...settings), owner);
   } else {
     const socket = { ...original.options?.socket, ...nodeRedisSocket(owner) };
-    copy = await openNodeRedis(original.duplicate({ socket, legacyMode: false, clientSideCache: undefined }), owner);
+    // These are for the nodes of a cluster. Version 4 does not show them.
+    const { defaults } = original._options ?? {};
+    const nodes = original._options &&
+      { defaults: { ...defaults, socket: { ...defaults?.socket, ...nodeRedisSocket(owner) } } };
+    copy = await openNodeRedis(
+      original.duplicate({ socket, ...nodes, legacyMode: false, clientSideCache: undefined }),
+      owner,
+    );
     // A URL among the options would override `database`.
     if (hasMethods(copy, "select") && database !== (original.options?.database ?? 0)) {
       await Object(copy).select(database);
@@ -109,8 +156,4 @@ function commandsOf(client: RedisClient): { ping?(): unknown; sendCommand(...val
 
 function isCluster(client: RedisClient): boolean {
   return Object(client).isCluster === true || hasMethods(client, "getSlotMaster");
-}
-
-function isSentinel(client: RedisClient): boolean {
-  return Boolean(Object(client).options?.sentinels) || hasMethods(client, "getSentinelNode");
 }

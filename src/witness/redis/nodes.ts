@@ -4,6 +4,7 @@
  * @module
  */
 
+import { setMaxListeners } from "node:events";
 import { onAbort } from "../../base/abort.ts";
 import type { IoredisClient, NodeRedisClient, RedisClient } from "./client.ts";
 import { CONNECTING_TIME, type Emitter, ignore, type Owner } from "../connection/link.ts";
@@ -51,6 +52,8 @@ export const IOREDIS_SETTINGS = {
 
 /** With these options of its socket, a client of `redis` connects once. Version 4 needs the signal while it does. */
 export function nodeRedisSocket({ closed }: Owner): object {
+  // Each node of a cluster adds a listener.
+  setMaxListeners(0, closed);
   return { connectTimeout: CONNECTING_TIME, reconnectStrategy: false, signal: closed };
 }
 
