@@ -15,8 +15,9 @@ import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 
-/** The stores whose clients are copied, and the connections that each client has led to, by the place of the records. */
-const COPIED_KINDS: readonly StoreUrl["kind"][] = ["postgres", "redis", "mysql", "mongodb"];
+/** A client of Redis may have selected another database since its last witness, and the other clients are not copied. */
+const CACHED_KINDS: readonly StoreUrl["kind"][] = ["postgres", "mysql", "mongodb"];
+/** The connections that each client has led to, by the place of the records. */
 const COPIES_BY_CLIENT = new WeakMap<object, Map<string, StoreConnection>>();
 
 /**
@@ -48,7 +49,7 @@ function clientWitness(
   const copies = COPIES_BY_CLIENT.get(client) ?? new Map<string, StoreConnection>();
   const place = JSON.stringify([store, schema, table, driver === undefined]);
   const connection = copies.get(place) ?? new StoreConnection(store, load);
-  if (COPIED_KINDS.includes(store.kind)) COPIES_BY_CLIENT.set(client, copies.set(place, connection));
+  if (CACHED_KINDS.includes(store.kind)) COPIES_BY_CLIENT.set(client, copies.set(place, connection));
   return { ...connection };
 }
 

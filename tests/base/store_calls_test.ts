@@ -19,8 +19,12 @@ for (const [timeout, deadline] of [[1000, 10_000], [30_000, 30_000]]) {
     const [clock, signals] = [manualClock(), []];
     const store = { read: (_key, signal) => new Promise(() => signals.push(signal)) };
     const call = callStore(store, { clock, timeout, signal: NEVER }, (checked) => checked.read("a"));
-    const [{ ms, run }] = clock.timers;
-    run();
+    let ms = 0;
+    for (const timer of clock.timers) {
+      assertEquals(signals[0].aborted, false);
+      ms += timer.ms;
+      timer.run();
+    }
     await assertRejects(() => call, Error, `no answer within ${deadline} ms`);
     assertEquals([ms, signals.map(({ reason }) => reason.name)], [deadline, ["AbortError"]]);
   });

@@ -107,7 +107,7 @@ async function warningsOf(
     const democracy = new Democracy({ cluster: "billing", source: "127.0.0.1:0", witness });
     await democracy.lead(() => {});
     await democracy.close();`;
-  return (await run(runtime, program, { container: "test", ...env })).stderr;
+  return (await run(runtime, program, { container: "test", DENO_KV_ACCESS_TOKEN: "", ...env })).stderr;
 }
 
 await serverTest([], "denoKv: a database in memory gets a warning in Node", async () => {

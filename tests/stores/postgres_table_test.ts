@@ -75,7 +75,7 @@ const CASES: Record<string, (url: string) => Promise<void>> = {
     for (const options of [{}, CHOSEN]) {
       const [witness, key, before] = [witnessOf(pool, options), JSON.stringify(options), await tablesIn(url)];
       assertEquals([await witness.peek(key, NEVER), await tablesIn(url)], [undefined, before]);
-      await witness.read(key, NEVER);
+      await witness.swap(key, "none", "v", NEVER);
       statements = 0;
       assert(await witness.swap(key, undefined, "v", NEVER) && await witness.swap(key, "v", "w", NEVER));
       assertEquals([await witness.read(key, NEVER), statements], ["w", 3]);

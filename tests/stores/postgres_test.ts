@@ -210,7 +210,8 @@ await serverTest(["postgres"], "postgres(): no write joins the commits that wait
   });
   await using local = openPool(server.url);
   await postgres(local).read("k", NEVER);
-  await using pool = openPool(server.url, { options: "-c synchronous_commit=on" });
+  await local.query("CREATE ROLE own IN ROLE pg_read_all_data, pg_write_all_data");
+  await using pool = openPool(server.url, { options: "-c synchronous_commit=on -c role=own", query_timeout: 3000 });
   const witness = postgres(pool);
   await assertRejects(() => witness.swap("first", undefined, "v", NEVER), Error, "no answer");
   await assertRejects(() => witness.swap("k", undefined, "v", NEVER), Error, "synchronous standby");

@@ -173,6 +173,8 @@ await serverTest(["redis"], "redis(): a copy of a client has its database and it
     assertEquals(await command(`${server.url}/3`, "GET", `democracy:${name}`), "v");
     assertEquals(member.warnings.filter((each) => each.includes("shares")), []);
     await client.select(4);
+    delete client.eval;
+    assertEquals(await redis(client).read(name, NEVER), undefined);
     await eventually(async () => assertEquals(await witness.read(name, NEVER), undefined));
   }
   await using stack = new AsyncDisposableStack();

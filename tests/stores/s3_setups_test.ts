@@ -202,7 +202,7 @@ await serverTest(["minio"], "s3: queues and warnings", async (t) => {
     assertEquals(warnings, []);
     const reads: Promise<unknown>[] = [];
     await eventually(() => {
-      reads.push(witness.read("kept", NEVER), witness.read("kept", NEVER));
+      for (let n = 0; n < 5; n++) reads.push(own.send(new driver.HeadBucketCommand({ Bucket: BUCKET })));
       return new Promise((resolve) => setTimeout(resolve)).then(() => {
         reads.push(witness.read("kept", NEVER));
         assertMatch(String(warnings), /^All sockets/u);

@@ -6,7 +6,7 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { ignore, type Owner } from "./link.ts";
+import { ignore } from "./link.ts";
 
 /** Returns a comment by which one store object finds its statements among the server's sessions. */
 export function statementTag(): string {
@@ -14,8 +14,8 @@ export function statementTag(): string {
 }
 
 /** Returns the check that precedes each write of a connection. It passes on a server that hides its sessions. */
-export function hungWriteCheck({ followsSilence }: Owner, findHung: () => Promise<unknown>): () => Promise<void> {
-  let isClear = !followsSilence;
+export function hungWriteCheck(findHung: () => Promise<unknown>): () => Promise<void> {
+  let isClear = false;
   return async () => {
     isClear ||= !await findHung().catch(ignore);
     if (!isClear) throw new Error("an earlier write still hangs on the server; is a synchronous standby away?");

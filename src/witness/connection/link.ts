@@ -23,8 +23,6 @@ export interface Link extends Pick<Witness, "read" | "swap"> {
 export interface Owner {
   /** Aborts when the connection must close, also during or after a failed login. */
   readonly closed: AbortSignal;
-  /** Whether an earlier connection was closed without an answer. */
-  readonly followsSilence: boolean;
   /** Says that the connection has ended by itself, or should be replaced. */
   onLost(): void;
   /** Each member logs each message once. */

@@ -71,7 +71,6 @@ export class Pool {
   /** The last error and the first silence since an answer. */
   #failure: unknown;
   #silentAt = Infinity;
-  #hasMetSilence = false;
 
   constructor(connector: Connector, users: PoolUsers, clock: Clock) {
     this.#connector = connector;
@@ -127,7 +126,6 @@ export class Pool {
     for (const silent of this.#waitingFor(patience)) {
       this.#silentAt = Math.min(this.#silentAt, this.#clock.now());
       this.#failure = noAnswer(patience);
-      this.#hasMetSilence = true;
       this.#drop(silent);
       for (const call of silent.calls) call.reject(this.#failure);
     }
@@ -178,7 +176,6 @@ export class Pool {
         closed,
         onLost,
         warn: this.#users.warn,
-        followsSilence: this.#hasMetSilence,
       });
       this.#release(connection);
     } catch (error) {

@@ -6,7 +6,7 @@
 
 import { replyText } from "../clients.ts";
 import { hungWriteCheck } from "../connection/hung_writes.ts";
-import { type Owner, STATEMENT_TIME } from "../connection/link.ts";
+import { STATEMENT_TIME } from "../connection/link.ts";
 import type { MysqlSession } from "./driver.ts";
 
 const MYSQL_VARIABLES = [
@@ -54,8 +54,8 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
 }
 
 /** Returns a session that tags its writes, and sends none while an earlier one with that tag hangs. */
-export function guardWrites(session: MysqlSession, tag: string, owner: Owner): MysqlSession {
-  const check = hungWriteCheck(owner, async () => {
+export function guardWrites(session: MysqlSession, tag: string): MysqlSession {
+  const check = hungWriteCheck(async () => {
     const sessions = await session.query("SHOW PROCESSLIST") as unknown[][];
     return sessions.some(({ 5: seconds, 7: text }) =>
       Number(seconds) * 1000 > STATEMENT_TIME && `${text}`.includes(tag)

@@ -51,7 +51,7 @@ export function mysqlConnector(open: OpenSession, database: string, options: Tab
   return {
     async open(owner) {
       const table = new MysqlTable(options.schema ?? database, options.table ?? "democracy_witness");
-      const session = guardWrites(await open(owner), tag, owner);
+      const session = guardWrites(await open(owner), tag);
       for (const risk of await prepareSession(session)) owner.warn(risk);
       let hasTable = false;
       const run = async <Value>(signal: AbortSignal, work: () => Promise<Value>): Promise<Value> => {

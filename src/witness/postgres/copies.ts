@@ -47,6 +47,7 @@ export function postgresCopies(client: PostgresClient, options: StoreOptions & T
 /** The application's pool may have taken the last connection. A server then refuses, and a pooler may let the copy wait. */
 function copyOrBorrow(copy: OpenQuery, share: OpenQuery): OpenQuery {
   let isAsking = false;
+  let lateCopies = 0;
   return async (owner) => {
     // This comes before the driver's own limit.
     const late = AbortSignal.timeout(0.9 * CONNECTING_TIME);
@@ -57,7 +58,8 @@ function copyOrBorrow(copy: OpenQuery, share: OpenQuery): OpenQuery {
       if (isAsking || owner.closed.aborted || !(isFull || late.aborted)) throw error;
       isAsking = true;
       const query = await answering(share, owner).finally(() => isAsking = false);
-      if (isFull) setTimeout(owner.onLost, BORROWING_TIME).unref();
+      // Each further late copy holds up the calls again.
+      setTimeout(owner.onLost, BORROWING_TIME * (isFull ? 1 : ++lateCopies)).unref();
       owner.warn(SERVER_IS_FULL);
       return query;
     }

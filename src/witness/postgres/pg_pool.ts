@@ -43,6 +43,8 @@ export const POOL_OF_ONE = {
   min: 0,
   connectionTimeoutMillis: CONNECTING_TIME,
   idleTimeoutMillis: 0,
+  // It would give up on a statement that the server still runs.
+  query_timeout: 0,
   maxUses: Infinity,
   maxLifetimeSeconds: 0,
   allowExitOnIdle: true,

@@ -93,6 +93,8 @@ export function statementsFor(
 
 /** Has a row if a statement with this tag has outlasted its time limit, and not for want of its client. */
 export function hungSql(tag: string): string {
-  return `SELECT 'hung' FROM pg_catalog.pg_stat_activity WHERE query LIKE ${literal(`${tag}%`)} AND state = 'active' ` +
+  // A role that the session has taken cannot see the statements of its login.
+  return "SELECT set_config('role', 'none', true) WHERE transaction_timestamp() = statement_timestamp(); " +
+    `SELECT 'hung' FROM pg_catalog.pg_stat_activity WHERE query LIKE ${literal(`${tag}%`)} AND state = 'active' ` +
     `AND wait_event_type IS DISTINCT FROM 'Client' AND query_start < now() - interval '${STATEMENT_TIME} ms' LIMIT 1`;
 }

@@ -32,7 +32,7 @@ export function tableConnector(open: OpenQuery, options: TableOptions): Connecto
         for (const each of [signal, owner.closed]) each.throwIfAborted();
         return opened(`${tag} ${text}`, values, signal);
       };
-      const check = hungWriteCheck(owner, () => query(hungSql(tag), [], owner.closed));
+      const check = hungWriteCheck(() => query(hungSql(tag), [], owner.closed));
       const table = new Table(query, plan, check, () => owner.warn(FALLBACK_WARNING));
       return {
         ...batchingLink((action, records, signal) => table.run(action, records, signal)),

@@ -21,6 +21,8 @@ const REDIS_SHARING = {
     "Put the login into those, and leave at least one of the server's connections free for each member",
   ),
 };
+/** The least ms between two questions for the client's database. */
+const SELECT_CHECK_INTERVAL = 1000;
 /** How the server refuses a command that an ACL hides, or that it lacks. */
 const NO_SUCH_COMMAND = /^(?:NOPERM|ERR(?! max number))\b/u;
 
@@ -64,7 +66,6 @@ export function redisCopies(client: RedisClient): Connector {
 /** The options do not show a `select()`, and a copy in another database would elect another leader. */
 class SelectedDatabase {
   readonly #client: RedisClient;
-  readonly #since = performance.now();
   #answer: { readonly database: number | undefined } | undefined;
   #asking: Promise<unknown> | undefined;
   #asksAt = 0;
@@ -82,14 +83,14 @@ class SelectedDatabase {
     return this.#answer!.database;
   }
 
-  /** A program may select late in its start, so this asks again, at doubling intervals. */
+  /** A program may select late in its start, so this keeps asking. */
   isStill(database: number): boolean {
     if (performance.now() >= this.#asksAt && isReady(this.#client)) this.#ask().catch(ignore);
     return this.#answer!.database === database;
   }
 
   #ask(): Promise<unknown> {
-    this.#asksAt = 2 * performance.now() - this.#since;
+    this.#asksAt = performance.now() + SELECT_CHECK_INTERVAL;
     return this.#asking ??= databaseOf(this.#client)
       .then((database) => this.#answer = { database: database ?? this.#answer?.database })
       .finally(() => this.#asking = undefined);

@@ -155,7 +155,9 @@ export const SCENES: Readonly<Record<SceneName, Scene>> = {
     title: "silent connections",
     async play(trial) {
       const { seat: { relay }, client } = trial;
-      const isWaiting = () => relay.open().some(({ isUnanswered }) => isUnanswered);
+      // Redis is asked for its database on the application's connection, which must stay open.
+      const theirs = client.isShared ? [] : relay.open();
+      const isWaiting = () => relay.open().some((each) => each.isUnanswered && !theirs.includes(each));
       await trial.join();
       await trial.write(trial.keys("free", 6));
       const resume = relay.silence();
