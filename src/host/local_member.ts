@@ -99,7 +99,7 @@ export class LocalMember {
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const warn = (text: string): void => logger.warn(text);
     const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, warn };
-    this.host = new Host(settings, { ...start, onDenial: (reason) => this.logDenial(reason) }, {
+    this.host = new Host(settings, { ...start, onDenial: (reason) => this.#logDenial(reason) }, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
@@ -246,8 +246,9 @@ export class LocalMember {
   }
 
   /** Logs that a store refuses this member, which only a person can cure. */
-  logDenial(reason: string): void {
+  #logDenial(reason: string): void {
     const text = `The store refuses this member until you correct the login, its rights or the store's name: ${reason}`;
+    // Later warnings may refer to this line.
     this.#storeReason.abridge(text, reason, this.host.clock.now());
     this.#logger.error(text);
   }

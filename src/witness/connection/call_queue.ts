@@ -22,8 +22,8 @@ export interface Call {
   lane: Lane;
   /** When it first met a lock, in monotonic ms. */
   lockedAt?: number;
-  /** Whether its caller has had an outcome. */
-  isSettled: boolean;
+  /** Whether its caller has had an error, as after an abort. */
+  isRejected: boolean;
   /** Sends it, and gives its caller the answer. */
   run(link: Link): Promise<void>;
   reject(error: unknown): void;

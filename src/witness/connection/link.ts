@@ -1,5 +1,5 @@
 /**
- * What a store provides: a way to open one connection, and the calls on it. `Pool` decides when to do either.
+ * A store provides a way to open one connection, and the calls on it. `Pool` decides when to do either.
  *
  * @module
  */

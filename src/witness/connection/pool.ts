@@ -81,7 +81,7 @@ export class Pool {
 
   /** Settles the call. It waits only for as long as the store answers others. */
   add(call: Call): void {
-    if (call.isSettled) return;
+    if (call.isRejected) return;
     const isUrgent = call.lockedAt === undefined && (call.lane === "voters" || call.lane === "lease");
     if (!isUrgent && this.#blocked.has(call.key)) call.lane = "blocked";
     this.#queue.add(call, this.#time);
@@ -215,7 +215,7 @@ export class Pool {
 
   /** A call that has met a lock waits without a connection, and tries again. */
   #noteFailure(call: Call, error: unknown, sentAt: number): void {
-    if (call.isSettled) return;
+    if (call.isRejected) return;
     this.#failure = error;
     if (this.#blocked.size >= QUEUE_LENGTH) this.#blocked.clear();
     const isLate = this.#time - sentAt >= OVERDUE_AFTER;

@@ -41,6 +41,7 @@ export class StoreConnection implements Witness {
   readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimit }>();
   readonly #warnings = new Set<string>();
   #loaded: { readonly connector: Connector; readonly pool: Pool } | undefined;
+  #loading: Promise<Connector> | undefined;
   #calls = 0;
   /** Keeps the process alive during calls, because the sockets do not. */
   #hold: ReturnType<typeof setInterval> | undefined;
@@ -101,7 +102,8 @@ export class StoreConnection implements Witness {
   }
 
   async #start(): Promise<void> {
-    const connector = await this.#load();
+    this.#loading ??= Promise.resolve(this.#load()).finally(() => this.#loading = undefined);
+    const connector = await this.#loading;
     this.#loaded ??= {
       connector,
       pool: new Pool(connector, {
@@ -125,14 +127,14 @@ export class StoreConnection implements Witness {
     // No member attaches to a store that keeps only jobs, or that the application has wrapped.
     if (terms?.user && !this.#members.has(terms.user.signal)) this.#join(terms.user).catch(ignore);
     const lane = [...this.#members.values()].some((each) => each.key === key) ? "voters" : terms?.priority ?? "job";
-    const call: Call = { action, key, lane, isSettled: false, run: () => Promise.resolve(), reject: ignore };
+    const call: Call = { action, key, lane, isRejected: false, run: () => Promise.resolve(), reject: ignore };
     const answer = new Promise<Result>((resolve, reject) => {
       call.run = (link) => {
         terms?.onSent?.();
         return send(link).then(resolve);
       };
       call.reject = (error) => {
-        call.isSettled = true;
+        call.isRejected = true;
         pool.delete(call);
         reject(error);
       };

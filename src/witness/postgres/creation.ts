@@ -14,7 +14,7 @@ export const COLUMNS = "(key text PRIMARY KEY, value text NOT NULL)";
 /** The key of the advisory lock: "democrac" in ASCII. Every release must take the same one. */
 export const CREATION_LOCK = "7234308701617807715";
 
-/** What a server answers that lacks the syntax, a feature or a function of the DO block. */
+/** A server answers with these if it lacks the syntax, a feature or a function of the DO block. */
 const LACKS_DO_BLOCK: readonly unknown[] = ["42601", "0A000", "42883"];
 
 /** Creates the table. `run` resolves to the first row of a statement. */

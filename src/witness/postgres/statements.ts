@@ -53,11 +53,15 @@ const ACTION_SQL: Readonly<Record<Action, (table: string, isSafe: string) => str
 /**
  * Gives a statement time limits. The server waits for a table's lock while it parses, so they must be set before that.
  * Two statements in one message are one transaction, which leaves nothing in a pooler's session and never waits for the
- * client. The condition spares a transaction that the application has begun on a shared connection.
+ * client.
  */
 export function limited(sql: string): string {
-  return `SELECT ${LOCK_LIMIT}, set_config('statement_timeout', '${STATEMENT_TIME}', true) ` +
-    `WHERE transaction_timestamp() = statement_timestamp(); ${sql}`;
+  return withSettings(`${LOCK_LIMIT}, set_config('statement_timeout', '${STATEMENT_TIME}', true)`, sql);
+}
+
+/** The condition spares a transaction that the application has begun on a shared connection. */
+function withSettings(settings: string, sql: string): string {
+  return `SELECT ${settings} WHERE transaction_timestamp() = statement_timestamp(); ${sql}`;
 }
 
 /**
@@ -94,7 +98,9 @@ export function statementsFor(
 /** Has a row if a statement with this tag has outlasted its time limit, and not for want of its client. */
 export function hungSql(tag: string): string {
   // A role that the session has taken cannot see the statements of its login.
-  return "SELECT set_config('role', 'none', true) WHERE transaction_timestamp() = statement_timestamp(); " +
+  return withSettings(
+    "set_config('role', 'none', true)",
     `SELECT 'hung' FROM pg_catalog.pg_stat_activity WHERE query LIKE ${literal(`${tag}%`)} AND state = 'active' ` +
-    `AND wait_event_type IS DISTINCT FROM 'Client' AND query_start < now() - interval '${STATEMENT_TIME} ms' LIMIT 1`;
+      `AND wait_event_type IS DISTINCT FROM 'Client' AND query_start < now() - interval '${STATEMENT_TIME} ms' LIMIT 1`,
+  );
 }
