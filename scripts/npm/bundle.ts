@@ -6,6 +6,7 @@
  * - `democracy-worker.mjs`: the election thread. It imports nothing, so a bundler can copy it anywhere.
  * - `democracy-loop.cjs`: the same code, for `isolation: "none"` and for Node, whose workers take 0.4 MB less without
  *   the ES module loader. The library also embeds it in case a bundler omits both files.
+ * - `democracy-*-thread.mjs`: the threads that call a witness while the main thread is blocked.
  * - `guard.mjs`: the process between a member and the command of `democracy exec`.
  * - The companion entry points. They import the library's exports from it and share some chunks with each other.
  * - A CommonJS form of the library and of each companion.
@@ -17,9 +18,9 @@ import { build, type BuildOptions, type OutputFile, type Plugin, stop } from "es
 import { basename, dirname, parse, relative, resolve } from "node:path";
 import { ROOT } from "../../tests/support/harness/process.ts";
 import { BUILTINS } from "./builtins.ts";
-import { loadersOf, LOOP, LOOP_FOOTER } from "./loaders.ts";
+import { loadersOf, LOOP, LOOP_FOOTER, WITNESS_THREADS } from "./loaders.ts";
 import { commonJsForm } from "./commonjs.ts";
-import { DEPENDENCIES, fileOf, INLINED, OPTIONAL_PEERS } from "./manifest.ts";
+import { DEPENDENCIES, fileOf, INLINED, OPTIONAL_PEERS, POLYFILL } from "./manifest.ts";
 import { POLYFILL_TEXT } from "./old_node.ts";
 
 const GUARD = { file: "guard.mjs", source: "src/cli/exec/guard.ts" };
@@ -44,6 +45,7 @@ const COMMON = {
  */
 const LIBRARY = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 } satisfies BuildOptions;
 const THREAD = { ...LIBRARY, minifyIdentifiers: true, plugins: [BUILTINS] } satisfies BuildOptions;
+const WITNESS_THREAD = { ...LIBRARY, sourcemap: false, banner: { js: `import "./${POLYFILL}.js";` } };
 const SCRIPT = {
   ...THREAD,
   entryPoints: { [LOOP.name]: LOOP.source },
@@ -170,6 +172,7 @@ export async function bundle(
   const outExtension = { ".js": ".mjs" };
   const shared = sharedNames(await Deno.readTextFile(resolve(ROOT, library)));
   const named = Object.entries(companions).map(([entry, source]) => [fileOf(entry).replace(/\.js$/, ""), source]);
+  const threads = Object.entries(WITNESS_THREADS).map(([out, at]) => ({ in: `${at}/thread_main.ts`, out }));
   try {
     const built = await Promise.all([
       build({
@@ -180,6 +183,7 @@ export async function bundle(
       }),
       build({ ...output, entryPoints: { [parse(fileOf("./worker")).name]: worker }, outExtension, ...THREAD }),
       build({ ...output, ...SCRIPT, footer: { js: LOOP_FOOTER } }),
+      build({ ...output, entryPoints: threads, outExtension, ...WITNESS_THREAD }),
       build({ ...output, entryPoints: { guard: GUARD.source }, outExtension }),
       build({
         ...output,

@@ -14,11 +14,10 @@ export const LOOP = { source: "src/worker/start.ts", name: "democracy-loop" } as
 /** Makes the CommonJS bundle serve as a worker's entry, too. */
 export const LOOP_FOOTER = "if (require.main === module) module.exports.serveParent();";
 
-/** Returns replacements by source path. `loop` is the text of the CommonJS bundle, without the footer. */
-export function loadersOf(loop: string): Record<string, string> {
-  const entry = `
-    import { localThread } from "./src/ipc/port.ts";
+/** The folders that have a `thread_main.ts`, by the name of its bundle. */
+export const WITNESS_THREADS = { "democracy-store-thread": "src/witness", "democracy-lease-thread": "src/kubernetes" };
 
+const EXISTS = `
     const builtin = (name) => globalThis.process.getBuiltinModule(name);
 
     // Checks the permission first, so that the runtime neither prompts nor throws.
@@ -26,7 +25,26 @@ export function loadersOf(loop: string): Record<string, string> {
       if (globalThis.process.permission?.has("fs.read", builtin("node:url").fileURLToPath(url)) === false) return false;
       const state = globalThis.Deno?.permissions.querySync({ name: "read", path: url }).state ?? "granted";
       return state === "granted" && builtin("node:fs").existsSync(url);
-    }
+    }`;
+
+/** No copy is embedded, which every process would hold. Bundlers must not copy the file away from its drivers either. */
+function threadEntryOf(name: string): string {
+  return `${EXISTS}
+
+    export function threadEntry() {
+      const base = import.meta.url;
+      const url = base?.startsWith("file:") ? new URL(base.replace(/[^/]*$/, "${name}.mjs")) : undefined;
+      if (url !== undefined && exists(url)) return url.href;
+      throw new Error("${name}.mjs cannot be read; if the program is bundled, leave @polis/democracy out of the bundle");
+    }`;
+}
+
+/** Returns replacements by source path. `loop` is the text of the CommonJS bundle, without the footer. */
+export function loadersOf(loop: string): Record<string, string> {
+  const entry = `
+    import { localThread } from "./src/ipc/port.ts";
+
+    ${EXISTS}
 
     // Compressed, because every process holds it and few need it.
     function embedded() {
@@ -63,5 +81,6 @@ export function loadersOf(loop: string): Record<string, string> {
 
     let loop;
     export const startLocal = () => localThread((loop ??= loadLoop()).serveUdp);`;
-  return { "src/worker/entry.ts": entry };
+  const threads = Object.entries(WITNESS_THREADS).map(([name, at]) => [`${at}/thread_entry.ts`, threadEntryOf(name)]);
+  return { "src/worker/entry.ts": entry, ...Object.fromEntries(threads) };
 }

@@ -172,6 +172,10 @@ export const LIMITS = {
   endedProcesses: 1024,
   /** How long a call to the witness or a store of jobs may take, unless `timeout` is longer. */
   storeCallTimeout: 10_000,
+  /** The connections of one witness object, on all threads together. */
+  storeConnections: 4,
+  /** How often a cluster reads its record within one outage. */
+  readsPerOutage: 6,
   /** Problems remembered to avoid repeating their warnings. */
   recentProblems: 256,
   /** Senders whose sequence numbers are remembered against replay. */

@@ -29,6 +29,7 @@ import { randomBoot } from "../ipc/random_boot.ts";
 import type { Witness } from "./witness.ts";
 import type { StoreUser } from "../base/store_calls.ts";
 import { WitnessRelay } from "./witness_relay.ts";
+import { startWitnessThread } from "./witness_thread/start.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
@@ -45,6 +46,7 @@ export interface HostStart {
   readonly witness?: Witness;
   /** How to find the address to bind, if the settings have none. */
   readonly search?: SourceSearch;
+  readonly info: (text: string) => void;
   readonly warn: (text: string) => void;
   /** Replaces the machine in tests of applications. */
   readonly platform: Platform | undefined;
@@ -83,6 +85,7 @@ export class Host {
   readonly #settings: Settings;
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
+  readonly #stampPeriod: number;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
   readonly #relay: WitnessRelay | undefined;
   /** Aborts once the loop has ended, or will never start. */
@@ -104,9 +107,17 @@ export class Host {
     this.user = { timeout: settings.timeout, signal: this.#ended.signal, warn: start.warn, onDenial: start.onDenial };
     this.#relay = witness && new WitnessRelay(witness, settings, this.clock, this.user);
     const watched = settings.isolation === "worker";
-    if (watched) this.#stamps = this.#stamp();
     this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
     this.#thread.receive((report) => this.#receive(report));
+    const hasThread = watched && witness !== undefined && startWitnessThread(witness, settings, {
+      signal: this.#ended.signal,
+      logger: start,
+      setPort: (port) => this.post({ type: "witness-thread", port }, port && [port]),
+    });
+    // The loop must notice a block before it takes the witness for absent, and at once if it has another way there.
+    const notice = hasThread ? settings.interval : witness ? settings.timeout : Infinity;
+    this.#stampPeriod = Math.min(settings.stallTimeout / 10, STAMP_PERIOD, notice);
+    if (watched) this.#stamps = this.#stamp(this.#stampPeriod);
     const attach = witness && platform === undefined ? attachOf(witness) : undefined;
     if (search === undefined && attach === undefined) this.#start(this.#settings, fenced);
     else {this.#prepare(settings, start, attach).then((whole) =>
@@ -142,6 +153,7 @@ export class Host {
       settings: settings.witness?.sharesKey ? { ...settings, secrets: [drawKey()] } : settings,
       entropy: drawEntropy(),
       stamp: this.#lastRun.buffer,
+      stampPeriod: this.#stampPeriod,
       view: this.view.buffer,
       leases: this.leases.buffer,
       counters: this.counters.buffer,
@@ -155,7 +167,7 @@ export class Host {
   }
 
   /** Sends a command to the loop. Does nothing if the loop has ended. */
-  post(command: LoopCommand, transfer?: readonly ArrayBuffer[]): void {
+  post(command: LoopCommand, transfer?: readonly Transferable[]): void {
     if (this.#over) return;
     if (isLatched(command)) this.#latch.shut();
     this.#thread.post(command, transfer);
@@ -211,11 +223,8 @@ export class Host {
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
-    if (report.type === "witness") {
-      return this.#relay?.serve(report, (result) => this.post({ type: "witness", ...result }));
-    }
-    if (report.type === "nonce") {
-      return this.#relay?.serveNonce(report, (result) => this.post({ ...result, type: "nonce" }));
+    if (report.type === "witness" || report.type === "nonce") {
+      return this.#relay?.serve(report, (answer) => this.post(answer));
     }
     // Send a second clock reading, because thread startup delayed the first.
     if (report.type === "ready") {
@@ -243,9 +252,8 @@ export class Host {
     return this.#thread.terminate().then(() => this.#ended.abort());
   }
 
-  #stamp(): ReturnType<typeof setInterval> {
+  #stamp(period: number): ReturnType<typeof setInterval> {
     this.#lastRun.write(this.clock.now());
-    const period = Math.min(this.#settings.stallTimeout / 10, STAMP_PERIOD);
     let due = this.clock.now() + period;
     const stamps = setInterval(() => {
       const now = this.clock.now();

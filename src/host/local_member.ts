@@ -98,7 +98,8 @@ export class LocalMember {
     this.roster = new Roster({ id, source, weight, eligible, voter: !witness, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const warn = (text: string): void => logger.warn(text);
-    const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, warn };
+    const info = (text: string): void => logger.info(text);
+    const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, info, warn };
     this.host = new Host(settings, { ...start, onDenial: (reason) => this.#logDenial(reason) }, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
@@ -110,7 +111,7 @@ export class LocalMember {
     secretSourceOf(options)?.follow({
       signal: this.#over.signal,
       update: (changes) => this.update(changes),
-      info: (message) => logger.info(message),
+      info,
       warn: this.#owner.warn,
     });
     this.#callOffExit = closeWithProcess(

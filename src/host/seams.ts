@@ -42,6 +42,29 @@ export function attachOf(witness: Witness): Attach | undefined {
   return Reflect.get(witness, ATTACH);
 }
 
+/** A member that uses its witness's thread. */
+export interface ThreadUser extends Pick<StoreUser, "timeout" | "signal"> {
+  readonly cluster: string;
+  /** Called if the thread dies. */
+  onFailure(reason: string): void;
+}
+
+/** A `WitnessThread`. It is `"needless"` where no application can block the main thread. */
+export type ThreadOffer = { connect(user: ThreadUser): MessagePort } | "needless";
+
+const WITNESS_THREAD = Symbol.for("@polis/democracy/witness-thread");
+
+/** Returns a witness whose present calls can also be made by `thread`. */
+export function withThread(witness: Witness, thread: ThreadOffer): Witness {
+  return Object.assign(witness, { [WITNESS_THREAD]: { thread, read: witness.read, swap: witness.swap } });
+}
+
+/** Returns what {@linkcode withThread} gave the witness, unless the application has replaced a call. */
+export function threadOf(witness: Witness): ThreadOffer | undefined {
+  const { thread, read, swap } = Reflect.get(witness, WITNESS_THREAD) ?? {};
+  return read === witness.read && swap === witness.swap ? thread : undefined;
+}
+
 const SPLIT = Symbol.for("@polis/democracy/split");
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Carries out the loop's requests to the witness, which lives on the application's thread.
+ * Carries out the loop's requests to the witness.
  *
  * @module
  */
@@ -13,7 +13,7 @@ import {
   type Priority,
   type StoreUser,
 } from "../base/store_calls.ts";
-import type { NonceCall, NonceResult, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
+import type { NonceCall, NonceResult, RelayAnswer, RelayCall, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
 import { isSplit } from "./seams.ts";
@@ -26,14 +26,29 @@ export class WitnessRelay {
   readonly #stopped = new AbortController();
   readonly #limits: Omit<CallLimits, "priority">;
 
-  constructor(witness: Witness, { cluster, timeout }: Settings, clock: Clock, user?: StoreUser) {
+  constructor(
+    witness: Witness,
+    { cluster, timeout }: Pick<Settings, "cluster" | "timeout">,
+    clock: Clock,
+    user?: StoreUser,
+  ) {
     this.#witness = witness;
     this.#key = cluster;
     this.#limits = { clock, timeout, user, signal: this.#stopped.signal };
   }
 
+  serve(call: RelayCall, answer: (answer: RelayAnswer) => void): void {
+    if (call.type === "witness") this.#serveRecord(call, (result) => answer({ ...result, type: "witness" }));
+    else this.#serveNonce(call, (result) => answer({ ...result, type: "nonce" }));
+  }
+
+  /** Abandons all calls. */
+  stop(): void {
+    this.#stopped.abort();
+  }
+
   /** Reads or swaps, and passes the text that is stored afterwards to `answer`. */
-  serve({ ticket, swap }: WitnessCall, answer: (result: WitnessResult) => void): void {
+  #serveRecord({ ticket, swap }: WitnessCall, answer: (result: WitnessResult) => void): void {
     const key = this.#key;
     this.#run(
       "voters",
@@ -45,17 +60,12 @@ export class WitnessRelay {
   }
 
   /** Stores or finds a nonce. */
-  serveNonce(call: NonceCall, answer: (result: NonceResult) => void): void {
+  #serveNonce(call: NonceCall, answer: (result: NonceResult) => void): void {
     const use = async (store: CheckedStore): Promise<NonceResult> =>
       call.action === "store"
         ? { ...call, nonce: await storeNonce(store, this.#key, call.nonce), outcome: "present" }
         : { ...call, outcome: await findNonce(store, this.#key, call.nonce) };
     this.#run("lease", use, answer, (error) => answer({ ...call, error: describeFailure(error) }));
-  }
-
-  /** Abandons all calls. */
-  stop(): void {
-    this.#stopped.abort();
   }
 
   #run<Result>(

@@ -12,8 +12,8 @@ import { soon } from "../base/soon.ts";
 
 /** One end of a channel between two threads. This library owns both ends, so messages match their types. */
 export interface Port<Sent, Received> {
-  /** Sends a message. Buffers in `transfer` are moved instead of copied. */
-  post(message: Sent, transfer?: readonly ArrayBuffer[]): void;
+  /** Sends a message. The buffers and ports in `transfer` are moved instead of copied. */
+  post(message: Sent, transfer?: readonly Transferable[]): void;
   /** Sets the handler for messages from the other end. */
   receive(handler: (message: Received) => void): void;
 }
@@ -92,7 +92,7 @@ function spawnNodeThread<Sent, Received>(
   worker.on("messageerror", fail);
   worker.on("exit", (code: number) => fail(new Error(`The worker ended with exit code ${code}`)));
   return {
-    post: (message, transfer: readonly NodeTransferable[] = []) => worker.postMessage(message, [...transfer]),
+    post: (message, transfer = []) => worker.postMessage(message, transfer as NodeTransferable[]),
     receive(handler): void {
       worker.on("message", (message: Received) => {
         if (!over) handler(message);
@@ -112,7 +112,7 @@ export function parentPort<Sent, Received>(): Port<Sent, Received> {
   const parent = builtin("node:worker_threads").parentPort;
   if (parent === null) throw new Error("This module is a worker entry point, but was imported outside a worker");
   return {
-    post: (message, transfer: readonly NodeTransferable[] = []) => parent.postMessage(message, [...transfer]),
+    post: (message, transfer = []) => parent.postMessage(message, transfer as NodeTransferable[]),
     receive: (handler) => void parent.on("message", handler),
   };
 }
@@ -132,7 +132,7 @@ function webParent<Sent, Received>(): Port<Sent, Received> {
 
 // The type definitions in use describe a window's global scope, not a worker's.
 interface WorkerScope<Received> {
-  postMessage(message: unknown, transfer: ArrayBuffer[]): void;
+  postMessage(message: unknown, transfer: Transferable[]): void;
   onmessage: ((event: MessageEvent<Received>) => void) | null;
 }
 

@@ -53,6 +53,12 @@ export interface NonceResult extends NonceCall {
   readonly error?: string;
 }
 
+/** A call from the loop to a thread that has the witness. */
+export type RelayCall = ({ readonly type: "witness" } & WitnessCall) | ({ readonly type: "nonce" } & NonceCall);
+
+/** The answer to a {@linkcode RelayCall} of the same type. */
+export type RelayAnswer = ({ readonly type: "witness" } & WitnessResult) | ({ readonly type: "nonce" } & NonceResult);
+
 /** From the application's thread to the loop. */
 export type LoopCommand =
   | {
@@ -61,6 +67,8 @@ export type LoopCommand =
     readonly entropy: Entropy;
     /** See `Stamp`. */
     readonly stamp: SharedArrayBuffer;
+    /** The ms between two stamps. */
+    readonly stampPeriod?: number;
     /** The default election's `LeaseView`. */
     readonly view: SharedArrayBuffer;
     /** See `SharedLeases`. */
@@ -105,8 +113,9 @@ export type LoopCommand =
   | { readonly type: "withdraw"; readonly election: string; readonly request: number }
   /** Answers `mint` with the minted token, which is at least the term. */
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
-  | ({ readonly type: "witness" } & WitnessResult)
-  | ({ readonly type: "nonce" } & NonceResult)
+  | RelayAnswer
+  /** The port to the witness's thread, or undefined if that has died. */
+  | { readonly type: "witness-thread"; readonly port: MessagePort | undefined }
   | ({ readonly type: "ends" } & Ends)
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
@@ -143,10 +152,7 @@ export type LoopReport =
   | { readonly type: "relocate"; readonly election?: string; readonly to?: string }
   | { readonly type: "listing"; readonly isDelisted: boolean }
   | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
-  /** Answered by the command `witness`. */
-  | ({ readonly type: "witness" } & WitnessCall)
-  /** Answered by the command `nonce`. */
-  | ({ readonly type: "nonce" } & NonceCall)
+  | RelayCall
   /** The current state of the voters. */
   | { readonly type: "quorum"; readonly quorum: QuorumReport }
   /** A peer's behavior or report needs attention. */

@@ -96,6 +96,9 @@ export function awayText({ error, lastsUntil }: Contact, now: number): string {
   }. ${outlook}, and the voters cannot change`;
 }
 
+/** Why a witness has not answered, if that is not its fault. */
+export const BLOCKED_REASON = 'the main thread, which calls it, was blocked (see "stallTimeout")';
+
 /** Warns that the record that a member knew is gone. */
 export const LOST_RECORD_TEXT: string =
   "The witness's record was deleted or replaced while this member ran, as by a dropped " +

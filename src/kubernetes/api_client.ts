@@ -186,7 +186,8 @@ export class ApiClient {
   }
 }
 
-function serverOf(given: string | undefined, variables: Environment): URL {
+/** Returns the API server's URL, or throws a TypeError. */
+export function serverOf(given: string | undefined, variables: Environment): URL {
   if (given !== undefined) {
     const server = URL.canParse(given) ? new URL(given) : undefined;
     if (server?.protocol !== "https:") {

@@ -12,6 +12,10 @@ import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";
 import { isObject } from "./json.ts";
 import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
 import { witnessIn } from "./witness_choice.ts";
+import { withThread } from "../host/seams.ts";
+import { WitnessThread } from "../host/witness_thread/thread.ts";
+import { threadEntry } from "./thread_entry.ts";
+import { serverOf } from "./api_client.ts";
 
 /** The options of `kubernetes()` that choose a witness or conflict with one. */
 type Given = { readonly [Name in "witness" | "clusterSize" | "voters" | "quorum"]?: unknown };
@@ -44,8 +48,11 @@ export function podWitness(
   const adaptiveOutage = booleanOf(variables, "DEMOCRACY_ADAPTIVE_OUTAGE");
   const patient = booleanOf(variables, "DEMOCRACY_PATIENT");
   const machine = textOf(variables, "NODE_NAME");
+  const options = { ...lease, name, jobs, place: uidOf(variables), machine };
+  // The environment cannot always be copied to a thread.
+  const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
   return {
-    witness: new LeaseWitness({ ...lease, name, jobs, place: uidOf(variables), machine }),
+    witness: withThread(new LeaseWitness(options), new WitnessThread<LeaseWitnessOptions>(threadEntry, plain)),
     ...(outage === undefined ? {} : { outage }),
     ...(adaptiveOutage === undefined ? {} : { adaptiveOutage }),
     ...(patient === undefined ? {} : { patient }),

@@ -4,17 +4,18 @@
  * @module
  */
 
-import { basename } from "node:path";
 import { BOUNDS } from "../base/limits.ts";
-import { clusterOfNonces } from "../host/admission_nonces.ts";
-import { withAttach } from "../host/seams.ts";
+import { withAttach, withThread } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 import { JOIN } from "../base/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";
 import { attach } from "./local/attach.ts";
-import { checkDirectory, explained, Folder } from "./proofs/folder.ts";
+import { checkDirectory, explained } from "./proofs/folder.ts";
 import { isInContainer } from "./proofs/machine.ts";
-import { readText, swapText } from "./local/versions.ts";
+import { folderOf, folderWitness } from "./local/folder_witness.ts";
+import { WitnessThread } from "../host/witness_thread/thread.ts";
+import { threadEntry } from "./thread_entry.ts";
+import type { ThreadStore } from "./thread_main.ts";
 
 /** Options for {@linkcode local}. */
 export interface LocalOptions {
@@ -65,18 +66,7 @@ export function localWitness(
 ): Witness {
   const { directoryLabel = '"directory"' } = options;
   const directory = checkDirectory(options.directory);
-  const within = <Result>(key: string, use: (folder: Folder) => Promise<Result>): Promise<Result> =>
-    explained(() => use(folderOf(directory, key)));
-  const witness: Witness = {
-    adaptiveOutage: true,
-    read: (key, signal) =>
-      within(key, async (folder) => await folder.exists() ? await readText(folder.path, signal) : undefined),
-    swap: (key, expected, next, signal) =>
-      within(key, async (folder) => {
-        await folder.create();
-        return await swapText(folder.path, expected, next, signal);
-      }),
-  };
+  const witness = withThread(folderWitness(directory), new WitnessThread<ThreadStore>(threadEntry, { directory }));
   return withAttach(witness, (attachment) => {
     if (directory === undefined && isInContainer()) {
       attachment.warn(
@@ -85,12 +75,6 @@ export function localWitness(
           `${directoryLabel} if this is what you want`,
       );
     }
-    return within(attachment.key, (folder) => attach(folder, attachment, options.isOutlived));
+    return explained(() => attach(folderOf(directory, attachment.key), attachment, options.isOutlived));
   });
-}
-
-/** A cluster's nonces are kept inside its folder, so that they go with it. */
-function folderOf(directory: string | undefined, key: string): Folder {
-  const cluster = clusterOfNonces(key);
-  return new Folder(directory, key, cluster === undefined ? "" : basename(new Folder(directory, cluster).path));
 }

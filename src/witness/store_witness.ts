@@ -14,6 +14,11 @@ import { kindOfUrl, STORE_KINDS, storeUrlIn } from "./connection/kinds.ts";
 import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
+import { LIMITS } from "../base/limits.ts";
+import { withThread } from "../host/seams.ts";
+import { WitnessThread } from "../host/witness_thread/thread.ts";
+import { threadEntry } from "./thread_entry.ts";
+import type { ThreadStore } from "./thread_main.ts";
 
 /** A client of Redis may have selected another database since its last witness, and the other clients are not copied. */
 const CACHED_KINDS: readonly StoreUrl["kind"][] = ["postgres", "mysql", "mongodb"];
@@ -33,10 +38,8 @@ export function storeWitness<Client extends object>(
 ): Witness {
   // An unset variable gives undefined.
   const isUrl = given === undefined || typeof given === "string" || given instanceof URL;
-  const witness = isUrl
-    ? urlWitness(kind, given, options)
-    : clientWitness(given, urlOf?.(given) ?? { kind }, options, onClient(given));
-  return withProofs(witness, options, false);
+  if (isUrl) return urlWitness(kind, given, options);
+  return withProofs(clientWitness(given, urlOf?.(given) ?? { kind }, options, onClient(given)), options, false);
 }
 
 /** A program may make a witness for each request, so those of one client share their connections. */
@@ -69,5 +72,11 @@ function urlWitness(
   }
   const url = storeUrlIn(text, `The URL for ${kind}()`);
   const connect = options.driver === undefined ? undefined : throughDriver(kind, options.driver);
-  return new StoreConnection(url, async () => (connect ?? await loadDriver(kind))(url, options));
+  const thread = new WitnessThread<ThreadStore>(threadEntry, { url, schema: options.schema, table: options.table });
+  const connection = new StoreConnection(url, async () => (connect ?? await loadDriver(kind))(url, options), {
+    mostConnections: () => LIMITS.storeConnections - (thread.isRunning ? 1 : 0),
+  });
+  const witness = withProofs(connection, options, false);
+  // An imported package cannot pass to another thread.
+  return connect === undefined ? withThread(witness, thread) : witness;
 }

@@ -49,11 +49,13 @@ import {
   type LoopReport,
   transferOf,
 } from "../ipc/protocol.ts";
+import { BLOCKED_REASON } from "../ipc/witness_text.ts";
 import { Saver } from "./saver.ts";
 import { StallWatch } from "./stall_watch.ts";
 import { openStateFile } from "./state_file.ts";
 import { Warnings } from "./diagnostics/warnings.ts";
 import { WitnessLink } from "./witness_link.ts";
+import { WitnessRoute } from "./witness_route.ts";
 
 export type LoopPort = Port<LoopReport, LoopCommand>;
 export type Start = Extract<LoopCommand, { type: "start" }>;
@@ -83,6 +85,7 @@ export class Loop {
   readonly #inbox: Inbox;
   readonly #warnings: Warnings;
   readonly #link: WitnessLink;
+  readonly #route: WitnessRoute;
   readonly #latch: Latch;
   /** Whether a handover is still waiting for the voters' acknowledgements. */
   #handingOver = false;
@@ -106,7 +109,8 @@ export class Loop {
     this.#counters = new Counters(start.counters);
     this.#latch = new Latch(start.latch);
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
-    this.#stalls = watched ? new StallWatch(new Stamp(start.stamp), this.#offset, settings.stallTimeout) : undefined;
+    const ages = { blocked: (start.stampPeriod ?? 0) + settings.interval, stalled: settings.stallTimeout };
+    this.#stalls = watched ? new StallWatch(new Stamp(start.stamp), this.#offset, clock, ages) : undefined;
     this.#wire = createWire({ ...settings, boot: this.#boot, hasWitness: settings.witness !== undefined });
     const storage = openStateFile(settings, address, this.#boot);
     const config = memberConfig(settings, { ...start.entropy, address, storage }, this.#wire, clock);
@@ -121,6 +125,12 @@ export class Loop {
     });
     this.#warnings = new Warnings(settings, now, (report) => port.post(report));
     this.#link = new WitnessLink(settings, (key) => this.#wire.rekey([key]), () => this.#warnings.lostRecord());
+    this.#route = new WitnessRoute({
+      isBlocked: () => this.#stalls?.isBlocked() === true,
+      isKnownLineage: (text) => this.#link.isKnownLineage(text),
+      post: (call) => port.post(call),
+      onAnswer: (answer) => this.obey(answer),
+    });
     this.#inbox = this.#createInbox();
     const gateFor = (election: string | undefined): MintGate =>
       new MintGate(settings.id, (term) => port.post({ type: "mint", term, election }));
@@ -147,7 +157,7 @@ export class Loop {
         now: () => clock.now(),
         send: (to, message) =>
           this.#send(to, NO_COOKIE, { ...message, kind: "admission", address: member.context.config.address }),
-        call: (call) => port.post({ type: "nonce", ...call }),
+        call: (call) => this.#route.send({ type: "nonce", ...call }),
         warn: (text) => port.post({ type: "warning", text }),
       },
       hasPeers: () => this.#hasPeers,
@@ -187,6 +197,8 @@ export class Loop {
         return this.#link.take(command, (event) => this.#run(event), (error) => this.fail(error));
       case "nonce":
         return this.#inbox.takeNonce(command);
+      case "witness-thread":
+        return this.#route.setPort(command.port);
       case "ends":
         return this.#run({ ...command, kind: "ends" });
       case "minted":
@@ -258,7 +270,7 @@ export class Loop {
     const wall = this.#clock.wall();
     this.#step({ kind: "tick", now, wall });
     if (this.#over) return;
-    const stalled = this.#stalls?.look(this.#clock);
+    const stalled = this.#stalls?.look();
     if (stalled !== undefined) this.#run({ kind: "stall", stalled });
     this.#exchange.expire(now);
     if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
@@ -269,7 +281,8 @@ export class Loop {
   #reviewQuorumStatus(now: number, wall: number): void {
     const status = quorumStatusOf(this.#member);
     if (status.witness?.failedWrites === 0) this.#link.forgetWrite();
-    this.#warnings.quorumStatus(status, now, wall, this.#link.error);
+    const isBlocked = status.witness?.isSilent === true && this.#route.isBlocked();
+    this.#warnings.quorumStatus(status, now, wall, this.#link.error ?? (isBlocked ? BLOCKED_REASON : undefined));
     if (status.isSettled) this.#recountAt = now + this.#settings.timeout;
   }
 
@@ -325,7 +338,7 @@ export class Loop {
       case "listing":
         return this.#port.post({ type: "listing", isDelisted: effect.isDelisted });
       case "witness":
-        return this.#port.post({ type: "witness", ...this.#link.callFor(effect) });
+        return this.#route.send({ type: "witness", ...this.#link.callFor(effect) });
       case "reboot":
         this.#inbox.reboot(effect.boot);
         return this.#wire.reboot(effect.boot);

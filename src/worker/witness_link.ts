@@ -54,6 +54,15 @@ export class WitnessLink {
     return this.#onKey !== undefined && !this.#hasAnswered;
   }
 
+  /** Whether a text is of the lineage that was last read. */
+  isKnownLineage(text: string | undefined): boolean {
+    try {
+      return text !== undefined && parseRecord(text, this.#cluster).record.lineage === this.#last?.record.lineage;
+    } catch {
+      return false;
+    }
+  }
+
   /** Forgets the error of a write that is no longer due. */
   forgetWrite(): void {
     this.#writeError = undefined;

@@ -40,7 +40,7 @@ class Scene {
       };
       return { read: call("read"), swap: call("swap") };
     };
-    this.store = new StoreConnection({ kind: "redis" }, () => ({ open }), clock);
+    this.store = new StoreConnection({ kind: "redis" }, () => ({ open }), { clock });
   }
 
   static async joined(clock?) {

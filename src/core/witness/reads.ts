@@ -5,6 +5,7 @@
  * @module
  */
 
+import { LIMITS } from "../../base/limits.ts";
 import { reportedAge } from "../election/witness_news.ts";
 import { leadIn } from "../election/state.ts";
 import { currentOf } from "../message/record.ts";
@@ -12,7 +13,6 @@ import { ageOf } from "../voters/mod.ts";
 import { reaches } from "./choice.ts";
 import type { WitnessState } from "./state.ts";
 
-const READS_PER_OUTAGE = 6;
 /** How much later than the reader a voter reads, in ms. A store that is slow should not get more reads for it. */
 const LEAST_GRACE = 2000;
 /** Timeouts before a member asks again whose answer has confirmed nothing, because it was for an older record. */
@@ -20,7 +20,7 @@ const REREAD = 1 / 4;
 
 /** Returns the ms between two reads. */
 export function periodOf({ config, recorded: { record } }: WitnessState): number {
-  return (record === undefined ? config.shortOutage : currentOf(record).outage) / READS_PER_OUTAGE;
+  return (record === undefined ? config.shortOutage : currentOf(record).outage) / LIMITS.readsPerOutage;
 }
 
 /** Whether this member should read now. */

@@ -13,8 +13,6 @@ import { noAnswer } from "../../base/store_calls.ts";
 import { type Call, CallQueue, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
 import { type Connector, ignore, type Link, LockedError } from "./link.ts";
 
-/** One more is opened for the voters' record while all these are overdue. Being new, it has not fallen silent with them. */
-const USUAL_CONNECTIONS = 3;
 const OVERDUE_AFTER = 750;
 /** While calls are open, the pool looks at them this often. */
 const POOL_TICK = 100;
@@ -32,6 +30,7 @@ const LEAST_AGE = 2000;
 export interface PoolUsers {
   /** How long a connection may be silent. */
   patience(): number;
+  mostConnections(): number;
   hasMembers(): boolean;
   warn(message: string): void;
   /** Told of a failure that concerns more than one job. */
@@ -52,7 +51,7 @@ interface Connection {
   cancelTimer(): void;
 }
 
-/** Runs calls on at most four connections. The clock's timers must not keep the process alive. */
+/** Runs calls on a bounded number of connections. The clock's timers must not keep the process alive. */
 export class Pool {
   readonly #connector: Connector;
   readonly #users: PoolUsers;
@@ -99,6 +98,11 @@ export class Pool {
     this.#opensAt = -Infinity;
   }
 
+  /** The last connection is opened for the voters' record while all others are overdue. Being new, it is not silent too. */
+  #usual(): number {
+    return Math.max(1, this.#users.mostConnections() - 1);
+  }
+
   #dispatch(): void {
     for (const connection of this.#connections) {
       const lane = isIdle(connection) ? this.#nextLane() : undefined;
@@ -115,7 +119,7 @@ export class Pool {
   #nextLane(): Lane | undefined {
     const running = this.#connections.flatMap(({ calls: [first] }) => first?.lane ?? []);
     return this.#queue.lanes().find((lane) =>
-      lane === "voters" || (running.length < USUAL_CONNECTIONS && !(lane === "blocked" && running.includes(lane)))
+      lane === "voters" || (running.length < this.#usual() && !(lane === "blocked" && running.includes(lane)))
     );
   }
 
@@ -146,7 +150,7 @@ export class Pool {
     if (all.length > 0 && this.#time - this.#queue.oldest(lane) < GROW_AFTER) return;
     const overdue = this.#waitingFor(OVERDUE_AFTER);
     const extra = lane === "voters" && overdue.length === all.length ? 1 : 0;
-    if (all.length >= USUAL_CONNECTIONS + extra) return;
+    if (all.length >= Math.min(this.#usual() + extra, this.#users.mostConnections())) return;
     // A close may not reach a silent server, so one connection at a time finds out whether it is back.
     if (all.filter(({ openedAt }) => openedAt >= this.#silentAt).length > extra) return;
     const opening = all.filter(({ link }) => link === undefined);
@@ -232,8 +236,8 @@ export class Pool {
   #release(connection: Connection): void {
     if (connection.closing.signal.aborted) return;
     connection.calls = [];
-    const isSurplus = this.#connections.length > USUAL_CONNECTIONS &&
-      this.#waitingFor(OVERDUE_AFTER).length < USUAL_CONNECTIONS;
+    const isSurplus = this.#connections.length > this.#usual() &&
+      this.#waitingFor(OVERDUE_AFTER).length < this.#usual();
     // The first idle connection gets the next call, so the others run out of work.
     const idleTime =
       IDLE_TIME[!this.#users.hasMembers() ? "memberless" : connection === this.#connections[0] ? "last" : "others"];

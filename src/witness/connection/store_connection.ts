@@ -30,6 +30,12 @@ const UNHELD_CLOCK: Clock = {
   },
 };
 
+interface ConnectionOptions {
+  readonly clock?: Clock;
+  /** Returns this thread's share of the witness's connections. */
+  readonly mostConnections?: () => number;
+}
+
 /** Connects at the first call, and closes after the last member. With a URL, errors name the server. */
 export class StoreConnection implements Witness {
   readonly patient: boolean;
@@ -37,6 +43,7 @@ export class StoreConnection implements Witness {
   readonly #store: StoreUrl | Pick<StoreUrl, "kind">;
   readonly #load: () => Connector | Promise<Connector>;
   readonly #clock: Clock;
+  readonly #mostConnections: () => number;
   /** The members that have not closed, by their signals, and when each may hear of a refusal again. */
   readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimit }>();
   readonly #warnings = new Set<string>();
@@ -52,12 +59,13 @@ export class StoreConnection implements Witness {
   constructor(
     store: StoreUrl | Pick<StoreUrl, "kind">,
     load: () => Connector | Promise<Connector>,
-    clock: Clock = UNHELD_CLOCK,
+    { clock = UNHELD_CLOCK, mostConnections = () => LIMITS.storeConnections }: ConnectionOptions = {},
   ) {
     this.patient = STORE_KINDS[store.kind].isPatient ?? false;
     this.#store = store;
     this.#load = load;
     this.#clock = clock;
+    this.#mostConnections = mostConnections;
     withAttach(this, async (member) => {
       await this.#join(member);
       warnOfKillTimeout(member);
@@ -108,6 +116,7 @@ export class StoreConnection implements Witness {
       connector,
       pool: new Pool(connector, {
         patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.values()].map(({ timeout }) => timeout)),
+        mostConnections: this.#mostConnections,
         hasMembers: () => this.#members.size > 0,
         warn: (message) => this.#warn(message),
         onFailure: (error) => this.#reportDenial(error),

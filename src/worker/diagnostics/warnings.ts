@@ -9,7 +9,7 @@ import type { Mismatch } from "../../core/effect.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
 import type { QuorumReport } from "../../ipc/quorum.ts";
-import { awayText, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
+import { awayText, BLOCKED_REASON, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
 import { OTHER_KEY } from "./drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "./hints.ts";
 import { IgnoredVoters } from "./ignored_voters.ts";
@@ -84,7 +84,9 @@ export class Warnings {
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
     if (isAway && !this.#wasAway) this.#absences += 1;
     this.#wasAway = isAway;
-    if (!isAway || !this.#problems.isNews(`witness ${this.#absences} ${isSilent}`, now)) return;
+    // A block must not hide a store that fails at the same time.
+    const problem = `witness ${this.#absences} ${isSilent} ${error === BLOCKED_REASON}`;
+    if (!isAway || !this.#problems.isNews(problem, now)) return;
     this.#say(isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!), error);
   }
 

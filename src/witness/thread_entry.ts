@@ -1,0 +1,14 @@
+/**
+ * Locates the module of the witness's thread. The npm package replaces this file (see scripts/npm/loaders.ts).
+ *
+ * @module
+ */
+
+/** Returns its URL. The extension differs between the source and a published copy. */
+export function threadEntry(): string {
+  const { url } = import.meta;
+  return new URL(`./thread_main${url.slice(url.lastIndexOf("."))}`, url).href;
+}
+
+/** Never called. It adds the thread's module to the module graph. */
+export const threadModule = (): Promise<unknown> => import("./thread_main.ts");

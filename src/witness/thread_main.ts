@@ -1,0 +1,21 @@
+/**
+ * The entry point of the thread for `local()` and for a store's URL.
+ *
+ * @module
+ */
+
+import { serveWitness } from "../host/witness_thread/serve.ts";
+import { loadDriver } from "./connection/drivers.ts";
+import { StoreConnection } from "./connection/store_connection.ts";
+import type { StoreUrl } from "./connection/store_url.ts";
+import type { TableOptions } from "./connection/table_options.ts";
+import { folderWitness } from "./local/folder_witness.ts";
+
+/** Where the record is. All values are validated. */
+export type ThreadStore = { readonly directory: string | undefined } | ({ readonly url: StoreUrl } & TableOptions);
+
+serveWitness<ThreadStore>(async (store) => {
+  if (!("url" in store)) return folderWitness(store.directory);
+  const connect = await loadDriver(store.url.kind);
+  return new StoreConnection(store.url, () => connect(store.url, store), { mostConnections: () => 1 });
+});
