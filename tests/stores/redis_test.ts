@@ -1,4 +1,6 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
+import { callStore } from "../../src/base/store_calls.ts";
 import { DURABLE_REDIS, freePort, startRedis, startSentinel } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
@@ -176,6 +178,12 @@ await serverTest(["redis"], "redis(): a copy of a client has its database and it
     delete client.eval;
     assertEquals(await redis(client).read(name, NEVER), undefined);
     await eventually(async () => assertEquals(await witness.read(name, NEVER), undefined));
+    // An answer without a delay, because a call does not wait for a slow one.
+    await witness.read(name, NEVER);
+    Object.assign(client, { ["status" in client ? "call" : "sendCommand"]: () => Promise.resolve("id=1 db=5") });
+    client.eval = () => Promise.reject(new Error("the application's client was used"));
+    const limits = { clock: SYSTEM_CLOCK, timeout: 1000, signal: NEVER, priority: "voters" };
+    await assertRejects(() => callStore(witness, limits, (store) => store.read(name)), Error, "client was used");
   }
   await using stack = new AsyncDisposableStack();
   const clients = await Promise.all(

@@ -5,9 +5,11 @@
  */
 
 import { setTimeout } from "node:timers";
-import { unlessAborted } from "../../base/waits.ts";
+import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { termsOf } from "../../base/store_calls.ts";
+import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import { hasMethods } from "../clients.ts";
-import { BORROWING_TIME, type Connector, ignore, type Owner, sharingWarning, tryOpening } from "../connection/link.ts";
+import { BORROWING_TIME, type Connector, type Owner, sharingWarning, tryOpening } from "../connection/link.ts";
 import { reasonOf } from "../connection/reason.ts";
 import { evaluateThrough, isReady, type RedisClient, untilConnected } from "./client.ts";
 import { keyLink } from "./key.ts";
@@ -21,8 +23,10 @@ const REDIS_SHARING = {
     "Put the login into those, and leave at least one of the server's connections free for each member",
   ),
 };
-/** The least ms between two questions for the client's database. */
+/** The ms after which the calls of jobs ask for the client's database again. */
 const SELECT_CHECK_INTERVAL = 1000;
+/** How long a call waits for the answer, in ms. The client may be busy or silent. */
+const SELECT_CHECK_WAIT = 100;
 /** How the server refuses a command that an ACL hides, or that it lacks. */
 const NO_SUCH_COMMAND = /^(?:NOPERM|ERR(?! max number))\b/u;
 
@@ -47,10 +51,11 @@ export function redisCopies(client: RedisClient): Connector {
       }
       try {
         const evaluate = evaluateThrough(await tryOpening(owner, (own) => copyOf(client, database, own)));
-        return keyLink((...script) => {
-          if (selected.isStill(database)) return evaluate(...script);
-          owner.onLost();
-          return shared(...script);
+        return keyLink(async (script, key, values, signal) => {
+          const isStill = await selected.isStill(database, termsOf(signal)?.priority === "voters");
+          if (!isStill) owner.onLost();
+          signal.throwIfAborted();
+          return (isStill ? evaluate : shared)(script, key, values, signal);
         }, owner);
       } catch (error) {
         if (owner.closed.aborted || !isReady(client)) throw error;
@@ -83,9 +88,11 @@ class SelectedDatabase {
     return this.#answer!.database;
   }
 
-  /** A program may select late in its start, so this keeps asking. */
-  isStill(database: number): boolean {
-    if (performance.now() >= this.#asksAt && isReady(this.#client)) this.#ask().catch(ignore);
+  /** A program may select late in its start, so this keeps asking, and always before a call that can give a lease. */
+  async isStill(database: number, isForVoters: boolean): Promise<boolean> {
+    if (this.#asking === undefined && (isForVoters || performance.now() >= this.#asksAt) && isReady(this.#client)) {
+      await endsWithin(this.#ask(), SELECT_CHECK_WAIT, SYSTEM_CLOCK);
+    }
     return this.#answer!.database === database;
   }
 
