@@ -18,7 +18,7 @@ import type { Witness } from "./witness.ts";
 
 /** What jobs need of their member. */
 export interface JobHost {
-  readonly settings: Pick<Settings, "id" | "cluster" | "interval" | "timeout" | "drift">;
+  readonly settings: Pick<Settings, "id" | "cluster" | "interval" | "timeout" | "drift" | "stallTimeout">;
   /** The ms between winning an election and beginning work. */
   readonly settle: number;
   readonly roster: Pick<Roster, "has" | "size">;

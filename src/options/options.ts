@@ -193,7 +193,8 @@ export interface Options {
   state?: string;
   /**
    * How long the main thread may be blocked before the member resigns, in ms. Must be between `timeout` and one day.
-   * The member may resign up to a tenth of this time early.
+   * The member may resign up to a tenth of this time early. Raise it to stop at breakpoints. The member logs at its
+   * start if its witness allows only a shorter block.
    *
    * @default 10_000, or `timeout` if that is longer
    */

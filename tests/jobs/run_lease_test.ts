@@ -204,3 +204,14 @@ Deno.test("a run keeps the record's lease for as long as remaining() has promise
   await scene.until(() => scene.runs.length === 2, 20 * SECOND);
   assertGreater(scene.runs[1].from, promisedUntil);
 });
+
+Deno.test("with a raised stallTimeout, a migration waits for the lead that can outlast a block, but not for ever", async () => {
+  for (const [outage, isLed] of [[15 * SECOND, true], [120 * SECOND, false]]) {
+    await using scene = await cluster(1, { outage, adaptiveOutage: true, stallTimeout: 60 * SECOND });
+    await scene.kill(scene.members());
+    const [member, runs] = [scene.start(), []];
+    watched(runOnce(member, "migration", logged(scene, runs, member, SECOND)));
+    await scene.until(() => runs.length === 1, 24 * SECOND);
+    assertEquals((await recordOf(scene, "migration")).lease === undefined, isLed);
+  }
+});

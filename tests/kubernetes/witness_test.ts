@@ -4,6 +4,7 @@ import { annotationOf } from "../../src/kubernetes/record_lease.ts";
 import { kubernetes, type KubernetesOptions } from "../../src/kubernetes/mod.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { checkWitness } from "../../src/testing/mod.ts";
+import { runBlocked } from "../support/harness/blocked.ts";
 import { FakeApiServer, statusOf } from "./fake/api_server.ts";
 
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/shop/leases";
@@ -26,6 +27,11 @@ Deno.test("the Lease keeps the contract of a witness, and no read may come from 
     new Set(api.seen.map(({ method, path, query }) => `${method} ${path}${query}`)),
     new Set([`GET ${LEASE}`, `PUT ${LEASE}`]),
   );
+});
+
+Deno.test("a blocked leader stays", async () => {
+  await using api = await FakeApiServer.start();
+  assertEquals(await runBlocked([api.options.server, api.options.serviceAccount], POD), "kept\n");
 });
 
 Deno.test("a swap keeps what others write, even between its read and its write, and gives up in the end", async () => {

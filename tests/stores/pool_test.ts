@@ -24,6 +24,7 @@ class Scene {
   readonly stop = new AbortController();
   opened = 0;
   most = 0;
+  share = 4;
   connect = (_owner) => this.wait(5);
   serve = (_key, _owner) => this.wait(5);
 
@@ -40,7 +41,7 @@ class Scene {
       };
       return { read: call("read"), swap: call("swap") };
     };
-    this.store = new StoreConnection({ kind: "redis" }, () => ({ open }), { clock });
+    this.store = new StoreConnection({ kind: "redis" }, () => ({ open }), { clock, mostConnections: () => this.share });
   }
 
   static async joined(clock?) {
@@ -88,6 +89,15 @@ Deno.test("pool: a queue of a minute fails no call, and its connections close ag
   assertEquals([outcomes(calls), scene.opened, scene.open.size], [["text"], 3, 1]);
   await scene.pass(60_000);
   assertEquals(scene.open.size, 0);
+});
+
+Deno.test("pool: each of two threads keeps to its share of the connections", async () => {
+  for (const share of [1, 3]) {
+    await using scene = Object.assign(await Scene.joined(), { share, serve: hang });
+    scene.burst(10);
+    for (let second = 0; second < 30; second++) await scene.pass(1000).then(() => scene.read("voters"));
+    assertEquals(scene.most, share);
+  }
 });
 
 Deno.test("pool: urgent calls go first, and one that is taken back is never sent", async () => {

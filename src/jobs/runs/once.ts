@@ -5,6 +5,7 @@
  */
 
 import { describe, JobError } from "../../base/errors.ts";
+import { DEFAULTS } from "../../base/limits.ts";
 import { Attempts, FIRST_ATTEMPT } from "./attempts.ts";
 import type { JobContext } from "../context.ts";
 import type { Job } from "./job.ts";
@@ -14,11 +15,14 @@ import { type Agenda, type Step, Turns } from "./turns.ts";
 
 /** A wait that is worth a warning, in ms. */
 const LONG_WAIT = 60_000;
+/** Time for the short outage after a crash, and for the election that follows it, in ms. */
+const RECOVERY_WAIT = DEFAULTS.shortOutage + 5000;
 
 /** One call of `runOnce` on one member. */
 export class Once implements Agenda {
   readonly isLossFinal = false;
   readonly deference: number;
+  readonly leaderGrace: number;
   readonly #job: Job;
   readonly #work: (context: JobContext) => unknown;
   readonly #cancel: AbortSignal | undefined;
@@ -34,7 +38,11 @@ export class Once implements Agenda {
     this.#work = work;
     this.#cancel = cancel;
     this.#calledAt = job.host.clock.now();
-    this.deference = job.host.settings.interval;
+    const { interval, timeout, stallTimeout } = job.host.settings;
+    this.deference = interval;
+    // Only a lead outlasts a long block, because a lease in the record is renewed on this thread.
+    const mayBlock = stallTimeout > Math.max(DEFAULTS.stallTimeout, 2 * timeout);
+    this.leaderGrace = mayBlock ? RECOVERY_WAIT : 0;
     this.#attempts = new Attempts(job.terms, "once");
   }
 

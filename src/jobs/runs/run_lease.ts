@@ -65,6 +65,8 @@ export class RunLease {
   /** When a write may follow one that has failed, in monotonic ms. */
   #writesAt = 0;
   #state: "claiming" | "held" | "over" = "claiming";
+  /** When the timer is due, in monotonic ms. */
+  #reviewsAt = Infinity;
   #cancelTimer: (() => void) | undefined;
 
   constructor(job: RunLeaseOwner, handle: ElectionHandle, token: number | null) {
@@ -155,6 +157,7 @@ export class RunLease {
       });
     }
     const wait = Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity);
+    this.#reviewsAt = clock.now() + wait;
     this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
   }
 
@@ -235,7 +238,11 @@ export class RunLease {
   }
 
   #whyLost(): string {
-    const { calls: { trouble }, host: { clock } } = this.#job;
+    const { calls: { trouble }, host: { clock, settings: { timeout } } } = this.#job;
+    if (clock.now() - this.#reviewsAt > timeout) {
+      const limit = this.#needsWinner ? 'See "stallTimeout"' : '"stallTimeout" does not cover a run without a lead';
+      return `The job's lease has ended while the main thread was blocked, or the process was paused. ${limit}`;
+    }
     const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();
     const store = isRecent ? trouble.what : this.#writing === undefined ? undefined : "did not answer in time";
     return store === undefined

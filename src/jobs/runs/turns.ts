@@ -40,6 +40,8 @@ export interface Agenda {
   readonly isLossFinal: boolean;
   /** How long a member that is hindered lets the others go first, in ms. */
   readonly deference: number;
+  /** How many ms longer than usual it waits for a leader, before it goes on without one. */
+  readonly leaderGrace?: number;
   /** Reads whatever else `stepAfter` needs. */
   prepare?(): Promise<void>;
   /** Returns what to do once a run in the record counts as lost, or the ms until there may be something. */
@@ -145,8 +147,9 @@ export class Turns {
     // Only a read shows that the leader has left the run unclaimed, and not if the store may have lost its claim.
     const isUnclear = dueFor === undefined || record === undefined || record.isRestored;
     const unclaimedFor = isUnclear ? 0 : readAt - Math.max(seenAt, clock.now() - dueFor);
-    const untilLeaderless = VACANCY_WAIT - (job.vacancy() ?? -Infinity);
-    return unclaimedFor >= LEADER_WAIT + settle ? 0 : untilLeaderless;
+    const grace = this.#agenda.leaderGrace ?? 0;
+    const untilLeaderless = VACANCY_WAIT + grace - (job.vacancy() ?? -Infinity);
+    return unclaimedFor >= LEADER_WAIT + settle + grace ? 0 : untilLeaderless;
   }
 
   async #perform(base: Version, step: Step, token: number | null): Promise<void> {

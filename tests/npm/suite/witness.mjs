@@ -1,4 +1,4 @@
-/** `--witness` in the installed command, with each driver and without any. */
+/** Witnesses in the installed package and its command, with each driver and without any. */
 
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { local } from "@polis/democracy/witness";
 import { until } from "./support.mjs";
 
@@ -125,6 +126,30 @@ for (const [kind, { url, skip = false }] of Object.entries(STORES)) {
     await assertRunsOnce("with_pg", "--store", [url, "--cluster", randomUUID()], ...alone);
   });
 }
+
+const BLOCKING = `
+  import { Democracy } from "@polis/democracy";
+  import * as stores from "@polis/democracy/witness";
+
+  const { cluster, directory, urls } = JSON.parse(process.argv[1]);
+  const times = { timeout: 2000, outage: 8000, stallTimeout: 60_000, patient: false };
+  const members = [stores.local(cluster, { directory }).witness, ...urls.map(([kind, url]) => stores[kind](url, { directory }))]
+    .map((witness) => new Democracy({ ...times, cluster, witness, source: "127.0.0.1:0" }));
+  while (!members.every((member) => member.isLeader())) await new Promise((resolve) => setTimeout(resolve, 50));
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, times.outage);
+  console.log(String(members.every((member) => member.isLeader())));
+  await Promise.all(members.map((member) => member.close()));`;
+
+test("a leader that is blocked for a whole outage stays, with either driver", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "democracy-"));
+  const urls = Object.entries(STORES).flatMap(([kind, { url }]) => url === undefined ? [] : [[kind, url]]);
+  await Promise.all(["with_pg", "with_postgres"].map(async (folder) => {
+    const args = ["--input-type=module", "-e", BLOCKING, JSON.stringify({ cluster: randomUUID(), directory, urls })];
+    const cwd = fileURLToPath(new URL(folder, import.meta.url));
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd, timeout: 60_000 });
+    assert.equal(stdout, "true\n", stderr);
+  })).finally(() => rmSync(directory, { recursive: true }));
+});
 
 for (const [kind, driver] of [["postgres", "pg"], ["redis", "ioredis"]]) {
   test(`a missing ${driver} is reported with the command that installs it`, async () => {

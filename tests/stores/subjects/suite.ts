@@ -5,6 +5,7 @@
  */
 
 import { assertEquals, assertMatch } from "@std/assert";
+import { runBlocked } from "../../support/harness/blocked.ts";
 import { runCli } from "../../support/harness/command.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
 import { eventually, NEVER } from "../support.ts";
@@ -22,6 +23,8 @@ export async function testStore(subject: Subject): Promise<void> {
     sanitizeResources: false,
     async fn({ step }) {
       await using store = await subject.start();
+      // It mostly waits, so it runs beside the next steps.
+      const blocked = runBlocked([store.url], store.environment);
       await step("two clients keep the contract", async () => {
         await using client = await store.byClient();
         await checkWitness(await store.byUrl(), { second: client.witness });
@@ -32,6 +35,7 @@ export async function testStore(subject: Subject): Promise<void> {
         for (const count of [2, 2]) await fleet.grow(count).then(() => fleet.works());
       });
       await step("the commands read the store", () => servesCommands(store));
+      await step("a blocked leader stays", async () => assertEquals(await blocked, "kept\n"));
       for (const fault of ["restart", "losePrimary"] as const) {
         if (store[fault] === undefined) continue;
         await step(fault === "restart" ? "the server restarts" : "the primary is lost", async () => {

@@ -1,0 +1,52 @@
+/**
+ * A leader that blocks its main thread for longer than its outage. This file is also that program.
+ *
+ * @module
+ */
+
+import { Democracy } from "../../../mod.ts";
+import { kindOfUrl, STORE_KINDS } from "../../../src/witness/connection/kinds.ts";
+import * as adapters from "../../../src/witness/mod.ts";
+import npmOnly from "../../npm_only.import_map.json" with { type: "json" };
+import { capture } from "./process.ts";
+import { until } from "./waiting.ts";
+
+/** The lease outlasts the delays of a busy machine. */
+export const BLOCKED = { source: "127.0.0.1:0", timeout: 2000, outage: 8000, stallTimeout: 60_000, patient: false };
+
+/** Blocks this thread until a confirmation from before has run out. */
+export function outlastOutage(): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCKED.outage);
+}
+
+/** Takes a value for `--witness`, or an API server and a service account. Returns "kept\n", or all that was printed. */
+export async function runBlocked(
+  store: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const imports = Object.fromEntries([
+    ...Object.entries(npmOnly.imports).filter(([, target]) => target.startsWith("npm:")),
+    ...Object.values(STORE_KINDS).map(({ packages: [name], fetched }) => [name, fetched]),
+  ]);
+  const map = `--import-map=data:application/json,${encodeURIComponent(JSON.stringify({ imports }))}`;
+  const program = ["run", "-A", "--quiet", "--no-check", "--unstable-kv", map, import.meta.url, ...store];
+  const { stdout, stderr } = await capture(Deno.execPath(), program, { env, timeout: 120_000 });
+  return stdout || stderr;
+}
+
+async function witnessOf([url = "", serviceAccount]: string[]) {
+  if (url.startsWith("local:")) {
+    return adapters.local("blocked", { directory: Deno.env.get("DEMOCRACY_WITNESS_DIRECTORY") }).witness;
+  }
+  if (serviceAccount === undefined) return adapters[kindOfUrl(url)!.name](url, { proofs: false });
+  const { kubernetes } = await import("../../../src/kubernetes/kubernetes.ts");
+  return kubernetes({ server: url, serviceAccount, witness: true }).witness!;
+}
+
+if (import.meta.main) {
+  await using member = new Democracy({ ...BLOCKED, cluster: "blocked", witness: await witnessOf(Deno.args) });
+  await until("it leads", () => member.isLeader());
+  const token = member.token;
+  outlastOutage();
+  if (member.isLeader() && member.token === token) console.log("kept");
+}
