@@ -20,6 +20,7 @@ import { type Answer, DEFAULT_ELECTION, type Vote } from "../message/message.ts"
 import { nextRandom } from "../util/random.ts";
 import { abandon, stepBack } from "./candidacy.ts";
 import { reviewOwed } from "./claims.ts";
+import { shouldConcede } from "./named/split_vote.ts";
 import { releaseGrant } from "./releases.ts";
 import { noteShorterLease } from "./requests.ts";
 import { candidacyIn, type ElectionState, participationIn } from "./state.ts";
@@ -63,17 +64,18 @@ function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, li
   if (refusal === "too-many") {
     effects.push({ kind: "mismatch", what: "too-many-elections", member: nameOf(peer), value: LIMITS.elections });
   }
+  if (refusal === "held" && shouldConcede(self, candidacy)) return giveUp(self, candidacy);
   if (refusal !== "forgotten" && refusal !== "stale-term") return;
   // Heartbeats tell the terms promised in the default election.
   if (refusal === "forgotten" || election !== DEFAULT_ELECTION) {
     if (isAbsurd(self.lease, limit)) drop(self.context, "absurd-term");
     else noteTerm(self.lease, election, limit);
   }
-  if (!candidacy.elected) standHigher(self, candidacy);
+  if (!candidacy.elected) giveUp(self, candidacy);
 }
 
-/** Gives up a term that a voter will never grant. */
-function standHigher(self: ElectionState, candidacy: Candidacy): void {
+/** Gives up a term that voters have refused, to stand for a higher one. */
+function giveUp(self: ElectionState, candidacy: Candidacy): void {
   if (candidacy.election === DEFAULT_ELECTION) return abandon(self, candidacy);
   const { now, config, random } = self.context;
   stepBack(self, candidacy);

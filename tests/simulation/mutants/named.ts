@@ -106,6 +106,16 @@ export const NAMED: readonly Mutant[] = [
     byTests: "tests/promises/liveness_slow_test.ts",
   },
   {
+    bug: "every candidate keeps its share of a split vote",
+    changes: [{ of: "shouldConcede", instead: "() => false" }],
+    byTests: "tests/simulation/split_votes_test.ts",
+  },
+  {
+    bug: "all ranks stand again at once after a split vote",
+    changes: [{ of: "retryAt", instead: "(real, self, participation) => participation.notBefore" }],
+    byTests: "tests/simulation/split_votes_test.ts",
+  },
+  {
     bug: "election lists are not sent",
     changes: [{ of: "tellChanges", instead: "() => {}" }],
     byTests: "tests/core/list_order_test.ts",

@@ -26,6 +26,7 @@ import { candidacyIn, type ElectionState, isQuorum, namedCandidacies } from "../
 import { placeShards } from "./placement.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
 import { isInTouch } from "./reach.ts";
+import { retryAt } from "./split_vote.ts";
 import { isUnfitFor, type NamedParticipation } from "./state.ts";
 
 /** Intervals that a new member is given to report which elections it stands in. */
@@ -137,7 +138,7 @@ function standingAt(
   readySince: number,
 ): number {
   const { context: { now, config }, lease } = self;
-  const { successor, vacantSince = now, notBefore, election } = participation;
+  const { successor, vacantSince = now, election } = participation;
   // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
   const { holder } = stateIn(lease, election);
   const freeAt = holder?.boot === config.boot ? -Infinity : forceEnds(lease, holder);
@@ -151,7 +152,8 @@ function standingAt(
   // The top-ranked member may have many elections to stand in, and it handles them in batches.
   const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
   const inTurn = Math.max(vacantSince, readySince) + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
-  return Math.max(inTurn, lastResortAt(self, participation, inTurn), notBefore, participation.retiredUntil, freeAt);
+  const again = retryAt(self, participation);
+  return Math.max(inTurn, again, lastResortAt(self, participation, inTurn), participation.retiredUntil, freeAt);
 }
 
 /**

@@ -13,7 +13,7 @@ import type { World } from "../world/world.ts";
 import { slowly } from "../world/world_plan.ts";
 
 /** The liveness bound in timeouts. */
-const BOUND = 5;
+export const BOUND = 5;
 /** Maximum delay on a healthy link, as a fraction of the interval. */
 const PROMPT = 0.25;
 

@@ -1,0 +1,30 @@
+/**
+ * Ends split votes. Once every rank's turn has come, candidates that wait for each other's votes take each vote as soon as
+ * it is freed, and none gets a quorum. So only the top-ranked one waits. The others concede, and take turns again.
+ *
+ * @module
+ */
+
+import type { Candidacy } from "../../lease/mod.ts";
+import { waitOf } from "../standing.ts";
+import { type ElectionState, isQuorum } from "../state.ts";
+import { turnOf } from "../waits.ts";
+import type { NamedParticipation } from "./state.ts";
+
+/** Whether a candidate for a vacant named election should free its votes, because too many voters have refused it. */
+export function shouldConcede(self: ElectionState, { election, succeeds, granted }: Candidacy): boolean {
+  const participation = self.named.participations.get(election);
+  if (participation?.vacantSince === undefined || succeeds !== undefined) return false;
+  return rankInSplit(self, participation) > 0 &&
+    !isQuorum(self, ({ alive, address }) => granted.has(address) || (alive && !participation.answered.has(address)));
+}
+
+/** Returns when this member's turn comes again after a failed candidacy. */
+export function retryAt(self: ElectionState, participation: NamedParticipation): number {
+  return participation.notBefore + waitOf(rankInSplit(self, participation), participation.lot) * turnOf(self);
+}
+
+/** Members that stand aside do not count each other, so each of them may rank first. */
+function rankInSplit({ named: { list } }: ElectionState, { election, rank }: NamedParticipation): number {
+  return list.entries.get(election)?.stands ? rank.before : Infinity;
+}
