@@ -5,8 +5,10 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import { onAbort } from "../base/abort.ts";
 import { ClosedError, describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
+import { soon } from "../base/soon.ts";
 import { COMMAND_POLL } from "./schedules/command_watch.ts";
 import { Firings } from "./schedules/firings.ts";
 import { Job } from "./runs/job.ts";
@@ -58,7 +60,8 @@ export interface ScheduleOptions extends JobOptions {
    */
   readonly poll?: number;
   /**
-   * Takes what the work throws on this member, and the time for which it was due.
+   * Takes what the work throws on this member, and the time for which it was due. If the member fails, as when its
+   * worker dies, this takes the member's error and the current time, and the schedule ends.
    *
    * @default The member logs a warning
    */
@@ -135,6 +138,8 @@ export function schedule(
     if (onError === undefined) return warn(error, at, attempt);
     new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
   };
+  // The member logs its own failure, once for all schedules.
+  if (onError !== undefined) onMemberFailure(job, (error) => report(error, new Date(host.clock.wall()), undefined));
   const scheduler = new Scheduler(job, { starts, catchUp, rerun, poll, work, onError: report });
   const entry: Declared = {
     store: terms.store,
@@ -154,4 +159,11 @@ export function schedule(
       return job.stop(new ClosedError(`The job ${describe(name)} was stopped`));
     },
   };
+}
+
+/** Calls `listener` if a failure of its member ends the job, once the member has given up its leads. */
+function onMemberFailure({ signal }: Job, listener: (error: unknown) => void): void {
+  onAbort(signal, () => {
+    if (signal.reason.code !== "closed") soon(() => listener(signal.reason));
+  });
 }
