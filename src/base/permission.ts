@@ -1,10 +1,11 @@
 /**
- * Optional facts that Deno may withhold. Asking for them never makes it prompt the user.
+ * The runtimes' permissions, and optional facts that they may withhold. Asking for those never makes Deno prompt.
  *
  * @module
  */
 
 import { builtin } from "./builtin.ts";
+import { codeOf } from "./error_code.ts";
 
 /** One of Deno's permission descriptors. */
 export interface Permission {
@@ -14,7 +15,7 @@ export interface Permission {
   readonly variable?: string;
 }
 
-/** Whether the runtime grants a permission without asking. Only Deno withholds any. */
+/** Whether the runtime grants a permission without asking. Only Deno asks: Node throws at the use. */
 export function isGranted(permission: Permission): boolean {
   const { permissions } = Object(Reflect.get(globalThis, "Deno"));
   return permissions === undefined || permissions.querySync(permission).state === "granted";
@@ -27,6 +28,25 @@ export function optional<Fact>(permission: Permission, find: () => Fact): Fact |
   } catch {
     return undefined;
   }
+}
+
+const NODE_FLAGS: Readonly<Record<string, string>> = {
+  FileSystemRead: "--allow-fs-read",
+  FileSystemWrite: "--allow-fs-write",
+  Net: "--allow-net",
+  WorkerThreads: "--allow-worker",
+};
+
+/** Whether Node's permission model has refused a call. For some calls, such as fsync, it has no flag. */
+export function isDeniedByNode(error: unknown): boolean {
+  return codeOf(error) === "ERR_ACCESS_DENIED";
+}
+
+/** Returns the flag for lack of which Node has refused a call. */
+export function missingNodeFlag(error: unknown): string | undefined {
+  // A socket's error has the refusal as its `errno`.
+  const { errno, permission = errno?.permission } = Object(error);
+  return isDeniedByNode(error) ? NODE_FLAGS[permission] : undefined;
 }
 
 /** Returns this machine's host name, or "" if it is withheld. */

@@ -8,7 +8,7 @@ import { clearInterval, setInterval } from "node:timers";
 import { linuxBootId } from "../base/boot_id.ts";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { soon } from "../base/soon.ts";
-import { errorFromData, PermissionError, WorkerError } from "../base/errors.ts";
+import { errorFromData } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Ends } from "../core/input.ts";
 import { findSource, type SourceSearch } from "../discovery/find_source.ts";
@@ -30,6 +30,7 @@ import type { Witness } from "./witness.ts";
 import type { StoreUser } from "../base/store_calls.ts";
 import { WitnessRelay } from "./witness_relay.ts";
 import { startWitnessThread } from "./witness_thread/start.ts";
+import { explainWorkerFailure } from "./worker_failure.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
@@ -267,10 +268,12 @@ export class Host {
 
   #spawn(given: string | undefined): Thread<LoopCommand, LoopReport> {
     let url = given;
-    const failed = (error: Error): void => this.#die(explain(error, url, given !== undefined));
+    const failed = (error: Error): void =>
+      this.#die(explainWorkerFailure(error, { url, isGiven: given !== undefined, hasStarted: this.#bound }));
     try {
       url ??= workerEntry();
-      return spawn(url, `democracy ${this.#settings.id}`, failed);
+      // The state file needs fsync, which no flag allows in a confined thread.
+      return spawn(url, `democracy ${this.#settings.id}`, failed, { isConfined: false });
     } catch (error) {
       soon(() => failed(error instanceof Error ? error : new Error(String(error))));
       return { post: () => {}, receive: () => {}, terminate: () => Promise.resolve(), flush: () => {} };
@@ -283,28 +286,4 @@ function withMachine(settings: Settings): Settings {
   const { witness } = settings;
   if (witness?.isAdaptive !== true || witness.machine !== undefined) return settings;
   return { ...settings, witness: { ...witness, machine: linuxBootId() || undefined } };
-}
-
-/** Advice for when a bundler does not find the worker by itself. */
-const REMEDY = `build 'import "@polis/democracy/worker";' as a module of its own, and give its URL as "workerUrl"`;
-
-/** Longer URLs are truncated in messages, because a URL may contain the whole worker. */
-const LONGEST_URL = 200;
-
-function explain(error: Error, url: string | undefined, given: boolean): Error {
-  const { message } = error;
-  const name = url === undefined
-    ? "the worker"
-    : `the worker ${url.length > LONGEST_URL ? `${url.slice(0, 40)}...` : url}`;
-  if (error.name === "NotCapable" || /Requires (?:read|net|import) access/u.test(message)) {
-    const flag = url?.startsWith("file:") ? "--allow-read" : "--allow-net";
-    return new PermissionError(
-      `Cannot start ${name}: Deno has no permission for it; run with ${flag}, or with isolation: "none"`,
-      { cause: error },
-    );
-  }
-  const remedy = given
-    ? `"workerUrl" must point to a module that contains 'import "@polis/democracy/worker";', in a form that this runtime can load`
-    : `if a bundler left it out, ${REMEDY}`;
-  return new WorkerError(`Cannot run ${name}: ${message}; ${remedy}; or use isolation: "none"`, { cause: error });
 }

@@ -6,9 +6,11 @@
  */
 
 import process from "node:process";
-import type { Transferable as NodeTransferable } from "node:worker_threads";
+import type { Transferable as NodeTransferable, Worker as NodeWorker } from "node:worker_threads";
 import { builtin } from "../base/builtin.ts";
+import { codeOf } from "../base/error_code.ts";
 import { soon } from "../base/soon.ts";
+import { threadFlags } from "./thread_flags.ts";
 
 /** One end of a channel between two threads. This library owns both ends, so messages match their types. */
 export interface Port<Sent, Received> {
@@ -28,13 +30,17 @@ export interface Thread<Sent, Received> extends Port<Sent, Received> {
 
 const isDeno = "Deno" in globalThis;
 
-/** Starts the module at `url` as a thread. `onFailure` is called at most once, if the thread dies unexpectedly. */
+/**
+ * Starts the module at `url` as a thread, with the application's environment but without its preloads. `onFailure` is
+ * called at most once, if the thread dies unexpectedly. `isConfined` extends Node's `--permission` to the thread.
+ */
 export function spawn<Sent, Received>(
   url: string,
   name: string,
   onFailure: (error: Error) => void,
+  { isConfined = true }: { readonly isConfined?: boolean } = {},
 ): Thread<Sent, Received> {
-  return isDeno ? spawnWebWorker(url, name, onFailure) : spawnNodeThread(url, name, onFailure);
+  return isDeno ? spawnWebWorker(url, name, onFailure) : nodeThread(startNodeWorker(url, name, isConfined), onFailure);
 }
 
 function spawnWebWorker<Sent, Received>(
@@ -72,15 +78,21 @@ function spawnWebWorker<Sent, Received>(
   };
 }
 
-function spawnNodeThread<Sent, Received>(
-  url: string,
-  name: string,
-  onFailure: (error: Error) => void,
-): Thread<Sent, Received> {
-  // Some of the application's flags, such as `--input-type`, are invalid in a worker.
-  const execArgv = process.execArgv.filter((flag) => flag === "--enable-source-maps");
+function startNodeWorker(url: string, name: string, isConfined: boolean): NodeWorker {
+  const { NODE_OPTIONS = "", ...env } = process.env;
+  const flags = threadFlags(NODE_OPTIONS, process.execArgv, isConfined);
   const threads = builtin("node:worker_threads");
-  const worker = new threads.Worker(new URL(url), { name, execArgv });
+  const start = (execArgv: string[]): NodeWorker => new threads.Worker(new URL(url), { name, env, execArgv });
+  try {
+    return start(flags);
+  } catch (error) {
+    if (codeOf(error) !== "ERR_WORKER_INVALID_EXEC_ARGV") throw error;
+    // In older versions of Node, this flag holds for the whole process.
+    return start(flags.filter((flag) => !/use.system.ca$/u.test(flag)));
+  }
+}
+
+function nodeThread<Sent, Received>(worker: NodeWorker, onFailure: (error: Error) => void): Thread<Sent, Received> {
   let over = false;
   const fail = (error: Error): void => {
     if (over) return;

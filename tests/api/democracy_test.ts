@@ -3,6 +3,7 @@ import { createSocket } from "node:dgram";
 import { AddressInUseError, BindError, ClosedError, Democracy, WorkerError } from "../../mod.ts";
 import defaultExport from "../../mod.ts";
 import type { Options } from "../../mod.ts";
+import { schedule } from "../../src/jobs/mod.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { QUICK, quiet } from "../support/harness/members.ts";
 import { sleep, until } from "../support/harness/waiting.ts";
@@ -156,6 +157,28 @@ test("a missing worker causes a WorkerError", async () => {
   const error = await assertRejects(() => democracy.ready, WorkerError, "no_such_worker.ts");
   const remedy = `"workerUrl" must point to a module that contains 'import "@polis/democracy/worker";'`;
   assertEquals(error.message.includes(remedy), true, `the error should name a remedy: ${error.message}`);
+});
+
+test("a worker's death reaches the onError of each schedule, unlike a stop or a close", async () => {
+  await using mortal = single({ workerUrl: new URL("../end_to_end/mortal_worker.ts", import.meta.url) });
+  const closed = single();
+  const heard: unknown[] = [];
+  const store = { read: () => Promise.resolve(undefined), swap: () => Promise.resolve(true) };
+  const declare = (member: Democracy, name: string) =>
+    schedule(member, name, "0 0 1 1 *", () => {}, {
+      store,
+      onError(error, at) {
+        heard.push([name, String(error).split(": ", 2).join(": "), at instanceof Date]);
+        throw new Error("This must not keep the news from the others");
+      },
+    });
+  for (const name of ["first", "second"]) declare(mortal, name);
+  declare(closed, "closed");
+  await Promise.all([mortal.ready, declare(mortal, "stopped").stop(), closed.close()]);
+  const channel = new BroadcastChannel("mortal worker");
+  channel.postMessage("die");
+  await until("a schedule has heard", () => heard.length > 0).finally(() => channel.close());
+  assertEquals(heard, ["first", "second"].map((name) => [name, "WorkerError: The worker has died", true]));
 });
 
 test("a worker that dies takes the lead with it, and is reported", async () => {

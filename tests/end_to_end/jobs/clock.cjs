@@ -1,4 +1,4 @@
-// Shifts the wall clock. Node loads it in every thread of a process, through NODE_OPTIONS.
+// Shifts the wall clock. Both threads of a process load it first.
 const { appendFileSync } = require("node:fs");
 const process = require("node:process");
 

@@ -40,6 +40,7 @@ const democracy = new Democracy({
   ...options,
   ...hasWitness && { witness: store },
   id: name,
+  workerUrl: new URL("./worker.mjs", import.meta.url),
   signals: ["SIGTERM"],
   logger: { debug() {}, info() {}, warn, error: warn },
 });

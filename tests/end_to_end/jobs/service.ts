@@ -44,7 +44,7 @@ export async function installService(): Promise<string> {
   const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./jobs": "./src/jobs/mod.ts" };
   await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
   await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
-  for (const file of ["member.mjs", "clock.cjs"]) {
+  for (const file of ["member.mjs", "worker.mjs", "clock.cjs"]) {
     await Deno.copyFile(`${ROOT}/tests/end_to_end/jobs/${file}`, `${folder}/${file}`);
   }
   return folder;
@@ -94,7 +94,6 @@ export class Service implements AsyncDisposable {
     const options = { ...addresses, cluster: JOBS_CLUSTER, timeout: VOTE_LENGTH };
     const { hasWitness, release } = this;
     const settings = { name, offset, options, hasWitness, release, log: this.log.path, server: this.server.url };
-    // The library does not pass `execArgv` on to its worker, which needs the same clock.
     const env = { ...process.env, SETTINGS: JSON.stringify(settings), NODE_OPTIONS: "--require ./clock.cjs" };
     const child = spawn("node", ["member.mjs"], { cwd: this.#installed, env, stdio: ["ignore", "ignore", "pipe"] });
     child.stderr.on("data", (chunk) => this.log.output += chunk);

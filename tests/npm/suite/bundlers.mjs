@@ -124,7 +124,7 @@ describe("bundlers", () => {
     await writeFile(join(folder, "democracy-worker.mjs"), "throw new Error('the worker in the file')");
     const failed = await run(process.execPath, [join(folder, "app.mjs")], folder).catch((error) => error);
     assert.match(failed.stderr, /the worker in the file/);
-    assert.match(failed.stderr, /import "@polis\/democracy\/worker";/);
+    assert.doesNotMatch(/^WorkerError: .*/m.exec(failed.stderr)[0], /bundler/);
   });
 
   for (const [format, extension] of [["es", "mjs"], ["cjs", "cjs"]]) {

@@ -1,0 +1,54 @@
+/**
+ * Explains why a worker could not start, or has died.
+ *
+ * @module
+ */
+
+import { codeOf } from "../base/error_code.ts";
+import { PermissionError, WorkerError } from "../base/errors.ts";
+import { missingNodeFlag } from "../base/permission.ts";
+
+/** What is known of a worker that has failed. */
+export interface FailedWorker {
+  /** Undefined if not even that could be found. */
+  readonly url: string | undefined;
+  /** Whether the URL is the option `workerUrl`. */
+  readonly isGiven: boolean;
+  readonly hasStarted: boolean;
+}
+
+const WORKER_IMPORT = `'import "@polis/democracy/worker";'`;
+/** As Node, Deno and Bun say it. */
+const NOT_FOUND = /Cannot find (?:module|package)|Module ?not ?found/iu;
+/** Longer URLs are truncated in messages, because a URL may contain the whole worker. */
+const LONGEST_URL = 200;
+
+/** Returns the error for the application. */
+export function explainWorkerFailure(cause: Error, { url, isGiven, hasStarted }: FailedWorker): Error {
+  const { message } = cause;
+  if (hasStarted) {
+    const outcome = "this member and its jobs have ended, so restart the process";
+    return new WorkerError(`The worker has died: ${message}; ${outcome}`, { cause });
+  }
+  const name = url === undefined
+    ? "the worker"
+    : `the worker ${url.length > LONGEST_URL ? `${url.slice(0, 40)}...` : url}`;
+  const denied = (runtime: string, flag: string): Error =>
+    new PermissionError(
+      `Cannot start ${name}: ${runtime} has no permission for it; run with ${flag}, or with isolation: "none"`,
+      { cause },
+    );
+  const flag = missingNodeFlag(cause);
+  if (flag !== undefined) return denied("Node", flag);
+  if (cause.name === "NotCapable" || /Requires (?:read|net|import) access/u.test(message)) {
+    return denied("Deno", url?.startsWith("file:") ? "--allow-read" : "--allow-net");
+  }
+  // A bundler may also have replaced the module's URL with a web address.
+  const isMissing = url === undefined || NOT_FOUND.test(message) || codeOf(cause)?.startsWith("ERR_INVALID_URL");
+  const remedy = isGiven
+    ? `"workerUrl" must point to a module that contains ${WORKER_IMPORT}, in a form that this runtime can load; or`
+    : isMissing
+    ? `if a bundler left it out, build ${WORKER_IMPORT} as a module of its own, and give its URL as "workerUrl"; or`
+    : "to do without a worker,";
+  return new WorkerError(`Cannot run ${name}: ${message}; ${remedy} use isolation: "none"`, { cause });
+}
