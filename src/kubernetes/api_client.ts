@@ -16,6 +16,7 @@ import type { PeerCertificate } from "node:tls";
 import { onAbort } from "../base/abort.ts";
 import { systemNames } from "../transport/names.ts";
 import { describe, DiscoveryError } from "../base/errors.ts";
+import { isDeniedByNode } from "../base/permission.ts";
 import { errorOfAnswer } from "./api_error.ts";
 import { type Environment, environment } from "./environment.ts";
 import { type JsonObject, parseObject } from "./json.ts";
@@ -178,6 +179,9 @@ export class ApiClient {
     try {
       return await readFile(path, "utf8");
     } catch (error) {
+      if (isDeniedByNode(error)) {
+        throw new DiscoveryError(`Cannot read ${path}: Node needs --allow-fs-read=${this.#folder}`, { cause: error });
+      }
       throw new DiscoveryError(
         `Cannot read ${path}, which every pod has unless its manifest says "automountServiceAccountToken: false"`,
         { cause: error },
