@@ -19,7 +19,7 @@ export interface FailedWorker {
 
 const WORKER_IMPORT = `'import "@polis/democracy/worker";'`;
 /** As Node, Deno and Bun say it. */
-const NOT_FOUND = /Cannot find (?:module|package)|Module ?not ?found/iu;
+const MISSING_MODULE = /Cannot find (?:module|package)|Module ?not ?found/iu;
 /** Longer URLs are truncated in messages, because a URL may contain the whole worker. */
 const LONGEST_URL = 200;
 
@@ -33,18 +33,18 @@ export function explainWorkerFailure(cause: Error, { url, isGiven, hasStarted }:
   const name = url === undefined
     ? "the worker"
     : `the worker ${url.length > LONGEST_URL ? `${url.slice(0, 40)}...` : url}`;
-  const denied = (runtime: string, flag: string): Error =>
+  const denied = (flag: string): Error =>
     new PermissionError(
-      `Cannot start ${name}: ${runtime} has no permission for it; run with ${flag}, or with isolation: "none"`,
+      `Cannot start ${name}: the runtime has no permission for it; run with ${flag}, or with isolation: "none"`,
       { cause },
     );
   const flag = missingNodeFlag(cause);
-  if (flag !== undefined) return denied("Node", flag);
+  if (flag !== undefined) return denied(flag);
   if (cause.name === "NotCapable" || /Requires (?:read|net|import) access/u.test(message)) {
-    return denied("Deno", url?.startsWith("file:") ? "--allow-read" : "--allow-net");
+    return denied(url?.startsWith("file:") ? "--allow-read" : "--allow-net");
   }
   // A bundler may also have replaced the module's URL with a web address.
-  const isMissing = url === undefined || NOT_FOUND.test(message) || codeOf(cause)?.startsWith("ERR_INVALID_URL");
+  const isMissing = url === undefined || MISSING_MODULE.test(message) || codeOf(cause)?.startsWith("ERR_INVALID_URL");
   const remedy = isGiven
     ? `"workerUrl" must point to a module that contains ${WORKER_IMPORT}, in a form that this runtime can load; or`
     : isMissing

@@ -10,6 +10,7 @@ import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
+import { missingNodeFlag } from "../base/permission.ts";
 import { cleaned } from "../base/typed_text.ts";
 
 /** Returns the path without quotes and white space around it, unless a file really has that name. */
@@ -29,7 +30,9 @@ export function textOfFile(path: string, what: string): string {
   try {
     read = readAtMost(path, BOUNDS.maxSettingsFileBytes);
   } catch (error) {
-    throw new TypeError(`${failed}: ${codeOf(error) ?? error}`, { cause: error });
+    const flag = missingNodeFlag(error);
+    const reason = flag === undefined ? codeOf(error) ?? error : `Node needs ${flag} for it`;
+    throw new TypeError(`${failed}: ${reason}`, { cause: error });
   }
   if (read === undefined) {
     throw new TypeError(

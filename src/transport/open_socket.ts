@@ -10,6 +10,7 @@ import { parseAddress } from "../base/address.ts";
 import { builtin } from "../base/builtin.ts";
 import { sleep } from "../base/waits.ts";
 import { AddressInUseError, BindError, PermissionError } from "../base/errors.ts";
+import { isDeniedByNode } from "../base/permission.ts";
 import { isOffline, localHosts } from "./interfaces.ts";
 
 const SYSTEM_BUFFER_BYTES = 1_048_576;
@@ -93,6 +94,9 @@ function explain(error: unknown, source: string): Error {
         "and the addresses of all peers",
       options,
     );
+  }
+  if (isDeniedByNode(error)) {
+    return new PermissionError(`Cannot bind ${source}: Node has no permission for it; run with --allow-net`, options);
   }
   if (code === "EADDRINUSE") {
     return new AddressInUseError(

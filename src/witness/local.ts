@@ -31,7 +31,7 @@ export interface LocalOptions {
 /**
  * Returns the options with which one user's processes on this machine elect a leader. They need no address, port, size
  * or server. If the directory cannot be used, `ready` rejects with a `WitnessError`, or with a `PermissionError` if
- * Deno withholds a permission.
+ * the runtime withholds a permission.
  *
  * @param name The cluster's name, at most 128 bytes.
  * @param options Where the record is kept.

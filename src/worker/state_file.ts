@@ -11,6 +11,7 @@ import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
 import type { SavedState, Storage } from "../core/saved_state.ts";
 import { describe, PermissionError, StateError } from "../base/errors.ts";
+import { isDeniedByNode } from "../base/permission.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Settings } from "../options/settings.ts";
 import { crc32 } from "../wire/checksum.ts";
@@ -56,7 +57,7 @@ export class StateFile implements Storage {
    * On a full disk, the first save that succeeds takes the file over.
    *
    * @throws {StateError} If the file is damaged or too large, belongs to another member, or cannot be read or written.
-   * @throws {PermissionError} If Deno lacks a permission.
+   * @throws {PermissionError} If the runtime lacks a permission.
    */
   constructor(path: string, owner: StateOwner) {
     this.path = path;
@@ -139,6 +140,12 @@ export class StateFile implements Storage {
     if (cause instanceof Error && cause.name === "NotCapable") {
       const remedy = `run Deno with --allow-read and --allow-write for ${folder}`;
       return new PermissionError(`Cannot use the state file ${this.path}: ${remedy}`);
+    }
+    if (isDeniedByNode(cause)) {
+      return new PermissionError(
+        `Cannot use the state file ${this.path}: it needs fsync, which Node's permission model forbids in this thread; ` +
+          'give --permission and --allow-worker on the command line, not in NODE_OPTIONS, and use isolation: "worker"',
+      );
     }
     return this.#error(`${messageOf(cause)}; "state" must name a file in a directory that exists and is writable`);
   }

@@ -11,6 +11,9 @@ await testRuntimes([node], folder);
 await installInto(`${folder}/commonjs`, [TARBALL, "jest@30", "jest29@npm:jest@29", "kubernetes-models@4"], "commonjs");
 for (const file of ["endings_deno.mjs", "types.mjs", "commonjs.mjs", "image.mjs"]) testFile(node, folder, file);
 
+await installInto(`${folder}/yarn`, ["@yarnpkg/cli-dist@4"]);
+testFile(node, folder, "yarn.mjs");
+
 Deno.test("publint and attw find nothing", async () => {
   const cwd = `${folder}/lint`;
   await installInto(cwd, ["publint@^0.3", "@arethetypeswrong/cli@^0.18"]);

@@ -29,6 +29,7 @@ const SUITE = [
   "witness.mjs",
   "readme.mjs",
   "threads.mjs",
+  "flags.mjs",
   "examples.mjs",
 ];
 

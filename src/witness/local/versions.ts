@@ -16,7 +16,16 @@ import { link, open, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { codeOf } from "../../base/error_code.ts";
 import { WitnessError } from "../../base/errors.ts";
-import { namesIn, PRIVATE_FILE, remove, syncFolder, touch, unlessMissing } from "../proofs/files.ts";
+import {
+  namesIn,
+  PRIVATE_FILE,
+  remove,
+  syncFolder,
+  syncIfAllowed,
+  touch,
+  unlessMissing,
+  writeThrough,
+} from "../proofs/files.ts";
 
 const VERSION_NAME = /^record\.([1-9]\d{0,14})$/u;
 const DRAFT_PREFIX = "draft.";
@@ -46,11 +55,12 @@ export async function swapText(
   while (await readText(folder, signal) === expected) {
     const draft = join(folder, DRAFT_PREFIX + randomUUID());
     try {
-      await writeDraft(draft, next);
+      const maySync = await writeDraft(draft, next);
+      if (!maySync) await writeThrough(draft, next);
       const { version, text } = await findLatest(folder, signal);
       if (text !== expected) return false;
       if (!await linkOnce(draft, pathOf(folder, version + 1))) continue;
-      await syncFolder(folder);
+      await (maySync ? syncFolder(folder) : writeThrough(draft, next));
       // The text is stored, and the next writer prunes what is left.
       await prune(folder, version + 1).catch(() => {});
       return true;
@@ -92,11 +102,12 @@ async function findLatest(folder: string, signal: AbortSignal): Promise<Latest> 
   );
 }
 
-async function writeDraft(path: string, text: string): Promise<void> {
+/** Returns whether it could use fsync. */
+async function writeDraft(path: string, text: string): Promise<boolean> {
   const handle = await open(path, "wx", PRIVATE_FILE);
   try {
     await handle.writeFile(text);
-    await handle.sync();
+    return await syncIfAllowed(handle);
   } finally {
     await handle.close();
   }

@@ -4,9 +4,12 @@
  * @module
  */
 
-import { open, readdir, unlink, writeFile } from "node:fs/promises";
+import { constants, fsync } from "node:fs";
+import { type FileHandle, open, readdir, unlink, writeFile } from "node:fs/promises";
 import process from "node:process";
+import { promisify } from "node:util";
 import { codeOf } from "../../base/error_code.ts";
+import { isDeniedByNode } from "../../base/permission.ts";
 
 /** The record holds the cluster's key. */
 export const PRIVATE_FILE = 0o600;
@@ -36,12 +39,32 @@ export function remove(path: string): Promise<void> {
   return unlessMissing(unlink(path));
 }
 
-/** Makes a folder's list of names durable. Windows cannot open a folder. */
+/** Calls fsync. Returns false if Node's permission model forbids that. */
+export async function syncIfAllowed(handle: FileHandle): Promise<boolean> {
+  try {
+    // The handles of Yarn's Plug'n'Play throw at `sync`.
+    await ("pnp" in process.versions ? promisify(fsync)(handle.fd) : handle.sync());
+    return true;
+  } catch (error) {
+    if (isDeniedByNode(error)) return false;
+    throw error;
+  }
+}
+
+/**
+ * Makes a file durable without fsync, by writing the text that it already has with O_SYNC. A file system with a journal
+ * commits the file's latest link with that. Does nothing if another process has removed the file.
+ */
+export function writeThrough(path: string, text: string): Promise<void> {
+  return unlessMissing(writeFile(path, text, { flag: constants.O_WRONLY | constants.O_SYNC }));
+}
+
+/** Makes a folder's list of names durable, if that is allowed. Windows cannot open a folder. */
 export async function syncFolder(path: string): Promise<void> {
   if (process.platform === "win32") return;
   const handle = await open(path, "r");
   try {
-    await handle.sync();
+    await syncIfAllowed(handle);
   } finally {
     await handle.close();
   }

@@ -11,6 +11,7 @@ import process from "node:process";
 import { codeOf } from "../../base/error_code.ts";
 import { PermissionError, WitnessError } from "../../base/errors.ts";
 import { JOIN } from "../../base/checks.ts";
+import { missingNodeFlag } from "../../base/permission.ts";
 import { cleaned } from "../../base/typed_text.ts";
 import { syncFolder, unlessMissing } from "./files.ts";
 import { digestOf } from "./machine.ts";
@@ -32,15 +33,21 @@ export function checkDirectory(value: unknown): string | undefined {
   return IN_HOME.test(path) ? path : resolve(path);
 }
 
-/** Runs `use`, and turns the failures of the file system and of Deno's permissions into this library's errors. */
+/** Runs `use`, and turns the failures of the file system and of permissions into this library's errors. */
 export async function explained<Result>(use: () => Promise<Result>): Promise<Result> {
   try {
     return await use();
   } catch (cause) {
-    const { name, message } = Object(cause);
+    const { name, message, resource } = Object(cause);
     if (name === "NotCapable") {
       const flags = "--allow-read and --allow-write for its directory, and --allow-sys=homedir,uid,hostname";
       throw new PermissionError(`local() needs ${flags}: ${message}`, { cause });
+    }
+    const flag = missingNodeFlag(cause);
+    if (flag !== undefined) {
+      throw new PermissionError(`local() needs ${flag} for its directory: Node denies access to ${resource}`, {
+        cause,
+      });
     }
     if (cause instanceof WitnessError || name === "AbortError" || codeOf(cause) === undefined) throw cause;
     throw new WitnessError(`local() cannot use its directory: ${message}. Repair it, or set "directory"`, { cause });

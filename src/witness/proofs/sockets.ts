@@ -90,6 +90,11 @@ async function withAddress<Result>(
   if (!isGranted({ name: "read" }) || !isGranted({ name: "write" })) {
     throw new Error("Deno needs --allow-read and --allow-write without a list for so long a directory");
   }
+  if (["fs.read", "fs.write"].some((scope) => process.permission?.has(scope) === false)) {
+    throw new Error(
+      `Node needs --allow-fs-read=${DESCRIPTOR_LINKS} for so long a directory, or all files outside Linux`,
+    );
+  }
   // TMPDIR may be long itself.
   const temporary = await mkdtemp("/tmp/democracy-");
   const shortcut = join(temporary, "to");
