@@ -135,6 +135,36 @@ Deno.test("a store that has gone back is repaired with a new lineage", async () 
   assertEquals(await scene.sizes(), [3]);
 });
 
+Deno.test("voters that hear each other outwait a leader whose election the store has lost", async () => {
+  const [short, long] = [15_000, 120_000];
+  await using scene = fleet({ discovery: false, adaptiveOutage: true, interval: 500, timeout: 2500 });
+  let served = "both";
+  const start = (side, source) =>
+    scene.start({ source, witness: scene.through(() => [side, "both"].includes(served)) });
+  const outages = async () => (await scene.record()).sets.map(({ outage }) => outage);
+  const near = [1, 2].map((port) => start("near", `10.0.0.1:${port}`));
+  await scene.until(scene.leader);
+  const standby = await scene.text();
+  near.push(start("near", "10.0.0.1:3"));
+  await scene.run(short);
+  const far = [2, 3].map((host) => start("far", `10.0.0.${host}:1`));
+  scene.network.partition(far);
+  await scene.run(long);
+  assertEquals([await scene.sizes(), await outages()], [[3], [short]]);
+
+  served = "far";
+  await scene.until(() => far.includes(scene.leader()));
+  await scene.run(short);
+  assertEquals(await outages(), [long]);
+
+  served = "near";
+  await scene.store(standby);
+  await scene.run(long / 2);
+  assert(far.includes(scene.leader()));
+  assertEquals(near.map((member) => member.quorum().witness.waitsFor), ["blank", "blank", "blank"]);
+  await scene.until(() => near.includes(scene.leader()), long / 2 + short);
+});
+
 Deno.test("the record has a key only where it is the only discovery, and the key survives a deletion", async () => {
   for (const options of [{}, { discovery: false, secret: "sixteen bytes or more" }]) {
     await using scene = await settled(2, options);
