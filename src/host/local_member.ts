@@ -173,7 +173,7 @@ export class LocalMember {
   update(options: UpdateOptions): Promise<void> {
     const changes = readUpdate(options, this.settings.maxPacketSize, this.settings.witness !== undefined);
     this.#wantMember("update");
-    for (const advice of adviceOn(changes)) this.#logger.warn(advice);
+    for (const advice of adviceOn({ ...changes, witness: this.settings.witness })) this.#logger.warn(advice);
     const { metadata } = changes;
     this.roster.updateSelf({ ...changes, metadata: metadata === undefined ? undefined : parseMetadata(metadata) });
     const handles = changes.eligible === false ? this.#handles() : [];

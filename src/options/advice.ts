@@ -18,6 +18,7 @@ interface Advised {
   readonly maxPacketSize?: number;
   readonly cluster?: string;
   readonly id?: string;
+  readonly witness?: { readonly isOnlyDiscovery: boolean };
 }
 
 /** Returns warnings about the options. They never include a secret. */
@@ -41,7 +42,9 @@ export function adviceOn(given: Advised): readonly string[] {
   }
   if (secrets.includes(null)) {
     advice.push(
-      '"secret" still accepts unsealed datagrams, so it keeps nobody out; remove that entry once all members seal',
+      given.witness?.isOnlyDiscovery
+        ? `"secret" still accepts the key in the witness's record; remove that entry once all members seal with a secret`
+        : '"secret" still accepts unsealed datagrams, so it keeps nobody out; remove that entry once all members seal',
     );
   }
   return advice;

@@ -145,8 +145,8 @@ export interface Options {
   cluster?: string;
   /**
    * Encrypts and authenticates every datagram. For rotation, give up to 8 secrets: the first encrypts, and all can
-   * decrypt. A secret under 16 bytes causes a warning. In a list, `null` stands for unencrypted datagrams, which lets
-   * you roll out a first secret.
+   * decrypt. A secret under 16 bytes causes a warning. In a list, `null` lets you roll out a first secret. It stands for
+   * the key in the record if there is a `witness` and no `peers`, and otherwise for unencrypted datagrams.
    *
    * @default No encryption
    */

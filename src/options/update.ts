@@ -23,7 +23,7 @@ export interface UpdateOptions {
   readonly metadata?: Metadata | null;
   /**
    * Replaces the secrets of this member only. The first encrypts, and all can decrypt. `null` in a list stands for
-   * unsealed datagrams.
+   * the key in the record if there is a `witness` and no `peers`, and otherwise for unsealed datagrams.
    */
   readonly secret?: string | readonly (string | null)[];
 }

@@ -12,8 +12,6 @@ import { JOIN } from "../base/checks.ts";
 
 /** What the worker needs to know about the witness. */
 export interface WitnessSettings extends WitnessConfig {
-  /** Whether datagrams are sealed with the key in the record, because there are neither `peers` nor a `secret`. */
-  readonly sharesKey: boolean;
   /** Whether the members find each other only through the record, and so must show that they use the same store. */
   readonly isOnlyDiscovery: boolean;
   /** Whether the member chooses its own address, and so takes a free port if the usual one is in use. */
@@ -82,7 +80,6 @@ export function readWitnessSettings(
     founding: foundingOf(given, patient === true),
     machine: named === undefined ? undefined : JOIN.text("witness.machine", named, BOUNDS.maxMachineBytes),
     place: place === undefined ? undefined : JOIN.text("witness.place", place, BOUNDS.maxNameBytes),
-    sharesKey: given.peers === undefined && given.secret === undefined,
     isOnlyDiscovery: given.peers === undefined,
     choosesSource: choosesSource(given),
   };

@@ -20,7 +20,7 @@ const DELETE = "Stop all members, delete the record, and start them again";
 /** What a witness stores. */
 export interface Stored {
   readonly record: WitnessRecord;
-  /** Seals the datagrams of members that have neither `peers` nor a `secret`: 64 hex digits. */
+  /** Serves as a secret for members without `peers`: 64 hex digits. */
   readonly key: string | undefined;
 }
 

@@ -6,22 +6,17 @@
 
 import type { Effect } from "../core/effect.ts";
 import type { InputEvent, Ticket } from "../core/input.ts";
-import { isRenewal, isSameRecord, type WitnessRecord } from "../core/message/record.ts";
+import { isSameRecord, type WitnessRecord } from "../core/message/record.ts";
 import type { WitnessCall, WitnessResult } from "../ipc/protocol.ts";
-import type { Settings } from "../options/settings.ts";
 import { formatRecord, parseRecord } from "../wire/record_text.ts";
+import type { Keyring } from "./keyring.ts";
 
 const UNCHANGED = "its swap() returns false, although the record is unchanged";
 
 /** One member's link to its witness. */
 export class WitnessLink {
   readonly #cluster: string;
-  /** Absent unless this member seals with the record's key. */
-  readonly #onKey: ((key: string) => void) | undefined;
-  /** The key that this member drew, for a record that it founds or renews. */
-  readonly #ownKey: string | undefined;
-  /** The last key that was read, or else the one that this member would store. */
-  #key: string | undefined;
+  readonly #keyring: Keyring;
   /** The last record that was read, with its exact text. */
   #last: { readonly record: WitnessRecord; readonly text: string } | undefined;
   /** The text that the newest write replaces. */
@@ -34,24 +29,23 @@ export class WitnessLink {
   #readError: string | undefined;
   #writeError: string | undefined;
 
-  /** If this member seals with the record's key, `onKey` gets every new one that it finds there. `onLost` is called once for each lineage that the witness loses. */
-  constructor({ cluster, witness, secrets }: Settings, onKey: (key: string) => void, onLost: () => void) {
+  /** `onLost` is called once for each lineage that the witness loses. */
+  constructor(cluster: string, keyring: Keyring, onLost: () => void) {
     this.#onLost = onLost;
     this.#cluster = cluster;
-    this.#key = this.#ownKey = witness?.sharesKey ? secrets[0]! : undefined;
-    this.#onKey = witness?.sharesKey ? onKey : undefined;
+    this.#keyring = keyring;
   }
 
   /** Why the last read or the last write has failed. */
   get error(): string | undefined {
     const error = this.#readError ?? this.#writeError;
     // Some clients quote a query's parameters, and this text goes to logs and pages.
-    return this.#key === undefined ? error : error?.replaceAll(this.#key, "(hidden)");
+    return error && this.#keyring.redact(error);
   }
 
-  /** Whether this member seals with the record's key, and the witness has not answered yet. */
+  /** Whether this member uses the record's key, and the witness has not answered yet. */
   get awaitsKey(): boolean {
-    return this.#onKey !== undefined && !this.#hasAnswered;
+    return this.#keyring.sharesKey && !this.#hasAnswered;
   }
 
   /** Whether a text is of the lineage that was last read. */
@@ -68,18 +62,15 @@ export class WitnessLink {
     this.#writeError = undefined;
   }
 
-  /**
-   * Returns the call that carries out an effect. Every write keeps the key, also one that replaces a lost record. Only
-   * a renewal has another.
-   */
+  /** Returns the call that carries out an effect. */
   callFor({ ticket, swap }: Extract<Effect, { kind: "witness" }>): WitnessCall {
     if (swap === undefined) return { ticket };
-    const key = this.#key;
+    const key = this.#keyring.stored;
     const textOf = (record: WitnessRecord): string =>
       isSameRecord(record, this.#last?.record) ? this.#last!.text : formatRecord({ record, key });
     const expected = swap.base === null ? undefined : textOf(swap.base);
     this.#expected = expected;
-    const next = formatRecord({ record: swap.next, key: isRenewal(swap.base, swap.next) ? this.#ownKey : key });
+    const next = formatRecord({ record: swap.next, key: this.#keyring.keyFor(swap.base, swap.next) });
     return { ticket, swap: { expected, next } };
   }
 
@@ -121,8 +112,7 @@ export class WitnessLink {
     const last = this.#last;
     if (text === last?.text) return last.record;
     const { record, key } = parseRecord(text, this.#cluster);
-    if (key !== undefined && key !== this.#key) this.#onKey?.(key);
-    this.#key = key ?? this.#key;
+    if (key !== undefined) this.#keyring.takeStored(key);
     this.#last = { record, text };
     return record;
   }

@@ -114,7 +114,7 @@ Deno.test("a pod with a witness needs no size with any discovery, and passes on 
     const { witness } = resolveOptions(memberOf(variables, { discovery })).settings;
     assertEquals([witness.place, witness.outage, witness.founding], [UID, 60_000, "patient"]);
     const plain = resolveOptions(memberOf({}, { witness: true, discovery })).settings.witness;
-    assertEquals([plain.place, plain.founding, plain.sharesKey], [undefined, "when-heard", false]);
+    assertEquals([plain.place, plain.founding, plain.isOnlyDiscovery], [undefined, "when-heard", false]);
   }
 });
 

@@ -26,10 +26,10 @@ Deno.test("a witness makes SIGTERM and SIGINT close the member, unless signals a
   ]);
 });
 
-Deno.test("the record has the key only if there are neither peers nor a secret", () => {
+Deno.test("the record is the only discovery if there are no peers, whatever the secret", () => {
   const alone = { peers: undefined, cluster: "billing" };
-  const sharing = [{}, alone, { ...alone, secret: "s" }].map((options) => resolve(options).settings.witness.sharesKey);
-  assertEquals(sharing, [false, true, false]);
+  const settings = [{}, alone, { ...alone, secret: "s" }].map((options) => resolve(options).settings.witness);
+  assertEquals(settings.map(({ isOnlyDiscovery }) => isOnlyDiscovery), [false, true, true]);
 });
 
 Deno.test("with a witness, a list of any length needs no voters", () => {

@@ -63,7 +63,7 @@ export const DROP_TEXTS: Readonly<DropTable> = {
   },
 };
 
-/** Replaces the texts of "bad-seal" if this member has no "secret", and seals with the key in the witness's record. */
+/** Replaces the texts of "bad-seal" if this member uses the key in the witness's record. */
 export const OTHER_KEY =
   "it does not have the key that this member took from the witness's record: it has not read that " +
   'record yet, uses another store, or sets a "secret"';

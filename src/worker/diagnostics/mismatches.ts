@@ -12,7 +12,7 @@ import { DROP_TEXTS, OTHER_KEY } from "./drop_texts.ts";
 export interface OwnSettings {
   readonly cluster: string;
   readonly timeout: number;
-  readonly witness?: { readonly sharesKey: boolean };
+  readonly keyring?: { readonly sharesKey: boolean };
 }
 
 /** A warning about the configuration of this member and another one. */
@@ -67,8 +67,8 @@ export function noticeText(notice: Notice, source: string, own: OwnSettings): st
 }
 
 /** Explains why the sender of a notice ignores this member. */
-export function refusalText(notice: Notice, { cluster, witness }: OwnSettings): string {
-  if (notice.reason === "bad-seal" && witness?.sharesKey) return OTHER_KEY;
+export function refusalText(notice: Notice, { cluster, keyring }: OwnSettings): string {
+  if (notice.reason === "bad-seal" && keyring?.sharesKey) return OTHER_KEY;
   return DROP_TEXTS[notice.reason].notice(notice, cluster);
 }
 

@@ -48,7 +48,7 @@ export class Warnings {
 
   /** Records a dropped datagram. `context` is called only if a warning is emitted. */
   dropped(reason: DropReason, source: string | undefined, context: () => DropContext, now: number): void {
-    const otherKey = reason === "bad-seal" && this.#own.witness?.sharesKey ? OTHER_KEY : undefined;
+    const otherKey = reason === "bad-seal" && this.#own.keyring?.sharesKey ? OTHER_KEY : undefined;
     this.#ignored.dropped(reason, source, now, otherKey);
     if (!hasHint(reason) || !this.#problems.isNews(`${reason} ${source ?? ""}`, now)) return;
     const hint = otherKey === undefined
