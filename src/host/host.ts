@@ -18,7 +18,7 @@ import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import { Stamp } from "../ipc/stamp.ts";
 import type { Settings } from "../options/settings.ts";
 import { Backlog } from "../ipc/backlog.ts";
-import { drawEntropy, drawKey } from "../ipc/entropy.ts";
+import { drawEntropy } from "../ipc/entropy.ts";
 import { startLocal, workerEntry } from "../worker/entry.ts";
 import { Latch } from "../ipc/latch.ts";
 import { type Attach, attachOf, type Platform } from "./seams.ts";
@@ -150,8 +150,7 @@ export class Host {
     this.#isStarted = true;
     this.post({
       type: "start",
-      // Until the record has a key, this member seals with the one that it would store there.
-      settings: settings.witness?.sharesKey ? { ...settings, secrets: [drawKey()] } : settings,
+      settings,
       entropy: drawEntropy(),
       stamp: this.#lastRun.buffer,
       stampPeriod: this.#stampPeriod,

@@ -38,6 +38,7 @@ import { Messenger } from "./messaging/messenger.ts";
 import { Latch } from "../ipc/latch.ts";
 import type { Port } from "../ipc/port.ts";
 import { Inbox } from "./inbox.ts";
+import { Keyring } from "./keyring.ts";
 import { Leads } from "./leads.ts";
 import { NoticeSender } from "./notice_sender.ts";
 import type { PreparedLeave } from "../ipc/prepared_leave.ts";
@@ -75,6 +76,7 @@ export class Loop {
   readonly #offset: ClockOffset;
   readonly #boot: Boot;
   readonly #member: MemberState;
+  readonly #keyring: Keyring;
   readonly #wire: Wire;
   readonly #saver: Saver;
   readonly #messenger: Messenger;
@@ -111,9 +113,12 @@ export class Loop {
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
     const ages = { blocked: (start.stampPeriod ?? 0) + settings.interval, stalled: settings.stallTimeout };
     this.#stalls = watched ? new StallWatch(new Stamp(start.stamp), this.#offset, clock, ages) : undefined;
-    this.#wire = createWire({ ...settings, boot: this.#boot, hasWitness: settings.witness !== undefined });
+    const { key, ...entropy } = start.entropy;
+    this.#keyring = new Keyring(settings, key, (secrets) => this.#wire.rekey(secrets));
+    const keyed = { ...settings, secrets: this.#keyring.secrets };
+    this.#wire = createWire({ ...keyed, boot: this.#boot, hasWitness: settings.witness !== undefined });
     const storage = openStateFile(settings, address, this.#boot);
-    const config = memberConfig(settings, { ...start.entropy, address, storage }, this.#wire, clock);
+    const config = memberConfig(keyed, { ...entropy, address, storage }, this.#wire, clock);
     this.#member = createMember(config, { now, wall: clock.wall() });
     this.#saver = new Saver(this.#member, storage, (text) => port.post({ type: "warning", text }));
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
@@ -123,14 +128,14 @@ export class Loop {
       deliver: (from, message) => port.post({ type: "message", from, ...message }, transferOf(message)),
       drop: (reason, count) => this.#inbox.drop(reason, count),
     });
-    this.#warnings = new Warnings(settings, now, (report) => port.post(report));
-    this.#link = new WitnessLink(settings, (key) => this.#wire.rekey([key]), () => this.#warnings.lostRecord());
     this.#route = new WitnessRoute({
       isBlocked: () => this.#stalls?.isBlocked() === true,
       isKnownLineage: (text) => this.#link.isKnownLineage(text),
       post: (call) => port.post(call),
       onAnswer: (answer) => this.obey(answer),
     });
+    this.#warnings = new Warnings({ ...settings, keyring: this.#keyring }, now, (report) => port.post(report));
+    this.#link = new WitnessLink(settings.cluster, this.#keyring, () => this.#warnings.lostRecord());
     this.#inbox = this.#createInbox();
     const gateFor = (election: string | undefined): MintGate =>
       new MintGate(settings.id, (term) => port.post({ type: "mint", term, election }));
@@ -226,8 +231,8 @@ export class Loop {
   }
 
   #update({ request, secrets, ...changes }: Extract<Command, { type: "update" }>): void {
-    if (secrets !== undefined) this.#wire.rekey(secrets);
-    this.#run({ ...changes, kind: "update", ...(secrets && sealingOf(secrets)) });
+    if (secrets !== undefined) this.#keyring.takeSecrets(secrets);
+    this.#run({ ...changes, kind: "update", ...(secrets && sealingOf(this.#keyring.secrets)) });
     this.#port.post({ type: "done", request });
   }
 
