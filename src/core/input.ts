@@ -82,6 +82,16 @@ export interface Ends {
   readonly isAlone: boolean;
 }
 
+/** A command of the application about one election. */
+export type ElectionEvent =
+  /** Gives up leadership. */
+  | ({ readonly kind: "resign" } & Resignation)
+  /** Enters a named election, or hands over and withdraws from it. */
+  | ({ readonly kind: "enter"; readonly election: ElectionName } & Ranking)
+  | { readonly kind: "withdraw"; readonly election: ElectionName }
+  /** Whether the member leads an election only while no other member can. */
+  | { readonly kind: "last-resort"; readonly isLastResort: boolean; readonly election?: ElectionName };
+
 /** An event for the core to process. */
 export type InputEvent =
   /** Time has passed. Due at `wakeAt(state)` at the latest; earlier or extra ticks do no harm. */
@@ -111,19 +121,15 @@ export type InputEvent =
   | { readonly kind: "stale"; readonly isStale: boolean }
   /** The application changes the configuration. */
   | ({ readonly kind: "update" } & ConfigChanges & Kept)
-  /** Gives up leadership. */
-  | ({ readonly kind: "resign" } & Resignation)
+  | ElectionEvent
+  /** These commands share one review of the elections, and their datagrams. */
+  | { readonly kind: "batch"; readonly events: readonly ElectionEvent[] }
   /** The application has a message for the peer with this boot, which has not issued a cookie yet. */
   | { readonly kind: "introduce"; readonly boot: Boot }
   /** The application thread stalled (true) or resumed (false). */
   | { readonly kind: "stall"; readonly stalled: boolean }
   /** An external token has reached `term`, so the next leadership needs a higher term. */
   | { readonly kind: "advance-term"; readonly term: number; readonly election?: ElectionName }
-  /** Enters a named election, or hands over and withdraws from it. */
-  | ({ readonly kind: "enter"; readonly election: ElectionName } & Ranking)
-  | { readonly kind: "withdraw"; readonly election: ElectionName }
-  /** Whether the member leads an election only while no other member can. */
-  | { readonly kind: "last-resort"; readonly isLastResort: boolean; readonly election?: ElectionName }
   /** The member is about to close: it stops standing, and hands over. */
   | ({ readonly kind: "step-down" } & Kept)
   | {

@@ -26,7 +26,7 @@ import { leadIn } from "./election/state.ts";
 import { obstacleTo as findObstacle } from "./election/succession.ts";
 import { fact } from "./fact.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
-import type { Input, Instant, List } from "./input.ts";
+import type { ElectionEvent, Input, Instant, List } from "./input.ts";
 import {
   advance,
   freeGone,
@@ -99,7 +99,7 @@ export function afterSave(self: MemberState, isSaved: boolean): readonly Effect[
   return effects;
 }
 
-function obey(self: MemberState, input: Input): void {
+function obey(self: MemberState, input: Input | ElectionEvent): void {
   const { membership, election } = self;
   switch (input.kind) {
     case "tick":
@@ -128,6 +128,9 @@ function obey(self: MemberState, input: Input): void {
     case "update":
       reconfigure(self, input);
       reviewBoot(self);
+      break;
+    case "batch":
+      for (const event of input.events) obey(self, event);
       break;
     case "resign":
       resign(election, input);

@@ -103,7 +103,7 @@ export class Broadcast {
 
   #post(content: BroadcastChange & BroadcastScope | BroadcastState): void {
     try {
-      this.#channel.postMessage({ ...content, ...this.#sender, at: Date.now() });
+      this.#channel.postMessage({ at: Date.now(), ...content, ...this.#sender });
     } catch {
       // In Deno, posting can fail just after a thread's last channel was closed. That must not stop the election.
     }

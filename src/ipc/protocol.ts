@@ -125,6 +125,15 @@ export type LoopCommand =
   /** Answered by `closed`; see the core's input. */
   | { readonly type: "close"; readonly graceful?: boolean };
 
+/** The commands that an application may give for thousands of elections at once. */
+export type ElectionCommand = Extract<LoopCommand, { type: "enter" | "withdraw" | "resign" | "last-resort" }>;
+
+/** Several of those, all of one type. */
+export interface CommandBatch {
+  readonly type: "batch";
+  readonly commands: readonly ElectionCommand[];
+}
+
 /** From the loop to the application's thread. */
 export type LoopReport =
   /** Several reports, in their order. */

@@ -95,7 +95,7 @@ export class Announcer {
   tell(effect: Told): void {
     const { change, report } = announcementOf(effect.kind, effect, this.#leader()?.token ?? null);
     const election = "election" in effect && effect.election !== undefined ? effect.election : null;
-    this.#broadcast?.tell({ ...change, election });
+    this.#broadcast?.tell(Object.assign(change, { election }));
     this.#post(report);
   }
 

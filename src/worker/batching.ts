@@ -1,24 +1,28 @@
 /**
- * Batches the reports about named elections. A hand-over makes hundreds at once, and each message between threads costs more
- * than the election that it reports.
+ * Batches the commands and reports about named elections. They come by the thousand, and a step of the core, a datagram
+ * or a message between threads costs more than the election that it is about.
  *
  * @module
  */
 
+import { builtin } from "../base/builtin.ts";
+import { LIMITS } from "../base/limits.ts";
 import { soon } from "../base/soon.ts";
 import type { Port } from "../ipc/port.ts";
-import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
+import type { CommandBatch, ElectionCommand, LoopCommand, LoopReport } from "../ipc/protocol.ts";
 
-/** Wraps the worker's port. Reports keep their order, and none waits longer than the current task. */
-export function batching(port: Port<LoopReport, LoopCommand>): Port<LoopReport, LoopCommand> {
+type Handler = (command: LoopCommand | CommandBatch) => void;
+
+/** Wraps the worker's port. Commands and reports keep their order, and no report waits longer than the current task. */
+export function batching(port: Port<LoopReport, LoopCommand>): Port<LoopReport, LoopCommand | CommandBatch> {
   const waiting: LoopReport[] = [];
   const flush = (): void => {
     if (waiting.length > 0) port.post({ type: "batch", reports: waiting.splice(0) });
   };
   return {
-    receive: (handler) => port.receive(handler),
+    receive: (handler) => port.receive(inBatches(handler)),
     post(report, transfer): void {
-      if ("election" in report && report.election !== undefined) {
+      if (isNamed(report) || (report.type === "done" && waiting.length > 0)) {
         if (waiting.push(report) === 1) soon(flush);
         return;
       }
@@ -26,4 +30,31 @@ export function batching(port: Port<LoopReport, LoopCommand>): Port<LoopReport, 
       port.post(report, transfer);
     },
   };
+}
+
+/** Passes on one batch in each turn of the event loop, so that timers and datagrams come in between. */
+function inBatches(handler: Handler): (command: LoopCommand) => void {
+  const waiting: (LoopCommand | { readonly type: "batch"; readonly commands: ElectionCommand[] })[] = [];
+  const next = (): void => {
+    do handler(waiting.shift()!); while (waiting.length > 0 && waiting[0]!.type !== "batch");
+    if (waiting.length > 0) builtin("node:timers").setImmediate(next);
+  };
+  return (command) => {
+    const last = waiting.at(-1);
+    if (!isBatchable(command)) return last === undefined ? handler(command) : void waiting.push(command);
+    if (last === undefined) builtin("node:timers").setImmediate(next);
+    if (
+      last?.type === "batch" && last.commands[0]!.type === command.type && last.commands.length < LIMITS.candidacies
+    ) {
+      last.commands.push(command);
+    } else waiting.push({ type: "batch", commands: [command] });
+  };
+}
+
+function isBatchable(command: LoopCommand): command is ElectionCommand {
+  return isNamed(command) && command.type !== "minted";
+}
+
+function isNamed(message: LoopCommand | LoopReport): boolean {
+  return "election" in message && message.election !== undefined;
 }

@@ -6,16 +6,13 @@
  */
 
 import type { Effect } from "../core/effect.ts";
-import type { InputEvent } from "../core/input.ts";
+import type { ElectionEvent, InputEvent } from "../core/input.ts";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import type { MintGate } from "./mint_gate.ts";
-import type { LoopCommand } from "../ipc/protocol.ts";
+import type { ElectionCommand, LoopCommand } from "../ipc/protocol.ts";
 
 type Lead = Extract<Effect, { kind: "lead" }>;
 type Lease = Extract<Effect, { kind: "lease" }>;
-
-type Enter = Extract<LoopCommand, { type: "enter" }>;
-type LastResort = Extract<LoopCommand, { type: "last-resort" }>;
 
 interface Entry {
   readonly view: LeaseView;
@@ -30,7 +27,7 @@ export class Leads {
 
   readonly #run: (event: InputEvent) => void;
   /** Commands queued until the core has its peers, which must be its first input. */
-  #early: (Enter | LastResort)[] | undefined = [];
+  #early: ElectionCommand[] | undefined = [];
 
   /** `run` passes an event to the core. `makeGate` is undefined unless tokens are minted externally. */
   constructor(
@@ -52,28 +49,20 @@ export class Leads {
   begin(): void {
     const early = this.#early ?? [];
     this.#early = undefined;
-    for (const command of early) command.type === "enter" ? this.enter(command) : this.setLastResort(command);
+    this.apply(early);
   }
 
-  /** Enters an election. */
-  enter(command: Enter): void {
-    if (this.#early !== undefined) return void this.#early.push(command);
-    const { election, view, byWeight, rebalances, isShard } = command;
-    this.#add(election, view);
-    this.#run({ kind: "enter", election, byWeight, rebalances, isShard });
-  }
-
-  /** Sets whether the member leads an election, which may be the default one, only while no other member can. */
-  setLastResort(command: LastResort): void {
-    if (this.#early === undefined) this.#run({ ...command, kind: "last-resort" });
-    else this.#early.push(command);
-  }
-
-  /** Withdraws from an election. */
-  withdraw(election: string): void {
-    if (this.#early === undefined) this.#run({ kind: "withdraw", election });
-    else this.#early = this.#early.filter((command) => command.election !== election);
-    this.#entries.delete(election);
+  /** Passes commands to the core in one step. None may follow a withdrawal from its election. */
+  apply(commands: readonly ElectionCommand[]): void {
+    const withdrawn = new Set(commands.filter(({ type }) => type === "withdraw").map(({ election }) => election));
+    if (this.#early !== undefined) {
+      this.#early.push(...commands.filter(({ type }) => type !== "resign"));
+      if (withdrawn.size > 0) this.#early = this.#early.filter(({ election }) => !withdrawn.has(election));
+    } else if (commands.length > 0) {
+      for (const command of commands) if (command.type === "enter") this.#add(command.election, command.view);
+      this.#run({ kind: "batch", events: commands.map((each) => ({ kind: each.type, ...each }) as ElectionEvent) });
+      for (const election of withdrawn) this.#entries.delete(election);
+    }
   }
 
   /** Returns an election's mint gate, if it has one. */

@@ -43,6 +43,8 @@ import { Leads } from "./leads.ts";
 import { NoticeSender } from "./notice_sender.ts";
 import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import {
+  type CommandBatch,
+  type ElectionCommand,
   type EncodedMessage,
   failure,
   isLatched,
@@ -58,9 +60,9 @@ import { Warnings } from "./diagnostics/warnings.ts";
 import { WitnessLink } from "./witness_link.ts";
 import { WitnessRoute } from "./witness_route.ts";
 
-export type LoopPort = Port<LoopReport, LoopCommand>;
+export type LoopPort = Port<LoopReport, LoopCommand | CommandBatch>;
 export type Start = Extract<LoopCommand, { type: "start" }>;
-export type Command = Exclude<LoopCommand, Start>;
+export type Command = Exclude<LoopCommand, Start> | CommandBatch;
 
 /** One running member. */
 export class Loop {
@@ -174,7 +176,9 @@ export class Loop {
   /** Executes a command from the application thread. */
   obey(command: Command): void {
     if (!this.#over) this.#execute(command);
-    if (isLatched(command)) this.#latch.acknowledge();
+    for (const each of command.type === "batch" ? command.commands : [command]) {
+      if (isLatched(each)) this.#latch.acknowledge();
+    }
   }
 
   #execute(command: Command): void {
@@ -189,15 +193,15 @@ export class Loop {
         return this.#leads.begin();
       case "stale":
         return this.#run({ ...command, kind: "stale" });
-      case "resign":
-        return this.#resign(command);
       case "update":
         return this.#update(command);
       case "enter":
-        return this.#leads.enter(command);
       case "withdraw":
-        this.#leads.withdraw(command.election);
-        return this.#port.post({ type: "done", request: command.request });
+      case "resign":
+      case "last-resort":
+        return this.#changeElections([command]);
+      case "batch":
+        return this.#changeElections(command.commands);
       case "witness":
         return this.#link.take(command, (event) => this.#run(event), (error) => this.fail(error));
       case "nonce":
@@ -216,8 +220,6 @@ export class Loop {
         return this.#messenger.unsubscribe(command.channel);
       case "step-down":
         return this.#run({ kind: "step-down", keep: command.keep });
-      case "last-resort":
-        return this.#leads.setLastResort(command);
       case "close":
         if (this.#hasPeers) this.#run({ kind: "close", graceful: command.graceful });
         else this.#end({ type: "closed" });
@@ -236,13 +238,18 @@ export class Loop {
     this.#port.post({ type: "done", request });
   }
 
-  #resign({ request, isCheck, ...resignation }: Extract<Command, { type: "resign" }>): void {
-    const { to, election } = resignation;
-    const obstacle = to === undefined ? undefined : obstacleTo(this.#member, to, election);
-    if (this.#hasPeers && obstacle === undefined && !isCheck) this.#run({ ...resignation, kind: "resign" });
-    this.#handingOver = true;
-    this.#reviewHandOver();
-    this.#port.post({ type: "done", request, obstacle });
+  #changeElections(commands: readonly ElectionCommand[]): void {
+    const obstacles = commands.map((each) =>
+      each.type === "resign" && each.to !== undefined ? obstacleTo(this.#member, each.to, each.election) : undefined
+    );
+    this.#leads.apply(commands.filter((each, index) => !obstacles[index] && !(each.type === "resign" && each.isCheck)));
+    if (commands.some(isLatched)) {
+      this.#handingOver = true;
+      this.#reviewHandOver();
+    }
+    for (const [index, each] of commands.entries()) {
+      if ("request" in each) this.#port.post({ type: "done", request: each.request, obstacle: obstacles[index] });
+    }
   }
 
   /** Handles an untrusted datagram. */
@@ -250,9 +257,9 @@ export class Loop {
     if (this.#over) return;
     this.#inbox.take(bytes, source);
     if (!this.#hasPeers) return;
-    // The leader's ping makes a heartbeat due at once, and a timer would cost another wake-up.
-    const { now } = this.#inbox.packet;
-    if (wakeAt(this.#member) === now) this.#tick(this.#clock.now() - now);
+    // The leader's ping makes a heartbeat due at once. A timer would cost another wake-up, and wait for a burst to end.
+    const due = wakeAt(this.#member);
+    if (due <= this.#inbox.packet.now) this.#tick(this.#clock.now() - due);
     else this.#schedule();
   }
 
@@ -293,7 +300,7 @@ export class Loop {
 
   #run(event: InputEvent): void {
     this.#recountAt = -Infinity;
-    this.#step({ ...event, now: this.#clock.now(), wall: this.#clock.wall() });
+    this.#step({ now: this.#clock.now(), wall: this.#clock.wall(), ...event });
     this.#schedule();
   }
 

@@ -12,6 +12,7 @@ import { Latch } from "../../src/ipc/latch.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
+import { createWire } from "../../src/wire/wire.ts";
 import { block, until } from "../support/harness/waiting.ts";
 
 interface Bench {
@@ -195,4 +196,19 @@ Deno.test("a stamp that arrives while the loop is preempted does not prolong lat
   bench.port.post({ type: "close" });
   await bench.hears("closed");
   assert(remaining <= 200, `the lease should end within the timeout of 200 ms, but has ${remaining} ms left`);
+});
+
+Deno.test("a loop keeps its lead while datagrams keep its timer from firing", async () => {
+  let now = 0;
+  const clock = { ...SYSTEM_CLOCK, now: () => now, wall: () => 1_750_000_000_000 + now, after: () => () => {} };
+  const bench = start({ clock });
+  lead(bench);
+  await bench.hears("ready");
+  const wire = createWire({ ...resolveOptions({ source: "127.0.0.1:1", peers: [] }).settings, boot: "b".repeat(16) });
+  for (; now < 1000; now += 7) {
+    bench.sockets[0].handlers.onDatagram(wire.seal("", { kind: "list-request", known: 0 }), "127.0.0.1:1");
+  }
+  bench.port.post({ type: "close" });
+  await bench.hears("closed");
+  assertEquals(bench.reports.filter(({ type }) => type === "resigned").map(({ reason }) => reason), ["closed"]);
 });
