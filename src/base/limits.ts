@@ -94,6 +94,8 @@ export const LIMITS = {
   requestParts: 31,
   /** Concurrent candidacies of one member in named elections. */
   candidacies: 200,
+  /** Work on more elections than this is paced. Heartbeats would otherwise wait behind it until the leases expire. */
+  unpacedElections: 1000,
   /** Leases: the default election's, and one for each of 64 sets of voters in named elections. */
   leases: 65,
   /** Concurrent token requests. */

@@ -48,5 +48,5 @@ function readEntry(reader: ByteReader, exact: boolean): ListEntry {
   const election = readElection(reader);
   const flags = readFlags(reader, STANDS | SHARD, exact);
   const entry = { election, stands: (flags & STANDS) !== 0, term: reader.integer() };
-  return flags & SHARD ? { ...entry, isShard: true } : entry;
+  return flags & SHARD ? { isShard: true, ...entry } : entry;
 }

@@ -65,6 +65,17 @@ export function claimFresh(self: ElectionState): void {
   self.named.claimedAt = self.context.now;
   if (ask(self, false)) sendClaims(self, true);
   else self.named.fresh.clear();
+  self.named.claimedIn = self.lease.proposer.request;
+}
+
+/**
+ * Whether a live voter has yet to reach the last fresh claims, for a timeout at most. The window follows the fastest
+ * quorum, which can bury a slower voter until that loses its own leases.
+ */
+export function isVoterBehind(self: ElectionState): boolean {
+  const { named: { claimedAt, claimedIn }, membership: { voterPeers }, context: { now, config, voters } } = self;
+  return voters.kind.hasVotes && now < claimedAt + config.timeout &&
+    voterPeers.items.some((peer) => peer.alive && isInFlight(self, peer, claimedIn));
 }
 
 /**

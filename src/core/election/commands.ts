@@ -35,7 +35,6 @@ export function enter(self: ElectionState, election: ElectionName, ranking: Rank
   const rank = { before: 0, at: -Infinity, changes: -1 };
   const { byWeight, rebalances, isShard = false } = ranking;
   const participation = {
-    ...newParticipation(election, nextRandom(random)),
     byWeight,
     rebalances,
     isShard,
@@ -43,6 +42,7 @@ export function enter(self: ElectionState, election: ElectionName, ranking: Rank
     target: undefined,
     handedBy: undefined,
     failedAt: -Infinity,
+    ...newParticipation(election, nextRandom(random)),
   };
   named.participations.set(election, participation);
   if (isShard) named.placement.shards.add(participation);

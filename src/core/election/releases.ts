@@ -51,10 +51,12 @@ export function sendQueuedReleases(self: ElectionState): void {
 /** Tells a peer in as few messages as possible that these terms have ended: now, or when a voter returns. */
 export function sendReleases(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
   let [page, room]: [ReleasedTerm[], number] = [[], self.context.config.rumorBytes];
+  const told = toldTerms(self, peer);
   for (const released of terms) {
+    const { election, term } = released;
     // A voter may name a term that this member has yet to use.
-    if (!hasEnded(self.lease, released.election, released.term) || isTold(self, peer, released)) continue;
-    const bytes = RELEASE_BYTES + textBytes(released.election);
+    if (!hasEnded(self.lease, election, term) || term <= (told.get(election) ?? -Infinity)) continue;
+    const bytes = RELEASE_BYTES + textBytes(election);
     if (page.length > 0 && (room < bytes || page.length >= LIMITS.electionsPerMessage)) {
       tell(self, peer, page);
       [page, room] = [[], self.context.config.rumorBytes];
@@ -65,10 +67,13 @@ export function sendReleases(self: ElectionState, peer: Peer, terms: readonly Re
   if (page.length > 0 && (peer.alive || isVoter(self.membership, peer))) tell(self, peer, page);
 }
 
-function isTold({ releases }: ElectionState, { boot }: Peer, { election, term }: ReleasedTerm): boolean {
-  return releases.some((pending) =>
-    pending.boot === boot && pending.message.terms.some((known) => known.election === election && known.term >= term)
-  );
+/** Returns the newest term of each election whose release the peer has yet to acknowledge. */
+function toldTerms({ releases }: ElectionState, { boot }: Peer): Map<ElectionName, number> {
+  const told = new Map<ElectionName, number>();
+  for (const { message } of releases.filter((pending) => pending.boot === boot)) {
+    for (const { election, term } of message.terms) told.set(election, Math.max(term, told.get(election) ?? term));
+  }
+  return told;
 }
 
 function tell(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {

@@ -42,7 +42,7 @@ export function setEntry(self: ElectionState, entry: ListEntry): void {
   if (isSameRole && known.term === term) return;
   if (!isSameRole && (entry.isShard || known?.isShard)) reviewTargets(self);
   list.entries.delete(election);
-  list.entries.set(election, { ...entry, version: ++list.version });
+  list.entries.set(election, { version: ++list.version, ...entry });
   named.listedAt = context.now;
   forgetWithdrawals(list);
 }
@@ -122,8 +122,9 @@ function changesSince(self: ElectionState, since: number, most: number): Electio
   let [from, through] = [since, since];
   let entries: ListEntry[] = [];
   let room = config.rumorBytes;
-  for (const { version, ...entry } of list.entries.values()) {
-    if (version <= since) continue;
+  for (const versioned of list.entries.values()) {
+    if (versioned.version <= since) continue;
+    const { version, ...entry } = versioned;
     const bytes = ENTRY_BYTES + textBytes(entry.election);
     if (entries.length > 0 && (room < bytes || entries.length >= LIMITS.electionsPerMessage)) {
       lists.push({ kind: "list", since: from, through, key, entries });
@@ -166,6 +167,7 @@ export function takeList(self: ElectionState, peer: Peer, message: ElectionList)
 }
 
 function applyList(self: ElectionState, list: PeerList, { since, through, key, entries }: ElectionList): void {
+  if (isFarBehind(list)) list.asksAt = self.context.now + ASK_AGAIN * self.context.config.interval;
   list.known = through;
   list.key = key;
   self.named.isDirty = true;
@@ -205,9 +207,14 @@ function clear(self: ElectionState, list: PeerList, election: ElectionName): voi
 
 function askForMore(self: ElectionState, peer: Peer, list: PeerList): void {
   const { now, config } = self.context;
-  if (list.known >= list.newest || now - list.askedAt < ASK_AGAIN * config.interval) return;
-  list.askedAt = now;
+  if (list.known >= list.newest || now < list.asksAt) return;
+  list.asksAt = now + (isFarBehind(list) ? config.timeout / 2 : ASK_AGAIN * config.interval);
   send(self.membership, peer, { kind: "list-request", known: list.known });
+}
+
+/** Whether an answer takes so many datagrams that it must not be requested again while they may be on their way. */
+export function isFarBehind({ known, newest }: PeerList): boolean {
+  return newest - known > LIMITS.unpacedElections;
 }
 
 function listOf({ named: { lists }, context: { now } }: ElectionState, boot: Boot): PeerList {
@@ -221,7 +228,7 @@ function listOf({ named: { lists }, context: { now } }: ElectionState, boot: Boo
     isAside: false,
     known: 0,
     newest: 0,
-    askedAt: -Infinity,
+    asksAt: -Infinity,
     early: new Map(),
     entries: new Map(),
   };

@@ -5,10 +5,12 @@
  * @module
  */
 
+import { LIMITS } from "../../../base/limits.ts";
 import { forceEnds, isWithholding, stateIn } from "../../lease/mod.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
-import { forgetGone, noteRankChange, updateEntry } from "../announce/lists.ts";
+import { forgetGone, isFarBehind, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
+import { isVoterBehind } from "../claims.ts";
 import { mayLead } from "../eligibility.ts";
 import type { Successor } from "../participation.ts";
 import { isExhausted, turnOf } from "../waits.ts";
@@ -29,10 +31,15 @@ import { isInTouch } from "./reach.ts";
 import { retryAt } from "./split_vote.ts";
 import { isUnfitFor, type NamedParticipation } from "./state.ts";
 
-/** Intervals that a new member is given to report which elections it stands in. */
-const INTRODUCTION = 3;
+/**
+ * Intervals that a new member is given to report which elections it stands in. The long wait is for thousands, of which
+ * as many are vacant: most leads that began meanwhile would have to move, and to be claimed again from new voters.
+ */
+const INTRODUCTION = { usual: 3, long: 25 };
 /** Turns that a successor without its own vote waits before it relies on the old leader's. */
 const DEFERRAL = 4;
+/** Intervals between two passes over the vacancies, for each one beyond `LIMITS.unpacedElections`. */
+const REST_PER_VACANCY = 1 / LIMITS.elections;
 
 /** Stands in vacant elections once all higher-ranked members have had their chance. */
 export function considerNamed(self: ElectionState): void {
@@ -47,7 +54,10 @@ export function considerNamed(self: ElectionState): void {
     noteRankChange(self);
   }
   if (!named.isDirty && now < named.dueAt) return;
+  if (named.open.size > LIMITS.unpacedElections && isVoterBehind(self)) return;
   named.isDirty = false;
+  if (now < named.restsUntil) return void (named.dueAt = named.restsUntil);
+  named.restsUntil = now + (named.open.size - LIMITS.unpacedElections) * REST_PER_VACANCY * config.interval;
   named.dueAt = Infinity;
   endExhausted(self);
   returnFromRetirement(self);
@@ -85,9 +95,10 @@ function standWhereDue(self: ElectionState, readySince: number): void {
   const others = rankedRivals(self);
   placeShards(self, others);
   const heardFrom = introducedBy(self);
+  if (now < heardFrom) return void (named.dueAt = Math.min(named.dueAt, heardFrom));
   const later: NamedParticipation[] = [];
   for (const participation of [...named.open]) {
-    const at = Math.max(standingAt(self, participation, others, readySince), heardFrom);
+    const at = standingAt(self, participation, others, readySince);
     if (now < at) named.dueAt = Math.min(named.dueAt, at);
     else if (participation.rank.before > 0) later.push(participation);
     // Each win frees a slot and triggers another pass.
@@ -183,12 +194,13 @@ function rankIn(self: ElectionState, participation: NamedParticipation, others: 
 }
 
 /** Returns the end of the grace period in which new members report their elections. */
-function introducedBy({ named: { lists }, membership, context: { config } }: ElectionState): number {
+function introducedBy({ named: { lists, open }, membership, context: { config } }: ElectionState): number {
   let by = -Infinity;
   for (const peer of membership.byBoot.values()) {
     const list = lists.get(peer.boot);
     if (!isTrusted(membership, peer) || list === undefined || list.known >= list.newest) continue;
-    by = Math.max(by, list.since + INTRODUCTION * config.interval);
+    const isLong = isFarBehind(list) && open.size > LIMITS.unpacedElections;
+    by = Math.max(by, list.since + INTRODUCTION[isLong ? "long" : "usual"] * config.interval);
   }
   return by;
 }

@@ -96,8 +96,8 @@ export interface PeerList {
   /** The version applied so far, and the newest version that the peer has advertised. */
   known: number;
   newest: number;
-  /** When missing changes were last requested. */
-  askedAt: number;
+  /** When missing changes may be requested again. */
+  asksAt: number;
   /** Changes that arrived out of order, keyed by the version they follow. */
   readonly early: Map<number, ElectionList>;
   readonly entries: Map<ElectionName, ListEntry>;
@@ -130,6 +130,8 @@ export interface Named {
   /** Candidacies whose claims have not been sent yet, and when fresh claims were last sent. */
   readonly fresh: Set<Candidacy>;
   claimedAt: number;
+  /** The sequence of the request that carried them. */
+  claimedIn: number;
   /** The candidacies that each voter has not granted in its current epoch, by voter address. */
   readonly owed: Map<string, Set<Candidacy>>;
   readonly list: OwnList;
@@ -144,6 +146,8 @@ export interface Named {
   isDirty: boolean;
   /** When to next check whether this member should stand. */
   dueAt: number;
+  /** The earliest time for that check, whatever happens. */
+  restsUntil: number;
   /** When this member became able to stand. */
   readySince: number | undefined;
   /** For how long it has been unable to stand in the open elections. */
@@ -179,6 +183,7 @@ export function createNamed(): Named {
     window: LIMITS.candidacies,
     fresh: new Set(),
     claimedAt: -Infinity,
+    claimedIn: 0,
     owed: new Map(),
     list: { version: 0, floor: 0, told: 0, toldAt: -Infinity, entries: new Map() },
     lists: new Map(),
@@ -198,6 +203,7 @@ export function createNamed(): Named {
     releases: [],
     isDirty: false,
     dueAt: Infinity,
+    restsUntil: -Infinity,
     readySince: undefined,
     blocked: { since: undefined, participations: open },
     listChanges: 0,

@@ -1,0 +1,68 @@
+/** Tests that work on thousands of elections is batched and paced. */
+
+import { assert, assertEquals, assertLess } from "@std/assert";
+import { INTERVAL, messages, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
+
+function entered(count: number, peerList = 0, others = []) {
+  const peer = puppetOf(2, { grants: true, eligible: false });
+  const solo = new Solo([peer, ...others]);
+  for (const each of solo.puppets) solo.introduce(each);
+  solo.advance(2 * TIMEOUT);
+  peer.list = peerList;
+  solo.ping(peer);
+  const batch = (event) =>
+    solo.input({ kind: "batch", events: Array.from({ length: count }, (_, n) => ({ ...event, election: `e${n}` })) });
+  const effects = batch({ kind: "enter", byWeight: false, rebalances: true });
+  const grant = (effects) =>
+    messages(effects, "claims").flatMap(({ message: { request: { sequence, claims } } }) => {
+      const votes = claims.map(({ election, term }) => ({ election, term, refusal: undefined, limit: 0 }));
+      return solo.packet(peer, { kind: "votes", answer: { sequence, epoch: peer.epoch, votes } });
+    });
+  return { solo, peer, batch, grant, effects };
+}
+
+Deno.test("a batch of commands shares its datagrams", () => {
+  const { batch, grant, effects } = entered(100);
+  assertLess(messages(effects, "claims").length, 10);
+  grant(effects);
+  const resigned = batch({ kind: "resign" });
+  assertEquals(ofKind(resigned, "resigned").length, 100);
+  assertLess(messages(resigned, "release").length, 10);
+});
+
+Deno.test("among thousands of vacancies, answers share the next pass", () => {
+  const { solo, grant, effects } = entered(2000);
+  assertEquals(messages(grant(effects), "claims").length, 0);
+  assert(messages(solo.advance(INTERVAL / 5), "claims").length > 0);
+});
+
+Deno.test("among thousands of vacancies, a member waits for its slowest voter, but not forever", () => {
+  const { solo, peer, grant, effects } = entered(2000, 0, [puppetOf(3, { eligible: false })]);
+  const claimsIn = (ms) =>
+    messages(solo.advance(ms), "claims").filter(({ address }) => address === peer.address).length;
+  grant(effects);
+  assertEquals(claimsIn(TIMEOUT - 1), 0);
+  assert(claimsIn(INTERVAL) > 0);
+});
+
+Deno.test("a long election list is not requested again while it may be on its way", () => {
+  const { solo, peer } = entered(0, 5000);
+  const asksAfter = (ms) => messages([...solo.advance(ms), ...solo.ping(peer)], "list-request").length;
+  assertEquals([asksAfter(2 * INTERVAL), asksAfter(INTERVAL)], [0, 1]);
+  for (let since = 0; since < 20; since++) {
+    solo.packet(peer, { kind: "list", since, through: since + 1, key: peer.id, entries: [] });
+    assertEquals(asksAfter(INTERVAL / 4), 0);
+  }
+  assertEquals(asksAfter(INTERVAL / 2), 1);
+});
+
+Deno.test("a member waits for a newcomer's long list before it fills thousands of vacancies, but not forever", () => {
+  const { solo } = entered(1001, 5000);
+  assertEquals(messages(solo.advance(24 * INTERVAL), "claims").length, 0);
+  assert(messages(solo.advance(2 * INTERVAL), "claims").length > 0);
+});
+
+Deno.test("a few vacancies do not wait for a long list", () => {
+  const { solo } = entered(10, 5000);
+  assert(messages(solo.advance(4 * INTERVAL), "claims").length > 0);
+});
