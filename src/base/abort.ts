@@ -27,18 +27,22 @@ const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 export function onAbort(signal: AbortSignal, act: () => void): () => void {
   if (signal.aborted) {
     act();
-    return () => {};
+    return nothing;
   }
   const acts = waiting.get(signal) ?? listen(signal);
   // Wrap the callback so that the same function can be registered twice.
   const once = (): void => act();
   acts.add(once);
   return () => {
+    // The tables that a Set has outgrown keep their entries until a full collection.
+    act = nothing;
     if (!acts.delete(once) || acts.size > 0) return;
     waiting.delete(signal);
     signal.removeEventListener("abort", aborted);
   };
 }
+
+function nothing(): void {}
 
 function listen(signal: AbortSignal): Set<() => void> {
   const acts = new Set<() => void>();

@@ -93,16 +93,19 @@ export async function callStore<Result>(
     return resume;
   };
   Reflect.set(controller.signal, CALL_TERMS, { priority, user, onSent, suspendDeadline } satisfies CallTerms);
-  resume();
   const callOff = onAbort(signal, () => {
     suspendDeadline();
     controller.abort(signal.reason);
   });
   try {
-    return await unlessAborted(use(checked(store, controller.signal)), controller.signal);
+    const result = use(checked(store, controller.signal));
+    resume();
+    return await unlessAborted(result, controller.signal);
   } finally {
     suspendDeadline();
     callOff();
+    // Node 20 frees a signal only in a full collection, and with it all that it refers to.
+    Reflect.set(controller.signal, CALL_TERMS, undefined);
   }
 }
 

@@ -47,7 +47,9 @@ export class CallQueue {
   }
 
   delete(call: Call): void {
-    this.#of(call.lane).delete(call);
+    const calls = this.#of(call.lane);
+    // An old Map keeps all that has passed through it until a full collection.
+    if (calls.delete(call) && calls.size === 0) this.#lanes.set(call.lane, new Map());
   }
 
   /** Returns the lanes in which calls wait, the most urgent first. */

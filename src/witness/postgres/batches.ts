@@ -35,15 +35,17 @@ interface Waiting extends Wanted {
 
 /** A call never joins a statement that is under way, so it takes effect between its start and its answer. */
 export function batchingLink(send: Send): Link {
-  const waiting = new Set<Waiting>();
+  let waiting = new Set<Waiting>();
   const drain = async (): Promise<void> => {
     while (waiting.size > 0) await settle(send, takeBatch(waiting));
+    // See `CallQueue.delete`.
+    waiting = new Set();
   };
   const run = (action: Action, record: Wanted, signal: AbortSignal): Promise<string | undefined> =>
     new Promise((resolve, reject) => {
       // This is what UTF-8 makes of a lone surrogate. The server would refuse it in JSON.
       const key = record.key.replace(/\p{Surrogate}/gu, "\ufffd");
-      if (waiting.add({ ...record, key, action, signal, resolve, reject }).size === 1) {
+      if (waiting.add({ action, signal, resolve, reject, ...record, key }).size === 1) {
         void Promise.resolve().then(drain);
       }
     });
