@@ -8,7 +8,7 @@ import type { Clock } from "../base/clock.ts";
 import type { LeaderInfo, ResignReason } from "../core/effect.ts";
 import type { Resignation } from "../core/input.ts";
 import { describe, HandOverError } from "../base/errors.ts";
-import { emit, type LifecycleEvents } from "./events/events.ts";
+import { emit, type EventSink, type LifecycleEvents } from "./events/events.ts";
 import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Roster } from "./roster.ts";
@@ -94,7 +94,7 @@ export class ElectionHandle {
   /** Set once the member has left the election. The handle then knows no leader. */
   hasWithdrawn = false;
   readonly #owner: HandleOwner;
-  readonly #target: EventTarget;
+  readonly #target: EventSink;
   readonly #isShard: boolean;
   readonly #runs: Runs | undefined;
   readonly #minting: Minting | undefined;
@@ -112,7 +112,7 @@ export class ElectionHandle {
   #isLastResort = false;
 
   /** Events are dispatched on `target`. */
-  constructor(options: HandleOptions, view: LeadView, target: EventTarget, owner: HandleOwner) {
+  constructor(options: HandleOptions, view: LeadView, target: EventSink, owner: HandleOwner) {
     const { election, settle, patience, isShard = false } = options;
     const { minter, roster: { self }, over, clock, timers, period, warn } = owner;
     this.view = view;
@@ -201,7 +201,7 @@ export class ElectionHandle {
       if (to !== undefined) {
         // Abort nothing until the loop confirms that the successor can lead.
         const isCheck = this.isBusy;
-        const obstacle = await this.#ask({ ...resignation, isCheck });
+        const obstacle = await this.#ask({ isCheck, ...resignation });
         if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
         if (!isCheck) return;
       }

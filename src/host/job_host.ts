@@ -9,6 +9,7 @@ import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
 import { decodeValue, encodeValue } from "../wire/value.ts";
 import type { Runs } from "./election_handle.ts";
+import type { EventSink } from "./events/events.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
 import type { StoreUser } from "../base/store_calls.ts";
@@ -37,6 +38,7 @@ export interface JobHost {
   readonly jobs: Map<string, unknown>;
   /** Whatever its schedules share. */
   news?: unknown;
+  throttle?: unknown;
   /** Called when a test lets the time of a fake pass. */
   onAdvance?: () => void;
   isLeaving(): boolean;
@@ -47,7 +49,7 @@ export interface JobHost {
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;
   /** Stands in the election of a job. */
-  enter(election: string, runs: Runs, target: EventTarget): NamedHandle;
+  enter(election: string, runs: Runs, target: EventSink): NamedHandle;
   /** Sends a value to the jobs of all live peers, at best effort. */
   publish(value: unknown): void;
   /** Takes what the jobs of peers send, from now on. */

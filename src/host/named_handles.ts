@@ -11,6 +11,7 @@ import { LeaseView } from "../ipc/lease_view.ts";
 import { awaitable, ElectionHandle, type HandleOptions, type HandleOwner } from "./election_handle.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { ElectionTerms } from "../options/election_options.ts";
+import type { EventSink } from "./events/events.ts";
 import type { Host } from "./host.ts";
 import type { LoopCommand } from "../ipc/protocol.ts";
 
@@ -78,7 +79,7 @@ export class NamedHandles {
   enter(
     election: string,
     terms: ElectionTerms & Pick<HandleOptions, "isShard" | "runs">,
-    target: EventTarget,
+    target: EventSink,
   ): NamedHandle {
     const owner = this.#owner;
     const { byWeight, rebalances } = terms;
@@ -88,7 +89,7 @@ export class NamedHandles {
       else leaving.held.push(command);
     };
     const view = new LeaseView(this.#host.leases, undefined, new LeaseClock(owner.clock));
-    const handle = new ElectionHandle({ ...terms, election }, view, target, {
+    const handle = new ElectionHandle({ election, ...terms }, view, target, {
       ...owner,
       post,
       warn: (message, error) => owner.warn(`${election}: ${message}`, error),

@@ -301,11 +301,16 @@ function typesOf(name: string): Set<string> {
 
 /** Emits a lifecycle event. */
 export function emit<Name extends keyof LifecycleEvents>(
-  target: EventTarget,
+  target: EventSink,
   name: Name,
   detail: LifecycleEvents[Name],
 ): void {
   target.dispatchEvent(new CustomEvent(name, { detail }));
+}
+
+/** An EventTarget, or a lighter object in its place. */
+export interface EventSink {
+  dispatchEvent(event: Event): void;
 }
 
 /** Registers the handlers and returns a function that removes them. */

@@ -28,10 +28,12 @@ export function parseStored<Parsed>(
   }
   const format = json[field] ?? fail("is not Democracy's");
   if (isWhole(format) && Number(format) > newest) fail(`has format ${format}, which needs a newer version`);
-  const all = { [field]: (value: unknown) => isWhole(value) && value !== 0, ...checks };
-  const wrong = Object.keys(all).find((name) => !all[name]!(json[name]));
-  if (wrong !== undefined) fail(`is damaged: "${wrong}" is invalid`);
-  return Object.fromEntries(Object.keys(checks).map((name) => [name, json[name]])) as Parsed;
+  if (!isWhole(format) || format === 0) fail(`is damaged: "${field}" is invalid`);
+  const parsed: Record<string, unknown> = {};
+  for (const name of Object.keys(checks)) {
+    if (!checks[name]!(parsed[name] = json[name])) fail(`is damaged: "${name}" is invalid`);
+  }
+  return parsed as Parsed;
 }
 
 /** Whether a text is of the kind that `field` names. It may be damaged all the same. */
@@ -53,7 +55,7 @@ export function parseIfKind<Parsed>(
 }
 
 export function shaped(checks: Record<string, Check>): Check {
-  return (value) => Object.entries(checks).every(([name, check]) => check(Object(value)[name]));
+  return (value) => Object.keys(checks).every((name) => checks[name]!(Object(value)[name]));
 }
 
 export function orNull(check: Check): Check {

@@ -9,6 +9,7 @@ import { textBytes } from "../../core/message/size.ts";
 import type { StoreCalls } from "./calls.ts";
 import { isOfKind, listOf, parseStored } from "./format.ts";
 import { isRun, isSameRun, jobKey, type RunInfo } from "./record.ts";
+import type { Throttle } from "./throttle.ts";
 
 const HISTORY_FIELD = "democracy-history";
 const HISTORY_FORMAT = 1;
@@ -18,6 +19,7 @@ const HISTORY_RUNS = 20;
 /** Adds runs to one job's history. No run waits for that, and a failure only leaves them for the next write. */
 export class History {
   readonly #calls: StoreCalls;
+  readonly #throttle: Throttle;
   readonly #key: string;
   readonly #signal: AbortSignal;
   /** What is believed to be stored, which spares a read before each write. */
@@ -26,8 +28,9 @@ export class History {
   #waiting: RunInfo[] = [];
   #isWriting = false;
 
-  constructor(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal) {
+  constructor(calls: StoreCalls, throttle: Throttle, cluster: string, name: string, signal: AbortSignal) {
     this.#calls = calls;
+    this.#throttle = throttle;
     calls.priority = "history";
     this.#key = historyKey(cluster, name);
     this.#signal = signal;
@@ -43,6 +46,8 @@ export class History {
 
   async #write(): Promise<void> {
     this.#isWriting = true;
+    const admitted = this.#throttle.enter(this);
+    if (admitted !== undefined) await admitted;
     try {
       while (this.#waiting.length > 0) {
         const runs = this.#waiting;
@@ -54,6 +59,7 @@ export class History {
     } catch {
       // The calls for the job's record report a store that fails.
     }
+    this.#throttle.leave(this);
     this.#isWriting = false;
   }
 }

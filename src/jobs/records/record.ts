@@ -7,7 +7,18 @@
 import { describe } from "../../base/errors.ts";
 import { escapeUnprintable } from "../../base/printable.ts";
 import { textBytes } from "../../core/message/size.ts";
-import { isText, isTime, isTrue, isWhole, optional, orNull, parseIfKind, parseStored, shaped } from "./format.ts";
+import {
+  type Check,
+  isText,
+  isTime,
+  isTrue,
+  isWhole,
+  optional,
+  orNull,
+  parseIfKind,
+  parseStored,
+  shaped,
+} from "./format.ts";
 
 const JOB_FIELD = "democracy-job";
 const JOB_FORMAT = 1;
@@ -149,37 +160,36 @@ export function formatJob(record: JobRecord): string {
 }
 
 /** Whether a stored value is a {@linkcode RunInfo}. */
-export function isRun(value: unknown): boolean {
-  return shaped({
-    at: orNull(isTime),
-    startedAt: isTime,
-    duration: orNull(isWhole),
-    runner: isText,
-    attempt: isWhole,
-    token: isWhole,
-    outcome: (value) => OUTCOMES.includes(value),
-    error: orNull(isText),
-  })(value);
-}
+export const isRun: Check = shaped({
+  at: orNull(isTime),
+  startedAt: isTime,
+  duration: orNull(isWhole),
+  runner: isText,
+  attempt: isWhole,
+  token: isWhole,
+  outcome: (value) => OUTCOMES.includes(value),
+  error: orNull(isText),
+});
+
+const JOB_CHECKS = {
+  plan: orNull(shaped({ pattern: isText, timezone: isText, since: isTime, jitter: optional(isWhole) })),
+  last: orNull(isRun),
+  failures: isWhole,
+  lease: optional(shaped({ duration: isWhole, renewals: isWhole, leaderWaits: optional(isWhole) })),
+  renewals: optional(isWhole),
+  used: optional(isWhole),
+  reported: optional(isTime),
+  isRestored: optional(isTrue),
+  thrown: optional(isWhole),
+  trigger: optional(isTime),
+  removedAt: optional(isTime),
+  floor: optional(isWhole),
+  isRemoved: optional(isTrue),
+};
 
 /** Throws a JobError unless the text is a job's record. */
 export function parseJob(text: string, key: string): JobRecord {
-  const isPlan = shaped({ pattern: isText, timezone: isText, since: isTime, jitter: optional(isWhole) });
-  return parseStored(text, key, { field: JOB_FIELD, newest: LEASED_FORMAT }, {
-    plan: orNull(isPlan),
-    last: orNull(isRun),
-    failures: isWhole,
-    lease: optional(shaped({ duration: isWhole, renewals: isWhole, leaderWaits: optional(isWhole) })),
-    renewals: optional(isWhole),
-    used: optional(isWhole),
-    reported: optional(isTime),
-    isRestored: optional(isTrue),
-    thrown: optional(isWhole),
-    trigger: optional(isTime),
-    removedAt: optional(isTime),
-    floor: optional(isWhole),
-    isRemoved: optional(isTrue),
-  });
+  return parseStored(text, key, { field: JOB_FIELD, newest: LEASED_FORMAT }, JOB_CHECKS);
 }
 
 /** Whether a stored text is the record of a removed job. */

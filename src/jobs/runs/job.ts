@@ -18,6 +18,7 @@ import type { JobTerms } from "../options.ts";
 import { isRunning } from "../records/record.ts";
 import type { Counts } from "../status.ts";
 import { JobStore } from "../records/store.ts";
+import { Throttle } from "../records/throttle.ts";
 import type { RunLease } from "./run_lease.ts";
 
 /** A run on this member, from its claim until its outcome is recorded. */
@@ -36,13 +37,17 @@ export class Job {
   readonly name: string;
   readonly calls: StoreCalls;
   readonly store: JobStore;
-  readonly history: History;
+  /** A schedule has a place there from its waking until it sleeps again, or its work begins. */
+  readonly throttle: Throttle;
   readonly counts: Counts = { skipped: 0, givenUp: 0, overruns: 0 };
   current: CurrentRun | undefined;
   /** Called when this member has stored a text that its peers may want to know. */
   onStored: (() => void) | undefined;
   /** Told why the record cannot be used: at once if it is unreadable, and otherwise once the store is away. */
   onFailure: ((error: unknown) => void) | undefined;
+  /** Called as `signal` aborts. A listener there takes a kilobyte. */
+  onEnd: (() => void) | undefined;
+  #history: History | undefined;
   readonly #ended = new AbortController();
   readonly #callOff: () => void;
   /** Whatever keeps this member from running the job. It then leads only while no other member can. */
@@ -68,14 +73,25 @@ export class Job {
       onFailure: (error) => this.onFailure?.(error),
     });
     this.store = new JobStore(host, this.calls, name);
-    this.history = new History(new StoreCalls(host, store), host.settings.cluster, name, host.over);
-    onAbort(this.signal, () => this.wake());
-    this.#callOff = onAbort(host.over, () => this.#ended.abort(host.over.reason));
+    this.throttle = (host.throttle ??= new Throttle(host.clock)) as Throttle;
+    this.#callOff = onAbort(host.over, () => this.#end(host.over.reason));
   }
 
   /** Aborts when the job is stopped, or its member has closed or failed. */
   get signal(): AbortSignal {
     return this.#ended.signal;
+  }
+
+  /** Only a member that runs the job needs this. */
+  get history(): History {
+    const { host, name, store } = this.terms;
+    return this.#history ??= new History(
+      new StoreCalls(host, store),
+      this.throttle,
+      host.settings.cluster,
+      name,
+      host.over,
+    );
   }
 
   /** Whether any other member should run the job rather than this one. */
@@ -92,10 +108,6 @@ export class Job {
   enter(): ElectionHandle {
     if (this.#named !== undefined) return this.#named.handle;
     this.signal.throwIfAborted();
-    const target = new EventTarget();
-    // The former leader may have written since the last read.
-    target.addEventListener("elected", () => this.store.isDoubtful = true);
-    for (const event of ["elected", "resigned", "leader"]) target.addEventListener(event, () => this.#onLeader());
     const runs: Runs = {
       patience: this.terms.patience,
       isLive: () => this.current?.isLive() === true,
@@ -106,7 +118,7 @@ export class Job {
           new Error(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
         ),
     };
-    this.#named = this.host.enter(JOB_PREFIX + this.name, runs, target);
+    this.#named = this.host.enter(JOB_PREFIX + this.name, runs, this);
     this.#named.handle.setObstacle(this.hasObstacle);
     this.vacancy();
     return this.#named.handle;
@@ -131,7 +143,10 @@ export class Job {
     return now - (this.#vacantSince ??= now);
   }
 
-  #onLeader(): void {
+  /** Takes an event of the job's election. */
+  dispatchEvent({ type }: Event): void {
+    // The former leader may have written since the last read.
+    if (type === "elected") this.store.isDoubtful = true;
     this.vacancy();
     this.current?.runLease.review();
     // The news of that run's end may never come.
@@ -154,6 +169,7 @@ export class Job {
       this.setObstacle(signal, true);
     };
     const onUnstuck = (): void => this.setObstacle(signal, false);
+    this.throttle.leave(this);
     this.#working += 1;
     try {
       await watchForStuck(work, { signal, over, clock, grace: graceMs, onStuck, onUnstuck });
@@ -188,6 +204,7 @@ export class Job {
     return (ms) =>
       new Promise((resolve) => {
         if (wakes !== this.#wakes || this.signal.aborted) return resolve();
+        this.throttle.leave(this);
         const end = (): void => {
           cancel();
           this.#sleepers.delete(end);
@@ -200,8 +217,15 @@ export class Job {
 
   /** Leaves the election, once a run has finished or had its patience. */
   stop(reason: unknown): Promise<void> {
-    this.#ended.abort(reason);
+    this.#end(reason);
     this.#callOff();
     return this.#named?.withdraw() ?? Promise.resolve();
+  }
+
+  #end(reason: unknown): void {
+    if (this.signal.aborted) return;
+    this.wake();
+    this.onEnd?.();
+    this.#ended.abort(reason);
   }
 }

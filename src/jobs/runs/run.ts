@@ -156,6 +156,7 @@ class Run {
         error: null,
       },
       failures: before?.failures ?? 0,
+      lease: undefined,
       used: this.#used(false),
       thrown: thrown || undefined,
       reported: (before?.reported ?? 0) > (plan?.since ?? Infinity) ? before!.reported : undefined,

@@ -5,10 +5,10 @@
  * @module
  */
 
+import { onAbort } from "../../base/abort.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { type Firings, LONGEST_SLEEP } from "./firings.ts";
 import type { Job } from "../runs/job.ts";
-import { sleep } from "../../base/waits.ts";
 import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
 
 /** Firings that will never begin. Times are in ms since the Unix epoch. */
@@ -63,15 +63,14 @@ export function reportLoss(job: Job, { at, error }: RunInfo, why: string): void 
 /** Calls the work for the firing `at`. Warns if that lasts past the next firing, and counts it. */
 export async function watchOverrun(job: Job, firings: Firings, at: number, work: () => unknown): Promise<void> {
   const { clock, over } = job.host;
-  const [ended, startedAt] = [new AbortController(), clock.wall()];
+  const startedAt = clock.wall();
   const next = firings.after(Math.max(at, startedAt));
   // A run that makes up a firing may begin just before the next.
   const limit = Math.max(next, startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
-  const watch = async (): Promise<void> => {
-    while (clock.wall() < limit) {
-      await sleep(Math.min(limit - clock.wall(), LONGEST_SLEEP), [ended.signal, over], clock);
-      if (ended.signal.aborted || over.aborted) return;
-    }
+  let cancel = (): void => {};
+  const watch = (): void => {
+    const left = limit - clock.wall();
+    if (left > 0) return void (cancel = clock.after(Math.min(left, LONGEST_SLEEP), watch));
     job.counts.overruns += 1;
     job.warn(
       `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}. No firing begins until the ` +
@@ -80,11 +79,13 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
         }`,
     );
   };
-  void watch();
+  watch();
+  const callOff = onAbort(over, () => cancel());
   try {
     await work();
   } finally {
-    ended.abort();
+    cancel();
+    callOff();
   }
 }
 

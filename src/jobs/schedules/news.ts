@@ -5,7 +5,6 @@
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
 import { type CommandNews, CommandWatch } from "./command_watch.ts";
@@ -57,10 +56,11 @@ export class News {
     this.#jobs.set(name, job);
     watch.add(job, poll);
     job.onStored = () => this.#tell(name, job.store.known!.text!);
-    onAbort(job.signal, () => {
+    job.onEnd = () => {
       this.#jobs.delete(name);
       if (!watch.delete(job)) this.#watches.delete(store);
-    });
+    };
+    if (job.signal.aborted) job.onEnd();
     return watch;
   }
 

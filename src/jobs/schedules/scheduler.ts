@@ -84,7 +84,7 @@ export class Scheduler implements Agenda {
     this.#rotation = new Rotation(job);
     this.#commands = News.of(job.host).follow(job, terms.poll);
     this.isLossFinal = !terms.rerun;
-    void this.#repeat();
+    void this.#repeat().finally(() => job.throttle.leave(job));
   }
 
   status(): JobStatus {
@@ -98,6 +98,8 @@ export class Scheduler implements Agenda {
     const turns = new Turns(job, this);
     while (!job.isEnding()) {
       try {
+        const admitted = job.throttle.enter(job);
+        if (admitted !== undefined) await admitted;
         await turns.take(await turns.look());
       } catch (error) {
         if (job.isEnding()) return;
@@ -196,7 +198,7 @@ export class Scheduler implements Agenda {
     const at = isPaused ? undefined : this.#firingAfter(since, now);
     return at === undefined
       ? again
-      : { ...FIRST_ATTEMPT, at, lateBy: now - this.#terms.starts.of(at), cause: "firing" };
+      : { at, lateBy: now - this.#terms.starts.of(at), cause: "firing", ...FIRST_ATTEMPT };
   }
 
   #attemptAfter(record: JobRecord, now: number): Due | undefined {
@@ -232,15 +234,15 @@ export class Scheduler implements Agenda {
     const job = this.#job;
     const { starts, starts: { firings }, work, onError } = this.#terms;
     const task: Task = {
-      ...attempt,
       at,
+      ...attempt,
       plan: cause === "firing" ? { ...plan, since: at } : plan,
       trigger: cause === "trigger" ? at : undefined,
       onBegin: () => {
         this.#report(stored, record, plan, cause === "firing" ? at - 1 : 0);
         if (cause === "trigger") this.#commands.confirm(job.name, at);
       },
-      work: (context) => watchOverrun(job, firings, at, () => work({ ...context, at: new Date(at) })),
+      work: (context) => watchOverrun(job, firings, at, () => work({ at: new Date(at), ...context })),
       onError: (error) =>
         onError(error, new Date(at), job.terms.retries ? this.#attempts.describe(attempt) : undefined),
     };

@@ -139,14 +139,16 @@ export class Members {
     const host = jobHostOf(democracy)!;
     const { enter } = host;
     host.enter = (election, runs, target) => {
-      target.addEventListener("elected", () => {
-        this.#scene.count("elected");
-        this.#scene.line(life.name, `ELECTED in ${election}`);
-      });
-      target.addEventListener("resigned", (event) => {
-        this.#scene.line(life.name, `RESIGNED in ${election}: ${(event as CustomEvent).detail.reason}`);
-      });
-      return enter(election, runs, target);
+      const dispatchEvent = (event: Event): void => {
+        target.dispatchEvent(event);
+        if (event.type === "elected") {
+          this.#scene.count("elected");
+          this.#scene.line(life.name, `ELECTED in ${election}`);
+        } else if (event.type === "resigned") {
+          this.#scene.line(life.name, `RESIGNED in ${election}: ${(event as CustomEvent).detail.reason}`);
+        }
+      };
+      return enter(election, runs, { dispatchEvent });
     };
   }
 

@@ -1,0 +1,53 @@
+/**
+ * Limits how many of a member's jobs turn to the store at once. A call that waits there holds many times the memory of a
+ * job that waits here.
+ *
+ * @module
+ */
+
+import type { Clock } from "../../base/clock.ts";
+
+/** With fewer, a burst takes more statements, and no less memory. */
+export const THROTTLE_PLACES = 128;
+/** While others wait, all places are freed this often, in ms. So a slow store or a locked record holds up no other job. */
+export const THROTTLE_PERIOD = 100;
+
+/** A semaphore whose places expire. They are given out in order. */
+export class Throttle {
+  readonly #clock: Pick<Clock, "after">;
+  readonly #holders = new Set<object>();
+  readonly #waiting: { readonly holder: object; admit(): void }[] = [];
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(clock: Pick<Clock, "after">) {
+    this.#clock = clock;
+  }
+
+  /** Takes a place, unless `holder` has one. Returns a promise if it has to wait. */
+  enter(holder: object): Promise<void> | undefined {
+    if (this.#holders.size < THROTTLE_PLACES || this.#holders.has(holder)) return void this.#holders.add(holder);
+    return new Promise((admit) => {
+      this.#waiting.push({ holder, admit });
+      this.#review();
+    });
+  }
+
+  /** Frees the place of `holder`, if it has one. */
+  leave(holder: object): void {
+    if (this.#holders.delete(holder)) this.#review();
+  }
+
+  #review(): void {
+    while (this.#holders.size < THROTTLE_PLACES && this.#waiting.length > 0) {
+      const { holder, admit } = this.#waiting.shift()!;
+      this.#holders.add(holder);
+      admit();
+    }
+    if (this.#waiting.length === 0) return this.#cancelTimer = void this.#cancelTimer?.();
+    this.#cancelTimer ??= this.#clock.after(THROTTLE_PERIOD, () => {
+      this.#cancelTimer = undefined;
+      this.#holders.clear();
+      this.#review();
+    });
+  }
+}
