@@ -28,6 +28,9 @@ export interface Thread<Sent, Received> extends Port<Sent, Received> {
   flush(): void;
 }
 
+/** After one burst of elections, V8 would otherwise keep up to 32 MiB for new objects. */
+const WORKER_HEAP = { maxYoungGenerationSizeMb: 6 };
+
 const isDeno = "Deno" in globalThis;
 
 /**
@@ -82,7 +85,8 @@ function startNodeWorker(url: string, name: string, isConfined: boolean): NodeWo
   const { NODE_OPTIONS = "", ...env } = process.env;
   const flags = threadFlags(NODE_OPTIONS, process.execArgv, isConfined);
   const threads = builtin("node:worker_threads");
-  const start = (execArgv: string[]): NodeWorker => new threads.Worker(new URL(url), { name, env, execArgv });
+  const start = (execArgv: string[]): NodeWorker =>
+    new threads.Worker(new URL(url), { name, env, execArgv, resourceLimits: WORKER_HEAP });
   try {
     return start(flags);
   } catch (error) {
