@@ -39,7 +39,7 @@ const USAGE = `Usage: deno task bench [--quick] [--smoke] [--only NAME]... [--js
        deno task bench --footprint [--help]
        deno task bench --elections [--quick] [--smoke]
 
-Measures on 127.0.0.1 with one process per member, in under fifteen minutes.
+Measures on 127.0.0.1 with one process per member, in about half an hour.
 Exits with 0 if all targets are met, and with 1 otherwise.
 
   --quick       fewer samples and shorter times, under five minutes

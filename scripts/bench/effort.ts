@@ -7,6 +7,9 @@
 import { ROOT } from "../../tests/support/harness/process.ts";
 import { DEFAULT_TIMING, type Timing } from "../../tests/support/harness/stand.ts";
 
+/** The ms until the runtime has compiled the code of an idle member. It uses up to twice the CPU before. */
+export const WARM_UP = 240_000;
+
 /** Chooses a value. A benchmark names the values of a full run and, if it differs, of a quick run. */
 type Choice<Value> = (full: Value, quick?: Value) => Value;
 

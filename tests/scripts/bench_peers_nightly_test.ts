@@ -44,7 +44,7 @@ Deno.test("bench --peers: the table reports medians, maxima, and wrong or unrepl
 
 Deno.test("bench --peers: CPU is compared window by window, with the peer of the same size", () => {
   const targets = targetsOf([
-    rowOf("Deno", { cpu: [2, 8], sent: [10.1], leaderSent: [30], resign: [6] }),
+    rowOf("Deno", { cpu: [2, 8], sent: [10.6], leaderSent: [30], resign: [31] }),
     rowOf("20/100", { cpu: [50, 50] }),
     rowOf("democracy.js", { cpu: [2, 8], stop: [900] }),
     rowOf("memberlist", { cpu: [100] }),
@@ -53,8 +53,8 @@ Deno.test("bench --peers: CPU is compared window by window, with the peer of the
   ]);
   assertEquals(targets.map(({ what, values, met }) => [what.replace("this library, Deno, ", ""), values, met]), [
     ["3 members: CPU against democracy.js 3.1.3", [1, 1], true],
-    ["3 members: packets of a follower", [10.1], false],
-    ["3 members: resign() to another leader", [6], false],
+    ["3 members: packets of a follower", [10.6], false],
+    ["3 members: resign() to another leader", [31], false],
     ["10 members: CPU against memberlist", [2], false],
   ]);
   assertEquals(targetsOf([rowOf("Deno", { cpu: [2] })]), [], "a ratio needs its peer");

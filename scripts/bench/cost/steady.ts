@@ -8,7 +8,7 @@ import type { Cluster } from "../../../tests/support/harness/cluster.ts";
 import { IN_DENO, type Launch } from "../../../tests/support/harness/member_process.ts";
 import { sleep } from "../../../tests/support/harness/waiting.ts";
 import type { Usage } from "../../../tests/support/harness/protocol.ts";
-import type { Effort } from "../effort.ts";
+import { type Effort, WARM_UP } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 import { DEFAULT_TIMING, withProcesses } from "../../../tests/support/harness/stand.ts";
 
@@ -22,7 +22,7 @@ async function usages(cluster: Cluster): Promise<Usage[]> {
 }
 
 async function* steady(count: number, effort: Effort, witnessFolder?: string): AsyncGenerator<Figure> {
-  const [warmUp, ms] = [effort.ms(30_000, 10_000), effort.ms(20_000, 5_000)];
+  const [warmUp, ms] = [effort.ms(WARM_UP, 10_000), effort.ms(20_000, 5_000)];
   const launch = (): Launch => ({
     ...IN_DENO,
     args: IN_DENO.args.toSpliced(-1, 0, "--allow-write", "--allow-sys=uid,hostname"),
@@ -32,7 +32,6 @@ async function* steady(count: number, effort: Effort, witnessFolder?: string): A
     const idle = await usages(cluster);
     await cluster.joinAll();
     await cluster.agreed(START_LIMIT);
-    // Wait for JIT warm-up. A fresh process uses 50% more CPU.
     await sleep(warmUp);
     const before = await usages(cluster);
     await sleep(ms);
@@ -56,7 +55,7 @@ async function* steady(count: number, effort: Effort, witnessFolder?: string): A
 /** The steady state. */
 export const STEADY: Section = {
   name: "steady",
-  about: "one process for each member, 200/1000; per member and second, after 30 s of warm-up (quick: 10 s)",
+  about: "one process for each member, 200/1000; per member and second, after 4 minutes of warm-up (quick: 10 s)",
   async *run(effort): AsyncGenerator<Figure> {
     for (const count of effort.variants(COUNTS)) yield* steady(count, effort);
   },

@@ -17,7 +17,7 @@ const ALL_SCENES = [...SCENES, "outage", "steady"] as const;
 export const PEERS_USAGE =
   `Usage: deno task bench --peers [--quick] [--smoke] [--only TEXT]... [--scene NAME]... [--members N]... [--jobs N]
 
-Runs each system with one process per member, and takes ten samples of each scene, in about 45 minutes. The systems take
+Runs each system with one process per member, and takes ten samples of each scene, in about 50 minutes. The systems take
 turns, except in two scenes that they play side by side. In "outage", which has three samples, a system's store is away
 for 30 s. "steady" needs Linux, and root to count all packets.
 A system is skipped if its program is missing: redis-server, etcd, initdb (Postgres) or go. Node is the one on PATH.

@@ -9,7 +9,7 @@ import { capture } from "../../../tests/support/harness/process.ts";
 import { table } from "../../../tests/support/harness/table.ts";
 import { sleep } from "../../../tests/support/harness/waiting.ts";
 import { readWanted } from "../../../tests/support/harness/wanted.ts";
-import type { Effort } from "../effort.ts";
+import { type Effort, WARM_UP } from "../effort.ts";
 import { cells, COLUMNS, unjudged } from "../figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./arguments.ts";
 import { labelOf } from "./contender.ts";
@@ -89,7 +89,7 @@ class Comparison {
         measures.push(() => this.#attempt(row, "measured", measure));
       });
     }
-    if (measures.length > 0) await sleep(this.#effort.ms(30_000, 5_000));
+    if (measures.length > 0) await sleep(this.#effort.ms(WARM_UP, 5_000));
     await Promise.all(measures.map((measure) => measure()));
   }
 

@@ -20,9 +20,9 @@ function threadsOf(pid: number): Threads {
   return threads;
 }
 
-/** Reads the resident memory in MiB. */
-export function memoryOf(pid: number): number {
-  return Number(/^VmRSS:\s+(\d+)/mu.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1]) / 1024;
+/** Reads the resident memory, or its peak, in MiB. */
+export function memoryOf(pid: number, field: "VmRSS" | "VmHWM" = "VmRSS"): number {
+  return parseInt(Deno.readTextFileSync(`/proc/${pid}/status`).split(`${field}:`)[1] ?? "") / 1024;
 }
 
 /** Returns the ms of CPU between two readings. Threads that ended in between are left out. */

@@ -11,20 +11,19 @@ import { select } from "../peers/arguments.ts";
 import { SYSTEMS } from "./systems.ts";
 import type { Trial } from "./trial.ts";
 
-const COUNTS = [100, 1000];
 const POSITIVE = { least: 1, most: Infinity, whole: true };
 
 /** The help text. */
 export const SCHEDULES_USAGE =
   `Usage: deno task bench --schedules [--smoke] [--only TEXT]... [--count N]... [--members N]...
 
-Fires many schedules in the same second, beside pg-boss, and prints their lateness and cost, in about 15 minutes.
-Needs Linux, Postgres and Node, and is skipped without them.
-Exits with 1 if a trial breaks, or if this library misses a target, warns, or does not run each firing once.
+Fires many schedules in the same second, beside pg-boss, and prints their lateness and cost, in about 20 minutes.
+Needs Linux, Node and the servers (Postgres, Redis, MariaDB), and is skipped without them.
+Exits with 1 if a trial breaks, or if this library exceeds a bound, loses a lead, warns, or does not run each firing once.
 
   --smoke       ${SMOKE_HELP}
   --only TEXT   only systems whose name contains this: ${SYSTEMS.map(({ name }) => name).join(", ")}
-  --count N     the number of schedules (${COUNTS.join(", ")}); repeatable
+  --count N     the number of schedules (100 to 10000, by system); repeatable
   --members N   the size of the cluster (3, and also 1 for postgres(url)); repeatable`;
 
 /** Parsed command-line arguments. */
@@ -39,8 +38,8 @@ export function parseSchedulesArguments(args: readonly string[]): SchedulesArgum
   const given = new Arguments("compare", args, ["--schedules", "--smoke"], ["--only", "--count", "--members"]);
   const effort = effortOf(args);
   const systems = select(given, "--only", SYSTEMS, ({ name }) => name);
-  const trials = effort.variants(given.numbers("--count", POSITIVE) ?? COUNTS).flatMap((count) =>
-    systems.flatMap((system) =>
+  const trials = systems.flatMap((system) =>
+    effort.variants(given.numbers("--count", POSITIVE) ?? system.counts).flatMap((count) =>
       effort.variants(given.numbers("--members", POSITIVE) ?? system.members)
         .map((members) => ({ system, schedules: effort.size(count), members }))
     )

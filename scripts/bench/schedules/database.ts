@@ -1,21 +1,68 @@
 /**
- * A Postgres server that counts its statements.
+ * The servers, each of which syncs every write, and their counts of statements.
  *
  * @module
  */
 
+import { startMariadb } from "../../../tests/support/harness/mysql_servers.ts";
 import { capture } from "../../../tests/support/harness/process.ts";
-import { type Server, startPostgres } from "../../../tests/support/harness/servers.ts";
+import { DURABLE_REDIS, type Server, startPostgres, startRedis } from "../../../tests/support/harness/servers.ts";
 
 const COUNTING = { shared_preload_libraries: "pg_stat_statements", "pg_stat_statements.max": "50000" };
 /** The unit of the times in `/proc/PID/stat`, in ms. */
 const TICK = 10;
 
-/** Starts a server that has default settings otherwise. */
-export async function startCounting(): Promise<Server> {
+/** A kind of server. */
+export interface Database {
+  /** The function that makes a witness of it, and the package of its driver. */
+  readonly witness: "postgres" | "redis" | "mysql";
+  readonly driver: string;
+  readonly programs: readonly string[];
+  /** The file in its folder that begins with its process id. */
+  readonly pidFile: string;
+  start(): Promise<Server>;
+  /** Returns how many statements or commands it has run. */
+  statements(server: Server): Promise<number>;
+}
+
+export const POSTGRES: Database = {
+  witness: "postgres",
+  driver: "pg",
+  programs: ["initdb", "psql"],
+  pidFile: "postmaster.pid",
+  start: startCounting,
+  statements: (server) =>
+    psql(server, "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'"),
+};
+
+export const REDIS: Database = {
+  witness: "redis",
+  driver: "ioredis",
+  programs: ["redis-server", "redis-cli"],
+  pidFile: "pid",
+  start: () => startRedis({ settings: { ...DURABLE_REDIS, pidfile: "pid" } }),
+  statements: ({ url }) => numberFrom("redis-cli", ["-u", url, "info", "stats"], /(?<=total_commands_processed:)\d+/u),
+};
+
+export const MARIADB: Database = {
+  witness: "mysql",
+  driver: "mysql2",
+  programs: ["mariadbd", "mariadb"],
+  pidFile: "data/pid",
+  start: () => startMariadb({ settings: { "pid-file": "pid" } }),
+  statements: ({ folder }) =>
+    numberFrom("mariadb", [
+      "--no-defaults",
+      "-uroot",
+      `-S${folder}/mysql.sock`,
+      "-eSHOW GLOBAL STATUS LIKE 'Questions'",
+    ]),
+};
+
+async function startCounting(): Promise<Server> {
   const server = await startPostgres({ settings: COUNTING });
   try {
-    await numberFrom(server, "CREATE EXTENSION pg_stat_statements");
+    await psql(server, "CREATE EXTENSION pg_stat_statements");
     return server;
   } catch (error) {
     await server[Symbol.asyncDispose]();
@@ -23,21 +70,19 @@ export async function startCounting(): Promise<Server> {
   }
 }
 
-/** Runs a statement, and returns its one value. */
-export async function numberFrom({ url }: Server, text: string): Promise<number> {
-  const { ok, stdout, stderr } = await capture("psql", ["-XqAt", "-c", text, url]);
-  if (!ok) throw new Error(`"${text}" failed: ${stderr.trim()}`);
-  return Number(stdout);
+function psql({ url }: Server, text: string): Promise<number> {
+  return numberFrom("psql", ["-XqAt", "-c", text, url]);
 }
 
-/** Returns how many statements the server has run, apart from these counts. */
-export function statementsOf(server: Server): Promise<number> {
-  return numberFrom(server, "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'");
+async function numberFrom(program: string, args: string[], pattern = /\d+/u): Promise<number> {
+  const { ok, stdout, stderr } = await capture(program, args);
+  if (!ok) throw new Error(`"${program} ${args.join(" ")}" failed: ${stderr.trim()}`);
+  return Number(pattern.exec(stdout)?.[0]);
 }
 
 /** Returns the ms of CPU that the server's processes have used, also those that have ended. */
-export function serverCpuOf({ folder }: Server): number {
-  const pid = parseInt(Deno.readTextFileSync(`${folder}/postmaster.pid`));
+export function serverCpuOf({ pidFile }: Database, { folder }: Server): number {
+  const pid = parseInt(Deno.readTextFileSync(`${folder}/${pidFile}`));
   const children = Deno.readTextFileSync(`/proc/${pid}/task/${pid}/children`).match(/\d+/gu) ?? [];
   return [pid, ...children.map(Number)].reduce((sum, each) => sum + ticksOf(each) * TICK, 0);
 }

@@ -8,8 +8,12 @@ import { greatest, median, percentile } from "../../../tests/support/harness/sta
 import { table } from "../../../tests/support/harness/table.ts";
 import type { Cost, Outcome, Trial } from "./trial.ts";
 
-/** The bound for the 99th percentile of lateness, in ms. */
-const LATENESS = 1000;
+/** The bounds for the 99th percentile of lateness in ms, and for the first peak in MiB. The first row that fits applies. */
+const BOUNDS = [
+  { witnesses: ["postgres", "redis"], schedules: 1000, lateness: 1000, peak: 160 },
+  { witnesses: ["mysql"], schedules: 1000, lateness: 2000, peak: 190 },
+  { witnesses: ["postgres"], schedules: 10_000, lateness: 4000, peak: 650 },
+];
 /** The bound for the calls per firing, as a multiple of a lone member's. */
 const GROWTH = 1.25;
 
@@ -18,7 +22,8 @@ const HEAD = [
   ...["system", "schedules", "members", "start s", "late median", "p99", "max"],
   ...COSTS.map((name) => `${name}/firing`),
   ...COSTS.map((name) => `idle ${name}/s`),
-  "MiB",
+  "first peak MiB",
+  "last MiB",
 ];
 
 /** A trial and what it has found. */
@@ -43,15 +48,22 @@ export function missesOf(rows: readonly Row[]): string[] {
     const lone = rows.find(({ system, schedules, members }) =>
       system === row.system && schedules === row.schedules && members === 1
     );
+    const { lateness = Infinity, peak = Infinity } = BOUNDS.find(({ witnesses, schedules }) =>
+      witnesses.includes(row.system.database.witness) && row.schedules <= schedules
+    ) ?? {};
     return [
-      ...percentile(row.lateness, 0.99) <= LATENESS ? [] : [`p99 of lateness within ${LATENESS} ms`],
+      ...percentile(row.lateness, 0.99) <= lateness ? [] : [`p99 of lateness within ${lateness} ms`],
+      ...row.peak <= peak ? [] : [`a first peak within ${peak} MiB`],
       ...row.perFiring.calls <= GROWTH * (lone?.perFiring.calls ?? Infinity) ? [] : ["as few calls as a lone member"],
       ...row.flaws.length === 0 ? [] : ["each firing once, under one lead and without a warning"],
-    ].map((target) => `${titleOf(row)}: ${target}`);
+    ].map((target) =>
+      `${titleOf(row)}: ${target}`
+    );
   });
 }
 
-function cellsOf({ system, schedules, members, start, lateness, perFiring, perIdleSecond, memory }: Row): string[] {
+function cellsOf(row: Row): string[] {
+  const { system, schedules, members, start, lateness, perFiring, perIdleSecond, peak, memory } = row;
   const costs = ({ statements, calls, memberCpu, serverCpu }: Cost): string[] => [
     rounded(statements),
     system.kind === "democracy" ? rounded(calls) : "-",
@@ -65,6 +77,7 @@ function cellsOf({ system, schedules, members, start, lateness, perFiring, perId
     ...[median(lateness), percentile(lateness, 0.99), greatest(lateness)].map(String),
     ...costs(perFiring),
     ...costs(perIdleSecond),
+    peak.toFixed(0),
     memory.toFixed(0),
   ];
 }

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { missingServer } from "../../../tests/support/harness/servers.ts";
 import { readWanted } from "../../../tests/support/harness/wanted.ts";
 import { wantProgram } from "../peers/installs.ts";
 import { UnavailableError } from "../unavailable.ts";
@@ -21,7 +20,7 @@ export async function benchSchedules(args: readonly string[]): Promise<number> {
   const wanted = readWanted(parseSchedulesArguments, args, SCHEDULES_USAGE);
   if (typeof wanted === "number") return wanted;
   try {
-    return await compare(wanted, await prepare()) ? 0 : 1;
+    return await compare(wanted, await prepare(wanted)) ? 0 : 1;
   } catch (error) {
     if (!(error instanceof UnavailableError)) throw error;
     console.log(`schedules: skipped: ${error.message}`);
@@ -29,10 +28,10 @@ export async function benchSchedules(args: readonly string[]): Promise<number> {
   }
 }
 
-async function prepare(): Promise<string> {
-  const missing = Deno.build.os === "linux" ? await missingServer("postgres") : "it needs Linux";
-  if (missing !== undefined) throw new UnavailableError(missing);
-  for (const program of ["psql", "node"]) await wantProgram(program);
+async function prepare({ trials }: SchedulesArguments): Promise<string> {
+  if (Deno.build.os !== "linux") throw new UnavailableError("it needs Linux");
+  const programs = new Set(trials.flatMap(({ system }) => system.database.programs));
+  for (const program of ["node", ...programs]) await wantProgram(program);
   return await installPackages();
 }
 

@@ -12,13 +12,13 @@ import { INSTALL, NPM } from "../../npm/runtimes.ts";
 import { entriesFor } from "../peers/installs.ts";
 import type { Rival } from "../peers/rival.ts";
 import { UnavailableError } from "../unavailable.ts";
-import { numberFrom } from "./database.ts";
+import { type Database, MARIADB, POSTGRES, REDIS } from "./database.ts";
 
 /** Version 10 is the last that runs on Node 20. */
-const PACKAGES = ["pg-boss@10.4.2", "pg@^8"];
+const PACKAGES = ["pg-boss@10.4.2", "pg@^8", "ioredis@^5", "mysql2@^3"];
 const MINUTE = 60_000;
 /** The ms from the launch to our first burst, and from each burst to the next. A runner's last read follows after 7 s. */
-const PACE = { first: 20_000, between: 10_000 } as const;
+const PACE = { first: 20_000, perSchedule: 2, between: 10_000 } as const;
 const BURSTS = 3;
 /** How long pg-boss gets to store the schedules, in ms. */
 const ARMING = 20_000;
@@ -27,6 +27,7 @@ export const STARTING = 300_000;
 
 /** The members of one trial, which have all started. */
 export interface Cluster {
+  readonly database: Database;
   readonly server: Server;
   readonly members: readonly Rival[];
   readonly schedules: number;
@@ -47,19 +48,25 @@ export interface System {
   readonly name: string;
   /** Its module in `members/`. */
   readonly kind: "democracy" | "pg_boss";
-  /** The sizes of its clusters. */
+  readonly database: Database;
+  /** The sizes of its clusters, and their numbers of schedules. */
   readonly members: readonly number[];
-  course(): Promise<Course>;
+  readonly counts: readonly number[];
+  course(schedules: number): Promise<Course>;
 }
+
+const USUAL = { kind: "democracy", database: POSTGRES, members: [3], counts: [100, 1000], course: ownCourse } as const;
 
 /** All systems. */
 export const SYSTEMS: readonly System[] = [
-  { name: "postgres(url)", kind: "democracy", members: [3, 1], course: () => ownCourse(false) },
-  { name: "postgres(pool)", kind: "democracy", members: [3], course: () => ownCourse(true) },
-  { name: "pg-boss", kind: "pg_boss", members: [3], course: () => Promise.resolve(BOSS_COURSE) },
+  { ...USUAL, name: "postgres(url)", members: [3, 1], counts: [100, 1000, 10_000] },
+  { ...USUAL, name: "postgres(pool)", counts: [1000], course: (schedules) => ownCourse(schedules, true) },
+  { ...USUAL, name: "redis(url)", counts: [1000], database: REDIS },
+  { ...USUAL, name: "mysql(url)", counts: [1000], database: MARIADB },
+  { ...USUAL, name: "pg-boss", kind: "pg_boss", course: () => Promise.resolve(BOSS_COURSE) },
 ];
 
-/** Installs pg-boss and the driver. Resolves with a path from which `require` finds them. */
+/** Installs pg-boss and the drivers. Resolves with a path from which `require` finds them. */
 export async function installPackages(): Promise<string> {
   const folder = `${cacheHome()}/democracy-bench-schedules`;
   await Deno.mkdir(folder, { recursive: true });
@@ -69,9 +76,9 @@ export async function installPackages(): Promise<string> {
 }
 
 /** Fires in the first half of each minute from `first` on, which leaves the second half idle. */
-async function ownCourse(isPooled: boolean): Promise<Course> {
+async function ownCourse(schedules: number, isPooled = false): Promise<Course> {
   const { module } = await entriesFor("Node");
-  const first = Math.ceil((Date.now() + PACE.first) / 1000) * 1000;
+  const first = Math.ceil((Date.now() + PACE.first + PACE.perSchedule * schedules) / 1000) * 1000;
   const burstsFrom = (start: number): number[] => Array.from({ length: BURSTS }, (_, n) => start + n * PACE.between);
   const seconds = burstsFrom(first).map((at) => new Date(at).getUTCSeconds());
   return {
@@ -84,12 +91,15 @@ async function ownCourse(isPooled: boolean): Promise<Course> {
   };
 }
 
-async function untilRecordedAndLed({ server, members, schedules }: Cluster): Promise<void> {
-  const records = "SELECT count(*) FROM _democracy.democracy_witness WHERE key LIKE 'bench/jobs/%'";
+/** Returns the members' total of one of their counts. */
+export async function sumOf(members: readonly Rival[], count: "runs" | "calls" | "records" | "led"): Promise<number> {
+  const counts = await Promise.all(members.map((member) => member.ask<Record<typeof count, number>>("counts")));
+  return counts.reduce((sum, each) => sum + each[count], 0);
+}
+
+async function untilRecordedAndLed({ members, schedules }: Cluster): Promise<void> {
   for (const end = Date.now() + STARTING; Date.now() < end; await sleep(100)) {
-    const led = await Promise.all(members.map((member) => member.ask<number>("led")));
-    if (led.reduce((sum, each) => sum + each) < schedules) continue;
-    if (await numberFrom(server, records) === schedules) return;
+    if (await sumOf(members, "records") >= schedules && await sumOf(members, "led") >= schedules) return;
   }
   throw new Error(`The schedules were not all recorded and led within ${STARTING} ms`);
 }

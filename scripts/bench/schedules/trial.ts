@@ -5,13 +5,14 @@
  */
 
 import { fileURLToPath } from "node:url";
+import { freeAddresses } from "../../../tests/support/harness/addresses.ts";
 import { greatest } from "../../../tests/support/harness/statistics.ts";
 import { sleep } from "../../../tests/support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { Rival } from "../peers/rival.ts";
 import { cpuOf, memoryOf } from "../peers/usage.ts";
-import { serverCpuOf, startCounting, statementsOf } from "./database.ts";
-import { type Cluster, STARTING, type System } from "./systems.ts";
+import { serverCpuOf } from "./database.ts";
+import { type Cluster, STARTING, sumOf, type System } from "./systems.ts";
 
 const MEMBER = fileURLToPath(new URL("./members/member.mjs", import.meta.url));
 /** In ms: the idle time, which spans one look for commands, and the gap between a reading and the first burst. */
@@ -43,9 +44,10 @@ export interface Outcome {
   readonly lateness: readonly number[];
   readonly perFiring: Cost;
   readonly perIdleSecond: Cost;
-  /** Of the largest member after the bursts, in MiB. */
+  /** Of the largest member, in MiB: its peak until the first burst is over, and its size after the last. */
+  readonly peak: number;
   readonly memory: number;
-  /** Warnings, and whatever was wrong with the runs. */
+  /** Warnings, lost leads, and whatever was wrong with the runs. */
   readonly flaws: readonly string[];
 }
 
@@ -60,20 +62,22 @@ type Reading = Cost & { readonly at: number };
 
 /** Runs a trial on a server of its own. `packages` is a path from which `require` finds pg-boss and the driver. */
 export async function runTrial(trial: Trial, packages: string, effort: Effort): Promise<Outcome> {
-  const { system, schedules } = trial;
+  const { system, system: { database }, schedules } = trial;
   await using stack = new AsyncDisposableStack();
-  const server = stack.use(await startCounting());
+  const server = stack.use(await database.start());
   const folder = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
-  const course = await system.course();
+  const course = await system.course(schedules);
+  const sources = await freeAddresses(trial.members);
   const [members, launchedAt] = [[] as Rival[], Date.now()];
   while (members.length < trial.members) {
-    const settings = { ...course.settings, url: server.url, folder, packages, schedules, isFirst: !members.length };
+    const given = { database, url: server.url, source: sources[members.length], folder, packages, schedules };
+    const settings = { ...course.settings, ...given, isFirst: !members.length };
     const member = new Rival({ program: "node", args: [MEMBER, system.kind, JSON.stringify(settings)] });
     members.push(stack.adopt(member, () => member.end()));
     if (system.kind === "pg_boss" && settings.isFirst) await member.started(STARTING);
   }
   await Promise.all(members.map((member) => member.started(STARTING)));
-  const cluster = { server, members, schedules };
+  const cluster = { database, server, members, schedules };
   await course.settle(cluster);
   const start = Date.now() - launchedAt;
 
@@ -81,6 +85,8 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
   const firings = bursts.length * schedules;
   await sleep(bursts[0]! - MARGIN - Date.now());
   const [before, earlier] = [await read(cluster), await sumOf(members, "runs")];
+  await sleep((bursts[1] ?? end) - MARGIN - Date.now());
+  const peak = greatest(members.map(({ pid }) => memoryOf(pid, "VmHWM")));
   await sleep(end - MARGIN - Date.now());
   while (await sumOf(members, "runs") - earlier < firings && Date.now() < end + STRAGGLING) await sleep(250);
   const after = await read(cluster);
@@ -95,22 +101,18 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
     lateness: runs.map(({ at, begunAt }) => begunAt - at),
     perFiring: costBetween(before, after, firings),
     perIdleSecond: costBetween(after, idle, (idle.at - after.at) / 1000),
+    peak,
     memory,
     flaws: [...flawsOf(runs, firings), ...tallies.flatMap(({ warnings }) => warnings)],
   };
 }
 
-async function sumOf(members: readonly Rival[], count: "runs" | "calls"): Promise<number> {
-  const counts = await Promise.all(members.map((member) => member.ask<Record<typeof count, number>>("counts")));
-  return counts.reduce((sum, each) => sum + each[count], 0);
-}
-
-async function read({ server, members }: Cluster): Promise<Reading> {
+async function read({ database, server, members }: Cluster): Promise<Reading> {
   return {
-    statements: await statementsOf(server),
+    statements: await database.statements(server),
     calls: await sumOf(members, "calls"),
     memberCpu: members.reduce((sum, { pid }) => sum + cpuOf(pid), 0),
-    serverCpu: serverCpuOf(server),
+    serverCpu: serverCpuOf(database, server),
     at: Date.now(),
   };
 }
