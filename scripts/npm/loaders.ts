@@ -34,7 +34,9 @@ function threadEntryOf(name: string): string {
     export function threadEntry() {
       const base = import.meta.url;
       const url = base?.startsWith("file:") ? new URL(base.replace(/[^/]*$/, "${name}.mjs")) : undefined;
-      if (url !== undefined && exists(url)) return url.href;
+      // Deno runs the files of a package without the permission to read them.
+      const isPackaged = "Deno" in globalThis && base?.includes("/@polis/democracy/");
+      if (url !== undefined && (isPackaged || exists(url))) return url.href;
       throw new Error("${name}.mjs cannot be read; if the program is bundled, leave @polis/democracy out of the bundle");
     }`;
 }

@@ -18,6 +18,9 @@ interface Contact {
 
 /** Explains why nobody can be elected, and until when. `now` is in Unix ms. */
 export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number): string {
+  if (error === BLOCKED_REASON) {
+    return "Nobody can be elected here until the blocked main thread has called the witness";
+  }
   const left = (waitsUntil ?? now) - now;
   const until = left > 0
     ? `for ${secondsOf(left)} more, until ${new Date(waitsUntil!).toISOString()}`
@@ -89,6 +92,7 @@ function silenceText({ addresses, cause }: Extract<Wait, { reason: "notice" }>):
 
 /** Warns that requests to the witness fail. `now` is in Unix ms. */
 export function awayText({ error, lastsUntil }: Contact, now: number): string {
+  if (error === BLOCKED_REASON) return BLOCKED_TEXT;
   const left = (lastsUntil ?? now) - now;
   const outlook = left > 0 ? `The cluster can go on for ${secondsOf(left)} without it` : "Nobody can lead without it";
   return `Cannot use the witness: ${
@@ -97,7 +101,10 @@ export function awayText({ error, lastsUntil }: Contact, now: number): string {
 }
 
 /** Why a witness has not answered, if that is not its fault. */
-export const BLOCKED_REASON = 'the main thread, which calls it, was blocked (see "stallTimeout")';
+export const BLOCKED_REASON = "the main thread, which calls it, was blocked";
+const BLOCKED_TEXT =
+  "This member could not read its witness, because the main thread was blocked. A long block, or a " +
+  'series of short ones, ends its leads: see "stallTimeout"';
 
 /** Warns that the record that a member knew is gone. */
 export const LOST_RECORD_TEXT: string =

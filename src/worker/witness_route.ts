@@ -26,6 +26,8 @@ export interface RouteOwner {
 export class WitnessRoute {
   readonly #owner: RouteOwner;
   #port: MessagePort | undefined;
+  /** Whether the thread's last read has failed. It then gets only reads. */
+  #hasFailed = false;
 
   constructor(owner: RouteOwner) {
     this.#owner = owner;
@@ -43,14 +45,22 @@ export class WitnessRoute {
   }
 
   send(call: RelayCall): void {
-    const creates = call.type === "witness" && call.swap !== undefined && call.swap.expected === undefined;
-    if (this.#port !== undefined && !creates && this.#owner.isBlocked()) this.#port.postMessage(call);
+    const port = this.#owner.isBlocked() ? this.#port : undefined;
+    const isRead = call.type === "witness" && call.swap === undefined;
+    const creates = call.type === "witness" && !isRead && call.swap?.expected === undefined;
+    if (port !== undefined && (isRead || !(creates || this.#hasFailed))) port.postMessage(call);
     else this.#owner.post(call);
   }
 
   #take(answer: RelayAnswer): void {
-    const isForeign = answer.type === "witness" && answer.error === undefined &&
-      !this.#owner.isKnownLineage(answer.text);
-    this.#owner.onAnswer(isForeign ? { type: "witness", ticket: answer.ticket, error: OTHER_STORE } : answer);
+    if (answer.type === "nonce") return this.#owner.onAnswer(answer);
+    const { ticket, text, isSplit } = answer;
+    const error = answer.error ?? (this.#owner.isKnownLineage(text) ? undefined : OTHER_STORE);
+    if (!ticket.isWrite) {
+      this.#hasFailed = error !== undefined;
+      // The application's thread may answer between two blocks, and only it can tell that the record is lost.
+      if (this.#hasFailed) this.#owner.post({ type: "witness", ticket });
+    }
+    this.#owner.onAnswer(error === undefined ? answer : { type: "witness", ticket, error, isSplit });
   }
 }

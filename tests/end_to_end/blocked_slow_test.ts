@@ -60,18 +60,18 @@ Deno.test("where no thread can confirm the record, a block ends the lead and is 
   await until("all lead", () => members.every((each) => each.isLeader()) && /cannot run.*no driver/.test(dead.said()));
   assertMatch(wrapped.said(), /^warn: .*blocked for less than 5426 ms, although "stallTimeout" is 60000/m);
   const leads = [];
-  await runOnce(wrapped, "migration", async ({ attempt, signal }) => {
-    if (attempt > 1) return;
+  await runOnce(wrapped, "migration", ({ attempt, remaining }) => {
+    if (attempt > 1) return leads.push("again");
     outlastOutage();
     leads.push(...members.map((each) => each.isLeader()));
-    await until("it is aborted", () => signal.aborted);
+    leads.push(remaining() > 0);
   });
-  assertEquals(leads, [false, false, false]);
+  assertEquals(leads, [false, false, false, false, "again"]);
   assertMatch(wrapped.said(), /lease has ended while the main thread was blocked/);
   for (const each of [wrapped, dead]) {
     await until(
       "the block is named",
-      () => /Cannot use the witness: the main thread, which calls it/.test(each.said()),
+      () => /could not read its witness, because the main thread/.test(each.said()),
     );
   }
   await until("the other store is named", () => /thread does not find this cluster's record/.test(astray.said()));

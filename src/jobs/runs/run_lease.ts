@@ -90,7 +90,11 @@ export class RunLease {
   /** As `remaining`, for the work, which may rely on it. Under a healthy lead it omits the lease that will be given back. */
   promise(): number {
     const remaining = this.remaining();
-    if (remaining <= 0) return 0;
+    if (remaining <= 0) {
+      // Work that stops for this answer has not succeeded, even if it returns before any timer can fire.
+      this.review();
+      return 0;
+    }
     if (this.#isLeadHealthy()) return this.#leftOfLead();
     this.#promisedUntil = Math.max(this.#promisedUntil, this.#job.host.clock.now() + this.#leftOfLease());
     return remaining;

@@ -90,7 +90,8 @@ class SelectedDatabase {
 
   /** A program may select late in its start, so this keeps asking, and always before a call that can give a lease. */
   async isStill(database: number, isForVoters: boolean): Promise<boolean> {
-    if (this.#asking === undefined && (isForVoters || performance.now() >= this.#asksAt) && isReady(this.#client)) {
+    const isDue = isForVoters || (this.#asking === undefined && performance.now() >= this.#asksAt);
+    if (isDue && isReady(this.#client)) {
       await endsWithin(this.#ask(), SELECT_CHECK_WAIT, SYSTEM_CLOCK);
     }
     return this.#answer!.database === database;
