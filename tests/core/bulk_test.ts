@@ -66,3 +66,14 @@ Deno.test("a few vacancies do not wait for a long list", () => {
   const { solo } = entered(10, 5000);
   assert(messages(solo.advance(4 * INTERVAL), "claims").length > 0);
 });
+
+Deno.test("among thousands of vacancies, a member does not wait for a live voter that cannot hear it", () => {
+  const deaf = puppetOf(3, { eligible: false });
+  const { solo, peer, grant, effects } = entered(2000, 0, [deaf]);
+  Object.defineProperty(solo.state.membership.peers.get(deaf.address), "lastHeardBy", {
+    get: () => -Infinity,
+    set() {},
+  });
+  grant(effects);
+  assert(messages(solo.advance(INTERVAL), "claims").some(({ address }) => address === peer.address));
+});

@@ -69,13 +69,15 @@ export function claimFresh(self: ElectionState): void {
 }
 
 /**
- * Whether a live voter has yet to reach the last fresh claims, for a timeout at most. The window follows the fastest
+ * Whether a voter in touch has yet to reach the last fresh claims, for a timeout at most. The window follows the fastest
  * quorum, which can bury a slower voter until that loses its own leases.
  */
 export function isVoterBehind(self: ElectionState): boolean {
   const { named: { claimedAt, claimedIn }, membership: { voterPeers }, context: { now, config, voters } } = self;
   return voters.kind.hasVotes && now < claimedAt + config.timeout &&
-    voterPeers.items.some((peer) => peer.alive && isInFlight(self, peer, claimedIn));
+    voterPeers.items.some((peer) =>
+      peer.alive && now - peer.lastHeardBy < config.timeout && isInFlight(self, peer, claimedIn)
+    );
 }
 
 /**
