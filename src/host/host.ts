@@ -69,6 +69,9 @@ const STAMP_PERIOD = 1000;
 /** Maximum time for the loop to announce its leave, and the grace period after that, in ms. */
 const LONGEST_FAREWELL = 10_000;
 const CLOSE_GRACE = 1000;
+const OTHER_DATE =
+  "Date.now() differs between this thread and the worker, so this member may never lead. If a preload " +
+  'or a test changes Date, do the same in the module of "workerUrl", or use isolation: "none"';
 
 /** A loop and the memory that it shares with this thread. */
 export class Host {
@@ -86,6 +89,8 @@ export class Host {
   readonly #settings: Settings;
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
+  /** In ms since 1970. */
+  readonly #createdAt: number;
   readonly #stampPeriod: number;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
   readonly #relay: WitnessRelay | undefined;
@@ -101,6 +106,7 @@ export class Host {
   constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
     const { workerUrl, fenced, platform, search, witness } = start;
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
+    this.#createdAt = this.clock.wall();
     this.view = new LeaseView(this.leases, undefined, new LeaseClock(this.clock));
     // The members of a test have only the hosts of their addresses.
     this.#settings = platform === undefined ? withMachine(settings) : settings;
@@ -167,7 +173,7 @@ export class Host {
   }
 
   /** Sends a command to the loop. Does nothing if the loop has ended. */
-  post(command: LoopCommand, transfer?: readonly Transferable[]): void {
+  post(command: LoopCommand, transfer?: readonly object[]): void {
     if (this.#over) return;
     if (isLatched(command)) this.#latch.shut();
     this.#thread.post(command, transfer);
@@ -229,6 +235,10 @@ export class Host {
     // Send a second clock reading, because thread startup delayed the first.
     if (report.type === "ready") {
       this.#bound = true;
+      const { wall = this.#createdAt } = report;
+      if (Math.max(this.#createdAt - wall, wall - this.clock.wall()) > this.#settings.interval) {
+        this.user.warn(OTHER_DATE);
+      }
       this.post({ type: "clock", sentAt: this.clock.now() });
     }
     if (report.type === "message") this.#backlog.taken(report);

@@ -11,7 +11,7 @@ import type { Ends } from "../core/input.ts";
 import type { Witness } from "./witness.ts";
 import type { Clock } from "../base/clock.ts";
 import type { StoreUser } from "../base/store_calls.ts";
-import type { Thread } from "../ipc/port.ts";
+import type { MessagePortLike, Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 
 /** One member's use of a witness. */
@@ -50,7 +50,7 @@ export interface ThreadUser extends Pick<StoreUser, "timeout" | "signal"> {
 }
 
 /** A `WitnessThread`. It is `"needless"` where no application can block the main thread. */
-export type ThreadOffer = { connect(user: ThreadUser): MessagePort } | "needless";
+export type ThreadOffer = { connect(user: ThreadUser): MessagePortLike } | "needless";
 
 const WITNESS_THREAD = Symbol.for("@polis/democracy/witness-thread");
 

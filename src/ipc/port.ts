@@ -15,9 +15,16 @@ import { threadFlags } from "./thread_flags.ts";
 /** One end of a channel between two threads. This library owns both ends, so messages match their types. */
 export interface Port<Sent, Received> {
   /** Sends a message. The buffers and ports in `transfer` are moved instead of copied. */
-  post(message: Sent, transfer?: readonly Transferable[]): void;
+  post(message: Sent, transfer?: readonly object[]): void;
   /** Sets the handler for messages from the other end. */
   receive(handler: (message: Received) => void): void;
+}
+
+/** A `MessagePort`. The package's types must not name that, because a project without the DOM's types lacks it. */
+export interface MessagePortLike {
+  onmessage: ((event: never) => void) | null;
+  postMessage(message: unknown): void;
+  close(): void;
 }
 
 /** A child thread. */
@@ -66,7 +73,7 @@ function spawnWebWorker<Sent, Received>(
   };
   worker.onmessageerror = (): void => fail(new Error("A message from the worker cannot be read"));
   return {
-    post: (message, transfer = []) => worker.postMessage(message, [...transfer]),
+    post: (message, transfer = []) => worker.postMessage(message, transfer as Transferable[]),
     receive(handler): void {
       worker.onmessage = ({ data }: MessageEvent<Received>): void => {
         if (!over) handler(data);
@@ -148,7 +155,7 @@ function webParent<Sent, Received>(): Port<Sent, Received> {
 
 // The type definitions in use describe a window's global scope, not a worker's.
 interface WorkerScope<Received> {
-  postMessage(message: unknown, transfer: Transferable[]): void;
+  postMessage(message: unknown, transfer: object[]): void;
   onmessage: ((event: MessageEvent<Received>) => void) | null;
 }
 

@@ -11,6 +11,7 @@ import type { QuorumReport } from "./quorum.ts";
 import type { Settings } from "../options/settings.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { Entropy } from "./entropy.ts";
+import type { MessagePortLike } from "./port.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
 
 /** A custom message with an encoded value, which is opaque to the loop. */
@@ -115,7 +116,7 @@ export type LoopCommand =
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
   | RelayAnswer
   /** The port to the witness's thread, or undefined if that has died. */
-  | { readonly type: "witness-thread"; readonly port: MessagePort | undefined }
+  | { readonly type: "witness-thread"; readonly port: MessagePortLike | undefined }
   | ({ readonly type: "ends" } & Ends)
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
@@ -138,8 +139,8 @@ export interface CommandBatch {
 export type LoopReport =
   /** Several reports, in their order. */
   | { readonly type: "batch"; readonly reports: readonly LoopReport[] }
-  /** The socket is bound. `address` is the advertised address. */
-  | { readonly type: "ready"; readonly address: string }
+  /** The socket is bound. `address` is the advertised address, and `wall` a worker's time in ms since 1970. */
+  | { readonly type: "ready"; readonly address: string; readonly wall?: number }
   /** The loop cannot start or continue. */
   | { readonly type: "failed"; readonly error: ErrorData }
   | { readonly type: "added" | "updated" | "removed"; readonly member: MemberInfo }

@@ -19,7 +19,7 @@ interface Contact {
 /** Explains why nobody can be elected, and until when. `now` is in Unix ms. */
 export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number): string {
   if (error === BLOCKED_REASON) {
-    return "Nobody can be elected here until the blocked main thread has called the witness";
+    return "Nobody could be elected here, because the main thread was blocked";
   }
   const left = (waitsUntil ?? now) - now;
   const until = left > 0
@@ -86,8 +86,8 @@ function silenceText({ addresses, cause }: Extract<Wait, { reason: "notice" }>):
     return `what ran at ${named} before this start did not close, and nothing proves that it has ended`;
   }
   return addresses.length === 1
-    ? `the voter at ${named} does not answer. It has ended without closing, or it is out of reach and may still lead`
-    : `the voters at ${named} do not answer. They have ended without closing, or they are out of reach and may still lead`;
+    ? `the voter at ${named} does not answer. It has ended without closing, or it is out of reach or blocked, and may still lead`
+    : `the voters at ${named} do not answer. They have ended without closing, or they are out of reach or blocked, and may still lead`;
 }
 
 /** Warns that requests to the witness fail. `now` is in Unix ms. */

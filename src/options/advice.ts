@@ -10,6 +10,9 @@ import type { Secrets } from "../wire/wire.ts";
 import { adviceOnTyping } from "../base/typed_text.ts";
 import { CHOSEN } from "./chosen_voters.ts";
 
+/** The line that stands for `null` in a file or variable of secrets. */
+export const UNSEALED = "(unsealed)";
+
 const encoder = new TextEncoder();
 
 /** The options that {@linkcode adviceOn} reads. */
@@ -33,6 +36,9 @@ export function adviceOn(given: Advised): readonly string[] {
   }
   for (const [index, secret] of secrets.entries()) {
     const label = secrets.length === 1 ? '"secret"' : `"secret" (entry ${index + 1} of ${secrets.length})`;
+    if (secret?.includes(UNSEALED)) {
+      advice.push(`${label} takes ${UNSEALED} as a secret, which anyone can guess; in code, write [null, secret]`);
+    }
     if (secret !== null) advice.push(...adviceOnTyping(label, secret), ...adviceOnLength(label, secret));
     if (secret !== null && isSentence(secret) && secrets.some((other) => other !== null && !isSentence(other))) {
       advice.push(
@@ -43,8 +49,8 @@ export function adviceOn(given: Advised): readonly string[] {
   if (secrets.includes(null)) {
     advice.push(
       given.witness?.isOnlyDiscovery
-        ? `"secret" still accepts the key in the witness's record; remove that entry once all members seal with a secret`
-        : '"secret" still accepts unsealed datagrams, so it keeps nobody out; remove that entry once all members seal',
+        ? `"secret" still accepts the key in the witness's record; remove null or (unsealed) once all members seal with a secret`
+        : '"secret" still accepts unsealed datagrams, so it keeps nobody out; remove null or (unsealed) once all members seal',
     );
   }
   return advice;

@@ -7,11 +7,10 @@
 
 import { isPrintable } from "../base/printable.ts";
 import { BOUNDS } from "../base/limits.ts";
+import { UNSEALED } from "./advice.ts";
 import { textOfFile } from "./text_file.ts";
 import { isEmptyValue, type Variables } from "./variables.ts";
 
-/** The line that stands for `null` in the option `secret`. */
-const UNSEALED = "(unsealed)";
 /** Begins a line whose rest is a secret, whatever it looks like. */
 const LITERAL = "(secret) ";
 

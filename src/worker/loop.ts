@@ -144,7 +144,7 @@ export class Loop {
     this.#leads = new Leads(start, (event) => this.#run(event), fenced ? gateFor : undefined);
     this.#gate = this.#leads.gateOf(undefined);
     this.#announcer = new Announcer(settings, this.#member, this.#gate, clock, (report) => port.post(report));
-    port.post({ type: "ready", address });
+    port.post({ type: "ready", address, ...watched && { wall: clock.wall() } });
   }
 
   #createInbox(): Inbox {
@@ -284,6 +284,7 @@ export class Loop {
     if (this.#over) return;
     const stalled = this.#stalls?.look();
     if (stalled !== undefined) this.#run({ kind: "stall", stalled });
+    this.#route.review();
     this.#exchange.expire(now);
     if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
     if (this.#hasPeers && now >= this.#recountAt) this.#reviewQuorumStatus(now, wall);

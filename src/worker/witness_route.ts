@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { MessagePortLike } from "../ipc/port.ts";
 import type { RelayAnswer, RelayCall } from "../ipc/protocol.ts";
 
 const OTHER_STORE = "the main thread is blocked, and the witness's thread does not find this cluster's record";
@@ -25,8 +26,8 @@ export interface RouteOwner {
  */
 export class WitnessRoute {
   readonly #owner: RouteOwner;
-  #port: MessagePort | undefined;
-  /** Whether the thread's last read has failed. It then gets only reads. */
+  #port: MessagePortLike | undefined;
+  /** Whether the thread's last read in this block has failed. It then gets only reads. */
   #hasFailed = false;
 
   constructor(owner: RouteOwner) {
@@ -38,10 +39,15 @@ export class WitnessRoute {
     return this.#port === undefined && this.#owner.isBlocked();
   }
 
-  setPort(port: MessagePort | undefined): void {
+  setPort(port: MessagePortLike | undefined): void {
     this.#port?.close();
     this.#port = port;
     if (port !== undefined) port.onmessage = ({ data }: MessageEvent<RelayAnswer>): void => this.#take(data);
+  }
+
+  /** Call it on every tick. */
+  review(): void {
+    this.#hasFailed &&= this.#owner.isBlocked();
   }
 
   send(call: RelayCall): void {

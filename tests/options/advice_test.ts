@@ -40,3 +40,9 @@ Deno.test("a title beside a generated secret causes a warning, and two passphras
   assertEquals([advice.startsWith('"secret" (entry 1 of 2) is made of words'), more], [true, []]);
   assertEquals(adviceOn({ secrets: ["the first secret of all", "the second secret of all"] }), []);
 });
+
+Deno.test("the line (unsealed) in the option gets a warning that names null", () => {
+  const next = "0123456789abcdef";
+  const warns = (secrets) => adviceOn({ secrets }).some((text) => text.includes("write [null, secret]"));
+  assertEquals([["(unsealed)", next], [`(unsealed)\n${next}`], [null, next]].map(warns), [true, true, false]);
+});

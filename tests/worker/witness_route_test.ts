@@ -6,8 +6,9 @@ const write = (expected) => ({ type: "witness", ticket: { isWrite: true }, swap:
 
 Deno.test("what the witness's thread cannot confirm is left to the blocked main thread", () => {
   const seen = [];
+  let isBlocked = true;
   const route = new WitnessRoute({
-    isBlocked: () => true,
+    isBlocked: () => isBlocked,
     isKnownLineage: (text) => text === "ours",
     post: () => seen.push("main"),
     onAnswer: ({ text, error }) => seen.push(error === undefined ? text : "error"),
@@ -23,4 +24,8 @@ Deno.test("what the witness's thread cannot confirm is left to the blocked main 
     assertEquals(after(answer), ["main", "error", "thread", "main", "main"]);
     assertEquals(after({ text: "ours" }), ["ours", "thread", "thread", "main"]);
   }
+  after({ error: "refused" });
+  for (isBlocked of [false, true]) route.review();
+  route.send(write("ours"));
+  assertEquals(seen, ["thread"], "the next block starts afresh");
 });

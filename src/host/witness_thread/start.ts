@@ -7,6 +7,7 @@
 import { DEFAULTS, LIMITS } from "../../base/limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { describeFailure } from "../../base/store_calls.ts";
+import type { MessagePortLike } from "../../ipc/port.ts";
 import type { Settings } from "../../options/settings.ts";
 import { threadOf } from "../seams.ts";
 import type { Witness } from "../witness.ts";
@@ -16,7 +17,7 @@ export interface ThreadOwner {
   readonly signal: AbortSignal;
   readonly logger: Pick<Logger, "info" | "warn">;
   /** Gives the loop its port to the thread, or takes it away. */
-  setPort(port: MessagePort | undefined): void;
+  setPort(port: MessagePortLike | undefined): void;
 }
 
 /** Returns whether a thread has started. With the default times, the last confirmation outlasts `stallTimeout`. */
@@ -31,7 +32,9 @@ export function startWitnessThread(witness: Witness, settings: Settings, owner: 
         `although "stallTimeout" is ${stallTimeout}. ${why}`,
     );
   if (thread === undefined) {
-    report('Its witness can be called only on that thread, unlike local(), a Lease, or a URL without "driver"');
+    report(
+      'Its witness can be called only on that thread. Give it a URL instead of a client or a "driver", or raise "outage"',
+    );
     return false;
   }
   const onFailure = (reason: string): void => {
