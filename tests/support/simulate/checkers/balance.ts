@@ -32,7 +32,9 @@ export function imbalanceOf<MemberState>(world: World<MemberState>): string | un
       continue;
     }
     if (!stance.isLastResort && (!stance.rebalances || leader.intent.chosen.has(election))) continue;
-    const first = keen.reduce((best, next) => ranksAbove(election, next, best) ? next : best);
+    const standing = keen.filter((machine) => machine === leader || !machine.declines(election));
+    if (standing.length === 0) continue;
+    const first = standing.reduce((best, next) => ranksAbove(election, next, best) ? next : best);
     if (leader !== first) return `${leader.plan.name} leads "${election}" instead of ${first.plan.name}`;
   }
   const uneven = [...groups].find(([, counts]) => Math.max(...counts) - Math.min(...counts) > 1);

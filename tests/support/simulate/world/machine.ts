@@ -107,6 +107,13 @@ export class Machine<MemberState> {
     return this.phase !== "down";
   }
 
+  /** Whether its member declines this shard, because it has failed one and is on probation. */
+  declines(shard: ElectionName): boolean {
+    const { probation, participations } = (this.#member() as RealState).election.named;
+    const participation = participations.get(shard);
+    return participation?.isShard === true && probation.trialAt !== undefined && participation !== probation.trial;
+  }
+
   /** The record that its member has adopted. Mutants have the same state shape as the real core. */
   get record(): WitnessRecord | undefined {
     return (this.#state as RealState | undefined)?.witness?.recorded.record;
