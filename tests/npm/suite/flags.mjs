@@ -9,8 +9,11 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 
 const isBun = "Bun" in globalThis;
-const IN_NODE = { skip: isBun && "Bun lacks these flags" };
-const ON_LINUX = { skip: IN_NODE.skip || (process.platform !== "linux" && "the paths are Linux's") };
+/** The reason is in the name, because Bun's report has no other place for it. */
+const unless = (skip, what) => (name, body) =>
+  it(skip ? `${name} (skipped: this runtime cannot ${what})` : name, { skip }, body);
+const inNode = unless(isBun, "take Node's flags");
+const onLinux = unless(isBun || process.platform !== "linux", "take Node's permissions for Linux's paths");
 const knows = (flag) => process.allowedNodeEnvironmentFlags.has(flag);
 const top = realpathSync(mkdtempSync(join(process.platform === "linux" ? "/tmp" : tmpdir(), "flags_")));
 after(() => rmSync(top, { recursive: true }));
@@ -32,7 +35,7 @@ it("a preload runs only in the main thread", async () => {
   }
 });
 
-it("the worker has the environment and the flags for connections, beside those of the process", IN_NODE, async () => {
+inNode("the worker has the environment and the flags for connections, beside those of the process", async () => {
   writeFileSync(
     "telling_worker.mjs",
     `import "@polis/democracy/worker";
@@ -59,19 +62,19 @@ const GRANTS = [
 const PERMITTED = [...MODEL, ...GRANTS];
 const inVariable = (flags) => ({ NODE_OPTIONS: flags.map((flag) => JSON.stringify(flag)).join(" ") });
 
-it("local() works under the permission model", ON_LINUX, async () => {
+onLinux("local() works under the permission model", async () => {
   assert.equal(await run(PERMITTED), "done\n");
   assert.equal(await run([], { env: inVariable(PERMITTED) }), "done\n");
 });
 
-it("an error names the missing flag", ON_LINUX, async () => {
+onLinux("an error names the missing flag", async () => {
   for (const grant of GRANTS) {
     const env = inVariable(PERMITTED.filter((flag) => flag !== grant));
     assert.match(await run([], { env }), new RegExp(`^PermissionError: .*${grant.split("=")[0]}`, "m"));
   }
 });
 
-it("so does the error for a secret file, and for a service account", ON_LINUX, async () => {
+onLinux("so does the error for a secret file, and for a service account", async () => {
   const assertNamed = (...args) =>
     assert.rejects(
       promisify(execFile)(process.execPath, [...MODEL, ...["--allow-worker", "--allow-net"].filter(knows), ...args], {
@@ -100,13 +103,13 @@ it("so does the error for a secret file, and for a service account", ON_LINUX, a
   await assertNamed("in_pod.mjs", top);
 });
 
-it("local() names the flag with which it proves ends in a long directory", ON_LINUX, async () => {
+onLinux("local() names the flag with which it proves ends in a long directory", async () => {
   const name = "long".repeat(25);
   const [flag] = /--allow-fs-read=\S+/.exec(await run(PERMITTED, { name }));
   assert.equal(await run([...PERMITTED, flag], { name }), "done\n");
 });
 
-it("the state file works under the permission model, or says how it would", ON_LINUX, async () => {
+onLinux("the state file works under the permission model, or says how it would", async () => {
   const options = { ...ONLY_UDP, id: "a", state: join(top, "state") };
   assert.equal(await run(PERMITTED, { options }), "done\n");
   // Early releases of the model allow fsync.
