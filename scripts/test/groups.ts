@@ -13,6 +13,7 @@ export type Group = "check" | "quick" | "slow" | "nightly";
 export const PLACES = {
   /** Slow without a suffix. */
   slow: [
+    "tests/fence",
     "tests/kubernetes/cluster",
     "tests/kubernetes/control_plane",
     "tests/netns",

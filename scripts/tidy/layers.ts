@@ -19,6 +19,7 @@ const DEPENDENCIES = ["@logtape/logtape", "devalue"];
  * run a process, so they may read its environment.
  */
 const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
+  fence: [],
   jobs: ["croner"],
   kubernetes: ["kubernetes-models"],
   metrics: ["@opentelemetry/api"],
@@ -81,6 +82,7 @@ const ROOM =
 /** The other areas that each area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
+  "tests/fence": ["tests/recipes", "tests/stores"],
   "tests/jobs": ["tests/witness"],
   "tests/kernel": ["scripts/tidy"],
   "tests/kubernetes": ["tests/support/kubernetes"],

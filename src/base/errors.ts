@@ -19,6 +19,7 @@ export type DemocracyErrorCode =
   | "state"
   | "witness"
   | "job"
+  | "fenced"
   | "hand-over";
 
 /**
@@ -204,7 +205,8 @@ export class HandOverError extends DemocracyError {
 
 /**
  * The file that the option `state` names is damaged or too large, belongs to another member, or cannot be read or
- * written at the start. A full disk, or a later write that fails, only makes the member withhold its vote.
+ * written at the start. A full disk, or a later write that fails, only makes the member withhold its vote. `fence` throws
+ * this if it cannot use its table.
  */
 export class StateError extends DemocracyError {
   /**
@@ -247,15 +249,17 @@ const CLASSES: ReadonlyMap<string, ErrorConstructor> = new Map(
   Object.entries({ ...SUBCLASSES, RangeError, TypeError }),
 );
 
-// A process may load both the ES module and the CommonJS form. A registered symbol identifies a class in both.
-for (const [name, Class] of Object.entries({ DemocracyError, ...SUBCLASSES })) {
-  const brand = Symbol.for(`@polis/democracy/${name}`);
-  Object.defineProperty(Class.prototype, brand, { value: true });
+for (const [name, Class] of Object.entries({ DemocracyError, JobError, ...SUBCLASSES })) brand(Class, name);
+
+/** Makes `instanceof` work in a process that has loaded both the ES module and the CommonJS form. */
+export function brand(Class: { readonly prototype: Error }, name: string): void {
+  const mark = Symbol.for(`@polis/democracy/${name}`);
+  Object.defineProperty(Class.prototype, mark, { value: true });
   Object.defineProperty(Class, Symbol.hasInstance, {
     value(this: object, value: unknown): boolean {
       // An application's subclass inherits this method, and has no brand of its own.
       if (this !== Class) return Function.prototype[Symbol.hasInstance].call(this, value);
-      return typeof value === "object" && value !== null && brand in value;
+      return typeof value === "object" && value !== null && mark in value;
     },
   });
 }

@@ -9,6 +9,8 @@ import type { LeaderInfo, ResignReason } from "../core/effect.ts";
 import type { Resignation } from "../core/input.ts";
 import { describe, HandOverError } from "../base/errors.ts";
 import { emit, type EventSink, type LifecycleEvents } from "./events/events.ts";
+import { DEFAULTS } from "../base/limits.ts";
+import type { Holder, Identity } from "./holder.ts";
 import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Roster } from "./roster.ts";
@@ -39,6 +41,7 @@ export type HandleCommand =
 
 /** The member that has the handle. */
 export interface HandleOwner {
+  readonly identity: Identity;
   readonly roster: Roster;
   /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
@@ -53,6 +56,7 @@ export interface HandleOwner {
   readonly period: number;
   post(command: HandleCommand): void;
   warn(message: string, error?: unknown): void;
+  error(message: string): void;
   info(message: string, detail: unknown): void;
 }
 
@@ -106,6 +110,8 @@ export class ElectionHandle {
   #resignation: Resignation | undefined;
   /** The successor that the loop has asked for during a job's run. */
   #deferred: string | undefined;
+  /** When the fence last refused a lead here, and for how many ms the member then stood aside. */
+  #refused: { readonly at: number; readonly aside: number } | undefined;
   #hasQuit = false;
   #isIdle = false;
   #hasObstacle = false;
@@ -137,6 +143,7 @@ export class ElectionHandle {
     this.work = new Work({
       token: () => this.token,
       remaining: () => view.remaining(),
+      holder: (token) => this.#holder(token),
       isHandingOver: () => this.#handOvers > 0 || this.#hasQuit,
       giveAway: (reason, aside) => {
         const handOver = this.giveAway({ reason, aside });
@@ -157,6 +164,10 @@ export class ElectionHandle {
   /** The fencing token while the member leads, else `null`. */
   get token(): number | null {
     return this.view.term() ?? null;
+  }
+
+  get identity(): Identity {
+    return this.#owner.identity;
   }
 
   /** The last reported leader. */
@@ -216,6 +227,25 @@ export class ElectionHandle {
         this.work.wake();
       }
     }
+  }
+
+  #holder(token: number): Holder {
+    const onRefused = (error: Error, remedy: string): void => {
+      if (this.token === token && this.#handOvers === 0) this.resignRefused(error, remedy);
+    };
+    return { identity: this.identity, election: this.election, token, claim: 0, onRefused };
+  }
+
+  /** Handles the fence's refusal of work whose lease holds. Only a new lead has a higher token. */
+  resignRefused({ message }: Error, remedy: string): void {
+    this.#owner.error(`${message}. ${remedy}`);
+    if (this.token === null) return;
+    const { firstBackoff, longestBackoff } = DEFAULTS;
+    const [at, last] = [this.#owner.clock.now(), this.#refused];
+    const isRepeated = last !== undefined && at - last.at < last.aside + longestBackoff;
+    const aside = isRepeated ? Math.min(2 * last.aside, longestBackoff) : firstBackoff;
+    this.#refused = { at, aside };
+    void this.giveAway({ reason: "failed", aside });
   }
 
   /** Handles the loop's request to move the lead to member `to`, or to any member. */

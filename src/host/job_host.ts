@@ -36,6 +36,8 @@ export interface JobHost {
   readonly over: AbortSignal;
   /** Whatever the jobs keep for this member, by name. */
   readonly jobs: Map<string, unknown>;
+  /** The number of runs that it has claimed. */
+  claims: number;
   /** Whatever its schedules share. */
   news?: unknown;
   throttle?: unknown;
@@ -88,6 +90,7 @@ export function hostJobs(
     over,
     onWait,
     jobs: new Map(),
+    claims: 0,
     // A fake stands in for a member that is configured elsewhere.
     isUnnamed: cluster === undefined && !isFake,
     isLeaving: () => member.isLeaving(),

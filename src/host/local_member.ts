@@ -34,6 +34,7 @@ import { closeWithProcess } from "./process/departure.ts";
 import { Host, type News } from "./host.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
+import { randomBoot } from "../ipc/random_boot.ts";
 import { StoreReason } from "./store_reason.ts";
 
 const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
@@ -133,7 +134,9 @@ export class LocalMember {
   #asOwner(fencing: Fencing | undefined, platform: Platform | undefined): HandleOwner {
     const { settings } = this;
     const logger = this.#logger;
+    const cluster = platform === undefined ? settings.cluster : `${settings.cluster} (test ${platform.scope})`;
     return {
+      identity: { cluster, member: randomBoot() },
       roster: this.roster,
       over: this.#over.signal,
       requests: this.#requests,
@@ -144,6 +147,7 @@ export class LocalMember {
       period: settings.interval,
       post: (command) => this.host.post(command),
       warn: (message, error) => error === undefined ? logger.warn(message) : logger.warn(message, error),
+      error: (message) => logger.error(message),
       info: (message, detail) => logger.info(message, detail),
     };
   }

@@ -83,6 +83,8 @@ export function isSplit(error: unknown): boolean {
 /** A test's replacement for the real clock and loop. */
 export interface Platform {
   readonly clock: Clock;
+  /** Keeps its rows in the fence's table from those of other tests, whose tokens and times begin at the same values. */
+  readonly scope: string;
   /** Ends the patience of hand-overs, if `clock` never would. */
   readonly timers?: Pick<Clock, "after">;
   /** Wraps the promise of a hand-over that has to wait for work. */

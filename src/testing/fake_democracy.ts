@@ -106,6 +106,7 @@ export class FakeDemocracy extends Democracy {
     });
     super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...options, peers: [], settle: 0 }, {
       clock: STOPPED_CLOCK,
+      scope: randomBoot(),
       timers: REAL_TIMERS,
       jobs: { clock, store: new MemoryWitness(clock), onWait },
       start: () => ({ ...near, terminate: () => Promise.resolve() }),

@@ -10,6 +10,7 @@ import { AddressInUseError, describe } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
 import type { Options, WitnessOptions } from "../options/options.ts";
 import { serve } from "../worker/serve.ts";
+import { randomBoot } from "../ipc/random_boot.ts";
 import { onPlatform } from "../host/seams.ts";
 import { localPorts, type Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
@@ -77,6 +78,7 @@ export class MemoryNetwork {
   readonly #members = new Map<string, Democracy>();
   /** The options of every member that has ever joined. */
   readonly #options = new WeakMap<Democracy, Options | WitnessOptions>();
+  readonly #scope = randomBoot();
   #lastPort = 0;
 
   /**
@@ -128,6 +130,7 @@ export class MemoryNetwork {
     const filled = { id: address, weight: this.#clock.jitter(), broadcast: false as const, logger: NO_LOG, ...options };
     const member = new Democracy(onPlatform(filled, {
       clock: this.#clock,
+      scope: this.#scope,
       start: () => this.#start(address),
       watch: (handOver) => onAwait(handOver, () => this.#runDuring(handOver)),
     }));

@@ -18,6 +18,7 @@ class Stage {
     this.work = new Work({
       token: () => this.token,
       remaining: () => this.remaining,
+      holder: (token) => ({ token }),
       giveAway: (reason, aside) => {
         this.given.push({ reason, aside });
         this.lose(reason);

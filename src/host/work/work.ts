@@ -11,6 +11,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { ClosedError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import { type Holder, setHolder } from "../holder.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
 import { watchForStuck } from "./stuck_work.ts";
@@ -48,6 +49,8 @@ export interface Office {
   token(): number | null;
   /** The ms until the lease expires, unless it is renewed. */
   remaining(): number;
+  /** Describes the leadership with this token for the fence. */
+  holder(token: number): Holder;
   /** Whether the lead is on its way out, so that no work may begin. */
   isHandingOver?(): boolean;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
@@ -256,7 +259,10 @@ export class Work {
       return false;
     };
     const { running, period } = this.#context;
-    const awaited: LeadWork<Result> = running === undefined ? work : (lead) => running.run(() => work(lead));
+    const awaited: LeadWork<Result> = (lead) => {
+      setHolder(lead.signal, this.#office.holder(token));
+      return running === undefined ? work(lead) : running.run(() => work(lead));
+    };
     const wait = (): number => Math.max(period, this.#office.remaining());
     return this.#tasks.run(awaited, token, { signal, holds, wait });
   }

@@ -88,6 +88,8 @@ export interface JobRecord {
   readonly thrown?: number;
   /** The last trigger whose run has begun. */
   readonly trigger?: number;
+  /** Set if the last run is of a scheduled firing, although `trigger` has the same time. */
+  readonly isScheduled?: true;
   /** When the job was last removed. Members forget what they remember from before. */
   readonly removedAt?: number;
   /** After a removal, until the next run: the last token. */
@@ -104,6 +106,11 @@ export function attemptsIn(record: JobRecord | undefined): number {
 /** Whether the record shows a run in progress. */
 export function isRunning(record: JobRecord | undefined): boolean {
   return record?.last?.outcome === "running";
+}
+
+/** Whether the last run is an attempt at a triggered firing. */
+export function isTriggered({ last, trigger, isScheduled }: JobRecord): boolean {
+  return trigger !== undefined && last?.at === trigger && !isScheduled;
 }
 
 /** Returns the record as the next runner must read it: a run that is still recorded as running was lost. */
@@ -150,12 +157,25 @@ export function formatJob(record: JobRecord): string {
     isRestored,
     thrown,
     trigger,
+    isScheduled,
     removedAt,
     floor,
     isRemoved,
   } = record;
   const format = plan !== null && lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
-  const more = { lease, renewals, used, reported, isRestored, thrown, trigger, removedAt, floor, isRemoved };
+  const more = {
+    lease,
+    renewals,
+    used,
+    reported,
+    isRestored,
+    thrown,
+    trigger,
+    isScheduled,
+    removedAt,
+    floor,
+    isRemoved,
+  };
   return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, ...more });
 }
 
@@ -182,6 +202,7 @@ const JOB_CHECKS = {
   isRestored: optional(isTrue),
   thrown: optional(isWhole),
   trigger: optional(isTime),
+  isScheduled: optional(isTrue),
   removedAt: optional(isTime),
   floor: optional(isWhole),
   isRemoved: optional(isTrue),

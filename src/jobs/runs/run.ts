@@ -7,6 +7,8 @@
 import { onAbort } from "../../base/abort.ts";
 import { describe } from "../../base/errors.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
+import type { ElectionHandle } from "../../host/election_handle.ts";
+import { type Holder, setHolder } from "../../host/holder.ts";
 import type { Attempt } from "./attempts.ts";
 import { type JobContext, StoppedRun } from "../context.ts";
 import type { Job } from "./job.ts";
@@ -39,7 +41,7 @@ export interface Task extends Attempt {
  */
 export async function run(job: Job, base: Version, task: Task, token: number | null): Promise<JobRecord | undefined> {
   const handle = job.enter();
-  const current = new Run(job, new RunLease(job, handle, token), task);
+  const current = new Run(job, handle, new RunLease(job, handle, token), task);
   const { runLease } = job.current = current;
   const { clock, over } = job.host;
   const callOffs = [
@@ -71,14 +73,18 @@ class Run {
   /** The reason of the abort at the time limit, once there has been one. */
   #timeout: Error | undefined;
   readonly #job: Job;
+  readonly #handle: ElectionHandle;
   readonly #task: Task;
   /** Set once it is stored. */
   #claim: JobRecord | undefined;
   /** Whether a hand-over waits for it. A loss is then not the work's fault, and uses up no attempt. */
   #isHandedOver = false;
+  /** The error of its last `fence`, if another transaction was in the way. That is not the work's fault. */
+  #conflict: unknown;
 
-  constructor(job: Job, runLease: RunLease, task: Task) {
+  constructor(job: Job, handle: ElectionHandle, runLease: RunLease, task: Task) {
     this.#job = job;
+    this.#handle = handle;
     this.runLease = runLease;
     this.#task = task;
   }
@@ -102,6 +108,7 @@ class Run {
     const claim = this.#claimAfter(before);
     if (!await runLease.claim(base, claim)) return undefined;
     this.#claim = claim;
+    setHolder(runLease.signal, this.#holder(claim));
     if (this.#isHandedOver) runLease.change({ ...claim, used: this.#used(true) });
     this.#job.onStored?.();
     this.#job.history.add(before?.last ?? null);
@@ -161,7 +168,28 @@ class Run {
       thrown: thrown || undefined,
       reported: (before?.reported ?? 0) > (plan?.since ?? Infinity) ? before!.reported : undefined,
       trigger,
+      isScheduled: (at === trigger && this.#task.trigger === undefined) || undefined,
       removedAt: before?.removedAt,
+    };
+  }
+
+  #holder({ last, removedAt }: JobRecord): Holder {
+    const { runLease } = this;
+    const { at, trigger } = this.#task;
+    return {
+      identity: this.#handle.identity,
+      election: this.#handle.election,
+      token: last!.token,
+      claim: ++this.#job.host.claims,
+      firing: at === null ? undefined : { at, isTriggered: trigger !== undefined },
+      removedAt: at === null ? removedAt : undefined,
+      setConflict: (error) => this.#conflict = error,
+      onRefused: (error, remedy) => {
+        if (runLease.promise() <= 0 || runLease.signal.aborted) return;
+        // The abort comes first, because a run that is handed over uses up no attempt, and would repeat without end.
+        runLease.abort(error);
+        this.#handle.resignRefused(error, remedy);
+      },
     };
   }
 
@@ -193,6 +221,10 @@ class Run {
     else if (signal.aborted || thrown?.error instanceof StoppedRun) {
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
       return { outcome: "lost", error: recordedError(`its runner ${describe(runner)} was stopped. ${cause}`) };
+    } else if (this.#conflict !== undefined) {
+      const error = recordedError(`another transaction was in the way of its fence: ${recordedError(this.#conflict)}`);
+      this.#job.warn(`has lost a run, because ${error}`);
+      return { outcome: "lost", error };
     }
     if (thrown === undefined) return { outcome: "succeeded", error: null };
     this.#task.onError(thrown.error);

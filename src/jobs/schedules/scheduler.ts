@@ -18,6 +18,7 @@ import { sleep } from "../../base/waits.ts";
 import {
   attemptsIn,
   isRunning,
+  isTriggered,
   type JobRecord,
   MISSED_AFTER,
   type Plan,
@@ -208,7 +209,7 @@ export class Scheduler implements Agenda {
     if (next === undefined || at === null) return undefined;
     if (outcome === "lost" && !rerun) return undefined;
     // A triggered run may have waited past a firing, or fall into a pause. A firing that is due replaces it anyway.
-    if (outcome === "failed" && at !== record.trigger && firings.after(at) <= now) return undefined;
+    if (outcome === "failed" && !isTriggered(record) && firings.after(at) <= now) return undefined;
     const lateBy = this.#attempts.lateBy(record, this.#job.store.known!.seenAt);
     return { ...next, at, lateBy, cause: "earlier attempt" };
   }
@@ -237,7 +238,7 @@ export class Scheduler implements Agenda {
       at,
       ...attempt,
       plan: cause === "firing" ? { ...plan, since: at } : plan,
-      trigger: cause === "trigger" ? at : undefined,
+      trigger: cause === "trigger" || (cause === "earlier attempt" && isTriggered(record)) ? at : undefined,
       onBegin: () => {
         this.#report(stored, record, plan, cause === "firing" ? at - 1 : 0);
         if (cause === "trigger") this.#commands.confirm(job.name, at);

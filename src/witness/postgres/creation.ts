@@ -60,16 +60,19 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
   return `DO ${literal(body)}`;
 }
 
-function createSchema(name: TableName): string {
+/** Returns statements for a block that has declared `other`. */
+export function createSchema(name: TableName): string {
   const schema = `SCHEMA ${identifier(name.schema)}`;
   const grants = `pg_catalog.pg_namespace, aclexplode(nspacl) WHERE oid = ${schemaOid(name)} AND grantee <> nspowner`;
   return `CREATE ${schema}; ${revoke(schema, grants)}`;
 }
 
-function createTable(name: TableName): string {
+/** As {@linkcode createSchema}. */
+export function createTable(name: TableName, columns: string = COLUMNS): string {
   const table = `TABLE ${nameOf(name)}`;
-  const grants = `pg_catalog.pg_class, aclexplode(relacl) WHERE oid = ${ofTable(name)} AND grantee <> relowner`;
-  return `CREATE ${table} ${COLUMNS}; ${revoke(table, grants)}`;
+  const oid = `to_regclass(${literal(nameOf(name))})`;
+  const grants = `pg_catalog.pg_class, aclexplode(relacl) WHERE oid = ${oid} AND grantee <> relowner`;
+  return `CREATE ${table} ${columns}; ${revoke(table, grants)}`;
 }
 
 /** Takes back what default privileges have granted, because a record holds its cluster's key. */

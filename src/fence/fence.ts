@@ -1,0 +1,160 @@
+/**
+ * Fences a transaction.
+ *
+ * @module
+ */
+
+import { describe } from "../base/errors.ts";
+import { type Holder, holderOf } from "../host/holder.ts";
+import { JOB_PREFIX } from "../host/seams.ts";
+import type { LeadContext } from "../host/work/lead_tasks.ts";
+import { LIBRARY_CONFLICTS, type RunStatement, transactionOf } from "./adapters.ts";
+import { FENCE, FencedError, hasCode, SAVE } from "./errors.ts";
+import { MYSQL_FENCE } from "./mysql.ts";
+import { POSTGRES_FENCE } from "./postgres.ts";
+import { checkProgress, formatSaved, parseSaved, progressIn, type Saved, withProgress } from "./progress.ts";
+import type { HeldRow, RowValues, Transaction } from "./row.ts";
+
+const FENCE_TABLES = { postgres: POSTGRES_FENCE, mysql: MYSQL_FENCE };
+
+/** Options for {@linkcode fence}. */
+export interface FenceOptions {
+  /**
+   * Postgres ends the transaction, and its connection, after this many ms without a statement. A frozen process blocks its
+   * successor for that long. A stricter `idle_in_transaction_session_timeout` stays. MySQL has no such option.
+   *
+   * @default 10_000
+   */
+  readonly idleTimeout?: number;
+  /**
+   * The database, if `tx` is a function. MariaDB counts as `"mysql"`.
+   *
+   * @default "postgres"
+   */
+  readonly dialect?: "postgres" | "mysql";
+}
+
+/** What a fenced transaction knows of earlier ones, and leaves for later ones. */
+export interface Fence<Progress = unknown> {
+  /** The last value that a committed `save` has stored for this election, `runOnce` or firing, if any. */
+  readonly progress: Progress | undefined;
+  /**
+   * Stores the progress, which commits together with the transaction's writes or not at all.
+   *
+   * @param progress Plain JSON, of at most 4096 bytes.
+   * @returns A promise that must be awaited before the commit.
+   * @throws {TypeError | RangeError} If the value is not that, or the transaction has ended.
+   */
+  save(this: void, progress: Progress): Promise<void>;
+}
+
+/**
+ * Call this first in a transaction. Once that has committed, no fenced transaction of an earlier leader or run commits. It
+ * locks one row, so the fenced transactions of one election or job take turns.
+ *
+ * @param tx An open transaction of `pg`, `postgres`, `mysql2`, Prisma, Drizzle, Kysely, Knex or TypeORM, or a function that
+ * runs a statement in one.
+ * @param context The argument that the work of a leader, shard or job was called with.
+ * @param options The idle limit, and the database of a function.
+ * @returns The progress so far, and the function that saves more.
+ * @throws {FencedError} If a later leader or run has committed. A run then counts as lost.
+ * @throws {StateError} If the table cannot be created or used. The message has the statements that cure it.
+ * @throws {TypeError | RangeError} If an argument is invalid, or `tx` is not in a transaction.
+ */
+export async function fence<Progress = unknown>(
+  tx: RunStatement | object,
+  context: LeadContext,
+  options: FenceOptions = {},
+): Promise<Fence<Progress>> {
+  const holder = holderOf(context);
+  if (holder === undefined) {
+    throw FENCE.wrongType(
+      "context",
+      'the argument of the work of a leader, shard or job, with its own "signal"',
+      context,
+    );
+  }
+  checkOptions(options);
+  const transaction = transactionOf(tx, options.dialect);
+  const row = await takeRow(transaction, holder, options.idleTimeout);
+  if (typeof row === "number") throw await refuse(transaction, holder, laterHolder(holder, row));
+  const write = async (next: Saved): Promise<void> => {
+    if (await row.write(formatSaved(next))) return;
+    throw new TypeError(SAVE.message('the transaction of its "fence" has ended. Call "fence" in each transaction'));
+  };
+  let saved = parseSaved(row.progress);
+  // The row must learn of a removal even without a `save`, because the job's store may forget it.
+  if ((holder.removedAt ?? 0) > (saved.removedAt ?? 0)) await write(saved = { removedAt: holder.removedAt });
+  const found = progressIn(saved, holder);
+  if (found === undefined) throw await refuse(transaction, holder, evictedFiring(holder));
+  return {
+    progress: found.value as Progress | undefined,
+    async save(progress): Promise<void> {
+      checkProgress(progress);
+      await write(withProgress(saved, holder, progress));
+    },
+  };
+}
+
+function checkOptions(options: FenceOptions): void {
+  FENCE.object("options", options);
+  FENCE.known(options, ["idleTimeout", "dialect"]);
+  const { idleTimeout, dialect } = options;
+  if (idleTimeout !== undefined) {
+    FENCE.number("idleTimeout", idleTimeout, { min: 1, max: 2 ** 31 - 1, unit: "ms", whole: true });
+  }
+  if (dialect !== undefined) FENCE.choice("dialect", dialect, Object.keys(FENCE_TABLES));
+}
+
+async function takeRow(tx: Transaction, holder: Holder, idleTimeout: number | undefined): Promise<HeldRow | number> {
+  const table = FENCE_TABLES[tx.dialect];
+  const { identity: { cluster, member }, election = "", token, claim } = holder;
+  const values: RowValues = { key: [cluster, election], holder: [String(token), member, String(claim)] };
+  try {
+    const row = await table.take(tx, values, idleTimeout);
+    holder.setConflict?.();
+    return row;
+  } catch (error) {
+    // The error stays as it is, for an application that retries its transactions.
+    if (hasCode(error, [...table.conflicts, ...LIBRARY_CONFLICTS])) holder.setConflict?.(error);
+    throw error;
+  }
+}
+
+interface Refusal {
+  readonly storedToken: number;
+  readonly reason: string;
+  /** What may be wrong if the holder's lease holds, and what to do to the row then. */
+  readonly advice: string;
+}
+
+function laterHolder({ token }: Holder, storedToken: number): Refusal {
+  const who = storedToken === token ? "another process or a later run" : "a later leader or run";
+  return {
+    storedToken,
+    reason: `${who} has committed with the token ${storedToken}`,
+    advice: "Its lease still holds, so two clusters have one name, or a clock was ahead. If it was a clock, stop all " +
+      "members and set the token to 0",
+  };
+}
+
+function evictedFiring({ token, firing }: Holder): Refusal {
+  return {
+    storedToken: token,
+    reason: `the progress of firings as old as ${new Date(firing!.at).toISOString()} is no longer kept`,
+    advice: "The job's store has gone back in time, or a clock was ahead. If it was a clock, set the progress to ''",
+  };
+}
+
+async function refuse(tx: Transaction, holder: Holder, { storedToken, reason, advice }: Refusal): Promise<FencedError> {
+  const table = FENCE_TABLES[tx.dialect];
+  const { identity: { cluster }, election = "", token } = holder;
+  const whose = election.startsWith(JOB_PREFIX)
+    ? `the job ${describe(election.slice(JOB_PREFIX.length))}`
+    : `the leader of ${describe(election || cluster)}`;
+  const error = new FencedError(`The fence refuses ${whose} with the token ${token}: ${reason}`, token, storedToken);
+  await table.fail?.(tx);
+  const row = `the cluster ${JSON.stringify(cluster)} and the election ${JSON.stringify(election)}`;
+  holder.onRefused(error, `${advice} in the row of ${table.name} with ${row}`);
+  return error;
+}

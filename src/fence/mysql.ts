@@ -1,0 +1,89 @@
+/**
+ * The fence's table in MySQL and MariaDB. Every read of it locks, so that the transaction takes its snapshot only after the
+ * previous holder has committed.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { StateError } from "../base/errors.ts";
+import { FENCE, hasCode, noTransactionError } from "./errors.ts";
+import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
+
+const MYSQL_FENCE_CREATION = "CREATE TABLE democracy_fence (cluster VARBINARY(255) NOT NULL, " +
+  "election VARBINARY(255) NOT NULL, token BIGINT NOT NULL, `member` VARBINARY(64) NOT NULL, claim BIGINT NOT NULL, " +
+  "tx VARBINARY(255) NOT NULL, progress MEDIUMBLOB NOT NULL, PRIMARY KEY (cluster, election)) ENGINE=InnoDB;";
+const IDLE_ADVICE = "So that a frozen process cannot block its successor, set idle_write_transaction_timeout in " +
+  "MariaDB, or wait_timeout in MySQL";
+
+const OF_KEY = "cluster = UNHEX(?) AND election = UNHEX(?)";
+const TRANSACTION_ID = "CONCAT(CONNECTION_ID(), UNHEX(?))";
+
+export const MYSQL_FENCE: FenceTable = {
+  name: "democracy_fence",
+  // A row that has changed since the snapshot, a wait for a lock that has timed out, and a deadlock.
+  conflicts: ["1020", "1205", "1213"],
+
+  async take(tx, values, idleTimeout) {
+    if (idleTimeout !== undefined) {
+      throw new TypeError(FENCE.message(`only Postgres has "idleTimeout". ${IDLE_ADVICE}`));
+    }
+    try {
+      // Only a transaction keeps a savepoint.
+      if (!tx.isOpen) {
+        for (const verb of ["SAVEPOINT", "RELEASE SAVEPOINT"]) await tx.run(`${verb} democracy_fence`);
+      }
+      return await takeRow(tx, values);
+    } catch (cause) {
+      if (hasCode(cause, ["1305"])) throw noTransactionError();
+      if (!hasCode(cause, ["1142", "1146"])) throw cause;
+      const problem = "the table democracy_fence is missing, or this login lacks SELECT, INSERT or UPDATE on it. " +
+        `${IDLE_ADVICE}. Add this to your migrations: ${MYSQL_FENCE_CREATION}`;
+      throw new StateError(FENCE.message(problem), { cause });
+    }
+  },
+};
+
+async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | number> {
+  const [key, [token, member, claim]] = [values.key.map(hexOf), values.holder];
+  await tx.run(
+    "INSERT INTO democracy_fence (cluster, election, token, `member`, claim, tx, progress) " +
+      "VALUES (UNHEX(?), UNHEX(?), -1, '', 0, '', '') ON DUPLICATE KEY UPDATE token = token",
+    key,
+  );
+  const count = await transactionCount(tx);
+  await tx.run(
+    `UPDATE democracy_fence SET token = ?, \`member\` = ?, claim = ?, tx = ${TRANSACTION_ID} ` +
+      `WHERE ${OF_KEY} AND (token < ? OR token = ? AND \`member\` = ? AND claim <= ?)`,
+    [token, member, claim, count, ...key, token, token, member, claim],
+  );
+  // A deadlock rolls the transaction back without a statement, which only the column `tx` shows.
+  const isOurs = `${OF_KEY} AND token = ? AND \`member\` = ? AND claim = ? AND tx = ${TRANSACTION_ID}`;
+  const ours = [...key, token, member, claim, count];
+  const read = (): Promise<string[]> =>
+    tx.run(`SELECT HEX(progress) FROM democracy_fence WHERE ${isOurs} FOR UPDATE`, ours);
+  const [progress] = await read();
+  if (progress === undefined) {
+    const [stored] = await tx.run(`SELECT token FROM democracy_fence WHERE ${OF_KEY} FOR UPDATE`, key);
+    return Number(stored);
+  }
+  return {
+    progress: Buffer.from(progress, "hex").toString(),
+    async write(next): Promise<boolean> {
+      if (await transactionCount(tx) !== count || (await read()).length === 0) return false;
+      await tx.run(`UPDATE democracy_fence SET progress = UNHEX(?) WHERE ${isOurs}`, [hexOf(next), ...ours]);
+      return true;
+    },
+  };
+}
+
+/** Tells the transactions of one connection apart. Their real ids need the privilege PROCESS. */
+async function transactionCount(tx: Transaction): Promise<string> {
+  const counts = await tx.run("SHOW SESSION STATUS WHERE Variable_name IN ('Com_begin', 'Com_commit', 'Com_rollback')");
+  return hexOf(`:${counts.join()}`);
+}
+
+/** Most libraries paste values into the statement. Hex digits mean the same in every character set and `sql_mode`. */
+function hexOf(text: string): string {
+  return Buffer.from(text).toString("hex");
+}

@@ -1,0 +1,92 @@
+/**
+ * The text of a row's column `progress`, and the part of it that belongs to one holder.
+ *
+ * @module
+ */
+
+import { describe, StateError } from "../base/errors.ts";
+import type { Firing, Holder } from "../host/holder.ts";
+import { FENCE, SAVE } from "./errors.ts";
+
+const FENCE_FIELD = "democracy-fence";
+const FENCE_FORMAT = 1;
+const PROGRESS_BYTES = 4096;
+const KEPT_FIRINGS = 16;
+
+/** The progress of the latest firings of one kind. */
+interface Firings {
+  readonly kept: readonly (readonly [at: number, value: unknown])[];
+  /** The highest `at` whose progress was dropped. */
+  readonly evicted?: number;
+}
+
+/** All progress of one row. */
+export interface Saved {
+  /** Of an election or a `runOnce`. */
+  readonly value?: unknown;
+  readonly removedAt?: number;
+  readonly scheduled?: Firings;
+  readonly triggered?: Firings;
+}
+
+/** Throws a StateError unless the text is empty or from {@linkcode formatSaved}. */
+export function parseSaved(text: string): Saved {
+  if (text === "") return {};
+  try {
+    const { [FENCE_FIELD]: format, ...saved } = JSON.parse(text);
+    if (format === FENCE_FORMAT) return saved;
+  } catch {
+    // The error below quotes the text.
+  }
+  throw new StateError(FENCE.message(`the stored progress is damaged, or of a later release: ${describe(text)}`));
+}
+
+export function formatSaved(saved: Saved): string {
+  return JSON.stringify({ [FENCE_FIELD]: FENCE_FORMAT, ...saved });
+}
+
+/** Returns a holder's progress, or undefined if its firing may have had some that was evicted. */
+export function progressIn(saved: Saved, { firing }: Holder): { readonly value: unknown } | undefined {
+  if (firing === undefined) return { value: saved.value };
+  const { kept = [], evicted = -Infinity } = saved[kindOf(firing)] ?? {};
+  const found = kept.find(([at]) => at === firing.at);
+  return found === undefined && firing.at <= evicted ? undefined : { value: found?.[1] };
+}
+
+/** Replaces a holder's progress. */
+export function withProgress(saved: Saved, { firing }: Holder, value: unknown): Saved {
+  if (firing === undefined) return { ...saved, value };
+  const { kept = [], evicted } = saved[kindOf(firing)] ?? {};
+  const others = kept.filter(([at]) => at !== firing.at).sort(([one], [other]) => other - one);
+  const [dropped] = others[KEPT_FIRINGS - 1] ?? [];
+  const firings: Firings = {
+    kept: [[firing.at, value], ...others.slice(0, KEPT_FIRINGS - 1)],
+    evicted: dropped === undefined ? evicted : Math.max(dropped, evicted ?? dropped),
+  };
+  return { ...saved, [kindOf(firing)]: firings };
+}
+
+function kindOf({ isTriggered }: Firing): "scheduled" | "triggered" {
+  return isTriggered ? "triggered" : "scheduled";
+}
+
+/** Throws unless the value is small, and would come back as it is. */
+export function checkProgress(progress: unknown): void {
+  const tooLong = (): RangeError =>
+    new RangeError(SAVE.message(`"progress" must be at most ${PROGRESS_BYTES} bytes of JSON. Save a cursor, not data`));
+  if (progress === undefined) throw SAVE.wrongType("progress", "a JSON value, such as null", progress);
+  let values = 0;
+  const text = JSON.stringify(progress, function (this: Record<string, unknown>, key: string, converted: unknown) {
+    const value = this[key];
+    if (++values > PROGRESS_BYTES) throw tooLong();
+    if (value === undefined ? !Array.isArray(this) : value === converted && isJson(value)) return value;
+    const what = typeof value === "object" ? `an instance of ${value?.constructor?.name}` : describe(value);
+    throw new TypeError(SAVE.message(`"progress" must be plain JSON, but has ${what}. Convert that to a string`));
+  });
+  if (text.length > PROGRESS_BYTES || new TextEncoder().encode(text).length > PROGRESS_BYTES) throw tooLong();
+}
+
+function isJson(value: unknown): boolean {
+  const tag = Object.prototype.toString.call(value);
+  return Number.isFinite(value) || /^\[object (?:Null|Boolean|String|Array|Object)\]$/u.test(tag);
+}

@@ -1,0 +1,48 @@
+/**
+ * The seam through which `@polis/democracy/fence` learns whose work calls it.
+ *
+ * @module
+ */
+
+/** A member, as the fence's table names it. */
+export interface Identity {
+  readonly cluster: string;
+  /** Random, because two processes can have one `id`. */
+  readonly member: string;
+}
+
+/** One firing of a schedule, through all its attempts. */
+export interface Firing {
+  readonly at: number;
+  readonly isTriggered: boolean;
+}
+
+/** One leadership, or one run of a job. */
+export interface Holder {
+  readonly identity: Identity;
+  /** The name; undefined for the default election. */
+  readonly election: string | undefined;
+  readonly token: number;
+  /** Orders a member's runs that share a token. It is 0 for all work under one leadership. */
+  readonly claim: number;
+  readonly firing?: Firing;
+  /** When a `runOnce` was last removed. */
+  readonly removedAt?: number;
+  /** `remedy` is for a holder whose lease still holds. */
+  onRefused(error: Error, remedy: string): void;
+  /** Called with the error if another transaction kept this holder from its row, and without once it has the row. */
+  setConflict?(error?: unknown): void;
+}
+
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
+const HOLDER = Symbol.for("@polis/democracy/holder");
+
+/** Ties a holder to the signal of its work, which survives any copy of the work's argument. */
+export function setHolder(signal: AbortSignal, holder: Holder): void {
+  Object.defineProperty(signal, HOLDER, { value: holder });
+}
+
+/** Returns the holder behind the argument of some work, or undefined for anything else. */
+export function holderOf(context: unknown): Holder | undefined {
+  return Object(context).signal?.[HOLDER];
+}

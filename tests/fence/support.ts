@@ -1,0 +1,69 @@
+/** Databases and holders for the tests of the fence. */
+
+import { fence } from "../../src/fence/mod.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { promises as mysql } from "../stores/mysql_clients.ts";
+import { openPool } from "../stores/postgres_clients.ts";
+
+/** The statement with which the manual creates the table in MySQL. */
+export const MYSQL_TABLE = /^CREATE TABLE democracy_fence[^;]*;/mu.exec(
+  Deno.readTextFileSync(new URL("../../docs/fencing.md", import.meta.url)),
+)![0];
+
+/** Opens a pool of `pg` or `mysql2`. */
+export function openDatabase(url: string) {
+  const isPostgres = url.startsWith("postgres");
+  const pool = isPostgres ? openPool(url) : mysql.createPool(url);
+  const rows = async (sql, on = pool) => (await on.query(sql))[isPostgres ? "rows" : 0];
+
+  /** Disposal rolls back what is not committed. */
+  async function begin(level = "READ COMMITTED") {
+    const tx = await (isPostgres ? pool.connect() : pool.getConnection());
+    const statements = ["BEGIN", `SET TRANSACTION ISOLATION LEVEL ${level}`];
+    for (const sql of isPostgres ? statements : statements.reverse()) await tx.query(sql);
+    const end = () => tx.query("ROLLBACK").then(() => tx.release(), () => tx.release(true));
+    return Object.assign(tx, { [Symbol.asyncDispose]: end });
+  }
+
+  return {
+    isPostgres,
+    pool,
+    rows,
+    begin,
+    table: isPostgres ? "_democracy.democracy_fence" : "democracy_fence",
+    /** Commits a fenced transaction that saves `next`, if any. Returns the progress that it found. */
+    async commit(context, next?, level?) {
+      await using tx = await begin(level);
+      const { progress, save } = await fence(tx, context);
+      if (next !== undefined) await save(next);
+      await tx.query("COMMIT");
+      return progress;
+    },
+    /** Resolves once that many statements wait for a lock. */
+    async untilBlocked(count = 1) {
+      const sql = isPostgres
+        ? "SELECT pid FROM pg_locks WHERE NOT granted"
+        : "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT INTO democracy_fence%'";
+      while ((await rows(sql)).length < count) await new Promise((resolve) => setTimeout(resolve, 5));
+    },
+    [Symbol.asyncDispose]: () => pool.end(),
+  };
+}
+
+/** Returns a logger, and its warnings and errors. */
+export function listening() {
+  const [warnings, errors] = [[], []];
+  const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error: (text) => errors.push(text) };
+  return { logger, warnings, errors };
+}
+
+/** Returns the contexts of successive leads of a new fake, whose tokens count from 1. The last still leads. */
+export async function leads(count: number, democracy = new FakeDemocracy()) {
+  const contexts = [];
+  while (contexts.length < count) {
+    await democracy.lose();
+    await democracy.elect();
+    contexts.push(await democracy.lead((context) => context));
+  }
+  return contexts;
+}
