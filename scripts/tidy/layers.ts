@@ -82,7 +82,7 @@ const ROOM =
 /** The other areas that each area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
-  "tests/fence": ["tests/recipes", "tests/stores"],
+  "tests/fence": ["tests/nestjs", "tests/recipes", "tests/stores"],
   "tests/jobs": ["tests/witness"],
   "tests/kernel": ["scripts/tidy"],
   "tests/kubernetes": ["tests/support/kubernetes"],

@@ -11,7 +11,7 @@ import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { leads, listening, MYSQL_TABLE, openDatabase } from "./support.ts";
 
 const LEVELS = ["READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"];
-const ALONE = { source: "127.0.0.1:0", peers: [], isolation: "none", timeout: 30_000, broadcast: false };
+const ALONE = { source: "127.0.0.1:0", peers: [], broadcast: false };
 
 const RULES = {
   async "progress passes from leader to leader, and only with a commit"(db) {

@@ -1,0 +1,222 @@
+/** What leaders and runs see of the fence, and what a refusal does to them. */
+
+import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { StateError } from "../../mod.ts";
+import { fence, FencedError } from "../../src/fence/mod.ts";
+import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { RunOnce, Scheduled, WhileLeading } from "../../src/nestjs/mod.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { bootstrap, decorate } from "../nestjs/application.ts";
+import { serverTest } from "../stores/support.ts";
+import { startPostgres } from "../support/harness/servers.ts";
+import { leads, listening, openDatabase } from "./support.ts";
+
+const MINUTE = 60_000;
+
+/** A schedule whose runs last until the test ends them. */
+async function heldSchedule(options = {}) {
+  const { logger, errors } = listening();
+  const democracy = new FakeDemocracy({ logger });
+  const [runs, failures] = [[], []];
+  const work = (run) => new Promise((resolve, reject) => runs.push({ ...run, resolve, reject }));
+  schedule(democracy, "report", "* * * * *", work, { ...options, onError: (error) => failures.push(error) });
+  await democracy.advance(MINUTE);
+  const end = async (error?, ms = 0) => {
+    runs.at(-1)[error ? "reject" : "resolve"](error);
+    await democracy.advance(ms);
+    return runs.at(-1);
+  };
+  return { democracy, runs, errors, failures, end };
+}
+
+const SCENES = {
+  async "a firing and a trigger of the same time each keep their progress through their retries"(db) {
+    const { democracy, runs, end } = await heldSchedule({ retries: 1 });
+    await democracy.advance(MINUTE);
+    await jobAdmin(democracy).trigger("report");
+    await end();
+    const found = [];
+    for (const kind of ["triggered", "scheduled"]) {
+      found.push(await db.commit(runs.at(-1), kind));
+      await democracy.lose({ election: "job:report" });
+      await end(new Error("stopped"));
+      await democracy.advance(5000);
+      found.push(await db.commit(runs.at(-1)));
+      await end();
+    }
+    assertEquals(
+      runs.slice(1).map(({ at, attempt }) => [at - runs[0].at, attempt]),
+      [1, 2, 1, 2].map((n) => [MINUTE, n]),
+    );
+    assertEquals(found, [undefined, "triggered", undefined, "scheduled"]);
+  },
+
+  async "a refused run is lost even if it returns, and its member resigns and says why"(db) {
+    const { democracy, runs: [run], errors, failures, end } = await heldSchedule({ rerun: false });
+    await db.commit(run);
+    await db.rows(`UPDATE ${db.table} SET token = 1000`);
+    await assertRejects(() => db.commit(run), FencedError);
+    await assertRejects(() => db.commit(run), FencedError);
+    await end();
+    assertEquals([jobsOf(democracy)[0].last.outcome, errors.length], ["lost", 1]);
+    assert(!failures.some((error) => error instanceof FencedError));
+    assertStringIncludes(errors[0], 'the election "job:report"');
+    await democracy.advance(MINUTE);
+    assert(jobsOf(democracy)[0].last.token > run.token);
+  },
+
+  async "a runOnce that is always refused gives up"(db) {
+    const { logger, errors } = listening();
+    await using democracy = new FakeDemocracy({ logger });
+    const work = async (run) => {
+      await db.commit(run);
+      await db.rows(`UPDATE ${db.table} SET token = 1000`);
+      await db.commit(run);
+    };
+    await assertRejects(() => runOnce(democracy, "import", work), JobError, "committed with the token 1000");
+    assertEquals(errors.length, 3);
+  },
+
+  async "a serialization failure in the fence loses the run, unless the work retries"(db) {
+    for (const [reaction, outcome] of [["throws", "lost"], ["returns", "lost"], ["retries", "succeeded"]]) {
+      const { democracy, runs: [run], end } = await heldSchedule({ rerun: false });
+      await using tx = await db.begin("SERIALIZABLE");
+      await tx.query("SELECT 1");
+      await db.commit(run);
+      const error = await assertRejects(() => fence(tx, run));
+      if (reaction === "retries") await db.commit(run);
+      await end(reaction === "throws" ? error : undefined);
+      assertEquals([error.code, jobsOf(democracy)[0].last.outcome], ["40001", outcome]);
+    }
+  },
+
+  async "a firing whose progress was evicted is refused"(db) {
+    const { runs: [run], errors } = await heldSchedule();
+    await db.commit(run);
+    await db.rows(
+      `UPDATE ${db.table} SET progress = '{"democracy-fence":1,"scheduled":{"kept":[],"evicted":${+run.at}}}'`,
+    );
+    await assertRejects(() => db.commit(run), FencedError, "no longer kept");
+    assertStringIncludes(errors[0], "set the progress to ''");
+  },
+
+  async "a flush neither restarts a runOnce, nor brings back what a removal has ended"(db) {
+    await using democracy = new FakeDemocracy();
+    const found = [];
+    const run = (next, options?) =>
+      runOnce(democracy, "import", async (run) => found.push(await db.commit(run, next)), options);
+    const emptyStore = () => {
+      const texts = new Map();
+      const read = (key) => Promise.resolve(texts.get(key));
+      return { read, swap: (key, expected, next) => (texts.get(key) === expected && texts.set(key, next), read(key)) };
+    };
+    await run("first");
+    await jobAdmin(democracy).remove("import");
+    await run(undefined);
+    await run("second", { store: emptyStore() });
+    await run(undefined, { store: emptyStore() });
+    assertEquals(found, [undefined, undefined, undefined, "second"]);
+  },
+
+  async "a shard commits its last batch after its signal has aborted"(db) {
+    await using democracy = new FakeDemocracy({ patience: MINUTE });
+    const shards = [];
+    const handlers = { start: (shard) => shards.push(shard), stop: (shard) => db.commit(shard, shard.signal.aborted) };
+    const spread = democracy.spread(["orders"], handlers);
+    await democracy.elect({ election: "orders" });
+    await spread.close();
+    assertEquals(await db.commit(shards[0]), true);
+  },
+
+  async "all work under one lead is one holder, and a former lead's refusal leaves it alone"(db) {
+    const { logger, errors } = listening();
+    await using democracy = new FakeDemocracy({ logger });
+    const [former, one] = await leads(2, democracy);
+    await democracy.lead((other) => db.commit(other, "shared"));
+    assertEquals(await db.commit(one), "shared");
+    await assertRejects(() => db.commit(former), FencedError);
+    assertEquals([democracy.isLeader(), errors], [true, []]);
+  },
+
+  async "the members of a network in memory share their rows, and the next network has its own"(db) {
+    for (let test = 0; test < 2; test++) {
+      await using network = memoryNetwork();
+      const contexts = [];
+      const members = network.cluster(3);
+      for (const member of members) void member.whileLeading((lead) => contexts.push(lead));
+      assertEquals(await db.commit(await network.until(() => contexts[0]), "first"), undefined);
+      network.partition(members.filter((member) => member.isLeader()));
+      assertEquals(await db.commit(await network.until(() => contexts[1])), "first");
+      await assertRejects(() => db.commit(contexts[0]), FencedError);
+    }
+  },
+
+  async "a leader that is always refused stands aside for longer and longer"(db) {
+    await using network = memoryNetwork();
+    const contexts = [];
+    void network.cluster(1)[0].whileLeading((lead) => contexts.push(lead));
+    await db.commit(await network.until(() => contexts[0]));
+    await db.rows(`UPDATE ${db.table} SET token = 9e15`);
+    const waits = [];
+    for (let index = 0; index < 8; index++) {
+      await assertRejects(() => db.commit(contexts[index]), FencedError);
+      const since = network.now;
+      while (!contexts[index + 1]) await network.advance(250);
+      waits.push(Math.floor((network.now - since) / 1000));
+    }
+    assertEquals(waits, [2, 2, 4, 8, 16, 32, 60, 60]);
+  },
+
+  async "the methods that NestJS calls can fence"(db) {
+    const contexts = [];
+    class Service {
+      work(context) {
+        contexts.push(context);
+      }
+    }
+    decorate(Service, "work", RunOnce("migration"), Scheduled("* * * * *"), WhileLeading());
+    const { app, fake } = await bootstrap({ providers: [Service] });
+    await app.init();
+    await fake.elect();
+    await fake.advance(MINUTE);
+    for (const context of contexts) await db.commit(context);
+    await app.close();
+    const rows = await db.rows(`SELECT election FROM ${db.table} ORDER BY 1`);
+    assertEquals(rows.map(({ election }) => election), ["", "job:Service.work", "job:migration"]);
+  },
+
+  async "bad input is refused, and the progress stays"(db) {
+    const [lead] = await leads(1);
+    await using tx = await db.begin();
+    for (const context of [undefined, lead.token, { ...lead, signal: new AbortController().signal }]) {
+      await assertRejects(() => fence(tx, context), TypeError, '"context" must be');
+    }
+    await assertRejects(() => fence(tx, lead, { idleTimeout: "10s" }), TypeError, "pass the number 10000");
+    await assertRejects(() => fence(tx, lead, { idleTimeout: 0 }), RangeError);
+    await assertRejects(() => fence(tx, lead, { idleTimout: 1 }), TypeError, 'did you mean "idleTimeout"');
+    const { save } = await fence(tx, lead);
+    await save("é".repeat(2047));
+    await save({ id: 1, none: undefined });
+    for (const value of [undefined, NaN, 1n, { at: new Date() }, new Map(), [undefined], () => {}]) {
+      await assertRejects(() => save(value), TypeError, "JSON");
+    }
+    for (const value of ["é".repeat(2048), Array(1e6).fill(0)]) {
+      await assertRejects(() => save(value), RangeError, "4096");
+    }
+    await tx.query("COMMIT");
+    assertEquals(await db.commit(lead), { id: 1 });
+    for (const text of ["{", "null", '{"democracy-fence":2}']) {
+      await db.rows(`UPDATE ${db.table} SET progress = '${text}'`);
+      await assertRejects(() => db.commit(lead), StateError, "damaged, or of a later release");
+    }
+  },
+};
+
+await serverTest(["postgres"], "the holders of the fence", async ({ step }) => {
+  await using server = await startPostgres({ settings: { fsync: "off" } });
+  await using db = openDatabase(server.url);
+  for (const [name, scene] of Object.entries(SCENES)) {
+    await db.rows(`DROP TABLE IF EXISTS ${db.table}`);
+    await step(name, () => scene(db));
+  }
+});

@@ -1,0 +1,110 @@
+/** What only Postgres does: it creates the table, ends idle transactions and fails refused ones. */
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { StateError } from "../../mod.ts";
+import { fence, FencedError } from "../../src/fence/mod.ts";
+import { postgres } from "../../src/witness/mod.ts";
+import { NEVER, serverTest } from "../stores/support.ts";
+import { startPostgres } from "../support/harness/servers.ts";
+import { leads, openDatabase } from "./support.ts";
+
+await serverTest(["postgres"], "the fence's table and limits in Postgres", async ({ step }) => {
+  await using server = await startPostgres({ settings: { fsync: "off" } });
+  await using db = openDatabase(server.url);
+  const drop = () => db.rows("DROP SCHEMA IF EXISTS _democracy CASCADE");
+  const commitAny = async (level?) => await db.commit((await leads(1))[0], "done", level);
+
+  await step("several first uses at once succeed, also if the first rolls back", async () => {
+    for (const level of ["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"]) {
+      for (const end of ["COMMIT", "ROLLBACK"]) {
+        await drop();
+        await using tx = await db.begin(level);
+        await fence(tx, (await leads(1))[0]);
+        const others = Promise.all(Array.from({ length: 4 }, () => commitAny(level)));
+        await db.untilBlocked(4);
+        await tx.query(end);
+        await others;
+        assertEquals((await db.rows(`TABLE ${db.table}`)).length, end === "COMMIT" ? 5 : 4);
+      }
+    }
+  });
+
+  await step("the table gets no default grants, also in a schema that is newer than the snapshot", async () => {
+    await drop();
+    await db.rows("ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO PUBLIC");
+    await using tx = await db.begin("REPEATABLE READ");
+    await tx.query("SELECT 1");
+    await postgres(db.pool, { proofs: false }).read("billing", NEVER);
+    await fence(tx, (await leads(1))[0]);
+    assertEquals(await db.rows(`SELECT has_table_privilege('public', '${db.table}', 'SELECT') AS may`, tx), [{
+      may: false,
+    }]);
+    await db.rows("ALTER DEFAULT PRIVILEGES REVOKE ALL ON TABLES FROM PUBLIC");
+  });
+
+  await step("a role without rights gets the statements that cure it", async () => {
+    await drop();
+    for (const role of ["First", "Second"]) {
+      await db.rows(`CREATE ROLE "${role}" LOGIN`);
+      await using own = openDatabase(server.url.replace("postgres@", `${role}@`));
+      const [lead] = await leads(1);
+      const { message } = await assertRejects(() => own.commit(lead), StateError);
+      await db.rows(message.split("administrator: ")[1]);
+      await own.commit(lead, role);
+      assertEquals(await own.commit(lead), role);
+    }
+  });
+
+  await step("a steady fence takes two statements, and a save one", async () => {
+    await using tx = await db.begin();
+    let count = 0;
+    const { save } = await fence((sql, values) => (count++, tx.query(sql, values)), (await leads(1))[0]);
+    assertEquals(count, 2);
+    await save(1);
+    assertEquals(count, 3);
+  });
+
+  await step("the transactions of two elections do not conflict at SERIALIZABLE", async () => {
+    const contexts = [...await leads(1), ...await leads(1)];
+    for (const context of contexts) await db.commit(context);
+    await db.rows(`ANALYZE ${db.table}`);
+    await using one = await db.begin("SERIALIZABLE");
+    await using other = await db.begin("SERIALIZABLE");
+    for (const { save } of [await fence(one, contexts[0]), await fence(other, contexts[1])]) await save(1);
+    for (const tx of [one, other]) assertEquals((await tx.query("COMMIT")).command, "COMMIT");
+  });
+
+  await step("a refusal that is caught commits nothing", async () => {
+    const [first, second] = await leads(2);
+    await db.commit(second);
+    await using tx = await db.begin();
+    await assertRejects(() => fence(tx, first), FencedError);
+    assertEquals((await tx.query("COMMIT")).command, "ROLLBACK");
+  });
+
+  await step("the idle limit keeps a stricter setting, and ends with the transaction", async () => {
+    const [lead] = await leads(1);
+    await using tx = await db.begin();
+    const shown = async () => Object.values((await db.rows("SHOW idle_in_transaction_session_timeout", tx))[0])[0];
+    const cases = [["9500ms", undefined, "9500ms"], ["1d", 60_000, "1min"], ["2min", undefined, "10s"], [
+      "0",
+      undefined,
+      "10s",
+    ]];
+    for (const [own, idleTimeout, expected] of cases) {
+      await tx.query(`SET idle_in_transaction_session_timeout = '${own}'; COMMIT; BEGIN`);
+      await fence(tx, lead, { idleTimeout });
+      assertEquals(await shown(), expected);
+      await tx.query("COMMIT; BEGIN");
+      assertEquals(await shown(), own);
+    }
+  });
+
+  await step("a holder that stays idle loses the row to its successor", async () => {
+    const [first, second] = await leads(2);
+    await using tx = (await db.begin()).on("error", () => {});
+    await (await fence(tx, first, { idleTimeout: 3000 })).save("frozen");
+    assertEquals(await db.commit(second), undefined);
+    await assertRejects(() => tx.query("COMMIT"));
+  });
+});
