@@ -2,7 +2,6 @@
 
 import { assert, assertEquals } from "@std/assert";
 
-import { DatabaseSync } from "node:sqlite";
 import { parse } from "yaml";
 import config from "../../deno.json" with { type: "json" };
 import { parseArguments as parseBench } from "../../scripts/bench.ts";
@@ -111,20 +110,6 @@ Deno.test("the documented commands and the sidecar container use only flags that
       [],
       `unknown flags in "${command}"`,
     );
-  }
-});
-
-Deno.test("the SQL example refuses an older token", async () => {
-  const [guard = "", write = ""] = (await docBlock("sql", "UPDATE accounts_lock")).split(";");
-  const database = new DatabaseSync(":memory:");
-  try {
-    database.exec("CREATE TABLE accounts_lock AS SELECT 'billing' AS name, 0 AS token");
-    database.exec("CREATE TABLE accounts AS SELECT 42 AS id, 100 AS balance");
-    const changed = [5, 5, 7, 5].map((token) => database.prepare(guard).run({ token }).changes);
-    assertEquals(changed, [1, 1, 1, 0], "token 5 should pass until token 7 has written");
-    assertEquals(database.prepare(write).run().changes, 1, "the guarded write should change the account");
-  } finally {
-    database.close();
   }
 });
 

@@ -6,6 +6,7 @@ import { fence, FencedError } from "../../src/fence/mod.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { RunOnce, Scheduled, WhileLeading } from "../../src/nestjs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { docBlock } from "../doc_pages.ts";
 import { bootstrap, decorate } from "../nestjs/application.ts";
 import { serverTest } from "../stores/support.ts";
 import { startPostgres } from "../support/harness/servers.ts";
@@ -183,6 +184,33 @@ const SCENES = {
     await app.close();
     const rows = await db.rows(`SELECT election FROM ${db.table} ORDER BY 1`);
     assertEquals(rows.map(({ election }) => election), ["", "job:Service.work", "job:migration"]);
+  },
+
+  async "the documented jobs do nothing twice when they run again"(db) {
+    const examples = [
+      [await docBlock("js", "import { fence }"), ["paid"]],
+      [await docBlock("js", "// Pays the interest"), ["paid"]],
+      [await docBlock("js", 'await runOnce(democracy, "backfill"'), [1, 2, 3]],
+    ];
+    for (const [text, expected] of examples) {
+      const done = [];
+      let work;
+      const declare = (...args) => void (work = args.at(-1));
+      const transaction = async (body) => {
+        await using tx = await db.begin();
+        return await body(tx).finally(() => tx.query("COMMIT"));
+      };
+      const scope = {
+        ...{ fence, democracy: undefined, schedule: declare, runOnce: declare, db: { transaction } },
+        addInterest: () => done.push("paid"),
+        convertRowsAfter: (_, id) => id < 3 ? [{ id: done.push(id + 1) }] : [],
+      };
+      await transaction.constructor(...Object.keys(scope), text.replace(/^import .*/mu, ""))(...Object.values(scope));
+      const { runs: [run], end } = await heldSchedule({ retries: 1 });
+      await work(run);
+      await work(await end(new Error("after the commit"), 5000));
+      assertEquals(done, expected);
+    }
   },
 
   async "bad input is refused, and the progress stays"(db) {

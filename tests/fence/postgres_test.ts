@@ -8,7 +8,7 @@ import { NEVER, serverTest } from "../stores/support.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { leads, openDatabase } from "./support.ts";
 
-await serverTest(["postgres"], "the fence's table and limits in Postgres", async ({ step }) => {
+await serverTest(["postgres"], "the fence's table in Postgres", async ({ step }) => {
   await using server = await startPostgres({ settings: { fsync: "off" } });
   await using db = openDatabase(server.url);
   const drop = () => db.rows("DROP SCHEMA IF EXISTS _democracy CASCADE");
@@ -54,6 +54,12 @@ await serverTest(["postgres"], "the fence's table and limits in Postgres", async
       assertEquals(await own.commit(lead), role);
     }
   });
+});
+
+await serverTest(["postgres"], "the fence's cost and limits in Postgres", async ({ step }) => {
+  await using server = await startPostgres({ settings: { fsync: "off" } });
+  await using db = openDatabase(server.url);
+  await db.commit((await leads(1))[0]);
 
   await step("a steady fence takes two statements, and a save one", async () => {
     await using tx = await db.begin();

@@ -2,13 +2,12 @@
 
 import { fence } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { docBlock } from "../doc_pages.ts";
 import { promises as mysql } from "../stores/mysql_clients.ts";
 import { openPool } from "../stores/postgres_clients.ts";
 
 /** The statement with which the manual creates the table in MySQL. */
-export const MYSQL_TABLE = /^CREATE TABLE democracy_fence[^;]*;/mu.exec(
-  Deno.readTextFileSync(new URL("../../docs/fencing.md", import.meta.url)),
-)![0];
+export const MYSQL_TABLE = await docBlock("sql", "CREATE TABLE democracy_fence");
 
 /** Opens a pool of `pg` or `mysql2`. */
 export function openDatabase(url: string) {

@@ -115,6 +115,9 @@ it("errors, options and the worker pass between both forms in one process", asyn
     const required = createRequire(import.meta.url)("@polis/democracy");
     assert.notEqual(required.Democracy, imported.Democracy);
     assert.deepEqual(Object.keys(required).sort(), Object.keys(imported).sort());
+    for (const [entry, name] of [["@polis/democracy/jobs", "JobError"], ["@polis/democracy/fence", "FencedError"]]) {
+      assert.ok(new (await import(entry))[name]("x") instanceof createRequire(import.meta.url)(entry)[name], name);
+    }
     const names = Object.keys(imported).filter((name) => name.endsWith("Error"));
     for (const [one, other] of [[imported, required], [required, imported]]) {
       for (const name of names) {
