@@ -16,6 +16,8 @@ import { checkProgress, formatSaved, parseSaved, progressIn, type Saved, withPro
 import type { HeldRow, RowValues, Transaction } from "./row.ts";
 
 const FENCE_TABLES = { postgres: POSTGRES_FENCE, mysql: MYSQL_FENCE };
+const SHARED_ROWS = 'This member fences without the option "cluster", so another such service on the database would ' +
+  "read and overwrite its progress. Give each service its own name";
 
 /** Options for {@linkcode fence}. */
 export interface FenceOptions {
@@ -75,9 +77,10 @@ export async function fence<Progress = unknown>(
     );
   }
   checkOptions(options);
+  holder.identity.warnIfUnnamed(SHARED_ROWS);
   const transaction = transactionOf(tx, options.dialect);
   const row = await takeRow(transaction, holder, options.idleTimeout);
-  if (typeof row === "number") throw await refuse(transaction, holder, laterHolder(holder, row));
+  if (typeof row === "number") throw await refuse(transaction, holder, row);
   const write = async (next: Saved): Promise<void> => {
     if (await row.write(formatSaved(next))) return;
     throw new TypeError(SAVE.message('the transaction of its "fence" has ended. Call "fence" in each transaction'));
@@ -86,7 +89,7 @@ export async function fence<Progress = unknown>(
   // The row must learn of a removal even without a `save`, because the job's store may forget it.
   if ((holder.removedAt ?? 0) > (saved.removedAt ?? 0)) await write(saved = { removedAt: holder.removedAt });
   const found = progressIn(saved, holder);
-  if (found === undefined) throw await refuse(transaction, holder, evictedFiring(holder));
+  if (found === undefined) throw await refuse(transaction, holder);
   return {
     progress: found.value as Progress | undefined,
     async save(progress): Promise<void> {
@@ -121,40 +124,23 @@ async function takeRow(tx: Transaction, holder: Holder, idleTimeout: number | un
   }
 }
 
-interface Refusal {
-  readonly storedToken: number;
-  readonly reason: string;
-  /** What may be wrong if the holder's lease holds, and what to do to the row then. */
-  readonly advice: string;
-}
-
-function laterHolder({ token }: Holder, storedToken: number): Refusal {
-  const who = storedToken === token ? "another process or a later run" : "a later leader or run";
-  return {
-    storedToken,
-    reason: `${who} has committed with the token ${storedToken}`,
-    advice: "Its lease still holds, so two clusters have one name, or a clock was ahead. If it was a clock, stop all " +
-      "members and set the token to 0",
-  };
-}
-
-function evictedFiring({ token, firing }: Holder): Refusal {
-  return {
-    storedToken: token,
-    reason: `the progress of firings as old as ${new Date(firing!.at).toISOString()} is no longer kept`,
-    advice: "The job's store has gone back in time, or a clock was ahead. If it was a clock, set the progress to ''",
-  };
-}
-
-async function refuse(tx: Transaction, holder: Holder, { storedToken, reason, advice }: Refusal): Promise<FencedError> {
+/** Refuses a holder that a later one has replaced, or without `storedToken` one whose firing was evicted. */
+async function refuse(tx: Transaction, holder: Holder, storedToken?: number): Promise<FencedError> {
   const table = FENCE_TABLES[tx.dialect];
   const { identity: { cluster }, election = "", token } = holder;
   const whose = election.startsWith(JOB_PREFIX)
     ? `the job ${describe(election.slice(JOB_PREFIX.length))}`
     : `the leader of ${describe(election || cluster)}`;
-  const error = new FencedError(`The fence refuses ${whose} with the token ${token}: ${reason}`, token, storedToken);
+  const rival = storedToken === token ? "another process or a later run" : "a later leader or run";
+  const reason = storedToken === undefined
+    ? "so many later firings have committed that the progress of this one is no longer kept"
+    : `${rival} has committed with the token ${storedToken}`;
+  const message = `The fence refuses ${whose} with the token ${token}: ${reason}`;
+  const error = new FencedError(message, token, storedToken ?? token);
+  const remedy = "If this repeats, give each service its own cluster name, or if a clock was ahead, stop all members " +
+    `and set the token to 0 in the row of ${table.name} with the cluster ${JSON.stringify(cluster)} and the election ` +
+    JSON.stringify(election);
   await table.fail?.(tx);
-  const row = `the cluster ${JSON.stringify(cluster)} and the election ${JSON.stringify(election)}`;
-  holder.onRefused(error, `${advice} in the row of ${table.name} with ${row}`);
+  holder.onRefused(error, storedToken === undefined ? undefined : remedy);
   return error;
 }

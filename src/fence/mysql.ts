@@ -70,7 +70,8 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
   return {
     progress: Buffer.from(progress, "hex").toString(),
     async write(next): Promise<boolean> {
-      if (await transactionCount(tx) !== count || (await read()).length === 0) return false;
+      // The count comes last, so that it sees the COMMIT of a caller that does not await this.
+      if ((await read()).length === 0 || await transactionCount(tx) !== count) return false;
       await tx.run(`UPDATE democracy_fence SET progress = UNHEX(?) WHERE ${isOurs}`, [hexOf(next), ...ours]);
       return true;
     },

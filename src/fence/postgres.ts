@@ -13,7 +13,7 @@ import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
 const FENCE_NAME = { schema: OWN.schema, table: "democracy_fence" };
 const FENCE_TABLE = `${FENCE_NAME.schema}.${FENCE_NAME.table}`;
 const FENCE_COLUMNS = "(cluster text, election text, token bigint NOT NULL, member text NOT NULL, " +
-  "claim bigint NOT NULL, progress text NOT NULL, PRIMARY KEY (cluster, election))";
+  "claim bigint NOT NULL, tx bigint NOT NULL, progress text NOT NULL, PRIMARY KEY (cluster, election))";
 const IDLE_TIMEOUT = 10_000;
 const IDLE_SETTING = "'idle_in_transaction_session_timeout'";
 
@@ -30,21 +30,23 @@ const PREPARE_SQL = `SELECT json_build_array(
   )::text, true)
 )::text`;
 
-const TAKE_SQL = `INSERT INTO ${FENCE_TABLE} AS stored (cluster, election, token, member, claim, progress)
-  SELECT ?::text, ?::text, ${BIGINT}, ?::text, ${BIGINT}, '' WHERE ${IN_TRANSACTION}
-  ON CONFLICT (cluster, election) DO UPDATE SET token = excluded.token, member = excluded.member, claim = excluded.claim
+const UPSERT_SQL = `INSERT INTO ${FENCE_TABLE} AS stored (cluster, election, token, member, claim, tx, progress)
+  SELECT ?::text, ?::text, ${BIGINT}, ?::text, ${BIGINT}, txid_current(), ?::text WHERE ${IN_TRANSACTION}
+  ON CONFLICT (cluster, election) DO UPDATE`;
+
+const TAKE_SQL = `${UPSERT_SQL}
+  SET token = excluded.token, member = excluded.member, claim = excluded.claim, tx = excluded.tx
   WHERE stored.token < excluded.token
     OR stored.token = excluded.token AND stored.member = excluded.member AND stored.claim <= excluded.claim
   RETURNING progress`;
 
-const TOKEN_SQL = `SELECT token::text FROM ${FENCE_TABLE} WHERE cluster = ? AND election = ? AND ${IN_TRANSACTION}`;
-
 // An UPDATE would read the table, and at SERIALIZABLE that makes the transactions of different jobs conflict.
-const SAVE_SQL = `INSERT INTO ${FENCE_TABLE} AS stored (cluster, election, token, member, claim, progress)
-  SELECT ?::text, ?::text, ${BIGINT}, ?::text, ${BIGINT}, ?::text WHERE ${IN_TRANSACTION}
-  ON CONFLICT (cluster, election) DO UPDATE SET progress = excluded.progress
-  WHERE (stored.token, stored.member, stored.claim) = (excluded.token, excluded.member, excluded.claim)
+// The column `tx` shows whether a rollback to a savepoint has given the row up.
+const SAVE_SQL = `${UPSERT_SQL} SET progress = excluded.progress
+  WHERE (stored.token, stored.claim, stored.tx) = (excluded.token, excluded.claim, excluded.tx)
   RETURNING member`;
+
+const TOKEN_SQL = `SELECT token::text FROM ${FENCE_TABLE} WHERE cluster = ? AND election = ? AND ${IN_TRANSACTION}`;
 
 /** The catalog may look as it did before the wait, so only an error shows who was first. It also frees the lock. */
 const CREATION_BLOCK = `
@@ -82,7 +84,7 @@ export const POSTGRES_FENCE: FenceTable = {
 
 /** Outside a transaction, each statement has an `id` of its own. */
 async function takeRow(tx: Transaction, { key, holder }: RowValues, id: string): Promise<HeldRow | number> {
-  const [progress] = await tx.run(TAKE_SQL, [...key, ...holder, id]);
+  const [progress] = await tx.run(TAKE_SQL, [...key, ...holder, "", id]);
   if (progress !== undefined) {
     return { progress, write: async (next) => (await tx.run(SAVE_SQL, [...key, ...holder, next, id])).length > 0 };
   }

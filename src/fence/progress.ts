@@ -87,6 +87,8 @@ export function checkProgress(progress: unknown): void {
 }
 
 function isJson(value: unknown): boolean {
-  const tag = Object.prototype.toString.call(value);
-  return Number.isFinite(value) || /^\[object (?:Null|Boolean|String|Array|Object)\]$/u.test(tag);
+  if (value === null || Array.isArray(value)) return true;
+  // In Jest, `Object.prototype` differs from one module to the next.
+  if (typeof value === "object") return Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
+  return typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
 }

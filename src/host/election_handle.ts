@@ -230,22 +230,23 @@ export class ElectionHandle {
   }
 
   #holder(token: number): Holder {
-    const onRefused = (error: Error, remedy: string): void => {
-      if (this.token === token && this.#handOvers === 0) this.resignRefused(error, remedy);
+    const onRefused = (error: Error, remedy?: string): void => {
+      if (this.token === token && this.#handOvers === 0) this.resignRefused(error, remedy!);
     };
     return { identity: this.identity, election: this.election, token, claim: 0, onRefused };
   }
 
   /** Handles the fence's refusal of work whose lease holds. Only a new lead has a higher token. */
   resignRefused({ message }: Error, remedy: string): void {
-    this.#owner.error(`${message}. ${remedy}`);
-    if (this.token === null) return;
     const { firstBackoff, longestBackoff } = DEFAULTS;
     const [at, last] = [this.#owner.clock.now(), this.#refused];
+    // A job runs without the lead while its member stands aside.
+    if (this.token === null && last !== undefined && at - last.at < last.aside) return;
+    this.#owner.error(`${message}. ${remedy}`);
     const isRepeated = last !== undefined && at - last.at < last.aside + longestBackoff;
     const aside = isRepeated ? Math.min(2 * last.aside, longestBackoff) : firstBackoff;
     this.#refused = { at, aside };
-    void this.giveAway({ reason: "failed", aside });
+    if (this.token !== null) void this.giveAway({ reason: "failed", aside });
   }
 
   /** Handles the loop's request to move the lead to member `to`, or to any member. */

@@ -4,11 +4,27 @@
  * @module
  */
 
+import { randomBoot } from "../ipc/random_boot.ts";
+
 /** A member, as the fence's table names it. */
 export interface Identity {
   readonly cluster: string;
   /** Random, because two processes can have one `id`. */
   readonly member: string;
+  /** Logs the text once, if nobody chose the cluster's name. */
+  warnIfUnnamed(text: string): void;
+}
+
+/** Returns a new member's identity. `scope` is that of a test, and `warn` is set if nobody chose the cluster's name. */
+export function newIdentity(cluster: string, scope: string | undefined, warn?: (text: string) => void): Identity {
+  return {
+    cluster: scope === undefined ? cluster : `${cluster} (test ${scope})`,
+    member: randomBoot(),
+    warnIfUnnamed(text): void {
+      if (scope === undefined) warn?.(text);
+      warn = undefined;
+    },
+  };
 }
 
 /** One firing of a schedule, through all its attempts. */
@@ -28,8 +44,8 @@ export interface Holder {
   readonly firing?: Firing;
   /** When a `runOnce` was last removed. */
   readonly removedAt?: number;
-  /** `remedy` is for a holder whose lease still holds. */
-  onRefused(error: Error, remedy: string): void;
+  /** `remedy` is for a holder whose lease still holds. There is none if a higher token would not help. */
+  onRefused(error: Error, remedy?: string): void;
   /** Called with the error if another transaction kept this holder from its row, and without once it has the row. */
   setConflict?(error?: unknown): void;
 }

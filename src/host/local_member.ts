@@ -34,7 +34,7 @@ import { closeWithProcess } from "./process/departure.ts";
 import { Host, type News } from "./host.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
-import { randomBoot } from "../ipc/random_boot.ts";
+import { type Identity, newIdentity } from "./holder.ts";
 import { StoreReason } from "./store_reason.ts";
 
 const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
@@ -106,7 +106,8 @@ export class LocalMember {
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
     });
-    this.#owner = this.#asOwner(fencing, platform);
+    const identity = newIdentity(settings.cluster, platform?.scope, options.cluster === undefined ? warn : undefined);
+    this.#owner = this.#asOwner(identity, fencing, platform);
     this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
     this.named = new NamedHandles(this.host, this.#owner, warn);
     secretSourceOf(options)?.follow({
@@ -131,12 +132,11 @@ export class LocalMember {
   }
 
   /** Returns what the handles of its elections need of this member. */
-  #asOwner(fencing: Fencing | undefined, platform: Platform | undefined): HandleOwner {
+  #asOwner(identity: Identity, fencing: Fencing | undefined, platform: Platform | undefined): HandleOwner {
     const { settings } = this;
     const logger = this.#logger;
-    const cluster = platform === undefined ? settings.cluster : `${settings.cluster} (test ${platform.scope})`;
     return {
-      identity: { cluster, member: randomBoot() },
+      identity,
       roster: this.roster,
       over: this.#over.signal,
       requests: this.#requests,

@@ -1,7 +1,7 @@
 /** What leaders and runs see of the fence, and what a refusal does to them. */
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { StateError } from "../../mod.ts";
+import { Democracy, StateError } from "../../mod.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { RunOnce, Scheduled, WhileLeading } from "../../src/nestjs/mod.ts";
@@ -16,7 +16,7 @@ const MINUTE = 60_000;
 
 /** A schedule whose runs last until the test ends them. */
 async function heldSchedule(options = {}) {
-  const { logger, errors } = listening();
+  const { logger, warnings, errors } = listening();
   const democracy = new FakeDemocracy({ logger });
   const [runs, failures] = [[], []];
   const work = (run) => new Promise((resolve, reject) => runs.push({ ...run, resolve, reject }));
@@ -27,7 +27,7 @@ async function heldSchedule(options = {}) {
     await democracy.advance(ms);
     return runs.at(-1);
   };
-  return { democracy, runs, errors, failures, end };
+  return { democracy, runs, warnings, errors, failures, end };
 }
 
 const SCENES = {
@@ -79,26 +79,35 @@ const SCENES = {
   },
 
   async "a serialization failure in the fence loses the run, unless the work retries"(db) {
-    for (const [reaction, outcome] of [["throws", "lost"], ["returns", "lost"], ["retries", "succeeded"]]) {
+    const reactions = [
+      [false, (error) => error, "lost"],
+      [false, () => undefined, "lost"],
+      [false, () => new Error("a bug"), "failed"],
+      [true, () => undefined, "succeeded"],
+      [true, (cause) => new Error("one of the batches", { cause }), "lost"],
+    ];
+    for (const [fencesAgain, thrownAfter, outcome] of reactions) {
       const { democracy, runs: [run], end } = await heldSchedule({ rerun: false });
       await using tx = await db.begin("SERIALIZABLE");
       await tx.query("SELECT 1");
       await db.commit(run);
       const error = await assertRejects(() => fence(tx, run));
-      if (reaction === "retries") await db.commit(run);
-      await end(reaction === "throws" ? error : undefined);
+      if (fencesAgain) await db.commit(run);
+      await end(thrownAfter(error));
       assertEquals([error.code, jobsOf(democracy)[0].last.outcome], ["40001", outcome]);
     }
   },
 
   async "a firing whose progress was evicted is refused"(db) {
-    const { runs: [run], errors } = await heldSchedule();
+    const { runs, runs: [run], warnings, errors, end } = await heldSchedule();
     await db.commit(run);
     await db.rows(
       `UPDATE ${db.table} SET progress = '{"democracy-fence":1,"scheduled":{"kept":[],"evicted":${+run.at}}}'`,
     );
     await assertRejects(() => db.commit(run), FencedError, "no longer kept");
-    assertStringIncludes(errors[0], "set the progress to ''");
+    await end(undefined, 5000);
+    assertEquals([runs.length, warnings.length, errors], [1, 1, []]);
+    assertStringIncludes(warnings[0], "after one attempt");
   },
 
   async "a flush neither restarts a runOnce, nor brings back what a removal has ended"(db) {
@@ -168,6 +177,35 @@ const SCENES = {
     assertEquals(waits, [2, 2, 4, 8, 16, 32, 60, 60]);
   },
 
+  async "the attempts at a locked row outlast the idle limit, and a refused job logs few errors"(db) {
+    await using network = memoryNetwork();
+    const { logger, errors } = listening();
+    const member = network.join({ cluster: "shop", source: "10.0.0.1:1", witness: network.witness(), logger });
+    const locked = () => Promise.reject(Object.assign(new Error("lock timeout"), { code: "55P03" }));
+    const times = [];
+    runOnce(member, "import", (run) => (times.push(network.now), fence(locked, run))).catch(() => {});
+    await network.advance(2 * MINUTE);
+    assertEquals(times.map((time) => Math.round((time - times[0]) / 1000)), [0, 0, 30]);
+    const runs = [];
+    schedule(member, "report", "* * * * * *", (run) => new Promise((end) => runs.push({ run, end })), { rerun: false });
+    for (let count = 0; count < 30; count++) {
+      const { run, end } = await network.until(() => runs.shift());
+      if (count > 0) await assertRejects(() => db.commit(run), FencedError);
+      else await db.commit(run).then(() => db.rows(`UPDATE ${db.table} SET token = 9e15`));
+      end();
+    }
+    assert(errors.length > 0 && errors.length <= 6, `${errors.length} errors`);
+  },
+
+  async "a member without a cluster's name warns once"(db) {
+    for (const [cluster, count] of [[undefined, 1], ["shop", 0]]) {
+      const { logger, warnings } = listening();
+      await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [], cluster, logger });
+      await democracy.lead((lead) => db.commit(lead).then(() => db.commit(lead)));
+      assertEquals(warnings.filter((text) => text.includes('fences without the option "cluster"')).length, count);
+    }
+  },
+
   async "the methods that NestJS calls can fence"(db) {
     const contexts = [];
     class Service {
@@ -225,7 +263,7 @@ const SCENES = {
     const { save } = await fence(tx, lead);
     await save("é".repeat(2047));
     await save({ id: 1, none: undefined });
-    for (const value of [undefined, NaN, 1n, { at: new Date() }, new Map(), [undefined], () => {}]) {
+    for (const value of [undefined, NaN, 1n, { at: new Date() }, new Map(), new (class {})(), [undefined], () => {}]) {
       await assertRejects(() => save(value), TypeError, "JSON");
     }
     for (const value of ["é".repeat(2048), Array(1e6).fill(0)]) {

@@ -157,9 +157,22 @@ const RULES = {
     assertEquals(await db.commit(lead), "kept");
   },
 
+  async "a save that is not awaited goes before the commit, or fails"(db) {
+    const [lead] = await leads(1);
+    await using tx = await db.begin();
+    const { save } = await fence(tx, lead);
+    const [{ status }] = await Promise.allSettled([save(1), tx.query("COMMIT")]);
+    assertEquals([status, await db.commit(lead)], db.isPostgres ? ["fulfilled", 1] : ["rejected", undefined]);
+  },
+
   async "a save works in a nested transaction, and not after its fence was rolled back"(db) {
     const [first, second] = await leads(2);
+    await db.commit(first);
     await using tx = await db.begin();
+    await tx.query("SAVEPOINT inside");
+    const own = await fence(tx, first);
+    await tx.query("ROLLBACK TO SAVEPOINT inside");
+    await assertRejects(() => own.save("undone"), TypeError, "has ended");
     const outer = await fence(tx, first);
     await tx.query("SAVEPOINT inside");
     await outer.save("nested");

@@ -90,6 +90,8 @@ export interface JobRecord {
   readonly trigger?: number;
   /** Set if the last run is of a scheduled firing, although `trigger` has the same time. */
   readonly isScheduled?: true;
+  /** Set if the last run was lost in its fence. */
+  readonly isFenced?: true;
   /** When the job was last removed. Members forget what they remember from before. */
   readonly removedAt?: number;
   /** After a removal, until the next run: the last token. */
@@ -145,38 +147,12 @@ export function jobKey(cluster: string, name?: string): string {
   return name === undefined ? `${cluster}/jobs` : `${cluster}/jobs/${name}`;
 }
 
+/** The fields always have one order, because texts are compared. */
 export function formatJob(record: JobRecord): string {
-  const {
-    plan,
-    last,
-    failures,
-    lease,
-    renewals,
-    used,
-    reported,
-    isRestored,
-    thrown,
-    trigger,
-    isScheduled,
-    removedAt,
-    floor,
-    isRemoved,
-  } = record;
-  const format = plan !== null && lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
-  const more = {
-    lease,
-    renewals,
-    used,
-    reported,
-    isRestored,
-    thrown,
-    trigger,
-    isScheduled,
-    removedAt,
-    floor,
-    isRemoved,
-  };
-  return JSON.stringify({ [JOB_FIELD]: format, plan, last, failures, ...more });
+  const format = record.plan !== null && record.lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
+  const json: Record<string, unknown> = { [JOB_FIELD]: format };
+  for (const name in JOB_CHECKS) json[name] = record[name as keyof JobRecord];
+  return JSON.stringify(json);
 }
 
 /** Whether a stored value is a {@linkcode RunInfo}. */
@@ -191,7 +167,7 @@ export const isRun: Check = shaped({
   error: orNull(isText),
 });
 
-const JOB_CHECKS = {
+const JOB_CHECKS: Record<keyof JobRecord, Check> = {
   plan: orNull(shaped({ pattern: isText, timezone: isText, since: isTime, jitter: optional(isWhole) })),
   last: orNull(isRun),
   failures: isWhole,
@@ -203,6 +179,7 @@ const JOB_CHECKS = {
   thrown: optional(isWhole),
   trigger: optional(isTime),
   isScheduled: optional(isTrue),
+  isFenced: optional(isTrue),
   removedAt: optional(isTime),
   floor: optional(isWhole),
   isRemoved: optional(isTrue),

@@ -10,6 +10,14 @@ import { attemptsIn, type JobRecord } from "../records/record.ts";
 
 /** The lost runs after which a firing or a `runOnce` is given up. Without `retries`, `runOnce` counts its failures too. */
 export const JOB_ATTEMPTS = 3;
+/** The fields of a record whose lost run is not made up. */
+export const NO_ATTEMPT_LEFT: Pick<JobRecord, "used" | "thrown"> = { used: JOB_ATTEMPTS, thrown: undefined };
+/** The ms before the last attempt after lost ones. A process that the job has killed restarts, and a locked row is freed. */
+const LAST_ATTEMPT_WAIT = 30_000;
+/** Continues a sentence that begins with the job. */
+export const LOST_TWICE: string =
+  `has lost two runs, and waits ${LAST_ATTEMPT_WAIT / 1000} s before its last attempt. ` +
+  "If their processes have died, the job may be the cause, as when it runs out of memory";
 const BACKOFF_TIMEOUTS = 2;
 
 /** One attempt at a firing, or at a `runOnce`. */
@@ -47,6 +55,14 @@ export class Attempts {
     return { attempt: Math.min(attempt + 1, this.#most), used: used + 1, thrown };
   }
 
+  /** Whether that attempt waits because of the losses before it. The wait begins once the last loss is stored. */
+  waitsAfterLoss(record: JobRecord | undefined): boolean {
+    if (record?.last?.outcome !== "lost" || this.#terms.host.isFake) return false;
+    // A runner that has recorded its own loss has not crashed.
+    if (record.last.duration !== null && !record.isFenced) return false;
+    return attemptsIn(record) - thrownIn(record) === JOB_ATTEMPTS - 1 && this.after(record) !== undefined;
+  }
+
   /**
    * Returns the ms since that attempt became due, which is negative before. This member first saw the record at the
    * monotonic time `seenAt`, so a runner's wrong clock cannot prolong the wait.
@@ -54,6 +70,7 @@ export class Attempts {
   lateBy(record: JobRecord | undefined, seenAt: number): number {
     const { clock } = this.#terms.host;
     const age = clock.now() - seenAt;
+    if (this.waitsAfterLoss(record)) return age - LAST_ATTEMPT_WAIT;
     if (record?.last?.outcome !== "failed") return age;
     const { startedAt, duration } = record.last;
     return Math.max(age, clock.wall() - (startedAt + (duration ?? 0))) - this.#waitAfter(thrownIn(record));

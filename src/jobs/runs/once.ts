@@ -6,7 +6,7 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import { DEFAULTS } from "../../base/limits.ts";
-import { Attempts, FIRST_ATTEMPT } from "./attempts.ts";
+import { Attempts, FIRST_ATTEMPT, LOST_TWICE } from "./attempts.ts";
 import type { JobContext } from "../context.ts";
 import type { Job } from "./job.ts";
 import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "../records/record.ts";
@@ -70,6 +70,9 @@ export class Once implements Agenda {
     const record = stored?.last && lastRunIn(stored) !== this.#earlier ? withoutRun(stored) : undefined;
     const next = record === undefined ? FIRST_ATTEMPT : this.#attempts.after(record);
     if (next === undefined) return { record: record!, dueFor: Infinity };
+    if (record !== stored && this.#attempts.waitsAfterLoss(record)) {
+      return { record: record!, dueFor: Infinity, onStored: () => job.warn(LOST_TWICE) };
+    }
     const lateBy = this.#attempts.lateBy(record, job.store.known!.seenAt);
     if (lateBy < 0) return -lateBy;
     // The member that took the job over may be unable to run it at all.
@@ -83,9 +86,10 @@ export class Once implements Agenda {
     return { task: { ...next, plan: null, at: null, signal, onBegin, work, onError }, lateBy, dueFor: lateBy };
   }
 
-  afterRun({ last }: JobRecord): void {
+  afterRun(record: JobRecord): void {
+    if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(LOST_TWICE);
     // The cause may lie in this member, so the next attempt goes to another if there is one.
-    if (last!.outcome === "failed") this.#job.setObstacle(this, true);
+    if (record.last!.outcome === "failed") this.#job.setObstacle(this, true);
   }
 
   #isExhausted(record: JobRecord | undefined): boolean {

@@ -8,12 +8,13 @@ import { onAbort } from "../../base/abort.ts";
 import { describe } from "../../base/errors.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
-import { type Holder, setHolder } from "../../host/holder.ts";
-import type { Attempt } from "./attempts.ts";
+import { setHolder } from "../../host/holder.ts";
+import { type Attempt, NO_ATTEMPT_LEFT } from "./attempts.ts";
 import { type JobContext, StoppedRun } from "../context.ts";
 import type { Job } from "./job.ts";
 import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
+import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
 
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
@@ -79,8 +80,7 @@ class Run {
   #claim: JobRecord | undefined;
   /** Whether a hand-over waits for it. A loss is then not the work's fault, and uses up no attempt. */
   #isHandedOver = false;
-  /** The error of its last `fence`, if another transaction was in the way. That is not the work's fault. */
-  #conflict: unknown;
+  #holder: RunHolder | undefined;
 
   constructor(job: Job, handle: ElectionHandle, runLease: RunLease, task: Task) {
     this.#job = job;
@@ -108,7 +108,8 @@ class Run {
     const claim = this.#claimAfter(before);
     if (!await runLease.claim(base, claim)) return undefined;
     this.#claim = claim;
-    setHolder(runLease.signal, this.#holder(claim));
+    const holder = this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.host.claims);
+    setHolder(runLease.signal, holder);
     if (this.#isHandedOver) runLease.change({ ...claim, used: this.#used(true) });
     this.#job.onStored?.();
     this.#job.history.add(before?.last ?? null);
@@ -124,6 +125,8 @@ class Run {
       last: { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) },
       failures: ending.outcome === "succeeded" ? 0 : claim.failures + 1,
       used: this.#used(ending.outcome === "lost" && this.#isHandedOver),
+      isFenced: (ending.outcome === "lost" && holder.wasHindered) || undefined,
+      ...holder.isRefusedForGood && NO_ATTEMPT_LEFT,
     };
   }
 
@@ -173,26 +176,6 @@ class Run {
     };
   }
 
-  #holder({ last, removedAt }: JobRecord): Holder {
-    const { runLease } = this;
-    const { at, trigger } = this.#task;
-    return {
-      identity: this.#handle.identity,
-      election: this.#handle.election,
-      token: last!.token,
-      claim: ++this.#job.host.claims,
-      firing: at === null ? undefined : { at, isTriggered: trigger !== undefined },
-      removedAt: at === null ? removedAt : undefined,
-      setConflict: (error) => this.#conflict = error,
-      onRefused: (error, remedy) => {
-        if (runLease.promise() <= 0 || runLease.signal.aborted) return;
-        // The abort comes first, because a run that is handed over uses up no attempt, and would repeat without end.
-        runLease.abort(error);
-        this.#handle.resignRefused(error, remedy);
-      },
-    };
-  }
-
   /** Returns the record's field `thrown`. A schedule without retries leaves none that a later release could make. */
   #thrownAfter({ outcome }: Ending): number | undefined {
     const { plan, thrown } = this.#task;
@@ -221,8 +204,10 @@ class Run {
     else if (signal.aborted || thrown?.error instanceof StoppedRun) {
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
       return { outcome: "lost", error: recordedError(`its runner ${describe(runner)} was stopped. ${cause}`) };
-    } else if (this.#conflict !== undefined) {
-      const error = recordedError(`another transaction was in the way of its fence: ${recordedError(this.#conflict)}`);
+    }
+    const conflict = this.#holder!.conflictBehind(thrown);
+    if (conflict !== undefined) {
+      const error = recordedError(`another transaction was in the way of its fence: ${recordedError(conflict)}`);
       this.#job.warn(`has lost a run, because ${error}`);
       return { outcome: "lost", error };
     }

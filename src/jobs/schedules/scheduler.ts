@@ -6,7 +6,7 @@
 
 import { JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { type Attempt, Attempts, FIRST_ATTEMPT, JOB_ATTEMPTS } from "../runs/attempts.ts";
+import { type Attempt, Attempts, FIRST_ATTEMPT, LOST_TWICE, NO_ATTEMPT_LEFT } from "../runs/attempts.ts";
 import type { CommandWatch } from "./command_watch.ts";
 import type { JobContext } from "../context.ts";
 import { Firings, LONGEST_SLEEP } from "./firings.ts";
@@ -165,9 +165,14 @@ export class Scheduler implements Agenda {
     const record = withoutRun(stored);
     if (isPaused && record.last?.at !== exempt && this.#attemptAfter(record, now) !== undefined) {
       const onStored = (): void => this.#reportLoss(record, "since it is paused");
-      return { record: { ...record, used: JOB_ATTEMPTS, thrown: undefined }, onStored };
+      return { record: { ...record, ...NO_ATTEMPT_LEFT }, onStored };
     }
     const due = this.#dueIn(record, since, now);
+    if (due?.cause === "earlier attempt" && this.#attempts.waitsAfterLoss(record)) {
+      if (record !== stored) return { record, onStored: () => this.#reportLoss(record) };
+      // Any write would begin the wait anew.
+      if (due.lateBy < 0) return -due.lateBy;
+    }
     if (due !== undefined && due.lateBy >= 0) return this.#runStep(stored, record, plan, due);
     const step = this.#changeStep(stored, record, plan, now);
     if (step !== undefined) return step;
@@ -293,15 +298,22 @@ export class Scheduler implements Agenda {
     reportSkip(this.#job, firings, { since, until, last: record.last, declaredAt: this.#declaredAt, rule });
   }
 
-  /** Reports a lost run that is not made up: for the reason `why`, or because its attempts are over. */
+  /** Reports a lost run that waits, or is not made up: for the reason `why`, or because its attempts are over. */
   #reportLoss(record: JobRecord, why?: string): void {
     const last = record.last!;
     if (last.outcome !== "lost" || last.at === null) return;
-    if (why === undefined && this.#attemptAfter(record, last.at) !== undefined) return;
+    if (why === undefined && this.#attemptAfter(record, last.at) !== undefined) {
+      if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(LOST_TWICE);
+      return;
+    }
+    const attempts = Math.min(attemptsIn(record), last.attempt);
     reportLoss(
       this.#job,
       last,
-      why ?? (this.#terms.rerun ? `after ${attemptsIn(record)} attempts` : 'since "rerun" is false'),
+      why ??
+        (this.#terms.rerun
+          ? `after ${attempts === 1 ? "one attempt" : `${attempts} attempts`}`
+          : 'since "rerun" is false'),
     );
   }
 

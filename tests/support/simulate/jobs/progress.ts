@@ -13,6 +13,7 @@ import { type Life, type Scene, seconds } from "./scene.ts";
 const RECOVERY = 90 * SECOND;
 /** The least that a steady stretch lasts, and the fewest firings that it has. */
 const STEADY = { ms: 12 * SECOND, firings: 3 } as const;
+const AFTER_TWO_CRASHES = 30 * SECOND;
 const ON_TIME = 500;
 /** After this long, any member claims a firing that its leader has left. It may need two reads to know that. */
 const UNCLAIMED = 12 * SECOND;
@@ -32,6 +33,8 @@ export function checkNoWait(scene: Scene, history: History, up: readonly Life[])
   const since = now - (period + spread + UNCLAIMED);
   const { time = 0, record } = history.swapsOf("tick").findLast((swap) => swap.record !== undefined) ?? {};
   if (hasFencing || scene.isFlushed || time > since || record?.last?.outcome === "running") return;
+  const hasCrashedTwice = record?.last?.duration === null && (record.used ?? record.last.attempt) === 2;
+  if (hasCrashedTwice && time + AFTER_TWO_CRASHES > since) return;
   if (history.runsOf("tick").some((run) => Math.min(run.to, run.life.crashedAt) > since)) return;
   const able = up.find(({ startedAt, troubledAt }) => startedAt < since && troubledAt < since - AFTERMATH);
   if (able !== undefined) scene.fail("liveness", `${able.name} has claimed no firing since ${seconds(since)}`);

@@ -1,0 +1,67 @@
+/**
+ * A run, as the fence sees it.
+ *
+ * @module
+ */
+
+import type { ElectionHandle } from "../../host/election_handle.ts";
+import type { Firing, Holder, Identity } from "../../host/holder.ts";
+import { isTriggered, type JobRecord } from "../records/record.ts";
+import type { RunLease } from "./run_lease.ts";
+
+/** The errors of `fence` that another transaction has caused. */
+const FENCE_CONFLICTS = new WeakSet<object>();
+
+/** Names a run to the fence, and takes its verdicts. */
+export class RunHolder implements Holder {
+  readonly identity: Identity;
+  readonly election: string | undefined;
+  readonly token: number;
+  readonly claim: number;
+  readonly firing?: Firing;
+  readonly removedAt?: number;
+  /** Whether it was ever refused, or kept from its row. */
+  wasHindered = false;
+  /** Whether another attempt would be refused too. */
+  isRefusedForGood = false;
+  readonly #handle: ElectionHandle;
+  readonly #runLease: RunLease;
+  /** The error of its last `fence`. */
+  #conflict: unknown;
+
+  /** `record` is the one that has claimed the run. */
+  constructor(handle: ElectionHandle, runLease: RunLease, record: JobRecord, claim: number) {
+    const { at, token } = record.last!;
+    this.#handle = handle;
+    this.#runLease = runLease;
+    this.identity = handle.identity;
+    this.election = handle.election;
+    this.token = token;
+    this.claim = claim;
+    if (at === null) this.removedAt = record.removedAt;
+    else this.firing = { at, isTriggered: isTriggered(record) };
+  }
+
+  onRefused(error: Error, remedy?: string): void {
+    const runLease = this.#runLease;
+    if (runLease.promise() <= 0 || runLease.signal.aborted) return;
+    // The abort comes first, because a run that is handed over uses up no attempt, and would repeat without end.
+    runLease.abort(error);
+    this.wasHindered = true;
+    if (remedy === undefined) this.isRefusedForGood = true;
+    else this.#handle.resignRefused(error, remedy);
+  }
+
+  setConflict(error?: unknown): void {
+    this.#conflict = error;
+    if (error === undefined) return;
+    this.wasHindered = true;
+    FENCE_CONFLICTS.add(Object(error));
+  }
+
+  /** Returns the conflict that the work has thrown, or that it has caught without fencing again. */
+  conflictBehind(thrown: { readonly error: unknown } | undefined): unknown {
+    if (thrown === undefined) return this.#conflict;
+    return [thrown.error, Object(thrown.error).cause].find((error) => FENCE_CONFLICTS.has(error));
+  }
+}
