@@ -5,7 +5,7 @@ import { NPM_IMPORTS } from "../support/harness/process.ts";
 import { freePort, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
-import { openPool } from "./postgres_clients.ts";
+import { administer, openClient } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
 import { sendSignal } from "../support/harness/signals.ts";
 
@@ -70,13 +70,11 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
     .replace('cluster: "billing"', 'source: "127.0.0.1:0", $&')
     .replace("postgres(DATABASE_URL", "$&, { proofs: false, driver: pg }");
   await using server = await startPostgres({ settings: { fsync: "off" } });
-  await using pool = openPool(server.url);
   const start = async (): Promise<Replica> => new Replica(program, server.url, await freePort());
 
   // An open transaction that creates the same table holds the migration up.
-  const blocker = await pool.connect();
-  using _released = { [Symbol.dispose]: (): void => blocker.release() };
-  await blocker.query("BEGIN; CREATE TABLE fences ()");
+  await using blocker = await openClient(server.url);
+  await blocker.query("BEGIN; CREATE TABLE invoices ()");
   await using stack = new AsyncDisposableStack();
   const replicas = [stack.use(await start()), stack.use(await start()), stack.use(await start())];
   const migrates = ({ output }: Replica): boolean => output.includes("Migrating");
@@ -102,14 +100,22 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
     /^democracy_job_overdue_seconds\{democracy_cluster="billing",democracy_job="invoices"\} /mu,
   );
 
+  // Postgres restarts while the replica is in its transaction.
+  await blocker.query("BEGIN; LOCK invoices");
+  const waiters = "SELECT pid FROM pg_locks WHERE NOT granted AND relation = 'invoices'::regclass";
+  await eventually(async () => assertEquals((await blocker.query(waiters)).rowCount, 1));
+  await server.stop();
+  const beforeRestart = successor.invoices.length;
+  await server.start();
+  await until("the replica outlives the restart", () => successor.invoices.length > beforeRestart, LIMIT);
+
   // This is what a newer run leaves behind, so the replica's token is now stale.
-  await blocker.query("UPDATE fences SET token = $1", [Number.MAX_SAFE_INTEGER]);
-  await until("the write is refused", () => successor.output.includes("Refused the token"), LIMIT);
+  await administer(server.url, `UPDATE _democracy.democracy_fence SET token = ${Number.MAX_SAFE_INTEGER}`);
+  await until("the write is refused", () => successor.output.includes("The fence refuses"), LIMIT);
   await successor.stop();
 
-  const { rows } = await blocker.query("SELECT due, token FROM invoices ORDER BY due");
-  const stored = rows.map(({ due }: { due: Date }) => due.toISOString());
+  const dues = await administer(server.url, "SELECT due FROM invoices ORDER BY due") as Date[];
+  const stored = dues.map((due) => due.toISOString());
   const written = [...new Set([...first.invoices, ...second.invoices])].sort();
   assertEquals(stored, written, "each write that passed, and no refused one");
-  assert(Number(rows.at(-1).token) > Number(rows[0].token), "the successor should have a higher token");
 });
