@@ -9,6 +9,7 @@ import { STEADY, WITNESS } from "./bench/cost/steady.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
+import { FENCE } from "./bench/latency/fence.ts";
 import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
 import { benchFootprint } from "./bench/cost/footprint.ts";
 import { LONE } from "./bench/latency/lone.ts";
@@ -26,7 +27,7 @@ import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS];
 
 const SECTIONS: readonly Section[] = [
-  ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS],
+  ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS, FENCE],
   ...ON_REQUEST,
 ];
 
