@@ -1,5 +1,5 @@
 /**
- * Reads the code of a runtime's error.
+ * Reads the code and the causes of a runtime's error.
  *
  * @module
  */
@@ -7,4 +7,17 @@
 /** Returns a code such as `ENOENT`, if the error has one. In Jest, Node's errors are no instances of `Error`. */
 export function codeOf(error: unknown): string | undefined {
   return typeof error === "object" && error !== null && "code" in error ? String(error.code) : undefined;
+}
+
+const WRAPPED_ERRORS = 32;
+
+/** Returns an error, followed by its causes and the errors that it aggregates. */
+export function errorsIn(error: unknown): object[] {
+  const found = new Set<Partial<AggregateError>>([Object(error)]);
+  for (const { cause, errors } of found) {
+    for (const each of [cause, ...Array.isArray(errors) ? errors.slice(0, WRAPPED_ERRORS) : []]) {
+      if (typeof each === "object" && each !== null && found.size < WRAPPED_ERRORS) found.add(each);
+    }
+  }
+  return [...found];
 }

@@ -31,7 +31,7 @@ const PREPARE_SQL = `SELECT json_build_array(
 )::text`;
 
 const UPSERT_SQL = `INSERT INTO ${FENCE_TABLE} AS stored (cluster, election, token, member, claim, tx, progress)
-  SELECT ?::text, ?::text, ${BIGINT}, ?::text, ${BIGINT}, txid_current(), ?::text WHERE ${IN_TRANSACTION}
+  SELECT ?::text, ?::text, ${BIGINT}, ?::text, ${BIGINT}, txid_current(), '' WHERE ${IN_TRANSACTION}
   ON CONFLICT (cluster, election) DO UPDATE`;
 
 const TAKE_SQL = `${UPSERT_SQL}
@@ -41,10 +41,10 @@ const TAKE_SQL = `${UPSERT_SQL}
   RETURNING progress`;
 
 // An UPDATE would read the table, and at SERIALIZABLE that makes the transactions of different jobs conflict.
-// The column `tx` shows whether a rollback to a savepoint has given the row up.
-const SAVE_SQL = `${UPSERT_SQL} SET progress = excluded.progress
+// The column `tx` shows whether a rollback to a savepoint has given the row up, and an insert that it has removed it.
+const SAVE_SQL = `${UPSERT_SQL} SET progress = ?::text
   WHERE (stored.token, stored.claim, stored.tx) = (excluded.token, excluded.claim, excluded.tx)
-  RETURNING member`;
+  RETURNING (progress <> '')::text`;
 
 const TOKEN_SQL = `SELECT token::text FROM ${FENCE_TABLE} WHERE cluster = ? AND election = ? AND ${IN_TRANSACTION}`;
 
@@ -84,9 +84,9 @@ export const POSTGRES_FENCE: FenceTable = {
 
 /** Outside a transaction, each statement has an `id` of its own. */
 async function takeRow(tx: Transaction, { key, holder }: RowValues, id: string): Promise<HeldRow | number> {
-  const [progress] = await tx.run(TAKE_SQL, [...key, ...holder, "", id]);
+  const [progress] = await tx.run(TAKE_SQL, [...key, ...holder, id]);
   if (progress !== undefined) {
-    return { progress, write: async (next) => (await tx.run(SAVE_SQL, [...key, ...holder, next, id])).length > 0 };
+    return { progress, write: async (next) => (await tx.run(SAVE_SQL, [...key, ...holder, id, next]))[0] === "true" };
   }
   const [token] = await tx.run(TOKEN_SQL, [...key, id]);
   if (token === undefined) throw noTransactionError();

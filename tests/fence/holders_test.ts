@@ -84,7 +84,7 @@ const SCENES = {
       [false, () => undefined, "lost"],
       [false, () => new Error("a bug"), "failed"],
       [true, () => undefined, "succeeded"],
-      [true, (cause) => new Error("one of the batches", { cause }), "lost"],
+      [true, (cause) => new AggregateError([new Error("one of the batches", { cause })]), "lost"],
     ];
     for (const [fencesAgain, thrownAfter, outcome] of reactions) {
       const { democracy, runs: [run], end } = await heldSchedule({ rerun: false });

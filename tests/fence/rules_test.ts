@@ -169,10 +169,12 @@ const RULES = {
     const [first, second] = await leads(2);
     await db.commit(first);
     await using tx = await db.begin();
-    await tx.query("SAVEPOINT inside");
-    const own = await fence(tx, first);
-    await tx.query("ROLLBACK TO SAVEPOINT inside");
-    await assertRejects(() => own.save("undone"), TypeError, "has ended");
+    for (const context of [first, ...await leads(1)]) {
+      await tx.query("SAVEPOINT inside");
+      const { save } = await fence(tx, context);
+      await tx.query("ROLLBACK TO SAVEPOINT inside");
+      await assertRejects(() => save("undone"), TypeError, "has ended");
+    }
     const outer = await fence(tx, first);
     await tx.query("SAVEPOINT inside");
     await outer.save("nested");

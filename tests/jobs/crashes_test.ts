@@ -29,3 +29,23 @@ for (const [kind, declare] of Object.entries(DECLARATIONS)) {
     });
   }
 }
+
+Deno.test("restarts do not begin the wait after a second crash anew", async () => {
+  await using network = memoryNetwork();
+  const [witness, runs] = [network.witness(), []];
+  const start = (host) => {
+    const member = network.join({ cluster: "shop", source: `10.0.0.${host}:1`, witness });
+    DECLARATIONS.runOnce(member, () => new Promise(() => runs.push(host)));
+    return member;
+  };
+  for (const host of [1, 2]) {
+    const member = start(host);
+    await network.until(() => runs.includes(host), { within: 60_000 });
+    network.crash(member);
+  }
+  for (let host = 3; host < 6; host++) {
+    await using _member = start(host);
+    await network.advance(25_000);
+  }
+  assertEquals(runs.slice(0, 3), [1, 2, 4]);
+});

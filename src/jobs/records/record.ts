@@ -90,8 +90,8 @@ export interface JobRecord {
   readonly trigger?: number;
   /** Set if the last run is of a scheduled firing, although `trigger` has the same time. */
   readonly isScheduled?: true;
-  /** Set if the last run was lost in its fence. */
-  readonly isFenced?: true;
+  /** When the last run was lost in its fence, or was found to have crashed a second time. */
+  readonly lostAt?: number;
   /** When the job was last removed. Members forget what they remember from before. */
   readonly removedAt?: number;
   /** After a removal, until the next run: the last token. */
@@ -179,7 +179,7 @@ const JOB_CHECKS: Record<keyof JobRecord, Check> = {
   thrown: optional(isWhole),
   trigger: optional(isTime),
   isScheduled: optional(isTrue),
-  isFenced: optional(isTrue),
+  lostAt: optional(isTime),
   removedAt: optional(isTime),
   floor: optional(isWhole),
   isRemoved: optional(isTrue),

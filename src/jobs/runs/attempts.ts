@@ -6,7 +6,7 @@
 
 import { BOUNDS } from "../../base/limits.ts";
 import type { JobTerms } from "../options.ts";
-import { attemptsIn, type JobRecord } from "../records/record.ts";
+import { attemptsIn, isRunning, type JobRecord, withoutRun } from "../records/record.ts";
 
 /** The lost runs after which a firing or a `runOnce` is given up. Without `retries`, `runOnce` counts its failures too. */
 export const JOB_ATTEMPTS = 3;
@@ -14,10 +14,6 @@ export const JOB_ATTEMPTS = 3;
 export const NO_ATTEMPT_LEFT: Pick<JobRecord, "used" | "thrown"> = { used: JOB_ATTEMPTS, thrown: undefined };
 /** The ms before the last attempt after lost ones. A process that the job has killed restarts, and a locked row is freed. */
 const LAST_ATTEMPT_WAIT = 30_000;
-/** Continues a sentence that begins with the job. */
-export const LOST_TWICE: string =
-  `has lost two runs, and waits ${LAST_ATTEMPT_WAIT / 1000} s before its last attempt. ` +
-  "If their processes have died, the job may be the cause, as when it runs out of memory";
 const BACKOFF_TIMEOUTS = 2;
 
 /** One attempt at a firing, or at a `runOnce`. */
@@ -55,12 +51,17 @@ export class Attempts {
     return { attempt: Math.min(attempt + 1, this.#most), used: used + 1, thrown };
   }
 
-  /** Whether that attempt waits because of the losses before it. The wait begins once the last loss is stored. */
+  /** Whether that attempt waits because of the losses before it. */
   waitsAfterLoss(record: JobRecord | undefined): boolean {
-    if (record?.last?.outcome !== "lost" || this.#terms.host.isFake) return false;
-    // A runner that has recorded its own loss has not crashed.
-    if (record.last.duration !== null && !record.isFenced) return false;
+    if (record?.lostAt === undefined || this.#terms.host.isFake) return false;
     return attemptsIn(record) - thrownIn(record) === JOB_ATTEMPTS - 1 && this.after(record) !== undefined;
+  }
+
+  /** Returns the record with which that wait begins, if `stored` shows the run whose crash causes it. */
+  waitAfterCrash(stored: JobRecord | undefined): JobRecord | undefined {
+    if (!isRunning(stored)) return undefined;
+    const record = { ...withoutRun(stored!), lostAt: Math.floor(this.#terms.host.clock.wall()) };
+    return this.waitsAfterLoss(record) ? record : undefined;
   }
 
   /**
@@ -70,7 +71,7 @@ export class Attempts {
   lateBy(record: JobRecord | undefined, seenAt: number): number {
     const { clock } = this.#terms.host;
     const age = clock.now() - seenAt;
-    if (this.waitsAfterLoss(record)) return age - LAST_ATTEMPT_WAIT;
+    if (this.waitsAfterLoss(record)) return Math.max(age, clock.wall() - record!.lostAt!) - LAST_ATTEMPT_WAIT;
     if (record?.last?.outcome !== "failed") return age;
     const { startedAt, duration } = record.last;
     return Math.max(age, clock.wall() - (startedAt + (duration ?? 0))) - this.#waitAfter(thrownIn(record));
@@ -88,6 +89,14 @@ export class Attempts {
     if (retries === undefined && backoff === undefined) return isFake ? 0 : usual;
     return Math.min((backoff ?? usual) * 2 ** Math.min(thrown - 1, 64), BOUNDS.maxBackoff);
   }
+}
+
+/** Explains the wait after two losses. It continues a sentence that begins with the job. */
+export function lostTwiceText({ last }: JobRecord): string {
+  const cause = last!.duration === null ? ". If it died, the job may be the cause, as when it runs out of memory" : "";
+  return `waits ${LAST_ATTEMPT_WAIT / 1000} s before its last attempt, because a second run was lost: ${
+    last!.error
+  }${cause}`;
 }
 
 /** Commit 0becef5 does not tell the failures of a `runOnce` from its lost runs. */

@@ -6,7 +6,7 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import { DEFAULTS } from "../../base/limits.ts";
-import { Attempts, FIRST_ATTEMPT, LOST_TWICE } from "./attempts.ts";
+import { Attempts, FIRST_ATTEMPT, lostTwiceText } from "./attempts.ts";
 import type { JobContext } from "../context.ts";
 import type { Job } from "./job.ts";
 import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "../records/record.ts";
@@ -70,9 +70,8 @@ export class Once implements Agenda {
     const record = stored?.last && lastRunIn(stored) !== this.#earlier ? withoutRun(stored) : undefined;
     const next = record === undefined ? FIRST_ATTEMPT : this.#attempts.after(record);
     if (next === undefined) return { record: record!, dueFor: Infinity };
-    if (record !== stored && this.#attempts.waitsAfterLoss(record)) {
-      return { record: record!, dueFor: Infinity, onStored: () => job.warn(LOST_TWICE) };
-    }
+    const waiting = this.#attempts.waitAfterCrash(stored);
+    if (waiting) return { record: waiting, dueFor: Infinity, onStored: () => job.warn(lostTwiceText(waiting)) };
     const lateBy = this.#attempts.lateBy(record, job.store.known!.seenAt);
     if (lateBy < 0) return -lateBy;
     // The member that took the job over may be unable to run it at all.
@@ -87,7 +86,7 @@ export class Once implements Agenda {
   }
 
   afterRun(record: JobRecord): void {
-    if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(LOST_TWICE);
+    if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(lostTwiceText(record));
     // The cause may lie in this member, so the next attempt goes to another if there is one.
     if (record.last!.outcome === "failed") this.#job.setObstacle(this, true);
   }

@@ -125,7 +125,7 @@ class Run {
       last: { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) },
       failures: ending.outcome === "succeeded" ? 0 : claim.failures + 1,
       used: this.#used(ending.outcome === "lost" && this.#isHandedOver),
-      isFenced: (ending.outcome === "lost" && holder.wasHindered) || undefined,
+      lostAt: ending.outcome === "lost" && holder.wasHindered ? Math.floor(clock.wall()) : undefined,
       ...holder.isRefusedForGood && NO_ATTEMPT_LEFT,
     };
   }

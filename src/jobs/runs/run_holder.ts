@@ -4,6 +4,7 @@
  * @module
  */
 
+import { errorsIn } from "../../base/error_code.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { Firing, Holder, Identity } from "../../host/holder.ts";
 import { isTriggered, type JobRecord } from "../records/record.ts";
@@ -62,6 +63,6 @@ export class RunHolder implements Holder {
   /** Returns the conflict that the work has thrown, or that it has caught without fencing again. */
   conflictBehind(thrown: { readonly error: unknown } | undefined): unknown {
     if (thrown === undefined) return this.#conflict;
-    return [thrown.error, Object(thrown.error).cause].find((error) => FENCE_CONFLICTS.has(error));
+    return errorsIn(thrown.error).find((error) => FENCE_CONFLICTS.has(error));
   }
 }

@@ -6,7 +6,7 @@
 
 import { JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { type Attempt, Attempts, FIRST_ATTEMPT, LOST_TWICE, NO_ATTEMPT_LEFT } from "../runs/attempts.ts";
+import { type Attempt, Attempts, FIRST_ATTEMPT, lostTwiceText, NO_ATTEMPT_LEFT } from "../runs/attempts.ts";
 import type { CommandWatch } from "./command_watch.ts";
 import type { JobContext } from "../context.ts";
 import { Firings, LONGEST_SLEEP } from "./firings.ts";
@@ -168,10 +168,11 @@ export class Scheduler implements Agenda {
       return { record: { ...record, ...NO_ATTEMPT_LEFT }, onStored };
     }
     const due = this.#dueIn(record, since, now);
-    if (due?.cause === "earlier attempt" && this.#attempts.waitsAfterLoss(record)) {
-      if (record !== stored) return { record, onStored: () => this.#reportLoss(record) };
-      // Any write would begin the wait anew.
-      if (due.lateBy < 0) return -due.lateBy;
+    if (due?.cause === "earlier attempt") {
+      const waiting = this.#attempts.waitAfterCrash(stored);
+      if (waiting) return { record: waiting, onStored: () => this.#reportLoss(waiting) };
+      // Later firings wait too.
+      if (due.lateBy < 0 && this.#attempts.waitsAfterLoss(record)) return -due.lateBy;
     }
     if (due !== undefined && due.lateBy >= 0) return this.#runStep(stored, record, plan, due);
     const step = this.#changeStep(stored, record, plan, now);
@@ -303,7 +304,7 @@ export class Scheduler implements Agenda {
     const last = record.last!;
     if (last.outcome !== "lost" || last.at === null) return;
     if (why === undefined && this.#attemptAfter(record, last.at) !== undefined) {
-      if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(LOST_TWICE);
+      if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(lostTwiceText(record));
       return;
     }
     const attempts = Math.min(attemptsIn(record), last.attempt);
