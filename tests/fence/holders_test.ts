@@ -233,7 +233,7 @@ const SCENES = {
     for (const [text, expected] of examples) {
       const done = [];
       let work;
-      const declare = (...args) => void (work = args.at(-1));
+      const declare = (...args) => void (work = args.at(-2));
       const transaction = async (body) => {
         await using tx = await db.begin();
         return await body(tx).finally(() => tx.query("COMMIT"));
