@@ -1,4 +1,4 @@
-/** Prisma and Drizzle set up a new database inside `runOnce`, and leave the witness's table alone. */
+/** Prisma and Drizzle set up a new database inside `runOnce`, and leave the tables of the witness and the fence alone. */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { mustRun } from "../support/harness/process.ts";
@@ -7,12 +7,13 @@ import { Project } from "./project.ts";
 
 const PACKAGES = ["pg@8", "prisma@6.19", "@prisma/adapter-pg@7", "drizzle-kit@0.31", "drizzle-orm@0.44"];
 
-/** Runs a Node program as the job of that name. */
+/** Runs a Node program as the job of that name, between two fenced transactions. */
 const JOB = `
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import pg from "pg";
 import { Democracy } from "@polis/democracy";
+import { fence } from "@polis/democracy/fence";
 import { runOnce } from "@polis/democracy/jobs";
 import { postgres } from "@polis/democracy/witness";
 
@@ -22,12 +23,23 @@ const offline = { CHECKPOINT_DISABLE: "1", PRISMA_SCHEMA_ENGINE_BINARY: process.
 const env = { ...process.env, ...offline, DATABASE_URL: url };
 const pool = new pg.Pool({ connectionString: url });
 const democracy = new Democracy({ cluster: "shop", source: "127.0.0.1:0", witness: postgres(pool, { proofs: false }) });
-await runOnce(democracy, name, async () => {
+async function swapProgress(run, next) {
+  const tx = await pool.connect();
+  await tx.query("BEGIN");
+  const { progress, save } = await fence(tx, run);
+  await save(next);
+  await tx.query("COMMIT");
+  tx.release();
+  return progress;
+}
+await runOnce(democracy, name, async (run) => {
   console.log("the job runs");
+  await swapProgress(run, "kept");
   console.log((await promisify(execFile)(process.execPath, args, { env }).catch((error) => {
     console.error(error);
     process.exit(1);
   })).stdout);
+  console.log("the progress is", await swapProgress(run, "done"));
 });
 await democracy.close();
 await pool.end();
@@ -50,7 +62,7 @@ const why = await missingServer("postgres");
 const ignore = why !== undefined;
 
 Deno.test(
-  `migration tools work beside the table${ignore ? ` (skipped: ${why})` : ""}`,
+  `migration tools work beside the tables${ignore ? ` (skipped: ${why})` : ""}`,
   { ignore },
   async ({ step }) => {
     await using server = await startPostgres({ settings: { fsync: "off" } });
@@ -69,7 +81,7 @@ Deno.test(
         await mustRun("psql", [server.url, "--quiet", "-c", `CREATE DATABASE ${name}`]);
         const url = new URL(name, server.url).href;
         const migrate = () => project.node("job.mjs", url, "migration", ...commandFor(url));
-        assertStringIncludes(await migrate(), "the job runs");
+        assertStringIncludes(await migrate(), "the progress is kept");
         await mustRun("psql", [url, "--quiet", "-c", "TABLE orders"]);
         assertEquals((await migrate()).includes("the job runs"), false);
       });
