@@ -28,6 +28,8 @@ interface Adapter {
   readonly database: string | undefined;
   readonly run: RunStatement;
   readonly isOpen?: boolean;
+  /** The driver's own object, if the library shows it. */
+  readonly connection?: Foreign;
   /** Whether it takes `?` on Postgres too. */
   readonly numbersValues?: boolean;
 }
@@ -38,12 +40,19 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
     if (tx.$connect !== undefined) throw noTransactionError();
     return { database: tx._activeProvider, isOpen: true, run: (sql, values) => tx.$queryRawUnsafe(sql, ...values) };
   }],
-  ["Drizzle", ["execute", "selectDistinct"], (tx) => ({
-    database: tx.dialect.escapeParam(0) === "$1" ? "postgres" : "mysql",
+  // Prisma 8. A plan that names no columns leaves the rows as they are.
+  ["Prisma", ["query", "execute", "toSql"], (tx) => ({
+    database: tx.raw.sql`SELECT 1`.affectedCount().build().meta.target,
+    numbersValues: true,
+    run: (sql, values) => tx.query(tx.raw.sql(sql.split("?"), ...values).affectedCount().build()),
+  })],
+  ["Drizzle", ["transaction", "selectDistinct"], (tx) => ({
+    database: databaseOf(tx.dialect.escapeName("a") + tx.dialect.escapeParam(0)),
+    connection: tx.session.client,
     run: (sql, params) => tx.execute({ getSQL: () => ({ toQuery: () => ({ sql, params }) }) }),
   })],
   ["Kysely", ["executeQuery", "selectFrom"], (tx) => ({
-    database: tx.selectFrom("a").where("a", "=", 1).compile().sql.includes("$1") ? "postgres" : "mysql",
+    database: databaseOf(tx.withoutPlugins().selectFrom("a").where("a", "=", 1).compile().sql),
     run: (sql, parameters) =>
       tx.executeQuery({
         sql,
@@ -61,22 +70,29 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
     database: (tx.dataSource ?? tx.connection ?? tx).options.type,
     run: (sql, values) => tx.query(sql, values),
   })],
+  ["TypeORM", ["query", "startTransaction", "hasTable"], (runner) => adapterOf(runner.manager)],
   ["postgres", ["unsafe"], (tx) => ({
     database: "postgres",
+    connection: tx,
     run: (sql, values) => tx.unsafe(sql, values, { prepare: true }),
   })],
   ["mysql2", ["query", "execute", "escapeId"], (tx) => ({
     database: "mysql",
     run: (sql, values) => (tx.promise?.() ?? tx).query(sql, values),
   })],
-  ["pg", ["query", "connect", "on"], (tx) => ({ database: "postgres", run: (sql, values) => tx.query(sql, values) })],
+  ["pg", ["query", "connect", "on"], (tx) => ({
+    database: "postgres",
+    connection: tx,
+    run: (sql, values) => tx.query(sql, values),
+  })],
 ];
 
 /** Throws a TypeError unless `tx` is of a known library and database, or a function. */
 export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undefined): Transaction {
-  const { database = given ?? "postgres", run, isOpen, numbersValues } = adapterOf(tx);
+  const { database = given ?? "postgres", run, isOpen, connection, numbersValues } = adapterOf(tx);
   const dialect = /postgres/u.test(database) ? "postgres" : /mysql|mariadb/u.test(database) ? "mysql" : undefined;
   if (dialect === undefined) throw FENCE.wrongType("tx", "of Postgres, MySQL or MariaDB", database);
+  if (dialect === "postgres") expectDisconnection(connection);
   return {
     dialect,
     isOpen,
@@ -84,7 +100,7 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
       let count = 0;
       const text = dialect === "mysql" || numbersValues ? sql : sql.replaceAll("?", () => `$${++count}`);
       const result = await run(text, [...values]);
-      return /^(?:SELECT|SHOW) |RETURNING/u.test(sql) ? rowsIn(result).map(lastColumnOf) : [];
+      return /^(?:SELECT|SHOW) |RETURNING/u.test(sql) ? rowsIn(result, sql).map(lastColumnOf) : [];
     },
   };
 }
@@ -93,21 +109,44 @@ function adapterOf(tx: Foreign): Adapter {
   const [, , adapt] = ADAPTERS.find(([, methods]) => methods.every((name) => typeof tx?.[name] === "function")) ?? [];
   if (adapt !== undefined) return adapt(tx);
   if (typeof tx === "function") return { database: undefined, run: tx };
+  const names = [...new Set(ADAPTERS.map(([name]) => name))];
   throw new TypeError(FENCE.message(
-    `"tx" must be a transaction of ${ADAPTERS.map(([name]) => name).join(", ")}, got ${describe(tx)}. For another ` +
+    `"tx" must be a transaction of ${names.join(", ")}, got ${describe(tx)}. For another ` +
       "library, pass a function that returns the rows of a statement: fence((sql, values) => tx.query(sql, values), context)",
   ));
 }
 
-function rowsIn(result: Foreign): unknown[] {
+/** Tells the database by how a query builder writes names and parameters. */
+function databaseOf(sql: string): string {
+  return sql.includes("$1") ? "postgres" : sql.includes("`") ? "mysql" : "another database";
+}
+
+/** The idle limit closes the connection under the work. That must neither end the process nor let later writes commit. */
+function expectDisconnection(connection: Foreign): void {
+  // `pg` emits the error, and its pool does not listen to a client that is in use.
+  if (connection?.escapeLiteral !== undefined) connection.off("error", ignoreError).on("error", ignoreError);
+  // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
+  if (connection?.unsafe?.("").canceller === undefined) return;
+  throw new TypeError(FENCE.message(
+    'version 3 of "postgres" commits the rest of a transaction without its fence if the connection closes. ' +
+      "Run: npm install postgres@4",
+  ));
+}
+
+function ignoreError(): void {
+  // The next statement throws.
+}
+
+function rowsIn(result: Foreign, sql: string): unknown[] {
   // `mysql2` answers with the rows and their fields. None of our statements has two rows.
   const rows = result?.rows ?? (result?.length === 2 && Array.isArray(result[0]) ? result[0] : result);
-  if (Array.isArray(rows)) return rows;
+  const canBeEmpty = sql.includes("WHERE") && !sql.startsWith("SHOW");
+  if (Array.isArray(rows) && (rows.length === 0 ? canBeEmpty : typeof rows[0] === "object")) return rows;
   throw new TypeError(FENCE.message(`the function "tx" must resolve to the statement's rows, got ${describe(result)}`));
 }
 
-/** By position, because libraries can rename columns. */
-function lastColumnOf(row: unknown): string {
-  const value = Object.values(Object(row)).at(-1);
-  return ArrayBuffer.isView(value) ? new TextDecoder().decode(value as Uint8Array) : String(value);
+/** By position, because libraries can rename columns, and nest them by table. */
+function lastColumnOf(value: unknown): string {
+  if (ArrayBuffer.isView(value)) return new TextDecoder().decode(value as Uint8Array);
+  return typeof value === "object" && value !== null ? lastColumnOf(Object.values(value).at(-1)) : String(value);
 }

@@ -1,0 +1,43 @@
+/** A project that has every library which the fence knows. */
+
+import { docBlock } from "../../doc_pages.ts";
+import type { Project } from "../../recipes/project.ts";
+import { MYSQL_TABLE } from "../support.ts";
+
+const COMMON = ["pg@8", "postgres@4", "postgres3@npm:postgres@3", "mysql2@3", "knex@3", "@prisma/orm-postgres@8"];
+const PRISMA = ["prisma", "@prisma/client", "@prisma/adapter-pg", "@prisma/adapter-mariadb"];
+
+/** With these variables, Prisma neither downloads its engines nor reports anything. */
+const GENERATE = `
+import { execFileSync } from "node:child_process";
+const offline = { CHECKPOINT_DISABLE: "1", PRISMA_SCHEMA_ENGINE_BINARY: process.execPath, PRISMA_QUERY_ENGINE_LIBRARY: process.execPath };
+execFileSync(process.execPath, ["node_modules/prisma/build/index.js", "generate", "--no-hints"], { env: { ...process.env, ...offline } });`;
+
+const read = (path: string): string => Deno.readTextFileSync(new URL(path, import.meta.url));
+
+/** Installs that version of Prisma, the other `packages`, and `rules.mjs`. */
+export async function installLibraries(project: Project, prisma: string, packages: readonly string[]): Promise<void> {
+  await project.install([...COMMON, ...PRISMA.map((name) => `${name}@${prisma}`), ...packages]);
+  for (const name of ["clients.mjs", "rules.mjs"]) project.write(name, read(name));
+  project.write(
+    "manual.mjs",
+    `export const MYSQL_TABLE = ${JSON.stringify(MYSQL_TABLE)};
+    export const listen = (pool) => ${await docBlock("js", "pool.on(")}`,
+  );
+  project.write("generate.mjs", GENERATE);
+  for (const provider of ["postgresql", "mysql"]) {
+    project.write(
+      "schema.prisma",
+      `datasource db {
+        provider = "${provider}"
+        ${prisma.startsWith("6") ? 'url = env("DATABASE_URL")' : ""}
+      }
+      generator client {
+        provider = "prisma-client-js"
+        engineType = "client"
+        output = "${provider}"
+      }`,
+    );
+    await project.node("generate.mjs");
+  }
+}

@@ -1,0 +1,20 @@
+/** The fence with the current release of each library, in Node. */
+
+import { Project } from "../recipes/project.ts";
+import { serverTest } from "../stores/support.ts";
+import { startMariadb } from "../support/harness/mysql_servers.ts";
+import { startPostgres } from "../support/harness/servers.ts";
+import { installLibraries } from "./libraries/project.ts";
+
+await serverTest(["postgres", "mariadb"], "the fence works with each library", async ({ step }) => {
+  await using project = new Project();
+  await installLibraries(project, "7", ["drizzle-orm@0.45", "kysely@0.29", "typeorm@1"]);
+  await step("on Postgres", async () => {
+    await using server = await startPostgres({ settings: { fsync: "off" } });
+    await project.node("rules.mjs", server.url);
+  });
+  await step("on MariaDB", async () => {
+    await using server = await startMariadb({ settings: { "innodb-lock-wait-timeout": "0" } });
+    await project.node("rules.mjs", server.url);
+  });
+});
