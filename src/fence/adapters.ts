@@ -92,10 +92,13 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
   const { database = given ?? "postgres", run, isOpen, connection, numbersValues } = adapterOf(tx);
   const dialect = /postgres/u.test(database) ? "postgres" : /mysql|mariadb/u.test(database) ? "mysql" : undefined;
   if (dialect === undefined) throw FENCE.wrongType("tx", "of Postgres, MySQL or MariaDB", database);
-  if (dialect === "postgres") expectDisconnection(connection);
+  // `pg` emits an error when the idle limit closes its connection, and its pool does not listen to a client in use.
+  if (connection?.escapeLiteral !== undefined) connection.off("error", ignoreError).on("error", ignoreError);
   return {
     dialect,
     isOpen,
+    // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
+    isOfPostgresJs3: connection?.unsafe?.("").canceller !== undefined,
     async run(sql, values = []): Promise<string[]> {
       let count = 0;
       const text = dialect === "mysql" || numbersValues ? sql : sql.replaceAll("?", () => `$${++count}`);
@@ -119,18 +122,6 @@ function adapterOf(tx: Foreign): Adapter {
 /** Tells the database by how a query builder writes names and parameters. */
 function databaseOf(sql: string): string {
   return sql.includes("$1") ? "postgres" : sql.includes("`") ? "mysql" : "another database";
-}
-
-/** The idle limit closes the connection under the work. That must neither end the process nor let later writes commit. */
-function expectDisconnection(connection: Foreign): void {
-  // `pg` emits the error, and its pool does not listen to a client that is in use.
-  if (connection?.escapeLiteral !== undefined) connection.off("error", ignoreError).on("error", ignoreError);
-  // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
-  if (connection?.unsafe?.("").canceller === undefined) return;
-  throw new TypeError(FENCE.message(
-    'version 3 of "postgres" commits the rest of a transaction without its fence if the connection closes. ' +
-      "Run: npm install postgres@4",
-  ));
 }
 
 function ignoreError(): void {

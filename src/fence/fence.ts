@@ -18,6 +18,9 @@ import type { HeldRow, RowValues, Transaction } from "./row.ts";
 const FENCE_TABLES = { postgres: POSTGRES_FENCE, mysql: MYSQL_FENCE };
 const SHARED_ROWS = 'This member fences without the option "cluster", so another such service on the database would ' +
   "read and overwrite its progress. Give each service its own name";
+const OLD_POSTGRES_JS = 'Version 3 of the package "postgres" crashes, or commits unfenced statements, if its ' +
+  'connection closes, so it gets no "idleTimeout", and a frozen process blocks its successor. Install version 4';
+const NO_IDLE_LIMIT = 2 ** 31 - 1;
 
 /** Options for {@linkcode fence}. */
 export interface FenceOptions {
@@ -77,9 +80,9 @@ export async function fence<Progress = unknown>(
     );
   }
   checkOptions(options);
-  holder.identity.warnIfUnnamed(SHARED_ROWS);
+  if (holder.identity.isUnnamed) holder.identity.warnOnce(SHARED_ROWS);
   const transaction = transactionOf(tx, options.dialect);
-  const row = await takeRow(transaction, holder, options.idleTimeout);
+  const row = await takeRow(transaction, holder, idleTimeoutFor(transaction, holder, options));
   if (typeof row === "number") throw await refuse(transaction, holder, row);
   const write = async (next: Saved): Promise<void> => {
     if (await row.write(formatSaved(next))) return;
@@ -104,9 +107,16 @@ function checkOptions(options: FenceOptions): void {
   FENCE.known(options, ["idleTimeout", "dialect"]);
   const { idleTimeout, dialect } = options;
   if (idleTimeout !== undefined) {
-    FENCE.number("idleTimeout", idleTimeout, { min: 1, max: 2 ** 31 - 1, unit: "ms", whole: true });
+    FENCE.number("idleTimeout", idleTimeout, { min: 1, max: NO_IDLE_LIMIT, unit: "ms", whole: true });
   }
   if (dialect !== undefined) FENCE.choice("dialect", dialect, Object.keys(FENCE_TABLES));
+}
+
+function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceOptions): number | undefined {
+  if (!tx.isOfPostgresJs3) return idleTimeout;
+  if (idleTimeout !== undefined) throw new TypeError(OLD_POSTGRES_JS);
+  holder.identity.warnOnce(OLD_POSTGRES_JS);
+  return NO_IDLE_LIMIT;
 }
 
 async function takeRow(tx: Transaction, holder: Holder, idleTimeout: number | undefined): Promise<HeldRow | number> {

@@ -9,6 +9,7 @@ export interface Transaction {
   readonly dialect: "postgres" | "mysql";
   /** Set if its library vouches for it. */
   readonly isOpen?: boolean;
+  readonly isOfPostgresJs3: boolean;
   /** Runs a statement that has a `?` for each value. Resolves to the last column of each row. */
   run(sql: string, values?: readonly string[]): Promise<string[]>;
 }

@@ -11,18 +11,24 @@ export interface Identity {
   readonly cluster: string;
   /** Random, because two processes can have one `id`. */
   readonly member: string;
-  /** Logs the text once, if nobody chose the cluster's name. */
-  warnIfUnnamed(text: string): void;
+  /** Whether nobody chose the cluster's name, so that another service may have the same. */
+  readonly isUnnamed: boolean;
+  warnOnce(text: string): void;
 }
 
-/** Returns a new member's identity. `scope` is that of a test, and `warn` is set if nobody chose the cluster's name. */
-export function newIdentity(cluster: string, scope: string | undefined, warn?: (text: string) => void): Identity {
+/** Returns a new member's identity. `scope` is that of a test. */
+export function newIdentity(
+  { cluster, isUnnamed, scope }: Pick<Identity, "cluster" | "isUnnamed"> & { readonly scope: string | undefined },
+  warn: (text: string) => void,
+): Identity {
+  const warned = new Set<string>();
   return {
     cluster: scope === undefined ? cluster : `${cluster} (test ${scope})`,
     member: randomBoot(),
-    warnIfUnnamed(text): void {
-      if (scope === undefined) warn?.(text);
-      warn = undefined;
+    isUnnamed: isUnnamed && scope === undefined,
+    warnOnce(text): void {
+      if (!warned.has(text)) warn(text);
+      warned.add(text);
     },
   };
 }

@@ -106,8 +106,8 @@ export class LocalMember {
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
     });
-    const identity = newIdentity(settings.cluster, platform?.scope, options.cluster === undefined ? warn : undefined);
-    this.#owner = this.#asOwner(identity, fencing, platform);
+    const names = { cluster: settings.cluster, isUnnamed: options.cluster === undefined, scope: platform?.scope };
+    this.#owner = this.#asOwner(newIdentity(names, warn), fencing, platform);
     this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
     this.named = new NamedHandles(this.host, this.#owner, warn);
     secretSourceOf(options)?.follow({

@@ -108,7 +108,7 @@ await serverTest(["postgres"], "the fence's cost and limits in Postgres", async 
 
   await step("a holder that stays idle loses the row to its successor", async () => {
     const [first, second] = await leads(2);
-    await using tx = (await db.begin()).on("error", () => {});
+    await using tx = await db.begin();
     await (await fence(tx, first, { idleTimeout: 3000 })).save("frozen");
     assertEquals(await db.commit(second), undefined);
     await assertRejects(() => tx.query("COMMIT"));

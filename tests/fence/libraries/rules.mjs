@@ -136,7 +136,17 @@ for (const [library, open] of Object.entries(isPostgres ? ON_POSTGRES : ON_MYSQL
   }
 }
 for (const [library, open] of Object.entries(isPostgres ? ON_POSTGRES_3 : {})) {
-  await check(library, (lead) => assert.rejects(commit({ ...open(url), fence }, lead), /TypeError.*postgres@4/u));
+  await check(library, async (first, second) => {
+    const db = { ...open(url), fence };
+    await commit(db, first, "saved");
+    assert.equal(await commit(db, second), "saved");
+    await assert.rejects(commit(db, first), /FencedError/u);
+    await db.transaction(async (tx) => {
+      await assert.rejects(fence(tx, second, { idleTimeout: 5000 }), /Install version 4/u);
+      await fence(tx, second);
+      assert.match(JSON.stringify(await db.query(tx, "SHOW idle_in_transaction_session_timeout")), /2147483647ms/u);
+    });
+  });
 }
 
 const WRONG = [
