@@ -19,6 +19,8 @@ export type RunStatement = (sql: string, values: string[]) => PromiseLike<unknow
 
 /** Prisma's codes for a transaction that has timed out, as while it waits for the row, and for a conflict. */
 export const LIBRARY_CONFLICTS: readonly string[] = ["P2028", "P2034"];
+/** A statement that takes this many ms has probably waited for the row. */
+const ROW_WAIT = 250;
 
 // deno-lint-ignore no-explicit-any -- Their types would need their packages.
 type Foreign = any;
@@ -38,7 +40,14 @@ interface Adapter {
 const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], adapt: (tx: Foreign) => Adapter])[] = [
   ["Prisma", ["$queryRawUnsafe"], (tx) => {
     if (tx.$connect !== undefined) throw noTransactionError();
-    return { database: tx._activeProvider, isOpen: true, run: (sql, values) => tx.$queryRawUnsafe(sql, ...values) };
+    const run: RunStatement = async (sql, values) => {
+      const sentAt = performance.now();
+      const rows = await tx.$queryRawUnsafe(sql, ...values);
+      // Only the next statement shows that the transaction has timed out in a wait, and the work's own would fail the run.
+      if (performance.now() - sentAt > ROW_WAIT) await tx.$queryRawUnsafe("SELECT 1");
+      return rows;
+    };
+    return { database: tx._activeProvider, isOpen: true, run };
   }],
   // Prisma 8. A plan that names no columns leaves the rows as they are.
   ["Prisma", ["query", "execute", "toSql"], (tx) => ({

@@ -92,7 +92,7 @@ const WORKS = {
         }
         if (!await book("backfill", run, batchAfter)) return;
       }
-    }, { patience: 1 }).then(() => console.log("backfill has succeeded"), (error) => {
+    }, { patience: 0 }).then(() => console.log("backfill has succeeded"), (error) => {
       if (!(error instanceof ClosedError)) throw error;
     }),
 };

@@ -83,6 +83,26 @@ const RULES = {
     assert.match(warnings.join(), /has lost a run/u);
   },
 
+  async "a wait for the row that outlasts Prisma's timeout makes a run lost"(db) {
+    if (!isPostgres || db.root.$connect === undefined) return;
+    const warnings = [];
+    const logger = { debug: ignore, info: ignore, error: ignore, warn: (text) => warnings.push(text) };
+    await runOnce(new FakeDemocracy({ logger }), "job", async (run) => {
+      if (run.attempt > 1) return;
+      let waiting;
+      await admin.transaction(async (frozen) => {
+        await fence(frozen, run);
+        await new Promise((begun) => {
+          const work = (tx) => (begun(), fence(tx, run).then(() => db.query(tx, WRITE)));
+          (waiting = db.root.$transaction(work, { timeout: 500 })).catch(ignore);
+        });
+        await sleep(1500);
+      });
+      await waiting;
+    });
+    assert.match(warnings.join(), /has lost a run/u);
+  },
+
   async "work that outlasts the idle limit commits nothing, and the pool recovers"(db, lead) {
     if (!isPostgres) return;
     const untilEnded = () => admin.transaction((tx) => fence(tx, lead));

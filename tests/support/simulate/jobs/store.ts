@@ -24,6 +24,7 @@ export interface StoreFault {
 
 /** What the checks read of a job's record. */
 export interface Stored {
+  readonly used?: number;
   readonly last: RunInfo | null;
   readonly lease?: unknown;
 }
