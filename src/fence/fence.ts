@@ -39,7 +39,7 @@ export interface FenceOptions {
   readonly dialect?: "postgres" | "mysql";
 }
 
-/** What a fenced transaction knows of earlier ones, and leaves for later ones. */
+/** The progress that a fenced transaction has found, and the function that saves more. */
 export interface Fence<Progress = unknown> {
   /** The last value that a committed `save` has stored for this election, `runOnce` or firing, if any. */
   readonly progress: Progress | undefined;
@@ -55,7 +55,7 @@ export interface Fence<Progress = unknown> {
 
 /**
  * Call this first in a transaction. Once that has committed, no fenced transaction of an earlier leader or run commits. It
- * locks one row, so the fenced transactions of one election or job take turns.
+ * locks one row, so run the fenced transactions of one election or job one after another.
  *
  * @param tx An open transaction of `pg`, `postgres`, `mysql2`, Prisma, Drizzle, Kysely, Knex or TypeORM, or a function that
  * runs a statement in one.

@@ -6,6 +6,7 @@
 
 import { StateError } from "../base/errors.ts";
 import { createSchema, createTable, CREATION_LOCK } from "../witness/postgres/creation.ts";
+import { SQLSTATE, toRun } from "../witness/postgres/errors.ts";
 import { literal, OWN } from "../witness/postgres/names.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
@@ -41,7 +42,7 @@ const TAKE_SQL = `${UPSERT_SQL}
   RETURNING progress`;
 
 // An UPDATE would read the table, and at SERIALIZABLE that makes the transactions of different jobs conflict.
-// The column `tx` shows whether a rollback to a savepoint has given the row up, and an insert that it has removed it.
+// After a rollback to a savepoint, the row has another `tx`, or is gone and comes back without progress.
 const SAVE_SQL = `${UPSERT_SQL} SET progress = ?::text
   WHERE (stored.token, stored.claim, stored.tx) = (excluded.token, excluded.claim, excluded.tx)
   RETURNING (progress <> '')::text`;
@@ -63,8 +64,7 @@ const CREATION_BLOCK = `
 
 export const POSTGRES_FENCE: FenceTable = {
   name: FENCE_TABLE,
-  // A serialization failure, a deadlock, `lock_timeout` and `statement_timeout`.
-  conflicts: ["40001", "40P01", "55P03", "57014"],
+  conflicts: [SQLSTATE.serialization, SQLSTATE.deadlock, SQLSTATE.locked, SQLSTATE.cancelled],
 
   async take(tx, values, idleTimeout = IDLE_TIMEOUT) {
     const [prepared] = await tx.run(PREPARE_SQL, [String(idleTimeout)]);
@@ -73,7 +73,7 @@ export const POSTGRES_FENCE: FenceTable = {
       if (table === null) await tx.run(`DO ${literal(CREATION_BLOCK)}`);
       return await takeRow(tx, values, id);
     } catch (error) {
-      throw hasCode(error, ["42501"]) ? rightsError(role, error) : error;
+      throw hasCode(error, [SQLSTATE.noPrivilege]) ? rightsError(role, error) : error;
     }
   },
 
@@ -94,9 +94,12 @@ async function takeRow(tx: Transaction, { key, holder }: RowValues, id: string):
 }
 
 function rightsError(role: string, cause: unknown): StateError {
-  const problem =
-    `the Postgres role ${role} may not create or use the table ${FENCE_TABLE}. Run as an administrator: ` +
-    `CREATE SCHEMA IF NOT EXISTS ${OWN.schema}; CREATE TABLE IF NOT EXISTS ${FENCE_TABLE} ${FENCE_COLUMNS}; ` +
-    `GRANT USAGE ON SCHEMA ${OWN.schema} TO ${role}; GRANT SELECT, INSERT, UPDATE ON ${FENCE_TABLE} TO ${role};`;
+  const remedy = toRun([
+    `CREATE SCHEMA IF NOT EXISTS ${OWN.schema}`,
+    `CREATE TABLE IF NOT EXISTS ${FENCE_TABLE} ${FENCE_COLUMNS}`,
+    `GRANT USAGE ON SCHEMA ${OWN.schema} TO ${role}`,
+    `GRANT SELECT, INSERT, UPDATE ON ${FENCE_TABLE} TO ${role}`,
+  ]);
+  const problem = `the Postgres role ${role} may not create or use the table ${FENCE_TABLE}. ${remedy}`;
   return new StateError(FENCE.message(problem), { cause });
 }

@@ -5,6 +5,7 @@
  */
 
 import { describe, StateError } from "../base/errors.ts";
+import { textBytes } from "../core/message/size.ts";
 import type { Firing, Holder } from "../host/holder.ts";
 import { FENCE, SAVE } from "./errors.ts";
 
@@ -83,7 +84,7 @@ export function checkProgress(progress: unknown): void {
     const what = typeof value === "object" ? `an instance of ${value?.constructor?.name}` : describe(value);
     throw new TypeError(SAVE.message(`"progress" must be plain JSON, but has ${what}. Convert that to a string`));
   });
-  if (text.length > PROGRESS_BYTES || new TextEncoder().encode(text).length > PROGRESS_BYTES) throw tooLong();
+  if (text.length > PROGRESS_BYTES || textBytes(text) > PROGRESS_BYTES) throw tooLong();
 }
 
 function isJson(value: unknown): boolean {

@@ -1,4 +1,4 @@
-/** What leaders and runs see of the fence, and what a refusal does to them. */
+/** Leaders and runs keep their progress, and stop when the fence refuses them. */
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { Democracy, StateError } from "../../mod.ts";

@@ -1,4 +1,4 @@
-/** What only Postgres does: it creates the table, ends idle transactions and fails refused ones. */
+/** On Postgres, the fence also creates the table, ends idle transactions and fails refused ones. */
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { StateError } from "../../mod.ts";

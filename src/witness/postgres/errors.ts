@@ -15,10 +15,12 @@ export const SQLSTATE = {
   readOnly: "25006",
   noSchema: "3F000",
   serialization: "40001",
+  deadlock: "40P01",
   noPrivilege: "42501",
   noTable: "42P01",
   noConnection: "53300",
   locked: "55P03",
+  cancelled: "57014",
 } as const;
 
 const NEEDS_PRIMARY = "connect the witness to the primary, because a replica's answers can be out of date";
@@ -90,6 +92,7 @@ function rightsSql(name: TableName): string {
     "FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE']) AS privilege";
 }
 
-function toRun(statements: readonly string[]): string {
+/** Returns the sentence that asks for these statements. */
+export function toRun(statements: readonly string[]): string {
   return `Run as an administrator: ${statements.join("; ")};`;
 }
