@@ -36,6 +36,6 @@ jobs:
         run: sed -i '/minimumDependencyAge/d' deno.json
       # Network namespaces and the installs need root.
       - if: runner.os == 'Linux'
-        run: sudo env "PATH=$PATH" bash .ci/run "$JOB"
+        run: sudo env "PATH=$PATH" STD_LOG=jsr:@std/log@0.224.14 bash .ci/run "$JOB"
       - if: runner.os != 'Linux'
         run: bash .ci/run "$JOB"

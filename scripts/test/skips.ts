@@ -13,6 +13,7 @@ const ALLOWED = [
   // `deno compile` downloads it from outside the npm registry.
   "Deno could not fetch its runtime",
   "this runtime cannot",
+  "it needs JSR",
 ];
 
 /** Whether CI may skip the test of this name. Only Linux can run them all. */

@@ -6,6 +6,7 @@
 
 import type { ElectionHandle } from "../host/election_handle.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
+import type { Log } from "../base/log/events.ts";
 
 /** A shard that this member owns. */
 export interface Shard {
@@ -41,7 +42,7 @@ export interface SpreadHandlers {
 export interface ShardContext {
   readonly handlers: SpreadHandlers;
   enter(name: string): NamedHandle;
-  warn(message: string, error: unknown): void;
+  readonly log: Log;
 }
 
 /** This member's candidacy for one shard, and the work that runs under it. */
@@ -57,7 +58,9 @@ export class ShardRunner {
     this.withdraw = withdraw;
     this.#context = context;
     handle.work.whileLeading((lead) => this.#serve({ name, ...lead }))
-      .catch((error) => context.warn(`The shard "${name}" is no longer served`, error));
+      .catch((err) =>
+        context.log("warn", "work-failed", `The shard "${name}" is no longer served`, { election: name, err })
+      );
   }
 
   /** Whether this member leads the shard now. */
@@ -66,7 +69,7 @@ export class ShardRunner {
   }
 
   async #serve(shard: Shard): Promise<void> {
-    const { handlers, warn } = this.#context;
+    const { handlers, log } = this.#context;
     const { running, work } = this.handle;
     const { name, signal } = shard;
     const stop = async (): Promise<void> => {
@@ -77,7 +80,9 @@ export class ShardRunner {
     // `stop` has to count as running when the abort returns, or the hand-over would not wait for it.
     const aborted = new Promise<void>((resolve) =>
       signal.addEventListener("abort", () => {
-        running.run(stop).catch((error) => warn(`The shard "${name}" failed to stop`, error));
+        running.run(stop).catch((err) =>
+          log("warn", "work-failed", `The shard "${name}" failed to stop`, { election: name, err })
+        );
         resolve();
       })
     );

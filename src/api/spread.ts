@@ -82,7 +82,7 @@ export class Spread {
     this.#context = {
       handlers: checkHandlers(handlers),
       enter: (name) => member.named.enter(name, terms, new EventTarget()),
-      warn: (message, error) => member.advise(message, error),
+      log: member.log,
     };
     this.#want(checkNames(names));
   }

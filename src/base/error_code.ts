@@ -21,3 +21,14 @@ export function errorsIn(error: unknown): object[] {
   }
   return [...found];
 }
+
+/** Returns the messages of an error and its causes, except those that an earlier one quotes. A code stands in for none. */
+export function messagesIn(error: unknown): string[] {
+  const messages: string[] = [];
+  for (const each of errorsIn(error) as Partial<AggregateError>[]) {
+    for (const text of [each.message || (each.errors ? undefined : codeOf(each)), each.cause]) {
+      if (typeof text === "string" && text !== "" && !messages.some((said) => said.includes(text))) messages.push(text);
+    }
+  }
+  return messages;
+}

@@ -9,6 +9,7 @@ import type { Clock } from "./clock.ts";
 import { describe } from "./errors.ts";
 import { LIMITS } from "./limits.ts";
 import { unlessAborted } from "./waits.ts";
+import { messagesIn } from "./error_code.ts";
 
 /** The first field of the witness's record, which tells it from the other texts in a store. */
 export const WITNESS_FIELD = "democracy-witness";
@@ -131,5 +132,7 @@ function checked(store: UncheckedStore, signal: AbortSignal): CheckedStore {
 /** Describes why a call failed. Some errors of sockets have a code and no message. */
 export function describeFailure(error: unknown): string {
   const { message, code } = Object(error);
-  return typeof message === "string" && message !== "" ? message : describe(code ?? error);
+  if (typeof message !== "string" || message === "") return describe(code ?? error);
+  // Our stores give the cause after a colon, in better words than the driver's.
+  return message.includes(": ") ? message : messagesIn(error).join(": ");
 }

@@ -19,6 +19,8 @@ import { clusterOf, isPodsVoters, readClusterOptions } from "./settings/cluster_
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings/settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
+import { isPrintedByDefault } from "../base/log/events.ts";
+import { logTo } from "../base/log/journal.ts";
 
 /** A member and the options that its callers need. */
 export interface Member {
@@ -56,15 +58,16 @@ const READ_HERE: Readonly<Record<Indirect | "peers" | "secret" | "witness", true
   checkTimeout: true,
 };
 
-/** Writes the library's warnings and errors to stderr. */
+/** Writes the lines that the default logger would print to stderr. */
 const logger: Logger = {
   debug: () => {},
-  info: () => {},
+  info: (message, ...details) => void (isPrintedByDefault("info", Object(details.at(-1)).event) && complain(message)),
   warn: tell,
   error: tell,
 };
 
-function tell(message: string, ...[cause]: unknown[]): void {
+function tell(message: string, ...details: unknown[]): void {
+  const cause = details.at(-2);
   // A job is a command here, so the stack of its failure shows only this program.
   if (cause === undefined) complain(message.replaceAll(/\n +at .*/gu, ""));
   else complainOf(cause, message);
@@ -108,8 +111,7 @@ export async function startMember(values: Values, environment: Environment, onLe
   if (values.secretFile !== undefined) {
     followSecretFile(String(values.secretFile), options.secret, {
       update: (changes) => democracy.update(changes),
-      info: complain,
-      warn: tell,
+      log: logTo({ ...logger, info: tell }),
     });
   }
   const { interval = DEFAULTS.interval, timeout = DEFAULTS.timeout } = options;

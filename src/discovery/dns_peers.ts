@@ -12,6 +12,7 @@ import { systemNames } from "../transport/names.ts";
 import { isOwnAddress } from "./own_addresses.ts";
 import { PartialAnswers } from "./partial_answers.ts";
 import { sleep } from "../base/waits.ts";
+import { RECOVERED } from "./discovery_logger.ts";
 
 /**
  * Resolves DNS names. The library always passes a signal. It is declared as a rest parameter, so that other callers may
@@ -139,7 +140,7 @@ class DnsPeers implements Discovery {
       try {
         const peers = answers.take(await this.#look(context));
         if (signal.aborted) return;
-        if (failures > 0) logger.info(`"${this.#host}" resolves again`);
+        if (failures > 0) logger.info(`"${this.#host}" resolves again`, RECOVERED);
         if (failures > 0) context.onStale?.(false);
         failures = 0;
         if (peers.join() !== before) {

@@ -15,6 +15,8 @@ import { canBind, routeFrom } from "../transport/routes.ts";
 import { chooseSource } from "./choose_source.ts";
 import { isLoopback } from "./own_addresses.ts";
 import type { Resolve } from "./static_peers.ts";
+import type { Log } from "../base/log/events.ts";
+import { TroubleLog } from "../base/log/trouble.ts";
 
 /** The candidates for this member's address. */
 export interface SourceSearch {
@@ -55,8 +57,7 @@ interface Miss {
 /** Options for {@linkcode findSource}. */
 export interface FindOptions {
   readonly signal: AbortSignal;
-  /** Called once, if the search has to be repeated. */
-  readonly warn: (text: string) => void;
+  readonly log: Log;
   /** How long the search is repeated, in ms. */
   readonly searchTime?: number;
   readonly network?: LocalNetwork;
@@ -72,18 +73,25 @@ const SEARCH_PAUSE = { first: 100, longest: 1000 } as const;
  * machine. If that may only be a matter of time, it warns and searches again first.
  */
 export async function findSource(search: SourceSearch, options: FindOptions): Promise<string> {
-  const { signal, warn, searchTime = SEARCH_TIME, network = THIS_MACHINE } = options;
-  if (search.name === undefined && search.peers === undefined) return chooseSource(warn);
+  const { signal, log, searchTime = SEARCH_TIME, network = THIS_MACHINE } = options;
+  if (search.name === undefined && search.peers === undefined) {
+    return chooseSource((text) => log("warn", "configuration", text));
+  }
+  const trouble = new TroubleLog(log, "socket");
   const deadline = performance.now() + searchTime;
   const backoff = new Backoff(SEARCH_PAUSE.first, SEARCH_PAUSE.longest);
   while (true) {
     const found = await searchOnce(search, signal, network);
     signal.throwIfAborted();
-    if (typeof found === "string") return found;
+    if (typeof found === "string") {
+      trouble.recover(performance.now(), `This member has found its address, ${found}`);
+      return found;
+    }
     if (!found.mayPass || performance.now() >= deadline) {
       throw new SourceError(`Cannot join: ${found.text}. Set "source" to this member's ip:port`);
     }
-    if (backoff.failures === 0) warn(`Cannot join yet: ${found.text}. Trying again for ${searchTime / 1000} s`);
+    const text = `Cannot join yet: ${found.text}. Trying again for ${searchTime / 1000} s`;
+    trouble.fail(performance.now(), { text, isError: false });
     await sleep(backoff.next(), signal);
     signal.throwIfAborted();
   }

@@ -12,6 +12,7 @@ import { BOUNDS } from "../base/limits.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 import type { Logger } from "../base/logger.ts";
 import { sleep } from "../base/waits.ts";
+import { RECOVERED } from "./discovery_logger.ts";
 
 /** The member list passed to the core. */
 export interface Voters {
@@ -48,7 +49,10 @@ export async function followDiscovery(discovery: Discovery, options: FollowOptio
   while (!signal.aborted) {
     try {
       for await (const update of until(signal, () => watch(discovery, options))) {
-        if (backoff.failures > 0) options.onStale?.(false);
+        if (backoff.failures > 0) {
+          logger.info("Peers can be discovered again", RECOVERED);
+          options.onStale?.(false);
+        }
         backoff.reset();
         const voters = readUpdate(update, options);
         if (voters !== undefined) options.onVoters(voters);
@@ -56,7 +60,9 @@ export async function followDiscovery(discovery: Discovery, options: FollowOptio
       return;
     } catch (error) {
       if (signal.aborted) return;
-      logger.error("Cannot discover peers: trying again, with the peers known so far", error);
+      if (backoff.failures === 0) {
+        logger.error("Cannot discover peers: trying again, with the peers known so far", error);
+      }
       options.onStale?.(true);
       await sleep(backoff.next(), signal);
     }

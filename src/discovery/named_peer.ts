@@ -7,6 +7,7 @@
 import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
 import type { Logger } from "../base/logger.ts";
 import { isOwnAddress } from "./own_addresses.ts";
+import { MISCONFIGURED, RECOVERED } from "./discovery_logger.ts";
 
 const NOWHERE: ReadonlySet<string> = new Set();
 
@@ -87,11 +88,15 @@ export class NamedPeer {
       throw new Error("It has no address of this member's IP family any more");
     }
     this.#answers = found;
+    if (this.failures > 0) logger.info(`Peer "${this.entry}" resolves again`, RECOVERED);
     this.failures = 0;
     this.review(now, peerContext);
     if (!this.hasChoice || this.#warnedOfMany) return;
     this.#warnedOfMany = true;
-    logger.warn(`Peer "${this.entry}" has ${found.length} IP addresses, but is one member: using ${this.#found}`);
+    logger.warn(
+      `Peer "${this.entry}" has ${found.length} IP addresses, but is one member: using ${this.#found}`,
+      MISCONFIGURED,
+    );
   }
 
   /**

@@ -17,6 +17,10 @@ import type { Roster } from "./roster.ts";
 import { RunningWork } from "./work/running_work.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import { Work } from "./work/work.ts";
+import type { Log } from "../base/log/events.ts";
+import { EVENT_TEXTS } from "./events/event_lines.ts";
+import { JOB_PREFIX } from "./seams.ts";
+import { TroubleLog } from "../base/log/trouble.ts";
 
 /** Reports whether the member leads. */
 export interface LeadView {
@@ -55,9 +59,7 @@ export interface HandleOwner {
   /** Time between lease checks, in ms. */
   readonly period: number;
   post(command: HandleCommand): void;
-  warn(message: string, error?: unknown): void;
-  error(message: string): void;
-  info(message: string, detail: unknown): void;
+  readonly log: Log;
 }
 
 /** The runs of a job. They may outlast the lead, so a hand-over waits for them before it aborts them. */
@@ -95,6 +97,8 @@ export class ElectionHandle {
   readonly running: RunningWork;
   /** The name; undefined for the default election. */
   readonly election: string | undefined;
+  /** How long a hand-over lets the work go on, in ms. */
+  readonly patience: number;
   /** Set once the member has left the election. The handle then knows no leader. */
   hasWithdrawn = false;
   readonly #owner: HandleOwner;
@@ -112,6 +116,7 @@ export class ElectionHandle {
   #deferred: string | undefined;
   /** When the fence last refused a lead here, and for how many ms the member then stood aside. */
   #refused: { readonly at: number; readonly aside: number } | undefined;
+  #mintTrouble: TroubleLog | undefined;
   #hasQuit = false;
   #isIdle = false;
   #hasObstacle = false;
@@ -120,17 +125,26 @@ export class ElectionHandle {
   /** Events are dispatched on `target`. */
   constructor(options: HandleOptions, view: LeadView, target: EventSink, owner: HandleOwner) {
     const { election, settle, patience, isShard = false } = options;
-    const { minter, roster: { self }, over, clock, timers, period, warn } = owner;
+    const { minter, roster: { self }, over, clock, timers, period, log } = owner;
     this.view = view;
     this.election = election;
+    this.patience = options.runs?.patience ?? patience;
     this.#owner = owner;
     this.#target = target;
     this.#isShard = isShard;
     this.#runs = options.runs;
     this.#minting = minter && new Minting(minter, { id: self.id, election }, {
-      onToken: (term, token) => owner.post({ type: "minted", term, token, ...this.#scope }),
-      onFailure: (term, error, aside) => {
-        warn(`No token could be minted for term ${term}; this member stands aside for ${aside} ms`, error);
+      onToken: (term, token) => {
+        owner.post({ type: "minted", term, token, ...this.#scope });
+        this.#mintTrouble?.recover(clock.now(), "Tokens can be minted again");
+      },
+      onFailure: (term, err, aside) => {
+        const text = `No token could be minted for term ${term}; this member stands aside for ${aside} ms`;
+        (this.#mintTrouble ??= new TroubleLog(log, "mint")).fail(clock.now(), {
+          text,
+          topic: Object(err).message,
+          fields: { term, err },
+        });
         void this.giveAway({ reason: "failed", aside });
       },
       onChange: () => this.#reviewLastResort(),
@@ -138,7 +152,7 @@ export class ElectionHandle {
     this.running = new RunningWork({
       patience,
       timers,
-      warn: (message) => void (options.runs?.isWorking() === false || warn(message)),
+      warn: (message) => void (options.runs?.isWorking() === false || log("warn", "work-stuck", message)),
     });
     this.work = new Work({
       token: () => this.token,
@@ -154,7 +168,7 @@ export class ElectionHandle {
         this.#isIdle = isIdle;
         this.#reviewLastResort();
       },
-    }, { over, clock, period, settle, patience, warn, running: isShard ? undefined : this.running });
+    }, { over, clock, period, settle, patience, log, running: isShard ? undefined : this.running });
   }
 
   get #scope(): { readonly election?: string } {
@@ -164,6 +178,11 @@ export class ElectionHandle {
   /** The fencing token while the member leads, else `null`. */
   get token(): number | null {
     return this.view.term() ?? null;
+  }
+
+  /** The name of the job whose election this is. */
+  get job(): string | undefined {
+    return this.#runs && this.election!.slice(JOB_PREFIX.length);
   }
 
   get identity(): Identity {
@@ -242,7 +261,7 @@ export class ElectionHandle {
     const [at, last] = [this.#owner.clock.now(), this.#refused];
     // A job runs without the lead while its member stands aside.
     if (this.token === null && last !== undefined && at - last.at < last.aside) return;
-    this.#owner.error(`${message}. ${remedy}`);
+    this.#owner.log("error", "fence-refused", `${message}. ${remedy}`);
     const isRepeated = last !== undefined && at - last.at < last.aside + longestBackoff;
     const aside = isRepeated ? Math.min(2 * last.aside, longestBackoff) : firstBackoff;
     this.#refused = { at, aside };
@@ -365,7 +384,9 @@ export class ElectionHandle {
   }
 
   #tell<Name extends keyof ElectionEvents>(name: Name, detail: LifecycleEvents[Name]): void {
-    this.#owner.info(this.election === undefined ? name : `${this.election}: ${name}`, detail);
+    // Each deploy moves all jobs and shards, and every member hears of every move.
+    const isRoutine = this.#runs !== undefined || this.#isShard;
+    this.#owner.log(isRoutine ? "debug" : "info", name, EVENT_TEXTS[name](detail), { ...detail ?? { id: null } });
     emit(this.#target, name, detail);
   }
 }

@@ -31,6 +31,7 @@ import type { StoreUser } from "../base/store_calls.ts";
 import { WitnessRelay } from "./witness_relay.ts";
 import { startWitnessThread } from "./witness_thread/start.ts";
 import { explainWorkerFailure } from "./worker_failure.ts";
+import type { Log } from "../base/log/events.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
@@ -47,13 +48,12 @@ export interface HostStart {
   readonly witness?: Witness;
   /** How to find the address to bind, if the settings have none. */
   readonly search?: SourceSearch;
-  readonly info: (text: string) => void;
-  readonly warn: (text: string) => void;
+  readonly log: Log;
   /** Replaces the machine in tests of applications. */
   readonly platform: Platform | undefined;
-  /** Told why a store refuses this member. */
-  readonly onDenial?: (reason: string) => void;
 }
+
+const REFUSED_LOGIN = "The store refuses this member until you correct the login, its rights or the store's name";
 
 /** The host's callbacks. */
 export interface HostHandlers {
@@ -111,14 +111,19 @@ export class Host {
     // The members of a test have only the hosts of their addresses.
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
-    this.user = { timeout: settings.timeout, signal: this.#ended.signal, warn: start.warn, onDenial: start.onDenial };
+    this.user = {
+      timeout: settings.timeout,
+      signal: this.#ended.signal,
+      warn: (text) => start.log("warn", "configuration", text),
+      onDenial: (reason) => start.log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
+    };
     this.#relay = witness && new WitnessRelay(witness, settings, this.clock, this.user);
     const watched = settings.isolation === "worker";
     this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
     this.#thread.receive((report) => this.#receive(report));
     const hasThread = watched && witness !== undefined && startWitnessThread(witness, settings, {
       signal: this.#ended.signal,
-      logger: start,
+      log: start.log,
       setPort: (port) => this.post({ type: "witness-thread", port }, port && [port]),
     });
     // The loop must notice a block before it takes the witness for absent, and at once if it has another way there.
@@ -135,12 +140,12 @@ export class Host {
   /** Finds this member's address, and makes it known to its witness. */
   async #prepare(
     given: Settings,
-    { search, warn }: HostStart,
+    { search, log }: HostStart,
     attach: Attach | undefined,
   ): Promise<Settings> {
     const { signal } = this.#ended;
     const { cluster: key, advertise, witness } = this.#settings;
-    const source = search === undefined ? this.#settings.source : await findSource(search, { signal, warn });
+    const source = search === undefined ? this.#settings.source : await findSource(search, { signal, log });
     const settings = { ...this.#settings, source, advertise: advertise || source };
     if (attach === undefined) return settings;
     signal.throwIfAborted();

@@ -16,6 +16,7 @@ import type { StoreUser } from "../base/store_calls.ts";
 import { platformOf } from "./seams.ts";
 import type { Roster } from "./roster.ts";
 import type { Witness } from "./witness.ts";
+import type { Log } from "../base/log/events.ts";
 
 /** What jobs need of their member. */
 export interface JobHost {
@@ -58,9 +59,7 @@ export interface JobHost {
   subscribe(listener: (value: unknown, from: string) => void): void;
   /** Called before each wait for a lead. */
   readonly onWait: ((election: string) => void) | undefined;
-  warn(message: string, error?: unknown): void;
-  /** Warns that a store fails. The member adds the reason, unless it has just given it. */
-  warnOfStore(message: string, reason: string): void;
+  readonly log: Log;
 }
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
@@ -111,8 +110,7 @@ export function hostJobs(
       member.channels.set(JOB_CHANNEL, (body, from) => listener(decodeValue(body)?.value, from));
       if (!over.aborted && !isFake) host.post({ type: "subscribe", channel: JOB_CHANNEL });
     },
-    warn: (message, error) => error === undefined ? member.advise(message) : member.warn(message, error),
-    warnOfStore: (message, reason) => member.warnOfStore(`${message}: ${reason}`, reason),
+    log: member.log,
   };
   Object.defineProperty(democracy, JOB_HOST, { value });
 }

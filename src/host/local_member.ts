@@ -11,7 +11,7 @@ import type { Voters } from "../discovery/follow.ts";
 import { deliver, type Listener } from "./delivery.ts";
 import { Following } from "../discovery/following.ts";
 import { ClosedError, closedError } from "../base/errors.ts";
-import { emit, type LifecycleEvents } from "./events/events.ts";
+import { emit } from "./events/events.ts";
 import type { Fencing } from "./fencing.ts";
 import { keptBy, quitAll } from "./hand_overs.ts";
 import { Minter } from "./minting.ts";
@@ -21,7 +21,9 @@ import { Requests } from "./requests.ts";
 import { Roster } from "./roster.ts";
 import { awaitable, ElectionHandle, type HandleOwner } from "./election_handle.ts";
 import { noteSubscription } from "./events/updated_messages.ts";
-import { type Journal, journalOf } from "../base/logger.ts";
+import type { Log } from "../base/log/events.ts";
+import { isUnconfigured, logTo } from "../base/log/journal.ts";
+import { discoveryLogger } from "../discovery/discovery_logger.ts";
 import { NamedHandles } from "./named_handles.ts";
 import { type Options, resolveOptions, type WitnessOptions } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
@@ -35,7 +37,8 @@ import { Host, type News } from "./host.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
 import { type Identity, newIdentity } from "./holder.ts";
-import { StoreReason } from "./store_reason.ts";
+import { logCloseWait } from "./close_wait.ts";
+import { EVENT_TEXTS } from "./events/event_lines.ts";
 
 const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
 
@@ -46,6 +49,7 @@ export class LocalMember {
   readonly settings: Settings;
   /** The defaults for all of its elections. */
   readonly waits: Waits;
+  readonly log: Log;
   readonly host: Host;
   readonly roster: Roster;
   /** The handle in the default election. */
@@ -56,8 +60,8 @@ export class LocalMember {
   readonly #owner: HandleOwner;
   readonly #listener: Listener;
   readonly #following: Following;
-  readonly #logger: Journal;
-  readonly #storeReason = new StoreReason();
+  readonly #hasLogger: boolean;
+  readonly #takesCtrlC: boolean;
   /** Aborts with a reason when this member closes or fails. */
   readonly #over = new AbortController();
   /** Resignations, withdrawals and updates that await the loop. An answer says why a named successor cannot lead. */
@@ -76,32 +80,32 @@ export class LocalMember {
   /** Joins the cluster. Throws if an option is invalid. */
   constructor(options: Options | WitnessOptions, listener: Listener) {
     const resolved = resolveOptions(options);
-    const { settings, discovery, witness, fencing, logger: given, workerUrl, waits, search } = resolved;
+    const { settings, discovery, witness, fencing, logger, workerUrl, waits, search } = resolved;
     const platform = platformOf(options);
     if (platform !== undefined && search !== undefined) {
       throw JOIN.wrongType("source", "an ip:port in a test", options.source);
     }
-    const logger = journalOf(given);
+    const log = this.log = logTo(logger, { cluster: settings.cluster, member: settings.id });
     this.settings = settings;
     this.waits = waits;
     this.#listener = listener;
     this.#following = new Following(discovery, {
-      logger,
+      logger: discoveryLogger(log),
       settings,
       isAlive: (peer) => this.roster.isAt(peer),
       onVoters: (found) => this.#noteVoters(found),
       onStale: (isStale) => this.host.post({ type: "stale", isStale }),
     });
-    this.#logger = logger;
-    for (const advice of adviceOn({ ...settings, maxPacketSize: options.maxPacketSize })) logger.warn(advice);
+    this.#hasLogger = logger !== undefined;
+    this.#takesCtrlC = resolved.signals.includes("SIGINT");
+    for (const advice of adviceOn({ ...settings, maxPacketSize: options.maxPacketSize })) this.advise(advice);
     for (const channel of settings.channels) noteSubscription(listener.target, channel);
     const { id, advertise: source, weight, eligible } = settings;
     this.roster = new Roster({ id, source, weight, eligible, voter: !witness, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
-    const warn = (text: string): void => logger.warn(text);
-    const info = (text: string): void => logger.info(text);
-    const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, info, warn };
-    this.host = new Host(settings, { ...start, onDenial: (reason) => this.#logDenial(reason) }, {
+    const warn = (text: string): void => this.advise(text);
+    const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, log };
+    this.host = new Host(settings, start, {
       onReport: (news) => this.#hear(news),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
@@ -109,18 +113,17 @@ export class LocalMember {
     const names = { cluster: settings.cluster, isUnnamed: options.cluster === undefined, scope: platform?.scope };
     this.#owner = this.#asOwner(newIdentity(names, warn), fencing, platform);
     this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
-    this.named = new NamedHandles(this.host, this.#owner, warn);
+    this.named = new NamedHandles(this.host, this.#owner);
     secretSourceOf(options)?.follow({
       signal: this.#over.signal,
       update: (changes) => this.update(changes),
-      info,
-      warn: this.#owner.warn,
+      log,
     });
     this.#callOffExit = closeWithProcess(
       {
         host: this.host,
         over: this.#over.signal,
-        warn,
+        log,
         isVoter: () => this.roster.self.voter,
         handles: () => this.#handles(),
         end: (how) => this.#end(how),
@@ -134,7 +137,6 @@ export class LocalMember {
   /** Returns what the handles of its elections need of this member. */
   #asOwner(identity: Identity, fencing: Fencing | undefined, platform: Platform | undefined): HandleOwner {
     const { settings } = this;
-    const logger = this.#logger;
     return {
       identity,
       roster: this.roster,
@@ -146,9 +148,7 @@ export class LocalMember {
       watch: platform?.watch,
       period: settings.interval,
       post: (command) => this.host.post(command),
-      warn: (message, error) => error === undefined ? logger.warn(message) : logger.warn(message, error),
-      error: (message) => logger.error(message),
-      info: (message, detail) => logger.info(message, detail),
+      log: this.log,
     };
   }
 
@@ -177,7 +177,7 @@ export class LocalMember {
   update(options: UpdateOptions): Promise<void> {
     const changes = readUpdate(options, this.settings.maxPacketSize, this.settings.witness !== undefined);
     this.#wantMember("update");
-    for (const advice of adviceOn({ ...changes, witness: this.settings.witness })) this.#logger.warn(advice);
+    for (const advice of adviceOn({ ...changes, witness: this.settings.witness })) this.advise(advice);
     const { metadata } = changes;
     this.roster.updateSelf({ ...changes, metadata: metadata === undefined ? undefined : parseMetadata(metadata) });
     const handles = changes.eligible === false ? this.#handles() : [];
@@ -240,27 +240,9 @@ export class LocalMember {
     signal.throwIfAborted();
   }
 
-  /** Logs a failure of the application's code as a warning, with its stack. */
-  warn(message: string, error: unknown): void {
-    this.#logger.warnWithStack(message, error);
-  }
-
-  /** Logs a warning that may quote why a store fails, if one does. */
-  warnOfStore(text: string, reason: string | undefined): void {
-    this.#logger.warn(reason === undefined ? text : this.#storeReason.abridge(text, reason, this.host.clock.now()));
-  }
-
-  /** Logs that a store refuses this member, which only a person can cure. */
-  #logDenial(reason: string): void {
-    const text = `The store refuses this member until you correct the login, its rights or the store's name: ${reason}`;
-    // Later warnings may refer to this line.
-    this.#storeReason.abridge(text, reason, this.host.clock.now());
-    this.#logger.error(text);
-  }
-
-  /** Logs a warning of one line. */
-  advise(text: string, ...details: unknown[]): void {
-    this.#logger.warn(text, ...details);
+  /** Warns of how the member is set up. */
+  advise(text: string): void {
+    this.log("warn", "configuration", text);
   }
 
   /**
@@ -301,7 +283,10 @@ export class LocalMember {
     });
     // Capturing a stack trace would delay the hand-over.
     if (!this.#joined) this.#settle.reject(closedError("join", id, signal));
-    if (ended !== undefined) await ended;
+    if (ended !== undefined) {
+      void logCloseWait(ended, this.#handles(), this.#owner, this.#takesCtrlC);
+      await ended;
+    }
     const closed = this.#leave();
     this.#over.abort(closedError("lead", this.settings.id, signal));
     await closed;
@@ -346,8 +331,8 @@ export class LocalMember {
         return this.#deliver(news);
       case "quorum":
         return void (this.#quorumReport = news.quorum);
-      case "warning":
-        return this.warnOfStore(news.text, news.reason);
+      case "log":
+        return this.log(...news.line);
       default:
         // Only `done` remains. Any other unhandled report would fail to compile here.
         this.#requests.answer(news.request, news.obstacle);
@@ -363,9 +348,12 @@ export class LocalMember {
   }
 
   #noteListing(isDelisted: boolean): void {
+    if (isDelisted !== this.#isDelisted && !this.isLeaving()) {
+      if (isDelisted) this.log("warn", "listing-failed", DELISTED);
+      else this.log("info", "listing-recovered", "This member is in the list of peers again");
+    }
     this.#isDelisted = isDelisted;
     if (this.settings.witness === undefined) this.roster.self.voter = this.#isVoter && !isDelisted;
-    if (isDelisted && !this.isLeaving()) this.#logger.warn(DELISTED);
   }
 
   #noteUpdate(member: MemberInfo): void {
@@ -387,7 +375,9 @@ export class LocalMember {
   #begin(address: string): void {
     this.roster.self.source = address;
     this.#joined = true;
-    this.#logger.info(`Joined ${this.settings.cluster} as ${this.settings.id} at ${address}`);
+    this.log("info", "joined", `Joined ${this.settings.cluster} as ${this.settings.id} at ${address}`, {
+      source: address,
+    });
     this.#settle.resolve();
     this.#following.begin(address);
   }
@@ -399,12 +389,8 @@ export class LocalMember {
     if (reason !== undefined) this.host.counters.dropped(reason);
   }
 
-  #emit<Name extends keyof LifecycleEvents>(name: Name, detail: LifecycleEvents[Name]): void {
-    if (name !== "error") this.#logger.info(name, detail);
-    // Fall back to the console only for errors that reach the application in no other way.
-    else if (!this.#logger.isFallback() || !(this.#listener.hears(name) || (!this.#joined && this.ready.isAwaited))) {
-      this.#logger.error("The election failed on this machine", detail);
-    }
+  #emit(name: "added" | "updated" | "removed", detail: MemberInfo): void {
+    this.log(name === "updated" ? "debug" : "info", name, EVENT_TEXTS[name](detail), { ...detail });
     emit(this.#listener.target, name, detail);
   }
 
@@ -426,6 +412,11 @@ export class LocalMember {
     const peers = this.roster.clear();
     for (const peer of peers) this.#emit("removed", peer);
     this.#endRequests();
-    this.#emit("error", error);
+    // Fall back to the console only for errors that reach the application in no other way.
+    const isHeard = this.#listener.hears("error") || (!this.#joined && this.ready.isAwaited);
+    if (this.#hasLogger || !isUnconfigured() || !isHeard) {
+      this.log("error", "member-failed", "The election failed on this machine", { err: error });
+    }
+    emit(this.#listener.target, "error", error);
   }
 }

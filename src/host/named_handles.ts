@@ -32,12 +32,10 @@ export class NamedHandles {
   readonly #leaving = new Map<string, { readonly handle: ElectionHandle; readonly held: LoopCommand[] }>();
   readonly #host: Host;
   readonly #owner: HandleOwner;
-  readonly #warn: (text: string) => void;
   #advice: string | undefined;
   #hasAdvised = false;
 
-  constructor(host: Host, owner: HandleOwner, warn: (text: string) => void) {
-    this.#warn = warn;
+  constructor(host: Host, owner: HandleOwner) {
     this.#host = host;
     this.#owner = owner;
   }
@@ -47,7 +45,7 @@ export class NamedHandles {
     this.#advice = advice;
     if (advice === undefined || this.#hasAdvised || this.#handles.size === 0) return;
     this.#hasAdvised = true;
-    this.#warn(advice);
+    this.#owner.log("warn", "configuration", advice);
   }
 
   /** The handle that the loop's reports on that election are about. */
@@ -89,10 +87,11 @@ export class NamedHandles {
       else leaving.held.push(command);
     };
     const view = new LeaseView(this.#host.leases, undefined, new LeaseClock(owner.clock));
-    const handle = new ElectionHandle({ election, ...terms }, view, target, {
+    const handle: ElectionHandle = new ElectionHandle({ election, ...terms }, view, target, {
       ...owner,
       post,
-      warn: (message, error) => owner.warn(`${election}: ${message}`, error),
+      log: (level, event, text, fields) =>
+        owner.log(level, event, `${election}: ${text}`, { election, ...handle.job && { job: handle.job }, ...fields }),
     });
     let withdrawal: Promise<void> | undefined;
     const withdraw = (): Promise<void> => {

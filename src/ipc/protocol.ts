@@ -13,6 +13,7 @@ import type { SettingsUpdate } from "../options/update.ts";
 import type { Entropy } from "./entropy.ts";
 import type { MessagePortLike } from "./port.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
+import type { Line } from "../base/log/events.ts";
 
 /** A custom message with an encoded value, which is opaque to the loop. */
 export interface EncodedMessage {
@@ -166,7 +167,7 @@ export type LoopReport =
   /** The current state of the voters. */
   | { readonly type: "quorum"; readonly quorum: QuorumReport }
   /** A peer's behavior or report needs attention. */
-  | { readonly type: "warning"; readonly text: string; readonly reason?: string }
+  | { readonly type: "log"; readonly line: Line }
   /** Completes a request. `obstacle` is set if it was not carried out. */
   | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
   /** The loop has ended and freed its resources. */

@@ -5,7 +5,8 @@
  */
 
 import type { Wait } from "../core/witness/status.ts";
-import { secondsOf, waitText } from "./witness_text.ts";
+import { waitText } from "./witness_text.ts";
+import { secondsOf } from "../base/log/events.ts";
 
 /** A voter as seen by this member. */
 export interface VoterInfo {

@@ -5,6 +5,7 @@
  */
 
 import type { Wait } from "../core/witness/status.ts";
+import { secondsOf } from "../base/log/events.ts";
 
 /** Maximum number of addresses in a text. */
 const NAMED_ADDRESSES = 10;
@@ -26,7 +27,7 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
     ? `for ${secondsOf(left)} more, until ${new Date(waitsUntil!).toISOString()}`
     : "any moment now";
   const waits = left > 0 ? `waits ${until}` : `goes on ${until}`;
-  const outage = `This member ${waits}. The option "outage" sets the length, and a restart begins the wait again.`;
+  const outage = `This member ${waits} (one "outage", which a restart begins again)`;
   const cause = error === null ? "" : ` The witness fails: ${error}`;
   switch (wait.reason) {
     case "unread":
@@ -40,7 +41,7 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
         return `This member neither leads nor runs jobs, because others may use another record.${cause}`;
       }
       return "Nobody can be elected here: a peer has a record that this member's witness does not hold. If it was deleted, " +
-        'the members replace it after one "outage". To move to another store or Lease, stop all members once';
+        'the members replace it after one "outage"; to move to another store or Lease, stop all members once';
     case "unwritten":
       return `Nobody can be elected: the voters must change first, and the witness does not take that write.${cause}`;
     case "founding":
@@ -54,25 +55,21 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
     case "unreachable":
       return `This member cannot reach the voters, which run and elect a leader without it: ${
         wait.addresses.join(", ")
-      }. It can take over through the witness, but that takes a little more than one "outage". Open the members' UDP ports ` +
-        'to each other for a failover within a "timeout", and for leader(), messages and shards on all members. If an ' +
-        `address is wrong, set "source".${cause}`;
+      }. Open the members' UDP ports to each other, or correct "source": until then a failover takes a little more than ` +
+        `one "outage", and this member has no leader(), messages or shards.${cause}`;
     case "blank":
       return wait.isLost
-        ? `Nobody can be elected yet: the witness's record was lost, and a member may still lead under it. ${outage} ` +
-          `To avoid this wait, keep the store from losing or deleting its data.${cause}`
-        : `Nobody can be elected yet: the witness had no record. That is normal at a first start, but a lost record ` +
-          `looks the same, and a member may still lead under it. ${outage} At a first start, "patient": false skips ` +
-          `this wait, as an option of the member.${cause}`;
+        ? `Nobody can be elected yet: the witness's record was lost, and a member may still lead under it. ${outage}; ` +
+          `keep the store from losing or deleting its data.${cause}`
+        : `Nobody can be elected yet: the witness had no record, which is normal at a first start, but a lost record ` +
+          `looks the same. ${outage}; at a first start, the member's option "patient": false skips this wait.${cause}`;
     case "notice":
       if (wait.cause === "copy") {
-        return `This member's database looks like a copy, such as a dump or a branch. The members that it lists run on ` +
-          `another database, and keep this member out. It will therefore start a cluster of its own. ${outage} To avoid ` +
-          `this wait, give the copy another "cluster". If all should be one cluster, give them one database.${cause}`;
+        return `This member's database looks like a copy, such as a dump or a branch, so it will start a cluster of its ` +
+          `own. ${outage}; give the copy another "cluster", or give all members one database.${cause}`;
       }
-      return `Nobody can be elected here yet: ${silenceText(wait)}. ${outage} To avoid this wait, let SIGTERM reach ` +
-        `the members, and let them close. With a database as the witness, a crash needs no wait if its successor has the same ` +
-        `machine and the same "directory", such as a volume.${cause}`;
+      return `Nobody can be elected here yet: ${silenceText(wait)}. ${outage}; to avoid that, let SIGTERM reach the ` +
+        `members, or restart them on the same machine with the same "directory".${cause}`;
     case "ended":
       return `Nobody can be elected yet: the voters have ended, and their last votes run out. The cluster ${waits}.${cause}`;
     case "unconfirmed":
@@ -86,8 +83,8 @@ function silenceText({ addresses, cause }: Extract<Wait, { reason: "notice" }>):
     return `what ran at ${named} before this start did not close, and nothing proves that it has ended`;
   }
   return addresses.length === 1
-    ? `the voter at ${named} does not answer. It has ended without closing, or it is out of reach or blocked, and may still lead`
-    : `the voters at ${named} do not answer. They have ended without closing, or they are out of reach or blocked, and may still lead`;
+    ? `the voter at ${named} does not answer, has not closed, and may still lead`
+    : `the voters at ${named} do not answer, have not closed, and may still lead`;
 }
 
 /** Warns that requests to the witness fail. `now` is in Unix ms. */
@@ -114,9 +111,4 @@ export const LOST_RECORD_TEXT: string =
 /** Warns that the witness answers only reads. */
 export function refusedWritesText({ error }: Contact): string {
   return `Cannot write to the witness: ${error ?? "it does not answer"}. The voters cannot change`;
-}
-
-/** Formats a duration in ms. */
-export function secondsOf(ms: number): string {
-  return ms < 1000 ? `${Math.max(0, Math.round(ms))} ms` : `${Math.round(ms / 1000)} s`;
 }

@@ -116,11 +116,6 @@ export function schedule(
 ): Schedule {
   const terms = readJob(democracy, name, work, options, ["timezone", "catchUp", "rerun", "onError", "jitter", "poll"]);
   const { host } = terms;
-  const warn = (error: unknown, at: Date, attempt?: string): void =>
-    host.warn(
-      `The job ${describe(name)} has failed for ${at.toISOString()}${attempt ? ` in attempt ${attempt}` : ""}`,
-      error,
-    );
   const { timezone, catchUp = "last", rerun = true, onError } = options;
   const firings = new Firings(pattern, timezone);
   DECLARE.choice("catchUp", catchUp, ["none", "last", "all"]);
@@ -134,12 +129,15 @@ export function schedule(
   warnOfPattern(job, firings, options.timezone);
   // A signal may have closed the member during the runOnce before this call.
   if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
-  const report = (error: unknown, at: Date, attempt: string | undefined): void => {
-    if (onError === undefined) return warn(error, at, attempt);
-    new Promise((resolve) => resolve(onError(error, at))).catch((failure) => warn(failure, at));
+  const report = (error: unknown, at: Date): boolean => {
+    if (onError === undefined) return false;
+    new Promise((resolve) => resolve(onError(error, at))).catch((err) =>
+      job.warn("run-failed", `has failed for ${at.toISOString()}`, { at: at.toISOString(), err })
+    );
+    return true;
   };
   // The member logs its own failure, once for all schedules.
-  if (onError !== undefined) onMemberFailure(job, (error) => report(error, new Date(host.clock.wall()), undefined));
+  if (onError !== undefined) onMemberFailure(job, (error) => report(error, new Date(host.clock.wall())));
   const scheduler = new Scheduler(job, { starts, catchUp, rerun, poll, work, onError: report });
   const entry: Declared = {
     store: terms.store,

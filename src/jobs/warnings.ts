@@ -1,5 +1,5 @@
 /**
- * Warnings about how a member that runs jobs is set up, and a filter for repeated ones.
+ * Warnings about how a member that runs jobs is set up.
  *
  * @module
  */
@@ -12,11 +12,9 @@ import { jobKey } from "./records/record.ts";
 import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../witness/pm2.ts";
 
 const SHARED_KEYS =
-  `This member has no "cluster", so its jobs are recorded under "${jobKey(DEFAULTS.cluster)}", like ` +
-  "those of any other service without one. If two such services use one store, a job that has run in one is skipped in " +
-  'the other. Give each service its own "cluster". Stop all its members once for that, because the new name is another ' +
-  "cluster, in which finished jobs run again. To keep the records and end this warning, one service for each store " +
-  `can set "cluster" to "${DEFAULTS.cluster}".`;
+  `This member has no "cluster", so it shares the records under "${jobKey(DEFAULTS.cluster)}" with any other service ` +
+  `without one, and skips the jobs that have run there. Set "cluster" to "${DEFAULTS.cluster}" to keep the records, or ` +
+  "stop all members and give this service its own name, under which finished jobs run again.";
 
 const warned = new WeakSet<JobHost>();
 
@@ -24,7 +22,7 @@ const warned = new WeakSet<JobHost>();
 export function warnOfSharedKeys(host: JobHost, store: Witness): void {
   if (!host.isUnnamed || OF_ONE_SERVICE in Object(store) || warned.has(host)) return;
   warned.add(host);
-  host.warn(SHARED_KEYS);
+  host.log("warn", "configuration", SHARED_KEYS);
 }
 
 /** One for the member's default `patience`, and two while the others need its vote. */
@@ -37,35 +35,11 @@ export function warnOfKilledJob(host: JobHost, patience: number): void {
   const needed = Math.ceil(patience) + closing;
   const allowed = killTimeoutToWarnOf(host.settings, needed);
   if (allowed === undefined) return;
-  host.warn(
+  host.log(
+    "warn",
+    "configuration",
     `PM2 kills this process ${allowed} ms after it asks it to stop, but closing can take ${needed} ms while a job ` +
-      `runs. A run that is killed counts as lost. Set PM2's kill_timeout (--kill-timeout) to at least ${needed}: the ` +
+      `runs, and a run that is killed counts as lost. Set PM2's kill_timeout (--kill-timeout) to at least ${needed}: the ` +
       `longest "patience" of this member's jobs plus ${closing}, and more if you have raised the member's "patience".`,
   );
-}
-
-/** Passes each warning on, unless it equals the one before. */
-export class DistinctWarnings {
-  readonly #log: (text: string) => void;
-  #last: string | undefined;
-
-  constructor(log: (text: string) => void) {
-    this.#log = log;
-  }
-
-  warn(text: string): void {
-    if (this.allows(text)) this.#log(text);
-  }
-
-  /** Whether to give this warning in another way. If so, it counts as given. */
-  allows(text: string): boolean {
-    const isNew = text !== this.#last;
-    this.#last = text;
-    return isNew;
-  }
-
-  /** Allows the last warning again, because its problem has ended. */
-  reset(): void {
-    this.#last = undefined;
-  }
 }

@@ -12,6 +12,7 @@ import { type ApiError, errorOfStatus, hasStatus } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
 import { API_LIMITS } from "./limits.ts";
 import { at, isObject, type JsonObject, listAt, textAt } from "./json.ts";
+import { RECOVERED } from "../discovery/discovery_logger.ts";
 
 /** Options for {@linkcode listWatch}. Durations are in ms. */
 export interface ListWatchOptions {
@@ -50,17 +51,17 @@ const HEALTHY = 1000;
  */
 export async function* listWatch(options: ListWatchOptions): AsyncGenerator<Objects, void, void> {
   const { signal } = options;
-  const state: State = { objects: undefined, version: undefined };
+  const state: State = { objects: undefined, version: undefined, hasWarned: false };
   const backoff = new Backoff(options.retry ?? API_LIMITS.retry, API_LIMITS.longestRetry);
   while (!signal.aborted) {
     const started = performance.now();
     try {
       if (state.version === undefined) {
         yield await list(options, state);
-        recovered(options, backoff);
+        recovered(options, state, backoff);
       }
       for await (const changed of watch(options, state)) {
-        recovered(options, backoff);
+        recovered(options, state, backoff);
         if (changed) yield new Map(state.objects);
       }
       if (performance.now() - started < HEALTHY) await sleep(backoff.next(), signal);
@@ -76,13 +77,13 @@ interface State {
   objects: Map<string, JsonObject> | undefined;
   /** The version to resume from, or undefined if a new list is needed. */
   version: string | undefined;
+  hasWarned: boolean;
 }
 
-function recovered({ logger, what, onStale }: ListWatchOptions, backoff: Backoff): void {
-  if (backoff.failures > 0) {
-    logger.info(`Following ${what} again`);
-    onStale?.(false);
-  }
+function recovered({ logger, what, onStale }: ListWatchOptions, state: State, backoff: Backoff): void {
+  if (state.hasWarned) logger.info(`Following ${what} again`, RECOVERED);
+  state.hasWarned = false;
+  if (backoff.failures > 0) onStale?.(false);
   backoff.reset();
 }
 
@@ -99,7 +100,8 @@ function waitAfter(error: unknown, options: ListWatchOptions, state: State, back
     return backoff.failures === 0 ? backoff.next() / 10 : backoff.next();
   }
   if (hasStatus(error, 400)) state.version = undefined;
-  if (backoff.failures === 0) {
+  if (!state.hasWarned) {
+    state.hasWarned = true;
     logger.warn(`Cannot follow ${what}: keeping the last known state, and trying again`, problem);
   }
   return backoff.next(hasStatus(error, 429, 503) ? Math.min(error.retryAfter, API_LIMITS.longestRetryAfter) : 0);

@@ -10,6 +10,7 @@ import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { type EndpointRules, type Found, type Including, readEndpoints, readSlices } from "./endpoints.ts";
 import { checkName, checkPort, ordinalOf } from "./environment.ts";
 import { listWatch, type ListWatchOptions } from "./list_watch.ts";
+import { MISCONFIGURED, RECOVERED } from "../discovery/discovery_logger.ts";
 
 /** Options for {@linkcode kubernetesPeers} and {@linkcode endpointsPeers}. */
 export interface ServicePeersOptions extends ApiOptions {
@@ -159,14 +160,20 @@ class ServicePeers implements Discovery {
     const namespace = this.#options.namespace ?? await this.#client.namespace();
     const what = `${this.#kind.what} of Service "${this.#options.service}" in namespace "${namespace}"`;
     let before: string | undefined;
+    let isEmptied = false;
     for await (const objects of listWatch(this.#listWatchOptions(context, namespace, what))) {
       if (signal.aborted) return;
       const found = this.#kind.read(objects.values(), this.#rules);
       const peers = choose(found, context, what);
       if (peers.length === 0 && before !== undefined && before !== "") {
-        logger.warn(`The ${what} list no pods, although this pod is running: keeping the peers known so far`);
+        if (!isEmptied) {
+          logger.warn(`The ${what} list no pods, although this pod is running: keeping the peers known so far`);
+        }
+        isEmptied = true;
         continue;
       }
+      if (isEmptied) logger.info(`The ${what} list pods again`, RECOVERED);
+      isEmptied = false;
       const { voters } = this.#options;
       const names = peers.map((peer) => `${peer} ${voters === undefined ? "" : found.names.get(peer)}`);
       const after = peers.length === 0 ? "" : [found.size, ...names].join();
@@ -215,7 +222,7 @@ function votersOf(peers: readonly string[], { names }: Found, count: number): re
 function choose(found: Found, { source, logger }: DiscoveryContext, what: string): readonly string[] {
   const [own, other] = source.startsWith("[") ? ["ipv6", "ipv4"] as const : ["ipv4", "ipv6"] as const;
   if (found[own].size === 0 && found[other].size > 0) {
-    logger.warn(`The ${what} have addresses of ${other} only, but this member's address is ${source}`);
+    logger.warn(`The ${what} have addresses of ${other} only, but this member's address is ${source}`, MISCONFIGURED);
   }
   return [...found[own]].sort();
 }

@@ -114,7 +114,9 @@ function leadingTask(method: MarkedMethod, { democracy, host }: Setting): Task {
       const ended = democracy.whileLeading(method.work, options);
       // Invalid options have rejected it already. Later, only a failure of the member does.
       await Promise.race([ended, undefined]);
-      ended.catch((error) => host.warn(`${method.path} no longer runs, because the member has failed`, error));
+      ended.catch((err) =>
+        host.log("warn", "work-failed", `${method.path} no longer runs, because the member has failed`, { err })
+      );
     },
   };
 }

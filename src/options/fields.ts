@@ -11,7 +11,7 @@ import { isOnMainThread } from "../base/main_thread.ts";
 import type { Fencing } from "../host/fencing.ts";
 import { checkMessageName } from "../base/message_name.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
-import { defaultLogger, isLogger, type Logger } from "../base/logger.ts";
+import { isLogger, type Logger } from "../base/logger.ts";
 import { ownHostName } from "../base/permission.ts";
 import type { Secrets } from "../wire/wire.ts";
 
@@ -247,9 +247,8 @@ function isSignal(name: unknown): name is NodeJS.Signals {
 }
 
 /** Reads `logger`. */
-export function readLogger(value: unknown): Logger {
-  if (value === undefined) return defaultLogger();
-  if (!isLogger(value)) {
+export function readLogger(value: unknown): Logger | undefined {
+  if (value !== undefined && !isLogger(value)) {
     throw JOIN.wrongType("logger", "an object with debug, info, warn and error, like console", value);
   }
   return value;

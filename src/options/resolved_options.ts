@@ -26,7 +26,7 @@ export interface ResolvedOptions {
   readonly witness: Witness | undefined;
   readonly fencing: Fencing | undefined;
   readonly waits: Waits;
-  readonly logger: Logger;
+  readonly logger: Logger | undefined;
   readonly signal: AbortSignal | undefined;
   readonly handOverOnExit: boolean;
   readonly signals: readonly NodeJS.Signals[];

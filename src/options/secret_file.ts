@@ -18,6 +18,7 @@ export function followSecretFile(path: string, initial: unknown, follower: Secre
   if (isStream(path)) return;
   let handled = JSON.stringify(initial);
   let previous = handled;
+  let hasFailed = false;
   const timer = setInterval(() => {
     const secret = readOrError(path);
     const content = secret instanceof Error ? secret.message : JSON.stringify(secret);
@@ -27,8 +28,16 @@ export function followSecretFile(path: string, initial: unknown, follower: Secre
     if (!isStable || content === handled) return;
     handled = content;
     applySecrets(secret, follower).then(
-      () => follower.info(`Loaded the secrets in ${path}`),
-      (error) => follower.warn("Keeping the secrets in use", error),
+      () => {
+        follower.log("info", hasFailed ? "secrets-recovered" : "secrets-loaded", `Loaded the secrets in ${path}`, {
+          path,
+        });
+        hasFailed = false;
+      },
+      (err) => {
+        hasFailed = true;
+        follower.log("warn", "secrets-failed", "Keeping the secrets in use", { path, err });
+      },
     );
   }, POLL).unref();
   if (follower.signal !== undefined) onAbort(follower.signal, () => clearInterval(timer));

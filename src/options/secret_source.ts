@@ -4,13 +4,14 @@
  * @module
  */
 
+import type { Log } from "../base/log/events.ts";
+
 /** A member that follows changing secrets. */
 export interface SecretFollower {
   /** Stops following. */
   readonly signal?: AbortSignal;
   update(options: { readonly secret: readonly (string | null)[] }): Promise<void>;
-  info(message: string): void;
-  warn(message: string, error: unknown): void;
+  readonly log: Log;
 }
 
 /** Secrets that can change. */

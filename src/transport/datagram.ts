@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Log } from "../base/log/events.ts";
+
 /** The callbacks of a bound socket. They must not throw. */
 export interface DatagramHandlers {
   /**
@@ -13,8 +15,8 @@ export interface DatagramHandlers {
   onDatagram(bytes: Uint8Array, from: string): void;
   /** Called if the socket is lost for good. A failed send or receive is only a lost datagram. */
   onError(error: Error): void;
-  /** Called once for a problem that is being retried. */
-  readonly onWarning?: (text: string) => void;
+  /** Told of problems that are being retried. */
+  readonly log?: Log;
 }
 
 /** A bound socket. */

@@ -12,6 +12,7 @@ import { sleep } from "../base/waits.ts";
 import { AddressInUseError, BindError, PermissionError } from "../base/errors.ts";
 import { isDeniedByNode } from "../base/permission.ts";
 import { isOffline, localHosts } from "./interfaces.ts";
+import type { Log } from "../base/log/events.ts";
 
 const SYSTEM_BUFFER_BYTES = 1_048_576;
 /** The least that Deno allocates for each datagram it receives. See `setReceiveBuffer`. */
@@ -29,9 +30,10 @@ export async function openSocket(
   source: string,
   longest: number,
   signal: AbortSignal,
-  warn: ((text: string) => void) | undefined,
+  log: Log | undefined,
 ): Promise<Socket> {
   const { host, port, kind } = parseAddress(source, { action: "Cannot bind", label: "source", portZero: true });
+  let hasWarned = false;
   if (kind === "name") throw new TypeError(`Cannot bind: "source" must be an IP address and a port, got "${source}"`);
   const ipv6 = kind === "ipv6";
   for (let tries = 1;; tries++) {
@@ -39,6 +41,7 @@ export async function openSocket(
     try {
       await bound(socket, host, port);
       setReceiveBuffer(socket, longest);
+      if (hasWarned) log?.("info", "socket-recovered", `The address of ${source} is up now`);
       return socket;
     } catch (error) {
       release(socket);
@@ -46,7 +49,12 @@ export async function openSocket(
       if (passing === undefined || tries >= passing.tries || signal.aborted) throw explain(error, source);
       if (passing === NOT_UP && tries === 1) {
         const seconds = passing.tries * passing.pause / 1000;
-        warn?.(`Cannot bind ${source} yet: the address is not up on this machine; trying again for ${seconds} s`);
+        hasWarned = true;
+        log?.(
+          "warn",
+          "socket-failed",
+          `Cannot bind ${source} yet: the address is not up on this machine; trying again for ${seconds} s`,
+        );
       }
       await sleep(passing.pause, signal);
     }

@@ -52,7 +52,7 @@ export async function bindUdp(
   longest: number,
   signal: AbortSignal = NEVER,
 ): Promise<Datagram> {
-  const socket = await openSocket(source, longest, signal, handlers.onWarning);
+  const socket = await openSocket(source, longest, signal, handlers.log);
   return new UdpDatagram(socket, handlers, longest);
 }
 
@@ -130,6 +130,7 @@ class UdpDatagram implements Datagram {
     this.#socket = socket;
     socket.on("message", (message: Uint8Array, remote: RemoteInfo) => {
       this.#allowance = BROKEN.failures;
+      if (this.#isDeaf) this.#handlers.log?.("info", "socket-recovered", `The socket at ${this.address} works again`);
       this.#isDeaf = false;
       if (this.#closed === undefined) this.#handlers.onDatagram(message, this.#sources.of(remote.address, remote.port));
     });
@@ -145,7 +146,9 @@ class UdpDatagram implements Datagram {
     this.#socket = undefined;
     release(broken);
     if (!this.#isDeaf) {
-      this.#handlers.onWarning?.(
+      this.#handlers.log?.(
+        "warn",
+        "socket-failed",
         `The socket at ${this.address} keeps failing (${message}); binding it anew until it works`,
       );
     }
@@ -153,7 +156,7 @@ class UdpDatagram implements Datagram {
     await sleep(BROKEN.pause, signal);
     if (signal.aborted) return;
     try {
-      const socket = await openSocket(this.address, this.#longest, signal, this.#handlers.onWarning);
+      const socket = await openSocket(this.address, this.#longest, signal, this.#handlers.log);
       this.#allowance = BROKEN.failuresAgain;
       if (signal.aborted) release(socket);
       else this.#listen(socket);

@@ -36,9 +36,8 @@ export function warnOfKillTimeout({ settings = {}, timeout, warn }: Attachment):
   const allowed = killTimeoutToWarnOf(settings, needed);
   if (allowed === undefined) return;
   warn(
-    `PM2 kills this process ${allowed} ms after it asks it to stop, but closing can take ${needed} ms. If most voters ` +
-      `are killed before their last write to the witness, successors without a proof of that wait for one "outage". Set PM2's kill_timeout ` +
-      `(--kill-timeout) to at least ${needed}, and more if you have raised "patience". If this member runs jobs, add ` +
-      `their longest "patience", which makes ${needed + DEFAULTS.jobPatience} by default.`,
+    `PM2 kills this process ${allowed} ms after it asks it to stop, but closing can take ${needed} ms, so its ` +
+      `successors may wait for one "outage". Set PM2's kill_timeout (--kill-timeout) to at least ${needed}, or to ` +
+      `${needed + DEFAULTS.jobPatience} if this member runs jobs, and more if you have raised "patience".`,
   );
 }

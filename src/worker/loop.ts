@@ -122,7 +122,7 @@ export class Loop {
     const storage = openStateFile(settings, address, this.#boot);
     const config = memberConfig(keyed, { ...entropy, address, storage }, this.#wire, clock);
     this.#member = createMember(config, { now, wall: clock.wall() });
-    this.#saver = new Saver(this.#member, storage, (text) => port.post({ type: "warning", text }));
+    this.#saver = new Saver(this.#member, storage, (...line) => port.post({ type: "log", line }));
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
     this.#exchange = new Exchange(this.#member, this.#messenger, new Backlog(start.backlog), settings.timeout, {
       send: (to, cookie, piece) => this.#send(to, cookie, piece),
@@ -165,7 +165,7 @@ export class Loop {
         send: (to, message) =>
           this.#send(to, NO_COOKIE, { ...message, kind: "admission", address: member.context.config.address }),
         call: (call) => this.#route.send({ type: "nonce", ...call }),
-        warn: (text) => port.post({ type: "warning", text }),
+        log: (...line) => port.post({ type: "log", line }),
       },
       hasPeers: () => this.#hasPeers,
       step: (input) => this.#step(input),

@@ -4,23 +4,23 @@
  * @module
  */
 
-import { WarningLimit } from "../base/rate_limit.ts";
 import { afterSave, type MemberState, step } from "../core/step.ts";
 import type { Effect } from "../core/effect.ts";
 import type { Input } from "../core/input.ts";
 import type { StateFile } from "./state_file.ts";
+import { TroubleLog } from "../base/log/trouble.ts";
+import type { Log } from "../base/log/events.ts";
 
 /** Keeps the state of one member in its file, if it has one. */
 export class Saver {
   readonly #member: MemberState;
   readonly #file: StateFile | undefined;
-  readonly #warn: (text: string) => void;
-  readonly #warnings = new WarningLimit();
+  readonly #trouble: TroubleLog;
 
-  constructor(member: MemberState, file: StateFile | undefined, warn: (text: string) => void) {
+  constructor(member: MemberState, file: StateFile | undefined, log: Log) {
     this.#member = member;
     this.#file = file;
-    this.#warn = warn;
+    this.#trouble = new TroubleLog(log, "state-file");
   }
 
   /** Processes one input. Throws a StateError if another process has taken the file over. */
@@ -34,14 +34,9 @@ export class Saver {
   }
 
   #report(path: string, failure: string | undefined, now: number): void {
-    if (failure === undefined) {
-      if (this.#warnings.hasWarned) this.#warn(`The state file ${path} can be written again`);
-      this.#warnings.reset();
-    } else if (this.#warnings.allows(now)) {
-      this.#warn(
-        `Cannot write the state file ${path}: ${failure}; this member withholds its vote and does not stand for ` +
-          "election until a write succeeds",
-      );
-    }
+    if (failure === undefined) return this.#trouble.recover(now, `The state file ${path} can be written again`);
+    const text = `Cannot write the state file ${path}: ${failure}; this member withholds its vote and does not stand ` +
+      "for election until a write succeeds";
+    this.#trouble.fail(now, { text, fields: { path, reason: failure } });
   }
 }

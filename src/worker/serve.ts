@@ -9,6 +9,7 @@ import { AddressInUseError } from "../base/errors.ts";
 import type { Bind, DatagramHandlers } from "../transport/datagram.ts";
 import { type Command, Loop, type LoopPort, type Start } from "./loop.ts";
 import { failure } from "../ipc/protocol.ts";
+import type { Log } from "../base/log/events.ts";
 
 /** Runs one member, controlled through `port`, from `start` to `close`. */
 export function serve(port: LoopPort, bind: Bind, clock: Clock = SYSTEM_CLOCK): void {
@@ -36,7 +37,7 @@ async function open(start: Start, port: LoopPort, bind: Bind, clock: Clock, stop
   const handlers: DatagramHandlers = {
     onDatagram: (bytes, from) => loop?.receive(bytes, from),
     onError: (error) => loop?.fail(error),
-    onWarning: (text) => port.post({ type: "warning", text }),
+    log: ((...line) => port.post({ type: "log", line })) satisfies Log,
   };
   const anyPort = source.replace(/\d+$/u, "0");
   const socket = await bind(source, handlers, maxPacketSize, stop).catch((error: unknown) => {

@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { Democracy } from "../../mod.ts";
 import { describe } from "../../src/base/errors.ts";
 import { isMessageName } from "../../src/base/message_name.ts";
-import { journalOf, type Logger } from "../../src/base/logger.ts";
+import { logTo } from "../../src/base/log/journal.ts";
+import type { Logger } from "../../src/base/logger.ts";
 import { type Options, resolveOptions } from "../../src/options/options.ts";
 import { escapeUnprintable, isPrintable } from "../../src/base/printable.ts";
 import { quiet } from "../support/harness/members.ts";
@@ -83,9 +84,9 @@ Deno.test("log messages are escaped; details are left to the logger", () => {
     error: method("error"),
   };
   const detail = { id: "m1\x1b" };
-  for (const level of ["debug", "info", "warn", "error"] as const) journalOf(logger)[level]("a\x1b[2Jb\n", detail);
+  for (const level of ["debug", "info", "warn", "error"] as const) logTo(logger)(level, "added", "a\x1b[2Jb\n", detail);
   assertEquals(
     logged,
-    ["debug", "info", "warn", "error"].map((level) => [level, "a\\u001b[2Jb\\u000a: { id: 'm1\\x1b' }", detail]),
+    ["debug", "info", "warn", "error"].map((level) => [level, "a\\u001b[2Jb\\u000a", { event: "added", ...detail }]),
   );
 });

@@ -15,7 +15,7 @@ const peers = ["alpha:7", "beta:7", "gamma:7"];
 /** Returns the source that these options select on a simulated machine with the addresses `own`. */
 function sourceOn(own: string[], options: Options, names: Record<string, string[]> = NAMES, canList = true) {
   const network = machine(own, names, canList);
-  return findSource(resolveOptions(options).search!, { signal: NEVER, warn: () => {}, searchTime: 0, network });
+  return findSource(resolveOptions(options).search!, { signal: NEVER, log: () => {}, searchTime: 0, network });
 }
 
 function machine(own: string[], names: Record<string, string[]>, canList = true): LocalNetwork {
@@ -90,13 +90,14 @@ Deno.test("source: a late name, an outdated record and a late interface are wait
         if (++searches === 3) Object.assign(network, machine(NAMES.beta, NAMES));
         return hosts();
       };
-      const warn = (text: string): void => void warnings.push(text);
+      const log = (_level, _event, text: string): void => void warnings.push(text);
       assertEquals(
-        await findSource(resolveOptions(options).search!, { signal: NEVER, warn, network }),
+        await findSource(resolveOptions(options).search!, { signal: NEVER, log, network }),
         "10.0.0.2:7",
         what,
       );
-      assertEquals(warnings.length, 1, what);
+      assertEquals(warnings.length, 2, what);
+      assertMatch(warnings[1]!, /^This member has found its address/u);
       assertMatch(warnings[0]!, /^Cannot join yet: .* Compared .* Trying again for 40 s$/u);
     }),
   );
@@ -105,14 +106,14 @@ Deno.test("source: a late name, an outdated record and a late interface are wait
 Deno.test("source: the wait ends with the search time or an abort, and a certain mistake has none", async () => {
   const network = machine(NAMES.alpha, NAMES);
   const find = (peers: string[], options: Partial<FindOptions>) =>
-    findSource(resolveOptions({ peers }).search!, { signal: NEVER, warn: () => {}, network, ...options });
+    findSource(resolveOptions({ peers }).search!, { signal: NEVER, log: () => {}, network, ...options });
   await assertRejects(() => find(["delta:7"], { searchTime: 50 }), SourceError, "delta:7 (does not resolve)");
   const stop = new AbortController();
-  const warn = (): void => stop.abort(new RangeError("waited"));
+  const log = (): void => stop.abort(new RangeError("waited"));
   for (const peers of [["10.0.0.2:7"], ["alpha:7", "alpha:8", "delta:7"]]) {
-    await assertRejects(() => find(peers, { signal: stop.signal, warn }), SourceError);
+    await assertRejects(() => find(peers, { signal: stop.signal, log }), SourceError);
   }
-  await assertRejects(() => find(["delta:7"], { signal: stop.signal, warn }), RangeError, "waited");
+  await assertRejects(() => find(["delta:7"], { signal: stop.signal, log }), RangeError, "waited");
 });
 
 Deno.test("source: it is required where there is nothing to search", () => {

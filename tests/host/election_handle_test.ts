@@ -18,8 +18,7 @@ function handleWith(shown: { term: number }, settle = 0): ElectionHandle {
     clock: SYSTEM_CLOCK,
     isLeaving: () => false,
     post: ignore,
-    warn: ignore,
-    info: ignore,
+    log: ignore,
   });
 }
 

@@ -24,7 +24,7 @@ class Stage {
         this.lose(reason);
         return Promise.resolve();
       },
-    }, { over: this.over.signal, clock, period: 5, warn: (message) => this.warnings.push(message) });
+    }, { over: this.over.signal, clock, period: 5, log: (_level, _event, message) => this.warnings.push(message) });
   }
 
   async elect(token: number): Promise<void> {

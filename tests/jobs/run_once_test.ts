@@ -126,7 +126,10 @@ Deno.test("an outcome waits for a store that is away, and the work does not run 
   await scene.until(() => runs.length === 1);
   scene.jobs.set({ away: true });
   await scene.run(60 * SECOND);
-  assertEquals(scene.warnings.filter((text) => /"migration-42" waits, because its store fails/.test(text)).length, 3);
+  assertEquals(
+    scene.warnings.filter((text) => /^Jobs such as "migration-42" wait, because their store fails/.test(text)).length,
+    3,
+  );
   scene.jobs.set({ away: false });
   await scene.until(settled(calls), 5 * SECOND);
   assertEquals([runs.length, calls.map(({ state }) => state)], [1, ["resolved", "resolved", "resolved"]]);

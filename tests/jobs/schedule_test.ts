@@ -60,7 +60,7 @@ for (const [catchUp, expected] of [["none", [1, 5]], [undefined, [1, 4, 5]], ["a
       await runUntil(scene, 4.5);
       if (cause === "nobody runs") onAll(scene, runs, { catchUp, members: scene.add(1) });
       else {
-        assertMatch(scene.warnings.join(), /"report" waits, because its store fails/);
+        assertMatch(scene.warnings.join(), /"report" wait, because their store fails/);
         assertEquals(jobsOf(scene.leader())[0].overdueSince, EPOCH + 2 * MINUTE);
         scene.jobs.set({ away: false });
       }

@@ -1,7 +1,7 @@
 import { configure, getConsoleSink, reset } from "@logtape/logtape";
 import { assertEquals } from "@std/assert";
 import { format } from "node:util";
-import { defaultLogger, journalOf } from "../../src/base/logger.ts";
+import { logTo } from "../../src/base/log/journal.ts";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 
@@ -17,15 +17,13 @@ const warningTo = (warn) => ({ debug() {}, info() {}, warn, error() {} });
 
 /** Each returns a logger that prints to `console.warn`. */
 const LOGGERS = {
-  "the default logger": defaultLogger,
+  "the default logger": () => undefined,
   "the console": () => console,
-  "a logger that prints only the message, as pino and @std/log do": () => warningTo((text) => console.warn(text)),
-  "a logger that adds an error's stack, as winston does": () =>
-    warningTo((text, error) => console.warn(text, error?.stack ?? "")),
+  "a logger that prints only the message": () => warningTo((text) => console.warn(text)),
+  "a logger that adds an error's stack": () => warningTo((text, error) => console.warn(text, error?.stack ?? "")),
   async LogTape() {
     const loggers = [{ category: "democracy", sinks: ["console"] }, { category: ["logtape", "meta"], sinks: [] }];
     await configure({ sinks: { console: getConsoleSink() }, loggers: loggers.map(warningsOnly) });
-    return defaultLogger();
   },
 };
 
@@ -55,12 +53,12 @@ for (const [name, create] of Object.entries(LOGGERS)) {
 
 Deno.test("a stack is escaped, and a failure or a cause may be anything", () => {
   const printed = [];
-  const journal = journalOf(warningTo((text) => printed.push(text)));
+  const log = logTo(warningTo((text) => printed.push(text)));
   const loop = new Error("one\n    at forged\x1b");
   loop.stack = `Error: ${loop.message}\n    at real\x1b`;
   loop.cause = loop;
   const bare = Object.assign(new Error("two", { cause: { code: 7 } }), { stack: undefined });
-  for (const failure of [loop, bare, "three"]) journal.warnWithStack("Failed", failure);
+  for (const failure of [loop, bare, "three"]) log("warn", "run-failed", "Failed", { err: failure });
   assertEquals(printed, [
     "Failed: Error: one\\u000a    at forged\\u001b\n    at real\\u001b",
     "Failed: Error: two\n  caused by { code: 7 }",

@@ -5,7 +5,7 @@ import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { fleet, TIMEOUT } from "../witness/fleet.ts";
 import { EVERY_MINUTE, said } from "./scene.ts";
 
-Deno.test("the witness and the jobs give the reason of one fault once, and again if it changes or lasts", async () => {
+Deno.test("the witness and the jobs each give the reason of one fault once, and again if it changes or lasts", async () => {
   let reason = "an administrator must run: GRANT ALL;";
   const refuse = () => Promise.reject(new Error(reason));
   await using scene = fleet({ witness: { read: refuse, swap: refuse } });
@@ -14,15 +14,20 @@ Deno.test("the witness and the jobs give the reason of one fault once, and again
   schedule(member, "report", EVERY_MINUTE, () => {});
   await scene.run(20 * TIMEOUT);
   assertMatch(scene.warnings[0], /GRANT ALL/);
-  assertEquals(said(scene, /GRANT ALL/).length, 1);
-  assertEquals(said(scene, /^Cannot use the witness|"migration" waits|"report" waits/).length, 3);
+  assertEquals(said(scene, /GRANT ALL/).length, 2);
+  assertEquals(said(scene, /^Cannot use the witness|^Jobs such as/).length, 2);
   assertEquals(said(scene, /Nobody can be elected/), []);
   assertEquals(member.quorum().why, `Nobody can be elected, because the witness fails: ${reason}`);
 
   await scene.run(600 * TIMEOUT);
-  assertEquals(said(scene, /GRANT ALL/).length, 2);
+  assertEquals(said(scene, /GRANT ALL/).length, 5);
   reason = "the disk is full";
   runOnce(member, "seed", () => {}).catch(() => {});
-  await scene.run(6 * TIMEOUT);
-  assertEquals(said(scene, /the disk is full/).length, 1);
+  await scene.run(20 * TIMEOUT);
+  assertEquals(said(scene, /the disk is full/).length, 2);
+  for (const letter of "abcdefgh") {
+    reason = `request ${letter} has failed`;
+    await scene.run(20 * TIMEOUT);
+  }
+  assertEquals(said(scene, /request . has failed/).length, 6);
 });

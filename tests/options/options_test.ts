@@ -50,7 +50,7 @@ Deno.test("two options are enough, and the rest has its default", () => {
   assert(weight > 0 && weight < 1);
   assertInstanceOf(discovery, StaticPeers);
   assertEquals([signal, workerUrl], [undefined, undefined]);
-  logger.info("nobody has configured LogTape, so nobody sees this");
+  assertEquals(logger, undefined);
 });
 
 Deno.test("an undefined option counts as omitted", () => {

@@ -44,7 +44,7 @@ class Bench implements AsyncDisposable {
     const socket = await bindUdp(source, {
       onDatagram: () => this.received++,
       onError: (error) => this.errors.push(error),
-      onWarning: (text) => this.warnings.push(text),
+      log: (level, _event, text) => level === "warn" && this.warnings.push(text),
     }, 1200);
     this.#bound.push(socket);
     return socket;

@@ -16,13 +16,17 @@ function silent(host: number, since: number | null): VoterInfo {
   return { source, id: null, self: false, state: "silent", since, until: null, reason: null };
 }
 
-/** Calls `watch.look` with the same time on both clocks. */
+const lines: string[] = [];
+const newWatch = () => new QuorumWatch(1000, (level, event, text) => lines.push(`${level} ${event} ${text}`));
+
+/** Calls `watch.look` with the same time on both clocks, and returns what it logs. */
 function look(watch: QuorumWatch, report: QuorumReport, now: number): string | undefined {
-  return watch.look(report, now, now);
+  watch.look(report, report === FULL, now, now);
+  return lines.pop();
 }
 
 Deno.test("a lost quorum is reported after two timeouts, with the missing voters", () => {
-  const watch = new QuorumWatch(1000);
+  const watch = newWatch();
   assertEquals(look(watch, SILENT, 10_000), undefined);
   assertEquals(look(watch, SILENT, 11_999), undefined, "some members start later than others");
   assertMatch(
@@ -31,18 +35,18 @@ Deno.test("a lost quorum is reported after two timeouts, with the missing voters
   );
 });
 
-Deno.test("a lasting outage is reported once, and again after ten minutes", () => {
-  const watch = new QuorumWatch(1000);
+Deno.test("a lasting outage is reported once, and as an error after 30 s", () => {
+  const watch = newWatch();
   const told: number[] = [];
   for (let now = 0; now <= 1_300_000; now += 500) if (look(watch, SILENT, now) !== undefined) told.push(now);
-  assertEquals(told, [2000, 602_000, 1_202_000]);
+  assertEquals(told, [2000, 30_000]);
 });
 
 Deno.test("a new outage is reported again, and a brief one is not", () => {
-  const watch = new QuorumWatch(1000);
+  const watch = newWatch();
   look(watch, SILENT, 0);
   assertEquals(look(watch, SILENT, 2000) === undefined, false, "the first outage should be reported");
-  assertEquals(look(watch, FULL, 3000), undefined);
+  assertMatch(look(watch, FULL, 3000), /^info election-recovered .* after 3 s$/);
   assertEquals(look(watch, SILENT, 4000), undefined);
   assertEquals(look(watch, FULL, 5000), undefined, "a brief outage should not be reported");
   assertEquals(look(watch, SILENT, 6000), undefined);
@@ -50,7 +54,7 @@ Deno.test("a new outage is reported again, and a brief one is not", () => {
 });
 
 Deno.test("an outage is reported once more when discovery drops the silent voters, even if its answers flap", () => {
-  const watch = new QuorumWatch(1000);
+  const watch = newWatch();
   const dropped: QuorumReport = { ...SILENT, voters: [silent(8, null)] };
   look(watch, SILENT, 0);
   assertMatch(look(watch, SILENT, 2000) ?? "", /Check that/);

@@ -9,15 +9,14 @@ function warningsOf(problems: RecentProblems, from: number, until: number): numb
   return times;
 }
 
-Deno.test("a lasting problem is reported every ten minutes, and at once after a quiet minute", () => {
+Deno.test("a lasting problem is reported once, and again after a quiet minute", () => {
   const problems = new RecentProblems(0);
-  assertEquals(warningsOf(problems, 0, 1_290_000), [0, 600_000, 1_200_000]);
+  assertEquals(warningsOf(problems, 0, 1_290_000), [0]);
   assertEquals(warningsOf(problems, 1_320_000, 1_500_000), [1_320_000]);
 });
 
 Deno.test("a warning that a flood of others holds back is given at the next occurrence", () => {
   const problems = new RecentProblems(0);
-  assertEquals(warningsOf(problems, 0, 600_000), [0]);
   for (let index = 0; index < LIMITS.warnings.atOnce; index++) problems.isNews(`stranger ${index}`, 600_000);
   assertEquals(warningsOf(problems, 600_000, 700_000), [630_000]);
 });

@@ -100,7 +100,8 @@ test("a second start leaves the file alone, and a member whose file another has 
 test("a member that starts on a full disk, or whose write fails later, warns and recovers", async (state) => {
   const [source = ""] = await freeAddresses(1);
   const warnings: string[] = [];
-  const logger = { ...quiet, warn: (text: string) => void (text.includes("state file") && warnings.push(text)) };
+  const keep = (text: string) => void (text.includes("state file") && warnings.push(text));
+  const logger = { ...quiet, info: keep, warn: keep };
   Deno.symlinkSync("/dev/full", `${state}.tmp`);
   const options = { ...QUICK, source, peers: [source], state, logger, broadcast: false } as const;
   await using member = new Democracy({ ...options, quarantine: "until-idle" });
@@ -121,7 +122,7 @@ test("a member that starts on a full disk, or whose write fails later, warns and
   Deno.removeSync(`${state}.tmp`);
   await until("the member leads both", () => member.isLeader() && jobs.isLeader());
   await until("it has said so", () => warnings.length >= 4);
-  assertEquals(warnings.map((text) => text.endsWith("can be written again")), [false, true, false, true]);
+  assertEquals(warnings.map((text) => text.includes("can be written again")), [false, true, false, true]);
 }, Deno.build.os !== "linux" && "needs Linux");
 
 /** Makes the next `times` calls of a function fail with `code`, after `spared` calls that succeed. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { secondsOf } from "../../ipc/witness_text.ts";
+import { secondsOf } from "../../base/log/events.ts";
 import { jobStatusOf } from "../../sidecar/jobs.ts";
 import type { SidecarState } from "../../sidecar/sidecar.ts";
 import { jobLines } from "../job_lines.ts";

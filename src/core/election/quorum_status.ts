@@ -36,6 +36,7 @@ export interface VoterStatus {
 export interface QuorumStatus {
   /** Whether enough voters respond to elect a leader. */
   readonly isQuorum: boolean;
+  readonly hasLeader: boolean;
   /** Whether a leader is known and every voter votes. */
   readonly isSettled: boolean;
   /** Number of votes needed. */
@@ -61,6 +62,7 @@ export function quorumStatusOf(self: ElectionState): QuorumStatus {
   const voters = role === "current" ? [ownStatus(self), ...others] : others;
   return {
     isQuorum: isQuorum(self, (peer) => ["votes", "quarantined"].includes(stateOf(self, peer))),
+    hasLeader: self.leader !== undefined,
     isSettled: self.leader !== undefined && voters.every(({ state }) => state === "votes"),
     needed: set.current.needed,
     size: set.current.size,

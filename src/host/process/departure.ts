@@ -11,12 +11,12 @@ import { atExit } from "./exit.ts";
 import type { Host } from "../host.ts";
 import { warnOfProcessOne } from "./process_one.ts";
 import { closeOn } from "./signals.ts";
+import type { Log } from "../../base/log/events.ts";
 
 /** The signal that a platform sends when it replaces this process. */
 const REPLACED = "SIGTERM";
 const UNRECORDED = "This voter's process exits before close() has resolved, so the witness may not learn of its end. " +
-  'If most voters end like this, successors that have no proof of it wait for one "outage". Await close() before ' +
-  "the exit";
+  'Await close() before the exit, or successors may wait for one "outage"';
 
 /** The member, as far as its departure needs it. */
 export interface ClosableMember {
@@ -29,7 +29,7 @@ export interface ClosableMember {
   /** Leaves at once, even while work is ending. */
   leave(): Promise<void>;
   isVoter(): boolean;
-  warn(message: string): void;
+  readonly log: Log;
 }
 
 /**
@@ -59,8 +59,10 @@ function closeOnSignals(member: ClosableMember, { signals, signal, witness }: Re
 }
 
 /** Warns if a member that should record its end on SIGTERM may never get that signal. */
-function warnOfLostSignal({ warn }: ClosableMember, { signals, witness }: ResolvedOptions): void {
-  if (witness !== undefined && signals.includes(REPLACED)) warnOfProcessOne(warn);
+function warnOfLostSignal({ log }: ClosableMember, { signals, witness }: ResolvedOptions): void {
+  if (witness !== undefined && signals.includes(REPLACED)) {
+    warnOfProcessOne((text) => log("warn", "configuration", text));
+  }
 }
 
 /** Hands over when the process exits, unless `handOverOnExit` is off. Returns a function that calls that off. */
@@ -68,7 +70,9 @@ function departAtExit(member: ClosableMember, { witness, handOverOnExit }: Resol
   const nothing = (): void => {};
   // The witness runs on this thread, which does nothing asynchronous any more.
   const warn = (): void => {
-    if (witness !== undefined && !member.host.isEndProvable && member.isVoter()) member.warn(UNRECORDED);
+    if (witness !== undefined && !member.host.isEndProvable && member.isVoter()) {
+      member.log("warn", "end-unrecorded", UNRECORDED);
+    }
   };
   if (!handOverOnExit) {
     return witness === undefined

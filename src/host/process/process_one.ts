@@ -27,8 +27,8 @@ export function warnOfProcessOne(warn: (message: string) => void): void {
   const launcher = launcherOf(readProc);
   if (launcher === undefined) return;
   warn(
-    `This process was started by ${launcher}, which is pid 1 and may not pass SIGTERM on. When the container stops, ` +
-      'this member is then killed before it has closed, and its successors may wait for one "outage". Start the ' +
+    `This process was started by ${launcher}, which is pid 1 and may not pass SIGTERM on, so that ` +
+      'this member is killed before it has closed, and its successors may wait for one "outage". Start the ' +
       'program directly, as in CMD ["node", "app.js"], or with "exec" as the last step of a script',
   );
 }

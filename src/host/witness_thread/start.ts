@@ -5,7 +5,7 @@
  */
 
 import { DEFAULTS, LIMITS } from "../../base/limits.ts";
-import type { Logger } from "../../base/logger.ts";
+import type { Log } from "../../base/log/events.ts";
 import { describeFailure } from "../../base/store_calls.ts";
 import type { MessagePortLike } from "../../ipc/port.ts";
 import type { Settings } from "../../options/settings.ts";
@@ -15,7 +15,7 @@ import type { Witness } from "../witness.ts";
 /** What the thread's start needs of the host. */
 export interface ThreadOwner {
   readonly signal: AbortSignal;
-  readonly logger: Pick<Logger, "info" | "warn">;
+  readonly log: Log;
   /** Gives the loop its port to the thread, or takes it away. */
   setPort(port: MessagePortLike | undefined): void;
 }
@@ -27,13 +27,15 @@ export function startWitnessThread(witness: Witness, settings: Settings, owner: 
   const thread = threadOf(witness);
   if (stallTimeout <= longestBlock || thread === "needless") return false;
   const report = (why: string): void =>
-    owner.logger[stallTimeout === DEFAULTS.stallTimeout ? "info" : "warn"](
+    owner.log(
+      stallTimeout === DEFAULTS.stallTimeout ? "info" : "warn",
+      "configuration",
       `This member is only sure to keep its leads if the main thread is blocked for less than ${longestBlock} ms, ` +
         `although "stallTimeout" is ${stallTimeout}. ${why}`,
     );
   if (thread === undefined) {
     report(
-      'Its witness can be called only on that thread. Give it a URL instead of a client or a "driver", or raise "outage"',
+      'Its witness can be called only on that thread, so give it a URL instead of a client or a "driver", or raise "outage"',
     );
     return false;
   }

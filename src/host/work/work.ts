@@ -15,6 +15,7 @@ import { type Holder, setHolder } from "../holder.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
 import { watchForStuck } from "./stuck_work.ts";
+import type { Log } from "../../base/log/events.ts";
 
 const LEAD = new Checks("lead");
 
@@ -72,8 +73,7 @@ export interface WorkContext {
   readonly patience?: number;
   /** Runs the work so that hand-overs wait for it. A shard does that for each of its handlers. */
   readonly running?: Pick<RunningWork, "run">;
-  /** Logs a failure that will be retried. */
-  warn(message: string, error: unknown): void;
+  readonly log: Log;
 }
 
 /** The backoff after failed work, in ms. */
@@ -232,9 +232,11 @@ export class Work {
         // Reset the backoff after a long successful run.
         if (this.#context.clock.now() - startedAt >= longest) waits.reset();
         const ms = Math.ceil(waits.next());
-        this.#context.warn(
+        this.#context.log(
+          "warn",
+          "work-failed",
           `The work of the leader (token ${token}) failed; this member stands aside for ${ms} ms`,
-          error,
+          { token, err: error },
         );
         return await this.#office.giveAway("failed", ms);
       }

@@ -26,11 +26,12 @@ export function warnOfPattern(job: Job, firings: Firings, timezone: string | und
     // Only with whole days does the author expect a time of day.
     if (firings.timezone === "UTC" || intervalIn(body)! % 86_400_000 !== 0) return;
     return job.warn(
+      "configuration",
       `${outlook()} An interval ignores the time zone. For a local time, write a line such as "0 0 * * *".`,
     );
   }
   const reading = otherReading(body);
-  if (reading) job.warn(`${outlook()} ${hintFor(firings.pattern, firings.timezone) ?? reading.cause}`);
+  if (reading) job.warn("configuration", `${outlook()} ${hintFor(firings.pattern, firings.timezone) ?? reading.cause}`);
   if (zone === undefined && timezone === undefined) warnOfZoneVariable(job);
 }
 
@@ -39,6 +40,7 @@ function warnOfZoneVariable(job: Job): void {
   if (found === undefined) return;
   toldOfZone.add(job.host);
   job.warn(
+    "configuration",
     `fires by UTC, like every job that names no time zone, although ${found.variable} is ${describe(found.value)}. ` +
       `Set its "timezone" (--timezone) to ${found.zone ? describe(found.zone) : 'a name such as "Europe/Berlin"'}, ` +
       'or to "UTC" to end this warning.',

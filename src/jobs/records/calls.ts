@@ -8,7 +8,6 @@ import { Backoff } from "../../base/backoff.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { JobError } from "../../base/errors.ts";
 import { DEFAULTS } from "../../base/limits.ts";
-import { WarningLimit } from "../../base/rate_limit.ts";
 import {
   callStore,
   type CheckedStore,
@@ -18,6 +17,7 @@ import {
 } from "../../base/store_calls.ts";
 import type { Witness } from "../../host/witness.ts";
 import { sleep } from "../../base/waits.ts";
+import type { StoreLog, WaitingJob } from "./store_log.ts";
 
 /** The first and the longest pause after a failed call, in ms. */
 export const STORE_RETRY = { first: 100, longest: 2000 } as const;
@@ -37,8 +37,8 @@ export interface StoreListener {
   onAway(isAway: boolean): void;
   /** Told of each failure while they have. */
   onFailure(error: unknown): void;
-  /** Told why they fail, when that is worth a warning. */
-  warn(reason: string): void;
+  readonly job: WaitingJob;
+  readonly log: StoreLog;
 }
 
 /** The time of a member, or of a program without one. */
@@ -72,7 +72,6 @@ export class StoreCalls {
   readonly #listener: StoreListener | undefined;
   /** When the first of the failures in a row began, and when the last one ended, in monotonic ms. */
   readonly #failing = new Map<CallKind, { readonly since: number; readonly last: number }>();
-  readonly #warnings = new WarningLimit();
 
   constructor(host: CallHost, witness: Witness, listener?: StoreListener) {
     this.#host = host;
@@ -152,6 +151,7 @@ export class StoreCalls {
   /** A slow answer is no failure. Another member would wait as long, and moving the job would only delay it. */
   #noteAnswer(kind: CallKind): void {
     this.#failing.delete(kind);
+    this.#listener?.log.pass(this.#listener.job, kind);
     this.review();
   }
 
@@ -159,23 +159,22 @@ export class StoreCalls {
     const [last, message] = [this.#host.clock.now(), describeFailure(error)];
     this.trouble = { at: last, what: `failed: ${message}` };
     this.#failing.set(kind, { since: this.#failing.get(kind)?.since ?? sentAt, last });
-    if (this.review()) this.#report(message, error);
+    if (!this.review()) return;
+    this.#listener?.onFailure(error);
+    this.#listener?.log.fail(this.#listener.job, kind, message, this.#failing.get(kind)!.since);
   }
 
   /** Tells and returns whether the store is away. */
   review(): boolean {
     const { clock, settings: { timeout } } = this.#host;
     // A member that does not lead the job has nothing to write, and would never learn that it can again.
-    if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) this.#failing.delete("swap");
+    if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) {
+      this.#failing.delete("swap");
+      this.#listener?.log.forget(this.#listener.job, "swap");
+    }
     const isAway = [...this.#failing.values()].some(({ since, last }) => last - since >= STORE_AWAY * timeout);
-    if (this.#failing.size === 0) this.#warnings.reset();
     this.#listener?.onAway(isAway);
     return isAway;
-  }
-
-  #report(message: string, error: unknown): void {
-    this.#listener?.onFailure(error);
-    if (this.#warnings.allows(this.#host.clock.now())) this.#listener?.warn(message);
   }
 
   async #call<Result>(

@@ -19,6 +19,8 @@ import {
   parseStored,
   shaped,
 } from "./format.ts";
+import { messagesIn } from "../../base/error_code.ts";
+import { withoutPasswords } from "../../base/passwords.ts";
 
 const JOB_FIELD = "democracy-job";
 const JOB_FORMAT = 1;
@@ -26,6 +28,7 @@ const JOB_FORMAT = 1;
 const LEASED_FORMAT = 2;
 /** The most that an error's message takes in a record, in bytes. */
 const ERROR_BYTES = 300;
+const RECORDED_CAUSES = 3;
 const OUTCOMES: readonly unknown[] = ["running", "succeeded", "failed", "lost"];
 /** A firing that has not begun after this many ms is missed. It covers a failover, and clocks that differ. */
 export const MISSED_AFTER = 10_000;
@@ -195,11 +198,17 @@ export function isRemovedJob(text: string): boolean {
   return parseIfKind(text, JOB_FIELD, parseJob)?.isRemoved === true;
 }
 
-/** Returns the start of an error's message, as a record holds it. */
+/** Returns the start of an error's message and of its causes, as a record holds them. */
 export function recordedError(error: unknown): string {
   const { message = error } = Object(error);
   const text = typeof message === "object" && message !== null ? "an object was thrown" : String(message);
-  const characters = [...escapeUnprintable(text.slice(0, ERROR_BYTES))];
-  while (textBytes(JSON.stringify(characters.join(""))) > ERROR_BYTES) characters.pop();
-  return characters.join("");
+  const causes = messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES);
+  const parts = [text, ...causes.map(withoutPasswords)].filter((part) => part !== "")
+    .map((part) => [...escapeUnprintable(part.slice(0, ERROR_BYTES))]);
+  for (;;) {
+    const whole = parts.map((part) => part.join("")).join(": ");
+    if (textBytes(JSON.stringify(whole)) <= ERROR_BYTES) return whole;
+    // A long message, such as a failed query, must not push out its cause.
+    parts.reduce((longest, part) => part.length > longest.length ? part : longest).pop();
+  }
 }

@@ -157,9 +157,12 @@ export class JobStore {
 
   #warnOfLoss({ text }: Version): void {
     const loss = text === undefined ? "has lost the record" : "has gone back to an older record";
-    this.#host.warn(
+    this.#host.log(
+      "warn",
+      "record-lost",
       `The store ${loss} of the job ${describe(this.#name)}, as after a flush, a dropped table or a restored backup. ` +
         "This member has written back what it remembers",
+      { job: this.#name },
     );
   }
 }

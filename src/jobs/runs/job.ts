@@ -20,6 +20,8 @@ import type { Counts } from "../status.ts";
 import { JobStore } from "../records/store.ts";
 import { Throttle } from "../records/throttle.ts";
 import type { RunLease } from "./run_lease.ts";
+import type { Fields, Line, LogEvent } from "../../base/log/events.ts";
+import { storeLogOf } from "../records/store_log.ts";
 
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
@@ -68,7 +70,8 @@ export class Job {
     this.host = host;
     this.name = name;
     this.calls = new StoreCalls(host, store, {
-      warn: (reason) => host.warnOfStore(`The job ${describe(name)} waits, because its store fails`, reason),
+      job: this,
+      log: storeLogOf(host, store),
       onAway: (isAway) => this.setObstacle(this.calls, isAway),
       onFailure: (error) => this.onFailure?.(error),
     });
@@ -114,9 +117,7 @@ export class Job {
       isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
       abort: (reason) =>
-        this.current?.runLease.lose(
-          new Error(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
-        ),
+        this.current?.runLease.expire(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
     };
     this.#named = this.host.enter(JOB_PREFIX + this.name, runs, this);
     this.#named.handle.setObstacle(this.hasObstacle);
@@ -165,7 +166,7 @@ export class Job {
     const { clock, over } = this.host;
     const onStuck = (): void => {
       if (this.isEnding()) return;
-      this.warn("is still running after its signal aborted, and may overlap with its next run");
+      this.warn("work-stuck", "is still running after its signal aborted, and may overlap with its next run");
       this.setObstacle(signal, true);
     };
     const onUnstuck = (): void => this.setObstacle(signal, false);
@@ -193,9 +194,14 @@ export class Job {
     };
   }
 
-  /** Logs a warning. `text` continues a sentence that begins with the job. */
-  warn(text: string, error?: unknown): void {
-    this.host.warn(`The job ${describe(this.name)} ${text}`, error);
+  /** Logs a line. `text` continues a sentence that begins with the job. */
+  log(...[level, event, text, fields]: Line): void {
+    this.host.log(level, event, `The job ${describe(this.name)} ${text}`, { job: this.name, ...fields });
+  }
+
+  /** As `log`, for a warning. */
+  warn(event: LogEvent, text: string, fields?: Fields): void {
+    this.log("warn", event, text, fields);
   }
 
   /** Returns a function that waits for some ms, or until anything has called `wake` since now. */

@@ -71,22 +71,33 @@ export class Once implements Agenda {
     const next = record === undefined ? FIRST_ATTEMPT : this.#attempts.after(record);
     if (next === undefined) return { record: record!, dueFor: Infinity };
     const waiting = this.#attempts.waitAfterCrash(stored);
-    if (waiting) return { record: waiting, dueFor: Infinity, onStored: () => job.warn(lostTwiceText(waiting)) };
+    if (waiting) {
+      return {
+        record: waiting,
+        dueFor: Infinity,
+        onStored: () => job.warn("job-waiting", lostTwiceText(waiting)),
+      };
+    }
     const lateBy = this.#attempts.lateBy(record, job.store.known!.seenAt);
     if (lateBy < 0) return -lateBy;
     // The member that took the job over may be unable to run it at all.
     if (lateBy > MISSED_AFTER) job.setObstacle(this, false);
-    const onError = (error: unknown): void => {
+    const onError = (error: unknown): boolean => {
       this.#cause = error;
-      job.warn(`has failed in attempt ${this.#attempts.describe(next)}`, error);
+      return false;
     };
     const onBegin = (): void => this.#cause = undefined;
     const [work, signal] = [this.#work, this.#cancel];
-    return { task: { ...next, plan: null, at: null, signal, onBegin, work, onError }, lateBy, dueFor: lateBy };
+    const attemptText = this.#attempts.describe(next);
+    return {
+      task: { ...next, plan: null, at: null, attemptText, signal, onBegin, work, onError },
+      lateBy,
+      dueFor: lateBy,
+    };
   }
 
   afterRun(record: JobRecord): void {
-    if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(lostTwiceText(record));
+    if (this.#attempts.waitsAfterLoss(record)) this.#job.warn("job-waiting", lostTwiceText(record));
     // The cause may lie in this member, so the next attempt goes to another if there is one.
     if (record.last!.outcome === "failed") this.#job.setObstacle(this, true);
   }
@@ -105,10 +116,10 @@ export class Once implements Agenda {
     if (isLed && !isRunning(record)) return;
     this.#hasWarned = true;
     const waited = `has waited for ${LONG_WAIT / 1000} s`;
-    if (isLed) return job.warn(`${waited}, and is still running on ${describe(record!.last!.runner)}`);
+    if (isLed) return job.warn("job-waiting", `${waited}, and is still running on ${describe(record!.last!.runner)}`);
     const why = whyNobody() ?? "It needs an eligible member that declares it and reaches the voters";
     const advice = isCutOff() ? " This job cannot run here before those voters have stopped." : "";
-    job.warn(`${waited}, and this member knows of none that runs it.${advice} ${why}`);
+    job.warn("job-waiting", `${waited}, and this member knows of none that runs it.${advice} ${why}`);
   }
 
   /** Throws if the job cannot succeed. */

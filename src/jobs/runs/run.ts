@@ -16,11 +16,13 @@ import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, with
 import type { Version } from "../records/store.ts";
 import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
+import { logOutcome, runFields } from "./run_log.ts";
 
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
 const OUTCOME_WAIT = 60_000;
 
-type Ending = Pick<RunInfo, "outcome" | "error">;
+/** `err` is what a failed run has thrown. */
+type Ending = Pick<RunInfo, "outcome" | "error"> & { readonly err?: unknown; readonly isReported?: boolean };
 
 /** What to run. */
 export interface Task extends Attempt {
@@ -33,7 +35,10 @@ export interface Task extends Attempt {
   /** Called once the claim is stored. */
   onBegin?(): void;
   work(context: JobContext): unknown;
-  onError(error: unknown): void;
+  /** Such as "2 of 3", if the job has retries. */
+  readonly attemptText: string | undefined;
+  /** Returns whether the application has been told. */
+  onError(error: unknown): boolean;
 }
 
 /**
@@ -115,14 +120,16 @@ class Run {
     this.#job.history.add(before?.last ?? null);
     this.#task.onBegin?.();
     if (isRunning(base.record) && claim.last!.attempt > 1) {
-      this.#job.warn(`runs again, because ${before!.last!.error}`);
+      this.#job.warn("run-repeated", `runs again, because ${before!.last!.error}`, runFields(claim.last!));
     }
     const startedAt = clock.now();
-    const ending = await this.#work(claim.last!);
+    const { err, isReported = false, ...ending } = await this.#work(claim.last!);
+    const last = { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) };
+    logOutcome(this.#job, last, { attemptText: this.#task.attemptText, err, isReported });
     return {
       ...claim,
       thrown: this.#thrownAfter(ending),
-      last: { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) },
+      last,
       failures: ending.outcome === "succeeded" ? 0 : claim.failures + 1,
       used: this.#used(ending.outcome === "lost" && this.#isHandedOver),
       lostAt: ending.outcome === "lost" && holder.wasHindered ? Math.floor(clock.wall()) : undefined,
@@ -136,7 +143,13 @@ class Run {
     const hadLease = this.runLease.remaining() > 0;
     await this.runLease.end();
     const isStored = await calls.persist(over, () => store.amend(record, over)).catch((error) => {
-      if (over.aborted) this.#job.warn("has ended here, but this member closes before its store has recorded that");
+      if (over.aborted) {
+        this.#job.warn(
+          "run-unrecorded",
+          "has ended here, but this member closes before its store has recorded that",
+          runFields(record.last!),
+        );
+      }
       throw error;
     });
     if (isStored) {
@@ -203,17 +216,20 @@ class Run {
     // Work that was told to stop may have returned early.
     else if (signal.aborted || thrown?.error instanceof StoppedRun) {
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
-      return { outcome: "lost", error: recordedError(`its runner ${describe(runner)} was stopped. ${cause}`) };
+      return {
+        outcome: "lost",
+        error: recordedError(`its runner ${describe(runner)} was stopped. ${cause}`),
+        isReported: true,
+      };
     }
     const conflict = this.#holder!.conflictBehind(thrown);
     if (conflict !== undefined) {
       const error = recordedError(`another transaction was in the way of its fence: ${recordedError(conflict)}`);
-      this.#job.warn(`has lost a run, because ${error}`);
       return { outcome: "lost", error };
     }
     if (thrown === undefined) return { outcome: "succeeded", error: null };
-    this.#task.onError(thrown.error);
-    return { outcome: "failed", error: recordedError(thrown.error) };
+    const isReported = this.#task.onError(thrown.error);
+    return { outcome: "failed", error: recordedError(thrown.error), err: thrown.error, isReported };
   }
 
   /** Calls the work. Aborts it at the time limit, and stops waiting for it one `patience` later. */
@@ -244,9 +260,13 @@ class Run {
     const { trouble } = this.#job.calls;
     const cause = hadLease
       ? trouble === undefined ? "The store may have lost its record" : `Its store ${trouble.what}`
-      : "This member had lost its lease. A paused process does, and so does work that blocks the main thread for " +
+      : "This member had lost its lease, as a paused process does, or work that blocks the main thread for " +
         '"stallTimeout", as execSync can';
-    this.#job.warn(`has finished here, but another member has taken it over, so the run counts as lost. ${cause}`);
+    this.#job.warn(
+      "run-unrecorded",
+      `has finished here, but another member has taken it over, so the run counts as lost. ${cause}`,
+      runFields(this.#claim!.last!),
+    );
   }
 }
 

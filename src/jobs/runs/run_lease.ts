@@ -23,6 +23,7 @@ import type { JobHost } from "../../host/job_host.ts";
 import { STORE_RETRY, type StoreCalls } from "../records/calls.ts";
 import type { JobRecord, RecordLease } from "../records/record.ts";
 import type { JobStore, Version } from "../records/store.ts";
+import type { LogEvent } from "../../base/log/events.ts";
 
 const RENEWALS_PER_LEASE = 5;
 /** A healthy lead's lease is up to this many intervals old, because a voter answers with its next heartbeat. */
@@ -39,7 +40,7 @@ export interface RunLeaseOwner {
   readonly host: JobHost;
   readonly store: JobStore;
   readonly calls: StoreCalls;
-  warn(text: string): void;
+  warn(event: LogEvent, text: string): void;
 }
 
 /** The leases of one run, from its claim to the end of its work. */
@@ -152,7 +153,7 @@ export class RunLease {
     this.#cancelTimer?.();
     if (this.#leftOfLease() > 0) this.#lead = this.#handle.token;
     const remaining = this.remaining();
-    if (remaining <= 0) return this.#expire(this.#whyLost());
+    if (remaining <= 0) return this.expire(this.#whyLost());
     if (isFake) return;
     if (this.#writing === undefined && this.#untilWrite() <= 0) {
       this.#writing = this.#write().finally(() => {
@@ -165,8 +166,11 @@ export class RunLease {
     this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
   }
 
-  #expire(why: string): void {
-    if (!this.signal.aborted && !this.#job.host.isFake) this.#job.warn(`is aborted on this member. ${why}`);
+  /** As `lose`, with a warning. */
+  expire(why: string): void {
+    if (!this.signal.aborted && !this.#job.host.isFake) {
+      this.#job.warn("run-aborted", `is aborted on this member. ${why}`);
+    }
     this.lose(new Error(why));
   }
 
@@ -219,7 +223,7 @@ export class RunLease {
     calls.priority = "lease";
     try {
       if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over)) {
-        return this.#expire("Another member has taken the job over");
+        return this.expire("Another member has taken the job over");
       }
     } catch {
       this.#writesAt = clock.now() + this.#backoff.next();

@@ -20,7 +20,8 @@ import {
 } from "../records/commands.ts";
 import type { Job } from "../runs/job.ts";
 import { sleep } from "../../base/waits.ts";
-import { DistinctWarnings } from "../warnings.ts";
+import { TroubleLog } from "../../base/log/trouble.ts";
+import { storeLogOf } from "../records/store_log.ts";
 
 /** The default time between two polls, in ms. */
 export const COMMAND_POLL = 24_000;
@@ -81,7 +82,7 @@ export class CommandWatch {
   #confirmedAt = -Infinity;
   #reading: { readonly sentAt: number; readonly done: Promise<void> } | undefined;
   #timer: { readonly at: number; readonly isPoll: boolean; cancel(): void } | undefined;
-  readonly #warnings = new DistinctWarnings((text) => this.#host.warn(text));
+  readonly #trouble = new TroubleLog((...line) => this.#host.log(...line), "commands");
 
   constructor(host: JobHost, witness: Witness, tell: (news: CommandNews) => void) {
     this.#host = host;
@@ -127,16 +128,14 @@ export class CommandWatch {
     try {
       await this.#learn(own, readSince);
       own.failingSince = undefined;
+      storeLogOf(this.#host, this.#witness).pass(job, "commands");
       job.setObstacle(this, false);
     } catch (error) {
       if (job.signal.aborted || error instanceof JobError) throw error;
       if (clock.now() - (own.failingSince ??= clock.now()) >= STORE_AWAY * timeout) {
         job.setObstacle(this, true);
         job.onFailure?.(error);
-        const reason = describeFailure(error);
-        if (this.#warnings.allows(reason)) {
-          this.#host.warnOfStore("Schedules wait, because the store fails to give their commands", reason);
-        }
+        storeLogOf(this.#host, this.#witness).fail(job, "commands", describeFailure(error), own.failingSince);
       }
       job.store.isDoubtful = true;
       await sleep(timeout, job.signal, clock);
@@ -253,10 +252,13 @@ export class CommandWatch {
 
   async #read(calls: StoreCalls, sentAt: number): Promise<void> {
     const [before, notices] = [this.#latest, this.#notices];
-    const latest = await this.#storeOn(calls).read(this.#host.over, before).catch((error) => {
+    const latest = await this.#storeOn(calls).read(this.#host.over, before).then((latest) => {
+      this.#trouble.recover(this.#host.clock.now(), "Jobs take commands again");
+      return latest;
+    }, (error) => {
       // Without the commands, a job that is paused could run.
       if (!(error instanceof JobError) || before === undefined) throw error;
-      this.#warnings.warn(`Jobs take no commands. ${error.message}`);
+      this.#trouble.fail(this.#host.clock.now(), { text: `Jobs take no commands. ${error.message}` });
       return before;
     });
     this.#noteRead(latest, { sentAt, notices });

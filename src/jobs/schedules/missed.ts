@@ -36,7 +36,10 @@ export function reportSkip(job: Job, firings: Firings, skip: Skip): void {
   const which = count === 1
     ? `its firing of ${timeText(first)}`
     : `${next <= skip.until ? "more than " : ""}${count} firings, ${span}`;
-  job.warn(`has skipped ${which}, because ${causeOf(job, first, skip)}. ${skip.rule}`);
+  job.warn("firing-skipped", `has skipped ${which}, because ${causeOf(job, first, skip)}. ${skip.rule}`, {
+    at: timeText(first),
+    count,
+  });
 }
 
 function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, { last, declaredAt }: Skip): string {
@@ -57,7 +60,10 @@ function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, { 
 /** Warns that a lost run is not made up, and counts it. */
 export function reportLoss(job: Job, { at, error }: RunInfo, why: string): void {
   job.counts.givenUp += 1;
-  job.warn(`has given up its firing of ${timeText(at!)} ${why}: ${error}`);
+  job.warn("firing-given-up", `has given up its firing of ${timeText(at!)} ${why}: ${error}`, {
+    at: timeText(at!),
+    reason: error,
+  });
 }
 
 /** Calls the work for the firing `at`. Warns if that lasts past the next firing, and counts it. */
@@ -73,10 +79,12 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
     if (left > 0) return void (cancel = clock.after(Math.min(left, LONGEST_SLEEP), watch));
     job.counts.overruns += 1;
     job.warn(
+      "run-overrun",
       `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}. No firing begins until the ` +
         `work returns${
-          job.terms.timeLimit === undefined ? '. If it hangs, give the job a "timeLimit"' : " or runs out of time"
+          job.terms.timeLimit === undefined ? '; if it hangs, give the job a "timeLimit"' : " or runs out of time"
         }`,
+      { at: timeText(at) },
     );
   };
   watch();

@@ -49,7 +49,9 @@ export class News {
     this.#watches.set(store, watch);
     if (this.#watches.size > USUAL_STORES && !this.#hasWarned) {
       this.#hasWarned = true;
-      host.warn(
+      host.log(
+        "warn",
+        "configuration",
         'Many schedules have a "store" object of their own, and each is polled. Create one, and give it to all',
       );
     }

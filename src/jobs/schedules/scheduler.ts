@@ -31,7 +31,8 @@ import type { Task } from "../runs/run.ts";
 import type { Starts } from "./starts.ts";
 import { type JobStatus, statusFrom } from "../status.ts";
 import { type Agenda, type Step, Turns } from "../runs/turns.ts";
-import { DistinctWarnings } from "../warnings.ts";
+import { TroubleLog } from "../../base/log/trouble.ts";
+import { describe } from "../../base/errors.ts";
 
 /**
  * The ms from a firing to the next read, unless the leader tells of it, and the most that an overdue job adds. The runner
@@ -53,8 +54,8 @@ export interface ScheduleTerms {
   readonly rerun: boolean;
   readonly poll: number;
   work(context: JobContext & { readonly at: Date }): unknown;
-  /** `attempt` is set if the job has retries, and is such as "2 of 3". */
-  onError(error: unknown, at: Date, attempt: string | undefined): void;
+  /** Returns whether the application has been told. */
+  onError(error: unknown, at: Date): boolean;
 }
 
 /** A run that is due, or will be if `lateBy` is negative. */
@@ -75,7 +76,9 @@ export class Scheduler implements Agenda {
   readonly #commands: CommandWatch;
   /** Earlier firings are too many to make up, as of `countedAt`. */
   #backlog = { since: 0, countedAt: -Infinity };
-  readonly #recordWarnings = new DistinctWarnings((text) => this.#job.warn(text));
+  #trouble: TroubleLog | undefined;
+  /** The time in the future that this member has last warned of. */
+  #warnedOf: number | undefined;
 
   constructor(job: Job, terms: ScheduleTerms) {
     this.#job = job;
@@ -102,9 +105,12 @@ export class Scheduler implements Agenda {
         const admitted = job.throttle.enter(job);
         if (admitted !== undefined) await admitted;
         await turns.take(await turns.look());
+        this.#trouble?.recover(job.host.clock.now(), `The job ${describe(job.name)} can run again`);
       } catch (error) {
         if (job.isEnding()) return;
-        this.#recordWarnings.warn(`cannot run: ${Object(error).message}`);
+        this.#trouble ??= new TroubleLog(job.host.log, "job-record", { job: job.name });
+        const text = `The job ${describe(job.name)} cannot run: ${Object(error).message}`;
+        this.#trouble.fail(job.host.clock.now(), { text });
         job.onFailure?.(error);
         job.store.isDoubtful = true;
         await sleep(RECORD_LOOK.others, job.signal, job.host.clock);
@@ -177,9 +183,11 @@ export class Scheduler implements Agenda {
     if (due !== undefined && due.lateBy >= 0) return this.#runStep(stored, record, plan, due);
     const step = this.#changeStep(stored, record, plan, now);
     if (step !== undefined) return step;
-    if (since - now > MISSED_AFTER && isLeader) {
+    if (since - now > MISSED_AFTER && isLeader && since !== this.#warnedOf) {
+      this.#warnedOf = since;
       const time = new Date(since).toISOString();
-      this.#recordWarnings.warn(
+      this.#job.warn(
+        "job-waiting",
         `waits, because its record already has the time ${time}. A member's clock is wrong, or was`,
       );
     }
@@ -189,7 +197,6 @@ export class Scheduler implements Agenda {
 
   afterRun(record: JobRecord): void {
     const { outcome } = record.last!;
-    this.#recordWarnings.reset();
     if (outcome === "lost") this.#reportLoss(record);
     else this.#rotation.afterRun(record);
   }
@@ -250,8 +257,8 @@ export class Scheduler implements Agenda {
         if (cause === "trigger") this.#commands.confirm(job.name, at);
       },
       work: (context) => watchOverrun(job, firings, at, () => work({ at: new Date(at), ...context })),
-      onError: (error) =>
-        onError(error, new Date(at), job.terms.retries ? this.#attempts.describe(attempt) : undefined),
+      attemptText: job.terms.retries ? this.#attempts.describe(attempt) : undefined,
+      onError: (error) => onError(error, new Date(at)),
     };
     // A leader with another pattern or another time has its own firings.
     if (!this.#isCurrent(stored) || !this.#agreesWith(stored.last)) return { task, lateBy };
@@ -304,7 +311,7 @@ export class Scheduler implements Agenda {
     const last = record.last!;
     if (last.outcome !== "lost" || last.at === null) return;
     if (why === undefined && this.#attemptAfter(record, last.at) !== undefined) {
-      if (this.#attempts.waitsAfterLoss(record)) this.#job.warn(lostTwiceText(record));
+      if (this.#attempts.waitsAfterLoss(record)) this.#job.warn("job-waiting", lostTwiceText(record));
       return;
     }
     const attempts = Math.min(attemptsIn(record), last.attempt);

@@ -89,6 +89,6 @@ export async function tryOpening<Opened>(
 
 /** Returns the warning for a witness that has to use the application's connections. */
 export function sharingWarning(why: string, remedy = "Pass the store's URL instead of the client"): string {
-  return `The witness shares its connections with the application, because ${why}. A long queue, a silent connection ` +
-    `or a failover can then end a lease or a job. ${remedy}.`;
+  return `The witness shares its connections with the application, because ${why}, so a long queue, a silent connection ` +
+    `or a failover can end a lease or a job. ${remedy}.`;
 }

@@ -41,7 +41,7 @@ export async function fileRisk(
   }
   const mayAsk = isGranted({ name: "sys", kind: "statfs" }) && isGranted({ name: "read", path: dirname(path) });
   if (!mayAsk || !NETWORK_TYPES.includes(await typeOf(dirname(path)).catch(() => 0))) return undefined;
-  return `Deno KV's file ${path} is on a network file system. SQLite cannot share it between machines, so members on ` +
+  return `Deno KV's file ${path} is on a network file system, which SQLite cannot share, so members on ` +
     "two machines can both lead, and damage it. Use a KV Connect server";
 }
 
@@ -54,7 +54,7 @@ export function clientRisk(kv: DenoKvClient): string | undefined {
   const files = readdirSync(DESCRIPTOR_LINKS).map((number) => `${DESCRIPTOR_LINKS}/${number}`)
     .map((path) => optional({ name: "read", path }, () => readlinkSync(path)) ?? "");
   if (!files.some((path) => DEFAULT_KV_FILE.test(path) && isContainersOwn(path))) return undefined;
-  return "Deno.openKv() without a path has opened a file inside this container. If denoKv() has that database, every " +
+  return "Deno.openKv() without a path has opened a file inside this container, so if denoKv() has that database, every " +
     `other container elects its own leader. ${SHARED_KV}`;
 }
 

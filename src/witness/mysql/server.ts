@@ -48,7 +48,9 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
     // MariaDB's 3 flushes more often than 1.
     .filter((name) => !(name === "sync_binlog" ? ["1"] : ["1", "3"]).includes(settings[name] ?? "1"))
     .map((name) =>
-      `The MySQL server confirms writes before they are on disk, because ${name} is ${settings[name]}. A crash can ` +
+      `The MySQL server confirms writes before they are on disk, because ${name} is ${
+        settings[name]
+      }, so a crash can ` +
       "bring back an older record of the witness, which can give two leaders. Set it to 1."
     );
 }

@@ -66,13 +66,13 @@ function risksIn(info: string): string[] {
   // The volatile policies evict only keys that expire.
   if (policy?.startsWith("allkeys-") && field("maxmemory") !== "0") {
     risks.push(
-      `Redis may evict the witness's record, because its maxmemory-policy is ${policy}. That leaves the cluster ` +
+      `Redis may evict the witness's record, because its maxmemory-policy is ${policy}, and so leave the cluster ` +
         `without a leader for up to one "outage". Set the policy to noeviction, or to a volatile one.`,
     );
   }
   if (field("aof_enabled") === "0") {
     risks.push(
-      `Redis has no append-only file. A restart loses the witness's record, which leaves the cluster without a leader ` +
+      `Redis has no append-only file, so a restart loses the witness's record, which leaves the cluster without a leader ` +
         `for up to one "outage", or brings back an older one from a snapshot, which can give two leaders. Set ` +
         `appendonly to yes, and appendfsync to always.`,
     );

@@ -11,7 +11,8 @@ import type { Bucket, S3Write } from "./bucket.ts";
 import { type ConditionProbe, ifUnchanged, pauseAfter, WRITE_TRIES } from "./probe.ts";
 
 const S3_WARNINGS = {
-  busy: "All sockets of the witness's S3 client are in use. A long queue of requests can end a lease or a job. Pass " +
+  busy:
+    "All sockets of the witness's S3 client are in use, and a long queue of requests can end a lease or a job. Pass " +
     "s3() a URL, or a client of its own.",
   expires: "A lifecycle rule of the bucket will delete the witness's record, which can give two leaders, and make a " +
     "job run again. Use a prefix that no rule covers.",

@@ -111,7 +111,7 @@ export class AdmissionGate {
     if (waiting === undefined) return;
     if (outcome === "unsupported" && !this.#hasWarned) {
       this.#hasWarned = true;
-      this.#link.warn(UNSUPPORTED);
+      this.#link.log("warn", "configuration", UNSUPPORTED);
     }
     if (outcome === "present" || outcome === "unsupported") return this.#open(sender);
     if (outcome !== "missing") return;

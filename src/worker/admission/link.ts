@@ -7,6 +7,7 @@
 import type { MemberState } from "../../core/step.ts";
 import type { NonceCall } from "../../ipc/protocol.ts";
 import type { AdmissionMessage } from "../../wire/admission.ts";
+import type { Log } from "../../base/log/events.ts";
 
 /** The member, its socket and its store. */
 export interface AdmissionLink {
@@ -16,5 +17,5 @@ export interface AdmissionLink {
   send(to: string, message: Omit<AdmissionMessage, "kind" | "address">): void;
   /** The result comes back as a command. */
   call(call: NonceCall): void;
-  warn(text: string): void;
+  readonly log: Log;
 }

@@ -11,6 +11,7 @@ import { drawNonceText } from "../../core/step.ts";
 import type { NonceResult } from "../../ipc/protocol.ts";
 import type { AdmissionMessage } from "../../wire/admission.ts";
 import type { AdmissionLink } from "./link.ts";
+import { TroubleLog } from "../../base/log/trouble.ts";
 
 /** Timeouts for which a stored nonce serves all who ask. Later newcomers push it out of the store. */
 const NONCE_SERVES = 10;
@@ -21,6 +22,7 @@ const WRITE_TIMEOUTS = 4;
 
 /** One member's proofs. Times are monotonic ms. */
 export class Prover {
+  readonly #trouble: TroubleLog;
   readonly #link: AdmissionLink;
   #boot: Boot;
   #formerBoots: readonly Boot[] = [];
@@ -36,6 +38,7 @@ export class Prover {
 
   constructor(link: AdmissionLink) {
     this.#link = link;
+    this.#trouble = new TroubleLog(link.log, "admission");
     this.#boot = link.member.context.config.boot;
   }
 
@@ -68,8 +71,10 @@ export class Prover {
       this.#wasRefusedBefore = this.#refused === this.#nonce;
       this.#nonce = nonce;
       this.#servesUntil = now + NONCE_SERVES * timeout;
-    } else if (this.#failures === FAILED_NONCES) {
-      this.#link.warn(`This member cannot join its peers before it has written a nonce to the witness: ${error}`);
+      this.#trouble.recover(now, "This member has written its nonce, and can join its peers");
+    } else if (this.#failures >= FAILED_NONCES) {
+      const text = `This member cannot join its peers before it has written a nonce to the witness: ${error}`;
+      this.#trouble.fail(now, { text, fields: { reason: error } });
     }
     for (const address of this.#askers.keys()) this.#tell(address, isStored ? "stored" : "unstored", nonce);
     this.#askers.clear();

@@ -1,55 +1,55 @@
 /**
- * Warns that a cluster cannot elect a leader, and why. The warning is repeated if the problem
- * persists, or if discovery turns out to list too few voters.
+ * Logs that a cluster cannot elect a leader, why, and when it has one.
  *
  * @module
  */
 
-import { WarningLimit } from "../../base/rate_limit.ts";
+import type { Log } from "../../base/log/events.ts";
+import { LASTING, TroubleLog } from "../../base/log/trouble.ts";
 import { listsTooFew, type QuorumReport, reasonOf } from "../../ipc/quorum.ts";
 
 /** Timeouts without a quorum before the first warning, since members start at different times. */
 const QUIET_TIMEOUTS = 2;
 
-/** Tracks a member's quorum warnings. Times are monotonic ms. */
+/** Watches a member's default election. Times are monotonic ms. */
 export class QuorumWatch {
   readonly #quietTime: number;
-  /** When the current period without a quorum began. */
-  #since: number | undefined;
-  readonly #warnings = new WarningLimit();
-  /** Whether the last warning blamed discovery. */
-  #saidTooFew = false;
-  /** The reason for a wait that it gave. */
-  #saidWait: string | undefined;
+  readonly #trouble: TroubleLog;
+  /** Since when there is no quorum, or the record keeps the members waiting. */
+  #blockedSince: number | undefined;
+  #vacantSince: number | undefined;
+  #topic = "";
 
   /** `timeout` is the member's timeout, in ms. */
-  constructor(timeout: number) {
+  constructor(timeout: number, log: Log) {
     this.#quietTime = QUIET_TIMEOUTS * timeout;
+    this.#trouble = new TroubleLog(log, "election");
   }
 
-  /** Checks the report and returns a warning if one is due. `wall` is in ms since 1970. Call it on every tick. */
-  look(report: QuorumReport, now: number, wall: number): string | undefined {
-    if (report.isQuorum && report.wait === undefined) {
-      this.#since = undefined;
-      this.#warnings.reset();
-      return undefined;
-    }
-    this.#since ??= now;
-    if (now - this.#since < this.#quietTime) return undefined;
+  /** Logs what is due. `wall` is in ms since 1970. Call it on every tick. */
+  look(report: QuorumReport, hasLeader: boolean, now: number, wall: number): void {
+    const { isQuorum, wait, reachable, needed } = report;
+    const isBlocked = !isQuorum || wait !== undefined;
+    this.#blockedSince = isBlocked ? this.#blockedSince ?? now : undefined;
+    // Voters that are out of reach have a leader among them.
+    this.#vacantSince = hasLeader || wait?.reason === "unreachable" ? undefined : this.#vacantSince ?? now;
+    if (hasLeader && !isBlocked) return this.#trouble.recover(now, "This member has a quorum and knows the leader");
+    const [blockedSince, vacantSince] = [this.#blockedSince ?? now, this.#vacantSince ?? now];
+    const isError = now - vacantSince >= Math.max(LASTING, 2 * this.#quietTime);
     // The warning that the witness cannot be used says the same.
-    if (report.wait?.reason === "unread" && report.witness?.error) return undefined;
-    // Discovery may drop the members long after they fell silent.
-    const isNews = (listsTooFew(report) && !this.#saidTooFew) ||
-      (report.wait !== undefined && topicOf(report) !== this.#saidWait);
-    if (isNews) this.#warnings.reset();
-    if (!this.#warnings.allows(now)) return undefined;
-    this.#saidTooFew = listsTooFew(report);
-    this.#saidWait = topicOf(report);
-    return reasonOf(report, wall);
+    const isSaid = wait?.reason === "unread" && Boolean(report.witness?.error);
+    if (!isError && (isSaid || now - blockedSince < this.#quietTime)) return;
+    // The election that ends a long wait is no new trouble.
+    const topic = this.#topic = isBlocked ? topicOf(report) : this.#topic;
+    const fields = { reachable, needed, ...wait && { waitsFor: wait.reason } };
+    const since = Math.min(blockedSince, vacantSince);
+    this.#trouble.fail(now, { text: reasonOf(report, wall), fields, since, topic, isError });
   }
 }
 
-/** A refusal may come after the warning about silent voters, and explains them. */
-function topicOf({ wait }: QuorumReport): string | undefined {
-  return wait?.reason === "notice" && wait.cause === "copy" ? wait.cause : wait?.reason;
+/** Discovery may drop voters long after they fell silent. A refusal may come as late, and explains their silence. */
+function topicOf(report: QuorumReport): string {
+  const { wait } = report;
+  if (wait === undefined) return listsTooFew(report) ? "too few" : "";
+  return wait.reason === "notice" && wait.cause === "copy" ? wait.cause : wait.reason;
 }

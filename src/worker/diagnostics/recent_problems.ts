@@ -6,14 +6,13 @@
 
 import { type Bucket, fullBucket, takeToken } from "../../core/util/bucket.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { WarningLimit } from "../../base/rate_limit.ts";
 
-/** Quiet time after which a recurring problem counts as a new one, in ms. */
+/** Quiet time after which a problem is over, in ms. */
 const OVER = 60_000;
 
 interface Problem {
   seenAt: number;
-  readonly warnings: WarningLimit;
+  readonly onOver: (() => void) | undefined;
 }
 
 /** The problems that have been warned of. Times are monotonic ms. */
@@ -29,25 +28,31 @@ export class RecentProblems {
    * Records an occurrence of a problem.
    *
    * @param key Identifies the problem and the peer involved.
-   * @returns Whether to warn now: the problem is new or its warning is due again, and the limit on all warnings allows it.
+   * @param onOver Called once a problem that was news has stopped occurring.
+   * @returns Whether to warn now: the problem is new, and the limit on all warnings allows it.
    */
-  isNews(key: string, now: number): boolean {
+  isNews(key: string, now: number, onOver?: () => void): boolean {
     const known = this.#problems.get(key);
-    if (known !== undefined) {
-      if (now - known.seenAt < OVER && !known.warnings.allows(now)) {
-        known.seenAt = now;
-        return false;
-      }
-      // It now counts as new, so a warning that the bucket refuses is given at a later occurrence.
-      this.#problems.delete(key);
+    if (known !== undefined && now - known.seenAt < OVER) {
+      known.seenAt = now;
+      return false;
     }
+    // A warning that the bucket refuses is given at a later occurrence.
     if (!takeToken(this.#bucket, LIMITS.warnings, now)) return false;
-    const warnings = new WarningLimit();
-    this.#problems.set(key, { seenAt: now, warnings });
+    this.#problems.set(key, { seenAt: now, onOver });
     for (const oldest of this.#problems.keys()) {
       if (this.#problems.size <= LIMITS.recentProblems) break;
       this.#problems.delete(oldest);
     }
-    return warnings.allows(now);
+    return true;
+  }
+
+  /** Ends the problems that are over. */
+  expire(now: number): void {
+    for (const [key, { seenAt, onOver }] of this.#problems) {
+      if (now - seenAt < OVER) continue;
+      this.#problems.delete(key);
+      onOver?.();
+    }
   }
 }

@@ -17,10 +17,12 @@ import { mismatchText, noticeText, type OwnSettings, refusalText } from "./misma
 import { QuorumWatch } from "./quorum_watch.ts";
 import { RecentProblems } from "./recent_problems.ts";
 import { QuorumReporter } from "./quorum_reporter.ts";
+import { TroubleLog } from "../../base/log/trouble.ts";
+import type { Line, Log } from "../../base/log/events.ts";
 
-/** A warning or a report on the quorum. */
+/** A log line or a report on the quorum. */
 export type WarningReport =
-  | { readonly type: "warning"; readonly text: string; readonly reason?: string }
+  | { readonly type: "log"; readonly line: Line }
   | { readonly type: "quorum"; readonly quorum: QuorumReport };
 
 /** Emits a member's warnings, and limits their repetition. Times are monotonic ms. */
@@ -30,45 +32,49 @@ export class Warnings {
   readonly #quorum: QuorumWatch;
   readonly #ignored: IgnoredVoters;
   readonly #reporter: QuorumReporter;
-  /** `reason` is the witness's error, if other warnings may quote it too. */
-  readonly #say: (text: string, reason?: string) => void;
-  /** Counts the witness's outages, so that each gets its warning. */
-  #absences = 0;
-  #wasAway = false;
+  readonly #log: Log;
+  readonly #witness: TroubleLog;
 
   constructor(own: OwnSettings & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
     this.#own = own;
-    this.#quorum = new QuorumWatch(own.timeout);
+    this.#log = (...line) => report({ type: "log", line });
+    this.#quorum = new QuorumWatch(own.timeout, this.#log);
     this.#ignored = new IgnoredVoters(own.timeout);
     this.#reporter = new QuorumReporter(this.#ignored, (quorum) => report({ type: "quorum", quorum }));
     this.#problems = new RecentProblems(now);
-    this.#say = (text, reason) =>
-      report(reason === undefined ? { type: "warning", text } : { type: "warning", text, reason });
+    this.#witness = new TroubleLog(this.#log, "witness");
   }
 
   /** Records a dropped datagram. `context` is called only if a warning is emitted. */
   dropped(reason: DropReason, source: string | undefined, context: () => DropContext, now: number): void {
     const otherKey = reason === "bad-seal" && this.#own.keyring?.sharesKey ? OTHER_KEY : undefined;
     this.#ignored.dropped(reason, source, now, otherKey);
-    if (!hasHint(reason) || !this.#problems.isNews(`${reason} ${source ?? ""}`, now)) return;
+    if (!hasHint(reason) || !this.#isNewDrop("from", reason, source, now)) return;
     const hint = otherKey === undefined
       ? hintOf(reason, context())
       : `the process at ${source} sends them, and ${otherKey}`;
-    this.#say(`Ignoring incoming datagrams (${reason}): ${hint}`);
+    this.#log("warn", "datagrams-failed", `Ignoring incoming datagrams (${reason}): ${hint}`, { reason, source });
   }
 
   /** Warns of a mismatch between two members. */
   mismatch(mismatch: Mismatch, now: number): void {
     if (!this.#problems.isNews(`${mismatch.what} ${mismatch.member.source}`, now)) return;
-    this.#say(mismatchText(mismatch, this.#own));
+    this.#log("warn", "configuration", mismatchText(mismatch, this.#own), { source: mismatch.member.source });
   }
 
   /** Warns that another process reports ignoring this member. */
   refused(notice: Notice, source: string, now: number): void {
     this.#ignored.refused(refusalText(notice, this.#own), source, now);
-    if (this.#problems.isNews(`refused ${notice.reason} ${source}`, now)) {
-      this.#say(noticeText(notice, source, this.#own));
+    if (this.#isNewDrop("to", notice.reason, source, now)) {
+      this.#log("warn", "datagrams-failed", noticeText(notice, source, this.#own), { reason: notice.reason, source });
     }
+  }
+
+  #isNewDrop(way: "from" | "to", reason: DropReason, source: string | undefined, now: number): boolean {
+    return this.#problems.isNews(`${way} ${reason} ${source}`, now, () => {
+      const text = `Datagrams ${way} ${source ?? "peers"} are no longer being dropped (${reason})`;
+      this.#log("info", "datagrams-recovered", text, { reason, source });
+    });
   }
 
   /** Sets the peer entries that are currently unresolved. */
@@ -79,35 +85,37 @@ export class Warnings {
   /** Checks whether enough voters respond. Call it on every tick. `error` says why the witness fails, if it does. */
   quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): void {
     const quorum = this.#reporter.look(quorumStatus, now, wall, error);
-    const text = this.#quorum.look(quorum, now, wall);
-    if (text !== undefined) this.#say(text, error);
+    this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
-    if (isAway && !this.#wasAway) this.#absences += 1;
-    this.#wasAway = isAway;
-    // A block must not hide a store that fails at the same time.
-    const problem = `witness ${this.#absences} ${isSilent} ${error === BLOCKED_REASON}`;
-    if (!isAway || !this.#problems.isNews(problem, now)) return;
-    this.#say(isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!), error);
+    if (isAway) {
+      const text = isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!);
+      // A block must not hide a store that fails at the same time.
+      const topic = `${isSilent} ${error === BLOCKED_REASON}`;
+      this.#witness.fail(now, { text, topic, fields: { reason: error ?? "it does not answer" } });
+    } else if (error === undefined) this.#witness.recover(now, "This member can use the witness again");
+    this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall);
   }
 
   /** Warns that the witness has lost the record. */
   lostRecord(): void {
-    this.#say(LOST_RECORD_TEXT);
+    this.#log("warn", "record-lost", LOST_RECORD_TEXT);
   }
 
   /** Warns that this voter has closed, and the witness has not confirmed that. */
-  unrecordedEnd(error: string | undefined): void {
-    this.#say(
-      `The witness may not know of this voter's end: ${
-        error ?? "it has not answered in time"
-      }. If most voters end like ` +
-        'this, their successors wait for one "outage". Keep the witness open until close() has resolved',
-    );
+  unrecordedEnd(reason = "it has not answered in time"): void {
+    const text =
+      `The witness may not know of this voter's end: ${reason}. Successors may wait for one "outage", unless ` +
+      "the store is reachable until close() has resolved";
+    this.#log("warn", "end-unrecorded", text, { reason });
   }
 
   /** Warns that peers reported this member as dead or departed. */
   refuted(left: boolean, now: number): void {
     if (!this.#problems.isNews("refuted", now)) return;
-    this.#say(`Peers reported that this member ${left ? "has left" : "is dead"}; it has refuted the report`);
+    this.#log(
+      "warn",
+      "refuted",
+      `Peers reported that this member ${left ? "has left" : "is dead"}; it has refuted the report`,
+    );
   }
 }

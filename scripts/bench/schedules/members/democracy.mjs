@@ -16,14 +16,15 @@ export async function join({ module, database, url, source, folder, isPooled, na
       return answer;
     };
   }
-  const warn = (...parts) => tally.warnings.push(parts.join(" "));
+  const warn = (message) => tally.warnings.push(message);
   // Only the log has the events of a job's election.
-  const info = (message, detail) => {
-    if (message.includes(": elected: ")) tally.led++;
-    if (message.includes(": resigned: ")) tally.led--;
-    if (message.includes("resigned: ") && detail.reason !== "outweighed") warn(message);
+  const debug = (message, { event, reason }) => {
+    if (event === "elected") tally.led++;
+    if (event === "resigned") tally.led--;
+    if (event === "resigned" && reason !== "outweighed") warn(message);
   };
-  const logger = { debug() {}, info, warn, error: warn };
+  const info = (message, { event }) => event === "resigned" && warn(message);
+  const logger = { debug, info, warn, error: warn };
   const democracy = new Democracy({ cluster: "bench", source, witness, patient: false, logger });
   for (const name of names) {
     schedule(democracy, name, pattern, ({ at, token }) => {

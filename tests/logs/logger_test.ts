@@ -1,7 +1,8 @@
 import { configure, type LoggerConfig, type LogRecord, reset } from "@logtape/logtape";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { defaultLogger, isLogger, journalOf, type Logger } from "../../src/base/logger.ts";
+import { logTo } from "../../src/base/log/journal.ts";
+import { isLogger, type Logger } from "../../src/base/logger.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
 import { fileURLToPath } from "node:url";
@@ -21,9 +22,7 @@ async function withConsole(run: () => Promise<void> | void): Promise<string[]> {
   return printed;
 }
 
-/**
- * Mimics `@std/log`: it prints only the level and message, leaves the rest to custom formatters, and depends on `this`.
- */
+/** Prints only the level and the message, and depends on `this`. */
 class StdLogger implements Logger {
   readonly #printed: string[] = [];
 
@@ -60,8 +59,8 @@ const WANTED: LoggerConfig<"memory", string>[] = [
 const UNWANTED = WANTED.slice(1);
 
 Deno.test("the default logger writes to LogTape's category, whatever is in the message", async () => {
-  const logger = defaultLogger();
-  logger.info("nobody listens yet");
+  const log = logTo(undefined);
+  log("info", "joined", "nobody listens yet");
   const records: LogRecord[] = [];
   await configure({
     sinks: { memory: (record) => records.push(record) },
@@ -69,17 +68,17 @@ Deno.test("the default logger writes to LogTape's category, whatever is in the m
   });
   try {
     const error = new Error("why");
-    logger.debug("plain");
-    logger.info("braces {name} {{ }");
-    logger.warn("with {braces} and", error, 5);
-    logger.error("failed", error);
+    log("debug", "leader", "plain");
+    log("info", "leader", "braces {name} {{ }");
+    log("warn", "work-failed", "with {braces}", { err: error });
+    log("error", "member-failed", "failed", { err: error });
     assertEquals(
       records.map(({ level, category, message }) => [level, category, message.filter((part) => part !== "")]),
       [
         ["debug", ["democracy"], ["plain"]],
         ["info", ["democracy"], ["braces {name} {{ }"]],
-        ["warning", ["democracy"], ["with {braces} and ", error, " ", 5]],
-        ["error", ["democracy"], ["failed ", error]],
+        ["warning", ["democracy"], ["with {braces}: ", error]],
+        ["error", ["democracy"], ["failed: ", error]],
       ],
     );
   } finally {
@@ -89,34 +88,37 @@ Deno.test("the default logger writes to LogTape's category, whatever is in the m
 
 Deno.test("the console is a valid logger, and an object that lacks a level is not", () => {
   assertEquals(isLogger(console), true);
-  assertEquals(isLogger(defaultLogger()), true);
   for (const value of [null, undefined, "console", {}, { debug() {}, info() {}, warn() {} }]) {
     assertEquals(isLogger(value), false);
   }
 });
 
-Deno.test("without a configured LogTape warnings and errors go to the console, a line each, and nothing else does", async () => {
-  const logger = defaultLogger();
+Deno.test("without a configured LogTape trouble and its end go to the console, a line each, and nothing else does", async () => {
+  const log = logTo(undefined);
   const cause = new RangeError("the cable is 5 % too short");
   const printed = await withConsole(() => {
-    logger.debug("plain");
-    logger.info("added", { id: "m1" });
-    logger.warn("100 %d {braces}", new Error("why", { cause }));
-    logger.error("failed", { id: "m1", tokens: [1n] }, "and so on");
+    log("debug", "leader", "plain");
+    log("info", "added", "added", { id: "m1" });
+    log("warn", "work-failed", "100 %d {braces}", { err: new Error("why", { cause }) });
+    log("error", "member-failed", "failed", { err: { id: "m1", tokens: [1n] } });
+    log("info", "witness-recovered", "it is back");
+    log("info", "close-waiting", "it waits");
   });
   assertEquals(printed, [
     "warn: democracy: 100 %d {braces}: Error: why, caused by RangeError: the cable is 5 % too short",
-    "error: democracy: failed: { id: 'm1', tokens: [ 1n ] }, and so on",
+    "error: democracy: failed: { id: 'm1', tokens: [ 1n ] }",
+    "warn: democracy: it is back",
+    "warn: democracy: it waits",
   ]);
 });
 
 Deno.test("nothing goes to the console if LogTape is configured", async () => {
-  const logger = defaultLogger();
+  const log = logTo(undefined);
   for (const loggers of [WANTED, UNWANTED]) {
     const printed = await withConsole(async () => {
       await configure({ sinks: { memory: () => {} }, loggers });
       try {
-        for (const level of LEVELS) logger[level]("told", new Error("why"));
+        for (const level of LEVELS) log(level, "witness-recovered", "told", { err: new Error("why") });
       } finally {
         await reset();
       }
@@ -125,38 +127,26 @@ Deno.test("nothing goes to the console if LogTape is configured", async () => {
   }
 });
 
-Deno.test("a logger that prints messages alone, as those of @std/log do, loses nothing", () => {
-  const logger = new StdLogger();
-  const journal = journalOf(logger);
-  journal.debug("plain");
-  journal.info("added", { id: "m1", weight: 3 });
-  journal.warn("Cannot resolve", new Error("why"));
-  journal.error("The election failed", new Error("one", { cause: new TypeError("two") }));
-  assertEquals(logger.printed, [
-    "DEBUG plain",
-    "INFO added: { id: 'm1', weight: 3 }",
-    "WARN Cannot resolve: Error: why",
-    "ERROR The election failed: Error: one, caused by TypeError: two",
-  ]);
-});
-
-Deno.test("a logger gets the details as well, and the console only these", async () => {
-  const error = new Error("why");
+Deno.test("a custom logger gets the whole message, then the error, then the fields", () => {
+  const err = new Error("one", { cause: new TypeError("two") });
   const got: unknown[][] = [];
   const keep = (...all: unknown[]): void => void got.push(all);
-  journalOf({ debug: keep, info: keep, warn: keep, error: keep }).warn("Cannot", error, 5);
-  assertEquals(got, [["Cannot: Error: why, 5", error, 5]]);
-  const printed = await withConsole(() => journalOf(console).warn("Cannot", error));
-  assertEquals(printed, ["warn: Cannot Error: why"]);
+  const log = logTo({ debug: keep, info: keep, warn: keep, error: keep }, { member: "m1" });
+  log("info", "added", "Added", { id: "m2" });
+  log("warn", "work-failed", "Cannot", { err });
+  const [added, [message, error, fields]] = got;
+  assertEquals(added, ["Added", { event: "added", member: "m1", id: "m2" }]);
+  assertEquals([message, error === err], ["Cannot: Error: one, caused by TypeError: two", true]);
+  assertEquals([fields.event, fields.err.message], ["work-failed", "one: two"]);
 });
 
 Deno.test("the console does not treat a message as a format string", async () => {
   const script = `
-    import { journalOf } from ${JSON.stringify(new URL("../../src/base/logger.ts", import.meta.url).href)};
-    const journal = journalOf(console);
+    import { logTo } from ${JSON.stringify(new URL("../../src/base/log/journal.ts", import.meta.url).href)};
+    const log = logTo(console);
     for (const level of ["warn", "error"]) {
-      journal[level]("[fe80::1%d0]:1 is 100 %, %c%s", new Error("why"));
-      journal[level]("[fe80::1%d0]:1 is 100 %, %%");
+      log(level, "socket-failed", "[fe80::1%d0]:1 is 100 %, %c%s", { err: new Error("why") });
+      log(level, "socket-failed", "[fe80::1%d0]:1 is 100 %, %%");
     }
   `;
   const { stderr } = await runDeno(script);
@@ -245,7 +235,7 @@ for (const version of ["1", "2.3"]) {
   Deno.test(`another configured copy of LogTape, ${version}, gets the records instead of the console`, async () => {
     const { stdout, stderr } = await runDeno(`
       import { configure } from "npm:@logtape/logtape@~${version}";
-      import { defaultLogger } from ${JSON.stringify(new URL("../../src/base/logger.ts", import.meta.url).href)};
+      import { logTo } from ${JSON.stringify(new URL("../../src/base/log/journal.ts", import.meta.url).href)};
       const got: unknown[] = [];
       await configure({
         sinks: { memory: ({ message }) => got.push(message.join("")) },
@@ -254,7 +244,7 @@ for (const version of ["1", "2.3"]) {
           { category: ["logtape", "meta"], sinks: ["memory"], lowestLevel: "error" },
         ],
       });
-      defaultLogger().error("told to one alone");
+      logTo(undefined)("error", "member-failed", "told to one alone");
       console.log(JSON.stringify(got));
     `);
     assertEquals([stdout, stderr], ['["told to one alone"]\n', ""]);

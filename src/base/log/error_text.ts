@@ -1,0 +1,69 @@
+/**
+ * Errors as text, for loggers that do not format them.
+ *
+ * @module
+ */
+
+import { inspect } from "node:util";
+import { codeOf, messagesIn } from "../error_code.ts";
+import { escapeUnprintable } from "../printable.ts";
+
+/** Formats the message and its details as one line. */
+export function inWords(message: string, details: readonly unknown[]): string {
+  return escapeUnprintable(details.length === 0 ? message : `${message}: ${details.map(wordsOf).join(", ")}`);
+}
+
+/** Maximum depth of a logged cause chain. */
+const MOST_CAUSES = 4;
+
+function wordsOf(detail: unknown): string {
+  if (typeof detail === "string") return detail;
+  if (!(detail instanceof Error)) return inspect(detail, { depth: 4, breakLength: Infinity, compact: true });
+  const words: string[] = [];
+  for (let error: unknown = detail; words.length < MOST_CAUSES && error instanceof Error; error = error.cause) {
+    // A wrapping error often quotes its cause.
+    if (!error.message || !words.some((said) => said.includes(error.message))) words.push(titleOf(error));
+  }
+  return words.join(", caused by ");
+}
+
+/** Formats a message, an error, its causes and their stacks. */
+export function withStack(message: string, failure: unknown): string {
+  return `${message}: ${stackOf(failure)}`;
+}
+
+/** Later lines are indented, so that none can pass for a message. */
+function stackOf(failure: unknown): string {
+  const chain: unknown[] = [failure];
+  for (let error = failure; chain.length < MOST_CAUSES && error instanceof Error; error = error.cause) {
+    if (error.cause === undefined || chain.includes(error.cause)) break;
+    chain.push(error.cause);
+  }
+  return chain.flatMap((error, index) => {
+    const lead = index === 0 ? "" : "  caused by ";
+    return error instanceof Error ? [lead + titleOf(error), ...framesOf(error)] : [lead + wordsOf(error)];
+  }).map(escapeUnprintable).join("\n");
+}
+
+/** A failure to reach a name with several addresses has no message of its own. */
+function titleOf(error: Error): string {
+  return error.message ? String(error) : [error.name, ...messagesIn(error)].join(": ");
+}
+
+function framesOf({ stack, message }: Error): string[] {
+  // A message may quote another stack, such as that of a child process.
+  const lines = String(stack).replace(String(message).includes("\n") ? message : "", "").split("\n");
+  return lines.filter((line) => /^ +at /u.test(line));
+}
+
+/** Returns an error as data. JSON would drop its message, and fail on the cycles that an HTTP client leaves in it. */
+export function plainError(error: unknown, hasStack: boolean): object {
+  if (!(error instanceof Error)) return { type: typeof error, message: wordsOf(error) };
+  const code = codeOf(error);
+  return {
+    type: error.name,
+    message: messagesIn(error).join(": "),
+    ...code !== undefined && { code },
+    ...hasStack && { stack: stackOf(error) },
+  };
+}

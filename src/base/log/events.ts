@@ -1,0 +1,77 @@
+/**
+ * The lines of the log. Users filter and alert by event, so a name never changes.
+ *
+ * @module
+ */
+
+/** The methods of a logger. */
+export type Level = "debug" | "info" | "warn" | "error";
+
+/** What can fail for a while, and then recover. */
+export type Subject =
+  | "admission"
+  | "commands"
+  | "datagrams"
+  | "discovery"
+  | "election"
+  | "job-record"
+  | "job-store"
+  | "listing"
+  | "mint"
+  | "secrets"
+  | "socket"
+  | "state-file"
+  | "witness";
+
+/** `docs/logging.md` explains each. */
+export type LogEvent =
+  | `${Subject}-${"failed" | "recovered"}`
+  | "joined"
+  | "added"
+  | "updated"
+  | "removed"
+  | "refuted"
+  | "leader"
+  | "elected"
+  | "resigned"
+  | "member-failed"
+  | "close-waiting"
+  | "close-finished"
+  | "configuration"
+  | "discovery"
+  | "secrets-loaded"
+  | "store-refused"
+  | "record-lost"
+  | "end-unrecorded"
+  | "fence-refused"
+  | "work-failed"
+  | "work-stuck"
+  | "run-succeeded"
+  | "run-failed"
+  | "run-lost"
+  | "run-aborted"
+  | "run-repeated"
+  | "run-overrun"
+  | "run-unrecorded"
+  | "firing-skipped"
+  | "firing-given-up"
+  | "job-waiting";
+
+/** The facts of a line. `err` is whatever was thrown, and `duration` is in ms. */
+export type Fields = Readonly<Record<string, unknown>>;
+
+/** A line. Its text stands alone, and leaves `err` to the logger. */
+export type Line = [level: Level, event: LogEvent, text: string, fields?: Fields];
+
+/** Writes a line. It never throws. */
+export type Log = (...line: Line) => void;
+
+/** Whether a line is printed where nobody has asked for a log: trouble, its end, and what looks like a hang. */
+export function isPrintedByDefault(level: Level, event: string): boolean {
+  return level === "warn" || level === "error" || event.endsWith("-recovered") || event.startsWith("close-");
+}
+
+/** Formats a duration in ms. */
+export function secondsOf(ms: number): string {
+  return ms < 1000 ? `${Math.max(0, Math.round(ms))} ms` : `${Math.round(ms / 1000)} s`;
+}

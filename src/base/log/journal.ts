@@ -1,0 +1,112 @@
+/**
+ * Gives each kind of logger its lines in the form that it expects.
+ *
+ * @module
+ */
+
+import { getLogger, inspectLogger, type Logger as LogTapeLogger } from "@logtape/logtape";
+import type { Logger } from "../logger.ts";
+import { escapeUnprintable } from "../printable.ts";
+import { inWords, plainError, withStack } from "./error_text.ts";
+import { type Fields, isPrintedByDefault, type Level, type Log, type LogEvent } from "./events.ts";
+
+type Writer = (level: Level, text: string, fields: Fields & { readonly event: LogEvent }) => void;
+
+const CATEGORY = ["democracy"];
+
+/** Returns the log of a member. Each line gets the `common` fields. */
+export function logTo(logger: Logger | undefined, common?: Fields): Log {
+  const write = writerFor(logger);
+  return (level, event, text, fields) => {
+    try {
+      write(level, escapeUnprintable(text), { event, ...common, ...fields });
+    } catch {
+      // A logger that fails must not stop an election or a job, and nothing is left to report it to.
+    }
+  };
+}
+
+function writerFor(logger: Logger | undefined): Writer {
+  if (logger === undefined) return toDefault();
+  if (Symbol.for("pino.serializers") in logger) return toPino(logger);
+  if ("transports" in logger && "exceptions" in logger) return toWinston(logger);
+  if ("category" in logger && "getChild" in logger) return toLogTape(logger);
+  if (logger === console || ("table" in logger && "groupEnd" in logger)) return toConsole(logger);
+  const isStd = "levelName" in logger && "handlers" in logger;
+  return (level, text, fields) => {
+    const hasStack = showsStack(fields);
+    // Released loggers find the error after the message. The JSON of @std/log has fields only if they stand alone.
+    const error = "err" in fields && !hasStack && !isStd ? [fields.err] : [];
+    logger[level](withError(text, fields), ...error, plainFields(fields, !hasStack));
+  };
+}
+
+function toPino(logger: Logger): Writer {
+  return (level, text, fields) => Reflect.apply(logger[level], logger, [fields, inOneLine(text, fields)]);
+}
+
+/** winston drops the fields after a message that has a `%s`, so they go in one object. */
+function toWinston(logger: Logger): Writer {
+  return (level, text, fields) =>
+    Reflect.apply(logger[level], logger, [{ message: inOneLine(text, fields), ...plainFields(fields, true) }]);
+}
+
+/** LogTape reads braces as placeholders. */
+function toLogTape(logger: Logger): Writer {
+  return (level, text, fields) => {
+    const template = text.includes("{") || "err" in fields ? text.replaceAll(/[{}]/gu, "$&$&") : text;
+    logger[level]("err" in fields ? `${template}: {err}` : template, fields);
+  };
+}
+
+/** A console reads the first of several arguments as a format, so `fe80::1%d0` would print an error as a number. */
+function toConsole(logger: Logger): Writer {
+  return (level, text, fields) =>
+    "err" in fields ? logger[level](text.replaceAll("%", "%%"), fields.err) : logger[level](text);
+}
+
+/** Writes to LogTape, or to stderr while LogTape is unconfigured. */
+function toDefault(): Writer {
+  const target = getLogger(CATEGORY);
+  const write = toLogTape(target);
+  return (level, text, fields) => {
+    const isPrinted = isPrintedByDefault(level, fields.event);
+    // A hand-over logs hundreds of events, and isUnconfigured() is slow.
+    if (!isPrinted && !mayHaveSink(target, level === "debug" ? level : "info")) return;
+    if (!isUnconfigured()) write(level, text, fields);
+    else if (isPrinted) console[level === "error" ? level : "warn"](`democracy: ${withError(text, fields)}`);
+  };
+}
+
+/** Whether the application has not configured LogTape. */
+export function isUnconfigured(): boolean {
+  if (inspectLogger(CATEGORY).source !== "unconfigured") return false;
+  return ![CATEGORY, ["logtape", "meta"]].some((category) => mayHaveSink(getLogger(category), "fatal"));
+}
+
+/**
+ * Detects configuration by another copy of LogTape, since all copies share their loggers. Versions before 2.4 do not
+ * mark loggers as configured, but they always give the meta logger a sink. Versions before 2.0 do not expose sinks at
+ * all.
+ */
+function mayHaveSink(logger: Partial<LogTapeLogger>, level: "debug" | "info" | "fatal"): boolean {
+  return logger.isEnabledFor?.(level) ?? true;
+}
+
+/** The stack of a failed run is the application's own, and so worth its lines. */
+function showsStack(fields: Fields): boolean {
+  return fields.event === "run-failed" && "err" in fields;
+}
+
+/** For a logger that may print nothing but the message. */
+function withError(text: string, fields: Fields): string {
+  return showsStack(fields) ? withStack(text, fields.err) : inOneLine(text, fields);
+}
+
+function inOneLine(text: string, fields: Fields): string {
+  return "err" in fields ? inWords(text, [fields.err]) : text;
+}
+
+function plainFields(fields: Fields, hasStack: boolean): Fields {
+  return "err" in fields ? { ...fields, err: plainError(fields.err, hasStack) } : fields;
+}

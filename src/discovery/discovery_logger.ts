@@ -1,0 +1,26 @@
+/**
+ * The logger that a member gives to its discovery.
+ *
+ * @module
+ */
+
+import { inWords } from "../base/log/error_text.ts";
+import type { Level, Log } from "../base/log/events.ts";
+import type { Logger } from "../base/logger.ts";
+
+/** The last detail of the line that ends a failure. The `Logger` of a discovery has no other place for an event. */
+export const RECOVERED = { event: "discovery-recovered" } as const;
+/** The last detail of a warning that no such line will follow. */
+export const MISCONFIGURED = { event: "configuration" } as const;
+
+/** Returns a logger whose calls become lines of `log`. */
+export function discoveryLogger(log: Log): Logger {
+  const method = (level: Level) => (message: string, ...details: unknown[]): void => {
+    const mark = [RECOVERED, MISCONFIGURED].find(({ event }) => event === Object(details.at(-1)).event);
+    if (mark !== undefined) details.pop();
+    const event = mark?.event ?? (level === "warn" || level === "error" ? "discovery-failed" : "discovery");
+    const err = details.find((detail) => detail instanceof Error);
+    log(level, event, inWords(message, details.filter((detail) => detail !== err)), err && { err });
+  };
+  return { debug: method("debug"), info: method("info"), warn: method("warn"), error: method("error") };
+}

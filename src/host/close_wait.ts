@@ -1,0 +1,49 @@
+/**
+ * Says what a close waits for, which would otherwise look like a hang.
+ *
+ * @module
+ */
+
+import { describe } from "../base/errors.ts";
+import { secondsOf } from "../base/log/events.ts";
+import { endsWithin } from "../base/waits.ts";
+import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
+
+/** A shorter wait needs no explanation, in ms. A second Ctrl-C counts by then. */
+const UNEXPLAINED_WAIT = 1500;
+const NAMED_WAITS = 5;
+
+/** Logs once for all `handles` if their work is slow to end, and again when it has `ended`. */
+export async function logCloseWait(
+  ended: Promise<void>,
+  handles: readonly ElectionHandle[],
+  { clock, log }: HandleOwner,
+  takesCtrlC: boolean,
+): Promise<void> {
+  const since = clock.now();
+  if (await endsWithin(ended, UNEXPLAINED_WAIT, clock)) return;
+  const busy = handles.filter(({ isBusy }) => isBusy);
+  if (busy.length === 0) return;
+  const named = busy.slice(0, NAMED_WAITS);
+  const what = named.map(workOf).join(", ") +
+    (busy.length > NAMED_WAITS ? ` and ${busy.length - NAMED_WAITS} more` : "");
+  const patience = Math.max(...busy.map(({ patience }) => patience));
+  const remedy = takesCtrlC
+    ? 'A second Ctrl-C ends the wait, and "patience" sets its length'
+    : '"patience" sets that time';
+  const fields = { jobs: named.flatMap(({ job }) => job ?? []), count: busy.length, patience };
+  log(
+    "info",
+    "close-waiting",
+    `This member is closing, and waits up to ${secondsOf(patience)} for ${what}. ${remedy}`,
+    fields,
+  );
+  await ended;
+  const duration = Math.round(clock.now() - since);
+  log("info", "close-finished", `This member closes, after a wait of ${secondsOf(duration)}`, { duration });
+}
+
+function workOf({ job, election }: ElectionHandle): string {
+  if (job !== undefined) return `the job ${describe(job)}`;
+  return election === undefined ? "the leader's work" : `the work of ${describe(election)}`;
+}

@@ -1,0 +1,41 @@
+/**
+ * The log line for a run's outcome.
+ *
+ * @module
+ */
+
+import { type Fields, secondsOf } from "../../base/log/events.ts";
+import type { RunInfo } from "../records/record.ts";
+import type { Job } from "./job.ts";
+
+/** What the record does not say of an outcome. */
+export interface OutcomeDetails {
+  /** Such as "2 of 3", if the job has retries. */
+  readonly attemptText: string | undefined;
+  /** What a failed run has thrown. */
+  readonly err: unknown;
+  /** Whether the application or an earlier warning reports the trouble. */
+  readonly isReported: boolean;
+}
+
+/** Returns the fields that identify a run. */
+export function runFields({ at, attempt, token }: RunInfo): Fields {
+  return { ...at !== null && { at: new Date(at).toISOString() }, attempt, token };
+}
+
+/** Logs a run that has ended on this member. */
+export function logOutcome(job: Job, run: RunInfo, { attemptText, err, isReported }: OutcomeDetails): void {
+  const fields: Fields = { ...runFields(run), duration: run.duration };
+  const firing = run.at === null ? "" : ` for ${fields.at}`;
+  const level = isReported ? "info" : "warn";
+  if (run.outcome === "succeeded") {
+    job.log("info", "run-succeeded", `has succeeded${firing} in ${secondsOf(run.duration!)}`, fields);
+  } else if (run.outcome === "lost") {
+    job.log(level, "run-lost", `has lost a run${firing}, because ${run.error}`, { ...fields, reason: run.error });
+  } else {
+    job.log(level, "run-failed", `has failed${firing}${attemptText ? ` in attempt ${attemptText}` : ""}`, {
+      ...fields,
+      err,
+    });
+  }
+}
