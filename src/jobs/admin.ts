@@ -5,6 +5,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import type { Clock } from "../base/clock.ts";
 import { closestTo } from "../base/closest.ts";
 import { describe, JobError } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
@@ -16,6 +17,7 @@ import type { Witness } from "../host/witness.ts";
 import { CommandStore, type Control, type ControlChange, versionOf } from "./records/commands.ts";
 import { Checks } from "../base/checks.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
+import { queueWrite } from "./records/contention.ts";
 import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./records/names.ts";
@@ -235,7 +237,7 @@ class Admin {
       await clearHistory(calls, cluster, name, UNENDING);
       await this.#change(calls, name, () => ({}));
       // The name goes last, so that a removal that has failed can be repeated.
-      await dropName(calls, cluster, name, UNENDING);
+      await queueWrite(calls.witness, () => dropName(calls, this.#clock, cluster, name, UNENDING));
       // A member that still declares the job may have recorded it again, and found its name listed.
       if (unlessRemoved(await readRecord(calls, cluster, name, UNENDING))) {
         await addName(calls, cluster, name, UNENDING);
@@ -246,8 +248,9 @@ class Admin {
   async #change(calls: StoreCalls, name: string, change: ControlChange): Promise<void> {
     const news = this.#host && News.of(this.#host);
     const watch = news?.watchOf(calls.witness);
+    const commands = new CommandStore(calls, this.#cluster);
     const version = watch === undefined
-      ? versionOf(await new CommandStore(calls, this.#cluster).change(name, this.#now(), change, UNENDING))
+      ? versionOf(await queueWrite(calls.witness, () => commands.change(name, this.#clock, change, UNENDING)))
       : await watch.change(calls, name, change, UNENDING);
     news?.announce(version);
     // A schedule that was declared meanwhile may have read too early.
@@ -298,8 +301,12 @@ class Admin {
     return new StoreCalls(this.#host ?? NO_MEMBER, store);
   }
 
+  get #clock(): Clock {
+    return (this.#host ?? NO_MEMBER).clock;
+  }
+
   #now(): number {
-    return Math.floor((this.#host ?? NO_MEMBER).clock.wall());
+    return Math.floor(this.#clock.wall());
   }
 }
 

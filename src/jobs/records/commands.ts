@@ -5,10 +5,12 @@
  * @module
  */
 
+import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { textBytes } from "../../core/message/size.ts";
 import { hashOf } from "../../core/util/hash.ts";
 import type { StoreCalls } from "./calls.ts";
+import { updateShared } from "./contention.ts";
 import { isText, isTime, isTrue, isWhole, listOf, optional, parseIfKind, parseStored, shaped } from "./format.ts";
 import { jobKey } from "./record.ts";
 
@@ -65,7 +67,8 @@ export class CommandStore {
 
   /** Reads the latest commands. Writes back those of the `remembered` entries that the store has lost. */
   async read(signal: AbortSignal, remembered?: Commands): Promise<Commands> {
-    return await this.#update((commands) => commands, signal, remembered);
+    const restore = this.#rewriter((commands) => commands, signal, remembered);
+    return parseCommands(await this.#calls.update(this.#key, restore, signal), this.#key);
   }
 
   /** Returns a job's control as of `latest` or later. That takes a read if its entry may have moved. */
@@ -77,9 +80,9 @@ export class CommandStore {
   }
 
   /** Stores what `change` makes of a job's control, unless it returns undefined. Otherwise like `read`. */
-  change(
+  async change(
     name: string,
-    now: number,
+    clock: Clock,
     change: ControlChange,
     signal: AbortSignal,
     remembered?: Commands,
@@ -90,7 +93,7 @@ export class CommandStore {
       const { isPaused, resumedAt, trigger, exempt } = control;
       const entry = {
         name,
-        serial: Math.max(serialOf(before) + 1, Math.floor(now)),
+        serial: Math.max(serialOf(before) + 1, Math.floor(clock.wall())),
         isPaused,
         resumedAt,
         trigger,
@@ -98,22 +101,21 @@ export class CommandStore {
       };
       return await this.#with(before, [entry], signal);
     };
-    return this.#update(withChange, signal, remembered);
+    const rewrite = this.#rewriter(withChange, signal, remembered);
+    return parseCommands(await updateShared(this.#calls, clock, this.#key, rewrite, signal), this.#key);
   }
 
-  /** Writes nothing if no remembered entry is lost, and `change` returns its argument. */
-  async #update(
+  /** Returns a change of the text. It leaves that alone if no remembered entry is lost, and `change` returns its argument. */
+  #rewriter(
     change: (commands: Commands) => Commands | Promise<Commands>,
     signal: AbortSignal,
     remembered: Commands | undefined,
-  ): Promise<Commands> {
-    const key = this.#key;
-    const replace = async (text: string | undefined): Promise<string | undefined> => {
-      const stored = parseCommands(text, key);
+  ): (text: string | undefined) => Promise<string | undefined> {
+    return async (text) => {
+      const stored = parseCommands(text, this.#key);
       const next = await change(remembered === undefined ? stored : await this.#restored(stored, remembered, signal));
       return next === stored ? undefined : formatCommands(next);
     };
-    return parseCommands(await this.#calls.update(key, replace, signal), key);
   }
 
   async #restored(stored: Commands, remembered: Commands, signal: AbortSignal): Promise<Commands> {

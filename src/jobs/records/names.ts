@@ -5,12 +5,14 @@
  * @module
  */
 
+import type { Clock } from "../../base/clock.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { textBytes } from "../../core/message/size.ts";
 import { LIMITED_ROOM } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { StoreCalls } from "./calls.ts";
+import { updateShared } from "./contention.ts";
 import { isText, listOf, parseStored } from "./format.ts";
 import { unlessAborted } from "../../base/waits.ts";
 import { jobKey } from "./record.ts";
@@ -80,9 +82,16 @@ export async function readNames(calls: StoreCalls, cluster: string, signal: Abor
 }
 
 /** Takes a name off every list. */
-export async function dropName(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal): Promise<void> {
+export async function dropName(
+  calls: StoreCalls,
+  clock: Clock,
+  cluster: string,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
   for await (const { key, text } of lists(calls, cluster, signal)) {
-    await calls.updateFrom(key, text, (stored) => {
+    if (!parseNames(text, key).includes(name)) continue;
+    await updateShared(calls, clock, key, (stored) => {
       const names = parseNames(stored, key);
       return names.includes(name) ? formatNames(names.filter((each) => each !== name)) : undefined;
     }, signal);

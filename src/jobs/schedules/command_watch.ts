@@ -18,6 +18,7 @@ import {
   type Entry,
   versionOf,
 } from "../records/commands.ts";
+import { queueWrite } from "../records/contention.ts";
 import type { Job } from "../runs/job.ts";
 import { sleep } from "../../base/waits.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
@@ -170,15 +171,17 @@ export class CommandWatch {
    * Stores a change of a job's control, and returns the new version. This member's schedules know of it by then, unless
    * the store has failed.
    */
-  async change(calls: StoreCalls, name: string, change: ControlChange, signal: AbortSignal): Promise<number> {
-    const { clock } = this.#host;
-    const [before, start] = [this.#latest, { sentAt: clock.now(), notices: this.#notices }];
-    const lastRead = this.#lastRead;
-    const latest = await this.#storeOn(calls).change(name, clock.wall(), change, signal, before);
-    // A read that overlapped the change may be the earlier or the later of the two.
-    if (this.#reading !== undefined || this.#lastRead !== lastRead) await this.reread();
-    else this.#noteRead(latest, start);
-    return versionOf(latest);
+  change(calls: StoreCalls, name: string, change: ControlChange, signal: AbortSignal): Promise<number> {
+    return queueWrite(this, async () => {
+      const { clock } = this.#host;
+      const [before, start] = [this.#latest, { sentAt: clock.now(), notices: this.#notices }];
+      const lastRead = this.#lastRead;
+      const latest = await this.#storeOn(calls).change(name, clock, change, signal, before);
+      // A read that overlapped the change may be the earlier or the later of the two.
+      if (this.#reading !== undefined || this.#lastRead !== lastRead) await this.reread();
+      else this.#noteRead(latest, start);
+      return versionOf(latest);
+    });
   }
 
   /** Notes that the commands may have changed. Resolves once they are read, or that has failed. */
