@@ -30,6 +30,8 @@ export interface CurrentRun {
   isLive(): boolean;
   /** Called when a close or another hand-over begins to wait for it. */
   onHandOver(): void;
+  /** Ends it without a retry, if it has this id. */
+  cancel(id: string): void;
 }
 
 /** The member enters the job's election when it first needs the lead. */

@@ -43,10 +43,8 @@ export class News {
 
   /** Shares a schedule's news until it ends. Returns the watch of its commands. */
   follow(job: Job, poll: number): CommandWatch {
-    const { name, terms: { store } } = job;
-    const host = this.#host;
-    const watch = this.#watches.get(store) ?? new CommandWatch(host, store, (commands) => host.publish({ commands }));
-    this.#watches.set(store, watch);
+    const { name, host } = job;
+    const watch = this.watch(job, poll);
     if (this.#watches.size > USUAL_STORES && !this.#hasWarned) {
       this.#hasWarned = true;
       host.log(
@@ -56,17 +54,30 @@ export class News {
       );
     }
     this.#jobs.set(name, job);
-    watch.add(job, poll);
     job.onStored = () => this.#tell(name, job.store.known!.text!);
     job.onEnd = () => {
       this.#jobs.delete(name);
-      if (!watch.delete(job)) this.#watches.delete(store);
+      this.unwatch(job);
     };
     if (job.signal.aborted) job.onEnd();
     return watch;
   }
 
-  /** Returns the watch of the commands in a store, if this member has a schedule there. */
+  /** Follows the commands to a job until `unwatch`. */
+  watch(job: Job, poll: number): CommandWatch {
+    const [host, { store }] = [this.#host, job.terms];
+    const watch = this.#watches.get(store) ?? new CommandWatch(host, store, (commands) => host.publish({ commands }));
+    this.#watches.set(store, watch);
+    watch.add(job, poll);
+    return watch;
+  }
+
+  unwatch(job: Job): void {
+    const { store } = job.terms;
+    if (!this.#watches.get(store)?.delete(job)) this.#watches.delete(store);
+  }
+
+  /** Returns the watch of the commands in a store, if this member follows a job there. */
   watchOf(store: Witness): CommandWatch | undefined {
     return this.#watches.get(store);
   }
