@@ -14,7 +14,14 @@ import { describeFailure } from "../base/store_calls.ts";
 import { textBytes } from "../core/message/size.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import { CommandStore, type Control, type ControlChange, versionOf } from "./records/commands.ts";
+import {
+  CommandStore,
+  type Control,
+  type ControlChange,
+  type LoggedCommand,
+  runIdOf,
+  versionOf,
+} from "./records/commands.ts";
 import { Checks } from "../base/checks.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
 import { queueWrite } from "./records/contention.ts";
@@ -25,6 +32,7 @@ import { News } from "./schedules/news.ts";
 import {
   formatJob,
   isRunning,
+  isSameRun,
   jobKey,
   type JobRecord,
   parseJob,
@@ -43,8 +51,8 @@ export interface JobAdminOptions {
 
 /**
  * Lists and controls the jobs of a cluster. A command is stored, so it survives restarts. It takes effect within a second
- * through a member, and within 25 s through the store alone. Each method rejects with a `JobError` if the name is unknown,
- * the job cannot do what is asked, or the store fails.
+ * on the members that the commanding member reaches, and otherwise within 25 s. Each method rejects with a `JobError` if
+ * the name is unknown, the job cannot do what is asked, or the store fails.
  */
 export interface JobAdmin {
   /**
@@ -93,6 +101,18 @@ export interface JobAdmin {
   remove(name: string, options?: { readonly force?: boolean }): Promise<void>;
 }
 
+/** What {@linkcode jobAdmin} returns. `cancel` is apart, because programs may implement a `JobAdmin` without it. */
+export interface JobControls extends JobAdmin {
+  /**
+   * Ends the run in progress as a `timeLimit` does, but with an `AbortError` and no retry. It never ends a later run.
+   *
+   * @param name The job's name.
+   * @param run The run that is meant, such as `last` from `list()`. The call rejects if that one has ended.
+   * @returns The run, once the command is stored.
+   */
+  cancel(name: string, run?: { readonly startedAt: number }): Promise<RunInfo>;
+}
+
 /**
  * Returns the controls of a cluster's jobs.
  *
@@ -113,7 +133,7 @@ export interface JobAdmin {
  * console.log(await admin.history("report"));
  * ```
  */
-export function jobAdmin(source: Democracy | JobAdminOptions): JobAdmin {
+export function jobAdmin(source: Democracy | JobAdminOptions): JobControls {
   const admin = new Admin(source);
   return {
     list: () => admin.list(),
@@ -128,8 +148,14 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobAdmin {
         (control, now) =>
           control.isPaused ? { ...control, isPaused: undefined, exempt: undefined, resumedAt: now } : control,
       ),
+    cancel: (name, run) => admin.cancel(name, run),
     remove: (name, options) => admin.remove(name, options?.force === true),
   };
+}
+
+/** Reads the latest commands to a cluster's jobs, whoever gave them. */
+export function recentCommands(source: Democracy | JobAdminOptions): Promise<LoggedCommand[]> {
+  return explained("read the commands", () => new Admin(source).log());
 }
 
 /** The failure of a method of `JobAdmin`. The command line turns its reason into an exit code. */
@@ -190,6 +216,32 @@ class Admin {
     });
   }
 
+  async log(): Promise<LoggedCommand[]> {
+    const all = await Promise.all(this.#stores().map((calls) => new CommandStore(calls, this.#cluster).read(UNENDING)));
+    return all.flatMap(({ log = [] }) => log);
+  }
+
+  cancel(name: string, meant: { readonly startedAt: number } | undefined): Promise<RunInfo> {
+    return explained(`cancel the run of the job ${describe(name)}`, async () => {
+      if (meant !== undefined && !Number.isFinite(meant?.startedAt)) {
+        throw new AdminError("refused", `the run must be an object with "startedAt" in ms, got ${describe(meant)}`);
+      }
+      const { calls, record } = await this.#find(name);
+      if (!isRunning(record)) throw new AdminError("refused", "it is not running");
+      const run = record!.last!;
+      const replaced = (): AdminError => new AdminError("refused", "the job's latest run is another one");
+      if (meant !== undefined && meant.startedAt !== run.startedAt) throw replaced();
+      const cancelled = runIdOf(run);
+      await this.#change(calls, "cancel", name, async (control) => {
+        if (control.cancelled === cancelled) return undefined;
+        // A slow command must not replace the one that cancels a later run.
+        if (!isSameRun(run, (await readRecord(calls, this.#cluster, name, UNENDING))?.last ?? null)) throw replaced();
+        return { ...control, cancelled };
+      });
+      return run;
+    });
+  }
+
   trigger(name: string): Promise<void> {
     let trigger: number | undefined;
     return this.command("trigger", name, async (control, now, calls) => {
@@ -214,7 +266,7 @@ class Admin {
       if (!isSchedule) {
         throw new AdminError("refused", "it has no schedule. To let a job of runOnce run again, remove it");
       }
-      await this.#change(calls, name, (control) => change(control, this.#now(), calls));
+      await this.#change(calls, verb, name, (control) => change(control, this.#now(), calls));
     });
   }
 
@@ -235,7 +287,7 @@ class Admin {
         return record && formatJob(tombstoneOf(record, this.#now()));
       }, UNENDING);
       await clearHistory(calls, cluster, name, UNENDING);
-      await this.#change(calls, name, () => ({}));
+      await this.#change(calls, "remove", name, () => ({}));
       // The name goes last, so that a removal that has failed can be repeated.
       await queueWrite(calls.witness, () => dropName(calls, this.#clock, cluster, name, UNENDING));
       // A member that still declares the job may have recorded it again, and found its name listed.
@@ -245,7 +297,12 @@ class Admin {
     });
   }
 
-  async #change(calls: StoreCalls, name: string, change: ControlChange): Promise<void> {
+  async #change(calls: StoreCalls, verb: string, name: string, next: ControlChange): Promise<void> {
+    const command = { name, verb, at: this.#now() };
+    const change: ControlChange = async (before) => {
+      const control = await next(before);
+      return control && { ...control, command };
+    };
     const news = this.#host && News.of(this.#host);
     const watch = news?.watchOf(calls.witness);
     const commands = new CommandStore(calls, this.#cluster);

@@ -10,7 +10,7 @@ export interface JobContext {
   readonly token: number;
   /**
    * Aborts when the lease is lost or `patience` has run out, and the run then counts as lost. It also aborts at
-   * `timeLimit`, and the run has then failed. Neither depends on what the work returns.
+   * `timeLimit` and at `cancel`, and the run has then failed. Neither depends on what the work returns.
    */
   readonly signal: AbortSignal;
   /** 1 for the first try, and higher for any later one. Without `retries` it is at most 3. */
@@ -25,3 +25,8 @@ export interface JobContext {
 
 /** Thrown by work that was stopped from outside before its signal aborted. The run counts as lost, not as failed. */
 export class StoppedRun extends Error {}
+
+/** The reason of the abort when an operator cancels a run. */
+export class CancelledRun extends Error {
+  override readonly name = "AbortError";
+}

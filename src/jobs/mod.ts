@@ -5,7 +5,7 @@
  */
 
 export { JobError } from "../base/errors.ts";
-export { type JobAdmin, jobAdmin, type JobAdminOptions } from "./admin.ts";
+export { type JobAdmin, jobAdmin, type JobAdminOptions, type JobControls } from "./admin.ts";
 export type { JobOptions } from "./options.ts";
 export type { RunInfo } from "./records/record.ts";
 export { runOnce, type RunOnceOptions } from "./run_once.ts";

@@ -1,4 +1,4 @@
-/** Gives the jobs of 0becef5 the records that today's runs write under a lease. */
+/** Gives the jobs of releases the records that today's runs write under a lease, and after a cancel. */
 
 import { assertEquals } from "@std/assert";
 import { pathToFileURL } from "node:url";
@@ -14,8 +14,8 @@ const DECLARE = {
   runOnce: ({ runOnce }, member, work, store) => runOnce(member, "a", work, { store }).catch(() => {}),
 };
 
-async function loadRelease() {
-  using tree = await treeOf("0becef5", "src");
+async function loadRelease(commit) {
+  using tree = await treeOf(commit, "src");
   const load = (folder) => import(pathToFileURL(`${tree.cwd}/src/${folder}/mod.ts`).href);
   return { ...await load("jobs"), ...await load("testing") };
 }
@@ -41,7 +41,7 @@ async function textsOfRun(declare) {
 }
 
 Deno.test(skipIf(await whyNoHistory(), "0becef5 begins no run beside a lease in the record"), async () => {
-  const release = await loadRelease();
+  const release = await loadRelease("0becef5");
   const runsAfter = async (declare, text, ms) => {
     await using fake = new release.FakeDemocracy({ logger: quiet });
     const swap = (_, expected, next) => Promise.resolve(text === expected && (text = next) === next);
@@ -60,5 +60,28 @@ Deno.test(skipIf(await whyNoHistory(), "0becef5 begins no run beside a lease in 
       await runsAfter(declare, ended, 100 * SECOND),
     ];
     assertEquals(outcomes, [true, false, false, kind === "schedule"], kind);
+  }
+});
+
+Deno.test(skipIf(await whyNoHistory(), "0.3.0 retries no cancelled run, and still takes commands"), async () => {
+  const release = await loadRelease("608ed1cf");
+  for (const [patience, outcome] of [[0, "failed"], [60 * SECOND, "lost"]]) {
+    await using network = memoryNetwork();
+    const [store, attempts] = [network.witness(), []];
+    const [member] = network.cluster(1, { logger: quiet });
+    const [pattern, options] = ["0 3 29 2 *", { retries: 3, backoff: 10, patience }];
+    today.schedule(member, "a", pattern, () => network.sleep(10 * SECOND), { store, ...options });
+    for (const verb of ["trigger", "cancel"]) {
+      await today.jobAdmin(member)[verb]("a");
+      await network.advance(3 * SECOND);
+    }
+    await network.crash(member);
+    await using fake = new release.FakeDemocracy({ logger: quiet });
+    release.schedule(fake, "a", pattern, ({ attempt }) => attempts.push(attempt), { store, ...options });
+    await fake.advance(60 * SECOND);
+    assertEquals([attempts, release.jobsOf(fake)[0].last.outcome], [[], outcome]);
+    await release.jobAdmin(fake).trigger("a");
+    await fake.advance(SECOND);
+    assertEquals(attempts, [1]);
   }
 });

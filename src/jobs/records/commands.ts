@@ -12,10 +12,11 @@ import { hashOf } from "../../core/util/hash.ts";
 import type { StoreCalls } from "./calls.ts";
 import { updateShared } from "./contention.ts";
 import { isText, isTime, isTrue, isWhole, listOf, optional, parseIfKind, parseStored, shaped } from "./format.ts";
-import { jobKey } from "./record.ts";
+import { jobKey, type RunInfo } from "./record.ts";
 
 const COMMANDS_FIELD = "democracy-commands";
 const COMMANDS_FORMAT = 1;
+const COMMANDS_LOGGED = 20;
 
 /** The effect of all commands to one job. Times are in ms since the Unix epoch. */
 export interface Control {
@@ -26,10 +27,22 @@ export interface Control {
   readonly trigger?: number;
   /** The last trigger since the pause. Only its run gets further attempts meanwhile. */
   readonly exempt?: number;
+  /** The {@linkcode runIdOf} of the last run that was cancelled. */
+  readonly cancelled?: string;
 }
 
-/** Returns a job's next control, or undefined to leave it. */
-export type ControlChange = (control: Control) => Control | undefined | Promise<Control | undefined>;
+/** An operator's command, as the page lists it. */
+export interface LoggedCommand {
+  readonly name: string;
+  readonly verb: string;
+  readonly at: number;
+}
+
+/** A job's next control with the command that causes it, or undefined to leave it. */
+type NextControl = (Control & { readonly command?: LoggedCommand }) | undefined;
+
+/** It is called again after each conflict. */
+export type ControlChange = (control: Control) => NextControl | Promise<NextControl>;
 
 /** A job's control as of one change. */
 export interface Entry extends Control {
@@ -43,6 +56,13 @@ export interface Commands {
   readonly entries: readonly Entry[];
   /** The serial of the last entry that has moved to its job's own key, or 0. */
   readonly moved: number;
+  /** The oldest first. Nothing is decided by it, and 0.3.0 drops it when it writes. */
+  readonly log?: readonly LoggedCommand[];
+}
+
+/** Tells a run from all others of its job. The token implies the runner. */
+export function runIdOf({ token, at, attempt, startedAt }: RunInfo): string {
+  return [token, at, attempt, startedAt].join("-");
 }
 
 /** Returns the serial of the latest change, or 0. */
@@ -50,9 +70,9 @@ function serialOf({ entries }: Commands): number {
   return entries.at(-1)?.serial ?? 0;
 }
 
-/** Returns a number by which members compare their commands. */
-export function versionOf(commands: Commands): number {
-  return hashOf(formatCommands(commands));
+/** Returns a number by which members compare their commands. It omits the log, as that of 0.3.0 does. */
+export function versionOf({ entries, moved }: Commands): number {
+  return hashOf(formatCommands({ entries, moved }));
 }
 
 /** The commands of one cluster in one store. Each method rejects if a call fails, or with a JobError. */
@@ -90,7 +110,7 @@ export class CommandStore {
     const withChange = async (before: Commands): Promise<Commands> => {
       const control = await change(await this.controlOf(name, before, signal));
       if (control === undefined) return before;
-      const { isPaused, resumedAt, trigger, exempt } = control;
+      const { isPaused, resumedAt, trigger, exempt, cancelled, command } = control;
       const entry = {
         name,
         serial: Math.max(serialOf(before) + 1, Math.floor(clock.wall())),
@@ -98,8 +118,9 @@ export class CommandStore {
         resumedAt,
         trigger,
         exempt,
+        cancelled,
       };
-      return await this.#with(before, [entry], signal);
+      return await this.#with(command ? withLogged(before, command) : before, [entry], signal);
     };
     const rewrite = this.#rewriter(withChange, signal, remembered);
     return parseCommands(await updateShared(this.#calls, clock, this.#key, rewrite, signal), this.#key);
@@ -124,18 +145,19 @@ export class CommandStore {
       serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
     const lost = remembered.entries.filter((entry) => !isStored(entry));
     if (lost.length === 0) return stored;
-    return await this.#with({ entries, moved: Math.max(moved, remembered.moved) }, lost, signal);
+    return await this.#with({ ...stored, moved: Math.max(moved, remembered.moved) }, lost, signal);
   }
 
   /** Adds entries, which replace their jobs' earlier ones. Moves the oldest until the text fits. */
   async #with(before: Commands, added: readonly Entry[], signal: AbortSignal): Promise<Commands> {
     const kept = before.entries.filter(({ name }) => !added.some((each) => each.name === name));
     const entries = [...kept, ...added].sort((one, other) => one.serial - other.serial);
+    const { log } = before;
     let { moved } = before;
-    while (textBytes(formatCommands({ entries, moved })) > LIMITS.recordBytes) {
+    while (textBytes(formatCommands({ entries, moved, log })) > LIMITS.recordBytes) {
       moved = Math.max(moved, await this.#move(entries.shift()!, signal));
     }
-    return { entries, moved };
+    return { entries, moved, log };
   }
 
   /** Copies an entry to its job's key, unless that has a later one. Returns its serial. */
@@ -158,8 +180,16 @@ export function isEmptyCommands(text: string): boolean {
   return text === formatCommands({ entries: [{ name, serial }], moved: serial });
 }
 
-function formatCommands({ entries, moved }: Commands): string {
-  return JSON.stringify({ [COMMANDS_FIELD]: COMMANDS_FORMAT, moved, entries });
+/** A swap whose answer was lost may have logged the command already. */
+function withLogged({ entries, moved, log = [] }: Commands, command: LoggedCommand): Commands {
+  const others = log.filter(({ name, verb, at }) =>
+    name !== command.name || verb !== command.verb || at !== command.at
+  );
+  return { entries, moved, log: [...others, command].slice(-COMMANDS_LOGGED) };
+}
+
+function formatCommands({ entries, moved, log }: Commands): string {
+  return JSON.stringify({ [COMMANDS_FIELD]: COMMANDS_FORMAT, moved, entries, log });
 }
 
 function parseCommands(text: string | undefined, key: string): Commands {
@@ -171,7 +201,9 @@ function parseCommands(text: string | undefined, key: string): Commands {
     resumedAt: optional(isTime),
     trigger: optional(isTime),
     exempt: optional(isTime),
+    cancelled: optional(isText),
   });
+  const log = optional(listOf(shaped({ name: isText, verb: isText, at: isTime })));
   const kind = { field: COMMANDS_FIELD, newest: COMMANDS_FORMAT };
-  return parseStored(text, key, kind, { moved: isWhole, entries: listOf(isEntry) });
+  return parseStored(text, key, kind, { moved: isWhole, entries: listOf(isEntry), log });
 }

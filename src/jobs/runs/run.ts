@@ -10,10 +10,13 @@ import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import { setHolder } from "../../host/holder.ts";
 import { type Attempt, NO_ATTEMPT_LEFT } from "./attempts.ts";
-import { type JobContext, StoppedRun } from "../context.ts";
+import { CancelledRun, type JobContext, StoppedRun } from "../context.ts";
 import type { Job } from "./job.ts";
+import { runIdOf } from "../records/commands.ts";
 import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
+import { COMMAND_POLL } from "../schedules/command_watch.ts";
+import { News } from "../schedules/news.ts";
 import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
 import { logOutcome, runFields } from "./run_log.ts";
@@ -54,6 +57,9 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     onAbort(over, () => runLease.lose(over.reason)),
     task.signal && onAbort(task.signal, () => runLease.abort(task.signal!.reason)),
   ];
+  // A `runOnce` takes no command but `cancel`, so only its runner follows them.
+  const news = task.plan === null ? News.of(job.host) : undefined;
+  news?.watch(job, COMMAND_POLL);
   let recorded: Promise<JobRecord | undefined> | undefined;
   try {
     await handle.running.run(async () => {
@@ -63,25 +69,29 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     });
   } finally {
     for (const callOff of callOffs) callOff?.();
+    news?.unwatch(job);
     void runLease.end();
     job.current = undefined;
   }
   const record = await recorded;
-  // The next run should not begin beside work that has ignored its time limit, if another member can take it.
+  // The next run should not begin beside work that has ignored its signal, if another member can take it.
   if (current.isAbandoned && job.host.roster.size > 1 && !job.isEnding()) await handle.giveAway({ reason: "failed" });
   return record;
 }
 
 class Run {
   readonly runLease: RunLease;
-  /** Whether the work has outlasted its time limit and the job's patience. */
+  /** Whether the work has outlasted the job's patience after its time limit or a cancel. */
   isAbandoned = false;
-  /** The reason of the abort at the time limit, once there has been one. */
-  #timeout: Error | undefined;
+  /** The reason of the abort at the time limit or at a cancel, once there has been one. */
+  #cutShort: Error | undefined;
   readonly #job: Job;
   readonly #handle: ElectionHandle;
   readonly #task: Task;
-  /** Set once it is stored. */
+  #isCancelled = false;
+  /** Ends the wait for the work. */
+  #interrupt: (() => void) | undefined;
+  /** Set once it is sent, because a cancel can overtake the store's answer. */
   #claim: JobRecord | undefined;
   /** Whether a hand-over waits for it. A loss is then not the work's fault, and uses up no attempt. */
   #isHandedOver = false;
@@ -95,14 +105,27 @@ class Run {
   }
 
   isLive(): boolean {
-    return !this.runLease.signal.aborted || this.#timeout !== undefined;
+    return !this.runLease.signal.aborted || this.#cutShort !== undefined;
   }
 
-  /** The record says so at once, because the process may be killed before the work ends. */
   onHandOver(): void {
     if (this.#isHandedOver) return;
     this.#isHandedOver = true;
-    if (this.#claim !== undefined) this.runLease.change({ ...this.#claim, used: this.#used(true) });
+    this.#amendClaim();
+  }
+
+  cancel(id: string): void {
+    if (this.#isCancelled || this.#claim === undefined || id !== runIdOf(this.#claim.last!)) return;
+    this.#isCancelled = true;
+    this.#amendClaim();
+    this.#interrupt?.();
+  }
+
+  /** The record says at once what follows a loss, because the process may be killed before the work ends. */
+  #amendClaim(): void {
+    if (this.#holder === undefined) return;
+    if (this.#isCancelled) this.runLease.change({ ...this.#claim!, ...NO_ATTEMPT_LEFT });
+    else if (this.#isHandedOver) this.runLease.change({ ...this.#claim!, used: this.#used(true) });
   }
 
   /** Claims the job and does the work. Returns the record with the outcome, unless the claim has failed. */
@@ -110,12 +133,11 @@ class Run {
     const { clock } = this.#job.host;
     const { runLease } = this;
     const before = base.record && withoutRun(base.record);
-    const claim = this.#claimAfter(before);
+    const claim = this.#claim = this.#claimAfter(before);
     if (!await runLease.claim(base, claim)) return undefined;
-    this.#claim = claim;
     const holder = this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.host.claims);
     setHolder(runLease.signal, holder);
-    if (this.#isHandedOver) runLease.change({ ...claim, used: this.#used(true) });
+    this.#amendClaim();
     this.#job.onStored?.();
     this.#job.history.add(before?.last ?? null);
     this.#task.onBegin?.();
@@ -133,7 +155,7 @@ class Run {
       failures: ending.outcome === "succeeded" ? 0 : claim.failures + 1,
       used: this.#used(ending.outcome === "lost" && this.#isHandedOver),
       lostAt: ending.outcome === "lost" && holder.wasHindered ? Math.floor(clock.wall()) : undefined,
-      ...holder.isRefusedForGood && NO_ATTEMPT_LEFT,
+      ...(holder.isRefusedForGood || (this.#isCancelled && ending.outcome === "lost")) && NO_ATTEMPT_LEFT,
     };
   }
 
@@ -193,6 +215,8 @@ class Run {
   #thrownAfter({ outcome }: Ending): number | undefined {
     const { plan, thrown } = this.#task;
     if (outcome === "succeeded" || (plan !== null && !this.#job.terms.retries)) return undefined;
+    // No release retries a failure that is not counted.
+    if (this.#isCancelled) return 0;
     return thrown + (outcome === "failed" ? 1 : 0) || undefined;
   }
 
@@ -212,7 +236,7 @@ class Run {
       thrown = { error };
       runLease.review();
     }
-    if (this.#timeout !== undefined) thrown = { error: this.#timeout };
+    if (this.#cutShort !== undefined) thrown = { error: this.#cutShort };
     // Work that was told to stop may have returned early.
     else if (signal.aborted || thrown?.error instanceof StoppedRun) {
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
@@ -232,28 +256,34 @@ class Run {
     return { outcome: "failed", error: recordedError(thrown.error), err: thrown.error, isReported };
   }
 
-  /** Calls the work. Aborts it at the time limit, and stops waiting for it one `patience` later. */
+  /** Calls the work. Aborts it at the time limit or at a cancel, and stops waiting for it one `patience` later. */
   async #limit(work: () => unknown): Promise<void> {
     const { runLease } = this;
     const { terms: { timeLimit, patience }, host: { clock, over, settings: { timeout } } } = this.#job;
     const startedAt = clock.now();
-    const worked = this.#job.watch(runLease.signal, work, () => this.#timeout === undefined ? timeout : patience);
-    if (timeLimit === undefined) return await worked;
-    const ended = unlessAborted(worked, over);
-    // Work that blocks the thread ends before any timer can fire.
-    if (
-      await endsWithin(ended, Math.max(0, timeLimit - (clock.now() - startedAt)), clock) &&
-      clock.now() - startedAt <= timeLimit
-    ) {
-      return await worked;
+    const worked = this.#job.watch(runLease.signal, work, () => this.#cutShort === undefined ? timeout : patience);
+    const ended = new Promise<void>((resolve) => {
+      this.#interrupt = resolve;
+      worked.then(resolve, resolve);
+      if (this.#isCancelled) resolve();
+    });
+    let isInTime = true;
+    if (timeLimit === undefined) await ended;
+    else {
+      const left = (): number => timeLimit - (clock.now() - startedAt);
+      // Work that blocks the thread ends before any timer can fire.
+      isInTime = await endsWithin(unlessAborted(ended, over), Math.max(0, left()), clock) && left() >= 0;
     }
+    if (isInTime && !this.#isCancelled) return await worked;
     if (!runLease.signal.aborted) {
-      this.#timeout = new DOMException(`The run has reached its time limit of ${timeLimit} ms`, "TimeoutError");
-      // Its frames would show only this timer.
-      Object.defineProperty(this.#timeout, "stack", { value: String(this.#timeout) });
-      runLease.abort(this.#timeout);
+      this.#cutShort = this.#isCancelled
+        ? new CancelledRun("The run was cancelled, and is not tried again")
+        : new DOMException(`The run has reached its time limit of ${timeLimit} ms`, "TimeoutError");
+      // Its frames would show nothing of the work.
+      Object.defineProperty(this.#cutShort, "stack", { value: String(this.#cutShort) });
+      runLease.abort(this.#cutShort);
     }
-    this.isAbandoned = !await endsWithin(ended, patience, clock);
+    this.isAbandoned = !await endsWithin(unlessAborted(worked, over), patience, clock);
   }
 
   #warnOfTakeover(hadLease: boolean): void {

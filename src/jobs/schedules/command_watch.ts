@@ -1,5 +1,5 @@
 /**
- * Follows the commands in one store, for all of a member's schedules there. One member of the cluster polls, and tells the
+ * Follows the commands in one store, for a member's schedules and runs there. One member of the cluster polls, and tells the
  * others what it found. A message never gives a command. It only makes a member read, or spares it a read.
  *
  * @module
@@ -96,7 +96,7 @@ export class CommandWatch {
     const before = this.#poll;
     this.#shortestPoll = this.#jobs.has(job.name) ? undefined : Math.min(before, poll);
     this.#jobs.set(job.name, { job, poll, control: {}, isUnknown: true });
-    if (poll < before) this.#plan(poll);
+    if (poll < before && this.#host.clock.now() + poll < (this.#timer?.at ?? Infinity)) this.#plan(poll);
   }
 
   /** The time between two polls, in ms. */
@@ -145,7 +145,7 @@ export class CommandWatch {
 
   async #learn(own: Watched, readSince: number): Promise<void> {
     const { clock, isFake } = this.#host;
-    const { name, calls, signal, store } = own.job;
+    const { calls, signal, store } = own.job;
     // Later messages must not keep a job from ever deciding.
     const [notices, freshSince] = [this.#notices, isFake ? -Infinity : clock.now() - COMMANDS_STALE];
     for (;;) {
@@ -156,10 +156,8 @@ export class CommandWatch {
       const sentAt = Math.max(readSince, isTriggered ? seenAt : -Infinity);
       if (latest === undefined || !this.#hasReadSince({ sentAt, notices }) || this.#confirmedAt < freshSince) {
         await this.#refresh(-Infinity, calls);
-      } else if (own.isUnknown) {
-        const control = await this.#storeOn(calls).controlOf(name, latest, signal);
-        if (latest === this.#latest) this.#obey(own, control);
-      } else return;
+      } else if (own.isUnknown) await this.#lookUp(own, calls);
+      else return;
     }
   }
 
@@ -219,7 +217,7 @@ export class CommandWatch {
   hear({ version, store }: CommandNews, from: string): void {
     const { clock } = this.#host;
     const isOurs = store === "" ? this.#witness === this.#host.store : store === undefined || this.#jobs.has(store);
-    if (!isOurs || this.#latest === undefined) return;
+    if (!isOurs) return;
     if (version !== this.#version) {
       this.#notices += 1;
       const wait = Math.max(0, this.#lastRead.sentAt + HEARD_GAP - clock.now());
@@ -273,6 +271,18 @@ export class CommandWatch {
     this.#version = version;
     this.#lastRead = start;
     this.#confirmedAt = start.sentAt;
+    for (const own of this.#jobs.values()) if (own.isUnknown && own.job.current) this.#lookUpDuringRun(own);
+  }
+
+  /** A job does not call `prepare` while it runs, and the command that cancels it may have moved to its own key. */
+  #lookUpDuringRun(own: Watched): void {
+    this.#lookUp(own, new StoreCalls(this.#host, this.#witness)).catch(() => this.#plan(STORE_RETRY.longest, false));
+  }
+
+  async #lookUp(own: Watched, calls: StoreCalls): Promise<void> {
+    const latest = this.#latest!;
+    const control = await this.#storeOn(calls).controlOf(own.job.name, latest, own.job.signal);
+    if (latest === this.#latest) this.#obey(own, control);
   }
 
   #adopt(latest: Commands, before: Commands | undefined): void {
@@ -294,13 +304,16 @@ export class CommandWatch {
   }
 
   /** The operator's clock may be wrong. A pause has ended between the last read that showed it and now. */
-  #obey(own: Watched, { isPaused, trigger, exempt, resumedAt }: Control): void {
+  #obey(own: Watched, { isPaused, trigger, exempt, resumedAt, cancelled }: Control): void {
     const { clock } = this.#host;
     const [now, hasEnded] = [Math.floor(clock.wall()), own.control.isPaused === true && !isPaused];
     const earliest = hasEnded ? Math.floor(now - (clock.now() - this.#confirmedAt)) : 0;
     const isSame = resumedAt === own.resumedAt;
     const ended = isSame && !hasEnded ? own.control.resumedAt : Math.min(now, Math.max(earliest, resumedAt ?? 0));
     Object.assign(own, { control: { isPaused, trigger, exempt, resumedAt: ended }, isUnknown: false, resumedAt });
+    if (cancelled === undefined) return;
+    own.control = { cancelled, ...own.control };
+    own.job.current?.cancel(cancelled);
   }
 
   #storeOn(calls: StoreCalls): CommandStore {
