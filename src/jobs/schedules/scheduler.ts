@@ -7,6 +7,7 @@
 import { JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { type Attempt, Attempts, FIRST_ATTEMPT, lostTwiceText, NO_ATTEMPT_LEFT } from "../runs/attempts.ts";
+import { runIdOf } from "../records/commands.ts";
 import type { CommandWatch } from "./command_watch.ts";
 import type { JobContext } from "../context.ts";
 import { Firings, LONGEST_SLEEP } from "./firings.ts";
@@ -171,6 +172,11 @@ export class Scheduler implements Agenda {
     const record = withoutRun(stored);
     if (isPaused && record.last?.at !== exempt && this.#attemptAfter(record, now) !== undefined) {
       const onStored = (): void => this.#reportLoss(record, "since it is paused");
+      return { record: { ...record, ...NO_ATTEMPT_LEFT }, onStored };
+    }
+    // The run may have ended before its runner knew of the cancel.
+    if (this.#attemptAfter(record, now) && this.#commands.controlOf(job.name).cancelled === runIdOf(record.last!)) {
+      const onStored = (): void => reportLoss(job, record.last!, "since it is cancelled");
       return { record: { ...record, ...NO_ATTEMPT_LEFT }, onStored };
     }
     const due = this.#dueIn(record, since, now);

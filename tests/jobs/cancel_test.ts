@@ -1,0 +1,147 @@
+/** `cancel`, and how soon a command arrives. */
+
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { StoreCalls } from "../../src/jobs/records/calls.ts";
+import { CommandStore } from "../../src/jobs/records/commands.ts";
+import { cluster, logged, recordOf, SECOND, through, watched } from "./scene.ts";
+
+const FOR_EVER = 1e7;
+
+/** Members whose job "a" is in its first run. Work that `isDeaf` ignores its signal. */
+async function running(kind, { size = 3, pattern = "10 0 * * * *", ms = FOR_EVER, isDeaf = false, ...rest } = {}) {
+  const scene = await cluster(size, { interval: 300 });
+  const [runs, options] = [[], { retries: 2, backoff: 100, patience: 3 * SECOND, ...rest }];
+  const calls = scene.members().map((member) => {
+    const work = (context) => logged(scene, runs, member, ms)(context).then(() => isDeaf && new Promise(() => {}));
+    return kind === "once"
+      ? watched(runOnce(member, "a", work, options))
+      : schedule(member, "a", pattern, work, options);
+  });
+  await scene.until(() => runs.length === 1);
+  await scene.run(SECOND);
+  const peer = jobAdmin(scene.members().find((member) => member !== runs[0].member) ?? runs[0].member);
+  return Object.assign(scene, { runs, calls, peer, outside: jobAdmin({ cluster: "billing", store: scene.witness }) });
+}
+
+const abortsOf = ({ runs }) => runs.map(({ signal }) => signal.reason?.name);
+const outcomeOf = async (scene) => (await recordOf(scene, "a")).last.outcome;
+
+for (const kind of ["schedule", "once"]) {
+  for (const [way, within] of [["peer", SECOND], ["outside", 25 * SECOND]]) {
+    Deno.test(`${kind}: a cancel from ${way} fails the run within ${within} ms, with no retry`, async () => {
+      await using scene = await running(kind);
+      assertEquals((await scene[way].cancel("a")).token, scene.runs[0].token);
+      await scene.until(() => scene.runs[0].signal.aborted, within);
+      await scene.run(10 * SECOND);
+      assertEquals([abortsOf(scene), await outcomeOf(scene)], [["AbortError"], "failed"]);
+      await assertRejects(() => scene[way].cancel("a"), JobError, "it is not running");
+      if (kind !== "once") return;
+      for (const { state } of scene.calls) assertMatch(state.message, /has failed: The run was cancelled/);
+      assert(scene.members().every((member) => !jobHostOf(member).news?.watchOf(scene.jobs)));
+      const again = watched(runOnce(scene.runs[0].member, "a", () => scene.network.sleep(26 * SECOND)));
+      await scene.until(() => again.state !== "pending");
+      assertEquals(again.state, "resolved");
+    });
+  }
+
+  Deno.test(`${kind}: a cancelled run is not made up if its runner is killed while it ends`, async () => {
+    await using scene = await running(kind, { isDeaf: true });
+    await scene.peer.cancel("a");
+    await scene.run(SECOND);
+    await scene.kill([scene.runs[0].member]);
+    await scene.run(15 * SECOND);
+    assertEquals([scene.runs.length, await outcomeOf(scene)], [1, "lost"]);
+  });
+
+  Deno.test(`${kind}: a cancel after the time limit ends the retries`, async () => {
+    await using scene = await running(kind, { size: 1, isDeaf: true, timeLimit: 500 });
+    await scene.peer.cancel("a");
+    await scene.run(15 * SECOND);
+    assertEquals([abortsOf(scene), await outcomeOf(scene)], [["TimeoutError"], "failed"]);
+  });
+
+  Deno.test(`${kind}: a cancel arrives although later commands have moved it to its own key`, async () => {
+    await using scene = await running(kind, { size: 1 });
+    await scene.outside.cancel("a");
+    const host = jobHostOf(scene.leader());
+    const commands = new CommandStore(new StoreCalls(host, scene.jobs), "billing");
+    for (let job = 0; job < 100; job++) await commands.change(`${job}`.padEnd(60), host.clock, () => ({}), host.over);
+    assert(await scene.jobs.read("billing/jobs-commands/a"));
+    await scene.until(() => scene.runs[0].signal.aborted, 25 * SECOND);
+  });
+}
+
+Deno.test("a firing is not made up if its runner died before the cancel", async () => {
+  await using scene = await running("schedule");
+  await scene.kill([scene.runs[0].member]);
+  await scene.peer.cancel("a");
+  await scene.run(15 * SECOND);
+  assertEquals([scene.runs.length, await outcomeOf(scene)], [1, "lost"]);
+});
+
+Deno.test("work that ignores a cancel has its patience, and the next firing runs on another member", async () => {
+  await using scene = await running("schedule", { pattern: "* * * * * *", isDeaf: true });
+  await scene.peer.cancel("a");
+  await scene.run(10 * SECOND);
+  const [first, second] = scene.runs;
+  assertEquals(abortsOf(scene), ["AbortError", undefined]);
+  assert(second.from >= first.to + 3 * SECOND && second.member !== first.member && second.attempt === 1);
+});
+
+Deno.test("a cancel that is late ends no later run, and does not replace that one's cancel", async () => {
+  await using scene = await running("schedule", { size: 1, pattern: "* * * * * *", ms: 5 * SECOND });
+  const seen = await scene.outside.cancel("a");
+  await scene.run(30 * SECOND);
+  await assertRejects(() => scene.peer.cancel("a", seen), JobError, "another one");
+  for (const run of [null, 5, {}]) await assertRejects(() => scene.peer.cancel("a", run), JobError, '"startedAt"');
+  const store = through(
+    scene,
+    (call, [key]) =>
+      call === "read" && key.endsWith("-commands")
+        ? scene.network.sleep(4500).then(() => scene.jobs.read(key))
+        : undefined,
+  );
+  const slow = watched(jobAdmin({ cluster: "billing", store }).cancel("a"));
+  await scene.until(() => slow.state !== "pending");
+  assertMatch(slow.state.message, /another one/);
+  assertEquals(abortsOf(scene).filter(Boolean), []);
+});
+
+Deno.test("a cancel that overtakes the answer to the claim ends the run", async () => {
+  await using scene = await cluster(1);
+  const [member, runs] = [scene.leader(), []];
+  const store = through(
+    scene,
+    (call, args) =>
+      call === "swap" && args[2].includes('"running"')
+        ? scene.jobs.swap(...args).finally(() => jobAdmin(member).cancel("a"))
+        : undefined,
+  );
+  const call = watched(runOnce(member, "a", logged(scene, runs, member, FOR_EVER), { store }));
+  await scene.until(() => call.state !== "pending", 5 * SECOND);
+  assertEquals(abortsOf({ runs }), ["AbortError"]);
+});
+
+Deno.test("members that cannot reach each other learn of a command within 25 s", async () => {
+  await using scene = await running("schedule", { pattern: "* * * * * *", ms: 0 });
+  scene.network.partition(...scene.members().map((member) => [member]));
+  for (const verb of ["pause", "resume", "pause"]) {
+    await scene.peer[verb]("a");
+    await scene.until(
+      () => scene.members().every((member) => jobsOf(member)[0].isPaused === (verb === "pause")),
+      25 * SECOND,
+    );
+  }
+});
+
+Deno.test("runs of runOnce do not put off a schedule's poll", async () => {
+  await using scene = await running("schedule", { size: 1, poll: 40 * SECOND });
+  await scene.outside.cancel("a");
+  for (const name of ["b", "c", "d", "e"]) {
+    void runOnce(scene.leader(), name, () => {});
+    await scene.run(10 * SECOND);
+  }
+  assertEquals(abortsOf(scene), ["AbortError"]);
+});
