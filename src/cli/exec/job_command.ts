@@ -10,7 +10,7 @@ import { type JobContext, StoppedRun } from "../../jobs/context.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
-import { isOutOfTime, renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
+import { isCutShort, renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
 
 /** The share of `patience` that a command has after its time limit. It must be gone when the job goes on without it. */
 const OVERTIME_SHARE = 0.8;
@@ -54,7 +54,7 @@ export class JobCommand {
       if (!isCalledOff) tell(`Running ${run} with token ${token}: ${command.map(withoutPasswords).join(" ")}`);
       const outcome: Outcome = isCalledOff ? { kind: "lost" } : await this.#guard(context);
       if (outcome.kind === "failed") throw new Error(whyUnstarted(command, outcome));
-      if (isOutOfTime(signal)) throw signal.reason;
+      if (isCutShort(signal)) throw signal.reason;
       if (outcome.kind === "lost") throw new StoppedRun(await this.#tellOfStop(context));
       if (outcome.code === null) throw new Error(`The command was ended by ${outcome.signal}`);
       if (outcome.code !== 0) throw new Error(`The command exited with ${outcome.code}`);

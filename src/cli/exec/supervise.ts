@@ -9,6 +9,7 @@ import { clearTimeout, setTimeout } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import { CancelledRun } from "../../jobs/context.ts";
 import type { GuardedCommand, Outcome, Renewal } from "./guarded_command.ts";
 import { type Lease, leftOf, type Timing } from "./timing.ts";
 
@@ -41,16 +42,16 @@ function isHandOver({ aborted, reason }: AbortSignal): boolean {
   return aborted && reason instanceof Error && HAND_OVERS.some((each) => reason.message.endsWith(`: ${each}`));
 }
 
-/** Whether a job's signal has aborted at its time limit. Its lease goes on. */
-export function isOutOfTime({ aborted, reason }: AbortSignal): boolean {
-  return aborted && Object(reason).name === "TimeoutError";
+/** Whether a job's signal has aborted at its time limit or at a cancel. Its lease goes on. */
+export function isCutShort({ aborted, reason }: AbortSignal): boolean {
+  return aborted && (Object(reason).name === "TimeoutError" || reason instanceof CancelledRun);
 }
 
 /** One run of a command under a lease. */
 interface Supervised {
   readonly signal: AbortSignal;
   readonly renewals: () => Renewal;
-  /** The ms between SIGTERM and SIGKILL at a job's time limit. The end of the lease cuts them short. */
+  /** The ms between SIGTERM and SIGKILL at a job's time limit or cancel. The end of the lease cuts them short. */
   readonly overtime?: number;
 }
 
@@ -62,8 +63,9 @@ export async function supervise(
   tell: (message: string) => void,
 ): Promise<Outcome> {
   const callOff = onAbort(signal, () => {
-    if (isOutOfTime(signal)) {
-      tell(`The command has run out of time: it gets SIGTERM, and SIGKILL after ${overtime} ms`);
+    if (isCutShort(signal)) {
+      const cause = signal.reason instanceof CancelledRun ? "is cancelled" : "has run out of time";
+      tell(`The command ${cause}: it gets SIGTERM, and SIGKILL after ${overtime} ms`);
       void guarded.terminate(overtime);
     } else if (isHandOver(signal)) void guarded.terminate();
     else guarded.kill();
