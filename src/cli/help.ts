@@ -71,9 +71,10 @@ Examples:
   democracy status --witness local:billing
   DEMOCRACY_WITNESS="$DATABASE_URL" democracy status --witness --cluster billing`,
   jobs: `
-trigger, pause and resume are stored, and the members act on them within 25 s. After remove, a job that runs once would
-run again. Exits with 0 on success, 1 if the action is refused, 3 if there is no such job or none at all, 65 if a record
-is damaged, and 69 if the store refuses or does not answer.
+trigger, pause, resume and cancel are stored, and the members act on them within 25 s, unless their "poll" is raised.
+cancel ends the run in progress, with no retry. After remove, a job that runs once would run again.
+Exits with 0 on success, 1 if the action is refused, 3 if there is no such job or none at all, 65 if a record is damaged,
+and 69 if the store refuses or does not answer.
 
 Examples:
   democracy jobs --witness local:billing

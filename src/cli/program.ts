@@ -171,7 +171,7 @@ function addJobs(program: Command, environment: Environment, start: Start): void
   const command = add(
     program,
     "jobs",
-    "lists, triggers, pauses, resumes or removes the jobs in a store, without joining",
+    "lists, triggers, pauses, resumes, cancels or removes the jobs in a store, without joining",
   )
     .addArgument(
       new Argument("[action]", "what to do; trigger, pause and resume need a schedule").choices(JOB_ACTIONS).default(
@@ -181,6 +181,7 @@ function addJobs(program: Command, environment: Environment, start: Start): void
     .addArgument(new Argument("[name]", "the job; every action but list needs one"));
   for (const option of optionsOf(JOBS_SETTINGS)) command.addOption(option);
   command.option("--force", "lets remove forget a job that is recorded as running");
+  command.option("--started <time>", "lets cancel end only the run that began then, as list and history print it");
   command.action((action, name: string | undefined, flags) =>
     start(async () => {
       misspeltVariables(environment).forEach(complain);

@@ -26,3 +26,16 @@ Deno.test("a command that ignores SIGTERM is killed, and its job fails", UNIX, a
 Deno.test("the time of a triggered run has no fraction", () => {
   assertEquals(timeOf(new Date("2030-01-31T02:00:00.987Z")), "2030-01-31T02:00:00Z");
 });
+
+Deno.test("a cancelled command gets SIGTERM, and is not retried", UNIX, async () => {
+  await using stage = new JobStage();
+  const member = stage.job(
+    'trap "sleep 0.5; echo cleaned; exit 0" TERM; echo began; sleep 600 & wait',
+    "--grace",
+    "10ms",
+  );
+  await stage.runnerAmong([member]);
+  assertEquals(await stage.codes(stage.start("jobs", "cancel", "work")), [0], stage.output);
+  assertEquals([(await member.ended).code, stage.log], [70, ["began", "cleaned"]], stage.output);
+  assertStringIncludes(member.stderr, "The command is cancelled: it gets SIGTERM");
+});

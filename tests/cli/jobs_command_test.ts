@@ -179,3 +179,16 @@ Deno.test("an overdue job has a hint, and each receipt says what follows", async
   ];
   for (const [line, text] of cases) assertStringIncludes((await jobs(...line.split(" "))).stdout, text);
 });
+
+Deno.test("jobs cancel names its run, and with --started refuses any other", async () => {
+  using folder = temporaryFolder();
+  const jobs = await recorded(folder.cwd);
+  const codes = { "03:00:00Z": 0, "03:00:00.007Z": 0, "03:00:00.000Z": 1, "02:59:59Z": 1, "03:00": 2, "99:00:00Z": 2 };
+  for (const [time, code] of Object.entries(codes)) {
+    assertEquals((await jobs("cancel", "seed", "--started", `2020-01-01T${time}`)).code, code, time);
+  }
+  assertStringIncludes((await jobs("cancel", "seed")).stdout, "that began at 2020-01-01T03:00:00Z is cancelled");
+  assertEquals(JSON.parse((await jobs("cancel", "seed", "--json")).stdout).startedAt, "2020-01-01T03:00:00.007Z");
+  assertStringIncludes((await jobs("cancel", "report")).stderr, "it is not running");
+  assertEquals((await jobs("pause", "report", "--started", "2020-01-01T03:00:00Z")).code, 2);
+});

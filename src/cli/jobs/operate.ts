@@ -5,11 +5,12 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import { AdminError, type JobAdmin, jobAdmin } from "../../jobs/admin.ts";
+import { AdminError, type JobAdmin, jobAdmin, type JobControls } from "../../jobs/admin.ts";
 import { timeOf } from "../../sidecar/iso_time.ts";
 import { sidecarJobOf } from "../../sidecar/jobs.ts";
 import type { Environment } from "../settings/settings.ts";
 import { UNAVAILABLE } from "../http/sidecar_client.ts";
+import { instantOf } from "../job_lines.ts";
 import { complain, say } from "../terminal.ts";
 import { openOutside, UNREADABLE } from "../witness/outside_store.ts";
 import type { JobsRequest } from "./request.ts";
@@ -22,9 +23,11 @@ const ACTION_REFUSED = 1;
 
 /** What follows the job's name once an action is stored. */
 const ACTION_RECEIPTS = {
-  trigger: "is triggered; a running member that declares the job begins it within 25 s, or after its current run",
-  pause: "is paused; running members learn of that within 25 s, and a current run goes on",
-  resume: "is resumed; running members learn of that within 25 s",
+  trigger:
+    "is triggered; a running member that declares the job begins it within 25 s by default, or after its current run",
+  pause:
+    "is paused; running members learn of that within 25 s by default, and may begin a firing until then; a current run goes on",
+  resume: "is resumed; running members learn of that within 25 s by default",
   remove: "is removed; a member that declares it records it again",
 } as const;
 
@@ -42,7 +45,7 @@ export async function operateJobs(request: JobsRequest, environment: Environment
   }
 }
 
-async function carryOut(admin: JobAdmin, cluster: string, request: JobsRequest): Promise<number> {
+async function carryOut(admin: JobControls, cluster: string, request: JobsRequest): Promise<number> {
   const { action, name, force } = request;
   const asJson = request.values.json === true;
   if (action === "list") {
@@ -60,10 +63,24 @@ async function carryOut(admin: JobAdmin, cluster: string, request: JobsRequest):
     else say(`the job ${describe(name)} has not run`);
     return 0;
   }
+  if (action === "cancel") {
+    const { startedAt, runner } = await admin.cancel(name, await runMeantBy(admin, request));
+    const receipt = `the run of the job ${describe(name)} that began at ${instantOf(startedAt)} is cancelled; ` +
+      `its runner ${describe(runner)} learns of that within 25 s by default`;
+    say(asJson ? JSON.stringify({ cluster, name, action, startedAt: timeOf(startedAt) }) : receipt);
+    return 0;
+  }
   const receipt = asJson ? "" : await receiptOf(admin, action, name);
   await (action === "remove" ? admin.remove(name, { force }) : admin[action](name));
   say(asJson ? JSON.stringify({ cluster, name, action }) : `the job ${describe(name)} ${receipt}`);
   return 0;
+}
+
+/** The tables print whole seconds, and the history has the rest. */
+async function runMeantBy(admin: JobAdmin, { name, started }: JobsRequest): Promise<{ startedAt: number } | undefined> {
+  if (started === undefined) return undefined;
+  const runs = await admin.history(name);
+  return runs.find(({ startedAt }) => instantOf(startedAt) === started) ?? { startedAt: Date.parse(started) };
 }
 
 /** Call it before the action, which changes what it reads. */

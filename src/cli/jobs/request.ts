@@ -13,13 +13,15 @@ import { UsageError } from "../usage_error.ts";
 import { parseBoolean, type Warn } from "../settings/values.ts";
 import { isStore, parseWitness } from "../witness/choice.ts";
 
+const PRINTED_TIME = /^[\d-]{10}T[\d:]{8}(\.\d{3})?Z$/u;
+
 /** The first argument. */
-export const JOB_ACTIONS = ["list", "history", "trigger", "pause", "resume", "remove"] as const;
+export const JOB_ACTIONS = ["list", "history", "trigger", "pause", "resume", "cancel", "remove"] as const;
 
 /** One of {@linkcode JOB_ACTIONS}. */
 export type JobAction = typeof JOB_ACTIONS[number];
 
-/** The settings. `--force` is none, because a variable must not turn it on for every call. */
+/** The settings. `--force` and `--started` are none, because a variable must not set them for every call. */
 export const JOBS_SETTINGS: readonly Setting[] = [
   {
     name: "witness",
@@ -43,12 +45,15 @@ export interface JobsRequest {
   /** Empty for `list`. */
   readonly name: string;
   readonly force: boolean;
+  /** The start of the run to cancel, as the tables or the JSON have it. */
+  readonly started: string | undefined;
   /** The settings, with the jobs' store as `witness`. */
   readonly values: Values;
 }
 
-/** Returns advice for a first argument that is no action. It may be a job's name, or another word for `trigger`. */
+/** Returns advice for a first argument that is no action. It may be a job's name, or another word for an action. */
 export function actionHint(word: string): string {
+  if (["stop", "kill", "abort"].includes(word)) return 'To end a run, use "democracy jobs cancel NAME".';
   return ["run", "start", "exec", "fire"].includes(word)
     ? 'To run a job now, use "democracy jobs trigger NAME".'
     : 'To see the runs of a job, use "democracy jobs history NAME".';
@@ -75,6 +80,11 @@ export function readJobsRequest(
   if (action !== "list" && !name) throw new UsageError(`"${action}" needs the name of a job`);
   const force = flags.force === true;
   if (force && action !== "remove") throw new UsageError('--force needs "remove"');
+  const started = flags.started as string | undefined;
+  if (started !== undefined && action !== "cancel") throw new UsageError('--started needs "cancel"');
+  if (started !== undefined && !(PRINTED_TIME.test(started) && Date.parse(started) >= 0)) {
+    throw new UsageError('--started needs a time as "list" prints it, such as 2030-01-31T02:00:00Z');
+  }
   const given = readSettings(
     JOBS_SETTINGS,
     flags.witness === true ? { ...flags, witness: undefined } : flags,
@@ -89,7 +99,7 @@ export function readJobsRequest(
       "Cannot find the jobs: pass the members' --witness or --store, or set DEMOCRACY_WITNESS or DEMOCRACY_STORE",
     );
   }
-  return { action, name: name ?? "", force, values };
+  return { action, name: name ?? "", force, started, values };
 }
 
 function withStoreAsWitness(values: Values): Values {

@@ -338,7 +338,12 @@ export const UI_SETTINGS: readonly Setting[] = [
   ...RECORD_SETTINGS.filter(({ name }) => name !== "witness"),
   { name: "http", value: "<address>", help: "default 127.0.0.1:4041; only the flag counts", parse: parseAddress },
   ...SIDECAR_SETTINGS.filter(({ name }) => name === "httpHosts"),
-  { name: "actions", value: "[boolean]", help: "adds buttons that trigger, pause and resume", parse: parseBoolean },
+  {
+    name: "actions",
+    value: "[boolean]",
+    help: "adds buttons that trigger, pause, resume and cancel",
+    parse: parseBoolean,
+  },
 ];
 
 /** Settings of `democracy cordon` and `democracy uncordon`. */
