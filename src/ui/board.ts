@@ -7,14 +7,16 @@
 import type { Democracy } from "../api/democracy.ts";
 import { jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import type { JobAdmin } from "../jobs/admin.ts";
+import type { JobControls } from "../jobs/admin.ts";
 import { wordsOf } from "../jobs/patterns/words.ts";
 import { unlessAborted } from "../base/waits.ts";
+import type { LoggedCommand } from "../jobs/records/commands.ts";
 import type { RunInfo } from "../jobs/records/record.ts";
 import { parseRecord } from "../wire/record_text.ts";
+import { JobNotes } from "./job_notes.ts";
 import { judge, type Judged } from "./job_states.ts";
 import { BOARD_LIMITS } from "./limits.ts";
-import { FAULTS, type JobReport, JOBS_SHOWN, type Overview } from "./page/overview.ts";
+import { FAULTS, type JobDeed, type JobReport, JOBS_SHOWN, type Overview } from "./page/overview.ts";
 import { SharedReading } from "./readings.ts";
 
 /** A cluster that is seen through its store alone. */
@@ -25,22 +27,28 @@ export interface PageStore {
   readonly store: Witness;
 }
 
+interface Listing {
+  readonly all: readonly Judged[];
+  readonly commands: readonly LoggedCommand[];
+}
+
 const PRESENT_STATES: readonly string[] = ["votes", "quarantined"];
 
 /** Reads only while somebody asks, and no more for many viewers than for one. */
 export class Board {
   readonly #source: Democracy | PageStore;
-  readonly #jobs: SharedReading<Judged[]>;
+  readonly #jobs: SharedReading<Listing>;
+  readonly #notes = new JobNotes();
   readonly #voters: SharedReading<string[]> | undefined;
   /** Each history with the last run that its job had then. The least recently shown comes first. */
   readonly #histories = new Map<string, { readonly last: string; readonly runs: SharedReading<RunInfo[]> }>();
-  #admin: Promise<JobAdmin> | undefined;
+  #admin: Promise<JobControls> | undefined;
 
   constructor(source: Democracy | PageStore) {
     this.#source = source;
     const { list, perJob, wait, timeout } = BOARD_LIMITS;
-    this.#jobs = new SharedReading(async () => judge(await (await this.#load()).list()), {
-      keep: (jobs = []) => Math.max(list, jobs.length * perJob),
+    this.#jobs = new SharedReading(() => this.#list(), {
+      keep: (listing) => Math.max(list, (listing?.all.length ?? 0) * perJob),
       wait,
       timeout,
     });
@@ -52,11 +60,13 @@ export class Board {
   /** Describes all jobs, and details those from `offset` on whose name or state contains `filter`. Never rejects. */
   async overview(filter: string, offset: number): Promise<Omit<Overview, "hasActions">> {
     const source = this.#source;
-    const [{ value: all = [], at, error }, voters] = await Promise.all([this.#jobs.get(), this.#voters?.get()]);
+    const [{ value, at, error }, voters] = await Promise.all([this.#jobs.get(), this.#voters?.get()]);
+    const { all = [], commands = [] } = value ?? {};
     const wanted = filter.trim().toLowerCase();
     const found = all.filter(({ job, state }) => job.name.toLowerCase().includes(wanted) || state === wanted);
     const start = Math.min(offset, Math.max(0, Math.ceil(found.length / JOBS_SHOWN) - 1) * JOBS_SHOWN);
     const jobs = await Promise.all(found.slice(start, start + JOBS_SHOWN).map((each) => this.#report(each, error)));
+    this.#notes.see(jobs);
     const faults = FAULTS.map((fault) => {
       const names = all.filter(({ state }) => state === fault).map(({ job }) => job.name);
       return { fault, count: names.length, names: names.slice(0, BOARD_LIMITS.names) };
@@ -74,17 +84,26 @@ export class Board {
       found: found.length,
       offset: start,
       jobs,
+      notes: this.#notes.with(commands),
     };
   }
 
-  /** Stores a command. Rejects with a JobError if it is refused. */
-  async command(deed: "trigger" | "pause" | "resume", name: string): Promise<void> {
-    await (await this.#load())[deed](name);
+  async #list(): Promise<Listing> {
+    const jobs = await (await this.#load()).list();
+    this.#notes.see(jobs.map(({ name, last }) => ({ name, runs: last === null ? [] : [last] })));
+    const { recentCommands } = await import("../jobs/admin.ts");
+    return { all: judge(jobs), commands: await recentCommands(this.#source) };
+  }
+
+  /** Stores a command. `startedAt` names the run to cancel. Rejects with a JobError if it is refused. */
+  async command(deed: JobDeed, name: string, startedAt: number): Promise<void> {
+    const admin = await this.#load();
+    await (deed === "cancel" ? admin.cancel(name, { startedAt }) : admin[deed](name));
     this.#jobs.expire();
   }
 
   /** Loads on demand, so that a member whose page nobody opens never loads the parser of patterns. */
-  #load(): Promise<JobAdmin> {
+  #load(): Promise<JobControls> {
     return this.#admin ??= import("../jobs/admin.ts").then(({ jobAdmin }) => jobAdmin(this.#source));
   }
 

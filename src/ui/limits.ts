@@ -26,6 +26,8 @@ export const BOARD_LIMITS = {
   /** The runs that are shown of a job, and the names that are given for a fault. */
   runs: 20,
   names: 3,
+  /** The failed runs in the log. */
+  failures: 20,
   wait: 500,
   timeout: 10_000,
 } as const;

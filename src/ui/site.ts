@@ -11,6 +11,7 @@ import { jobHostOf } from "../host/job_host.ts";
 import { Board, isMember, type PageStore } from "./board.ts";
 import { type HeaderOf, whyCrossSite } from "./cross_site.ts";
 import { MemberPage } from "./member_page.ts";
+import { JOB_DEEDS } from "./page/overview.ts";
 import { jobsResponse, mountedResponse, textResponse } from "./respond.ts";
 
 /** What the page needs of a request. It never reads a body, which a body parser may have consumed. */
@@ -69,12 +70,16 @@ export class Site {
     if (method !== "POST") return textResponse(405, "A command requires a POST", { allow: "POST" });
     const refusal = whyCrossSite(header);
     if (refusal !== undefined) return textResponse(403, refusal);
-    const [deed, name] = [query.get("deed"), query.get("job")];
-    if ((deed !== "trigger" && deed !== "pause" && deed !== "resume") || !name) {
-      return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause or resume');
+    const [deed, name] = [JOB_DEEDS.find((each) => each === query.get("deed")), query.get("job")];
+    if (deed === undefined || !name) {
+      return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause, resume or cancel');
+    }
+    const started = query.get("started") ?? "";
+    if (deed === "cancel" && !/^\d+$/u.test(started)) {
+      return textResponse(400, 'A cancel needs "started", the start of its run in ms');
     }
     try {
-      await this.#board.command(deed, name);
+      await this.#board.command(deed, name, Number(started));
     } catch (error) {
       const text = error instanceof Error ? error.message : String(error);
       const isRefused = ["unknown", "refused"].includes(Object(error).reason);

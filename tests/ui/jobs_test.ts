@@ -154,3 +154,28 @@ Deno.test("a later attempt that runs is retrying, and no fault", async () => {
   assertEquals(jobTextsOf(overview.jobs[0], overview.now).badge, "Retrying, attempt 2");
   assertEquals(verdictOf({ overview, isLost: false }).tone, "good");
 });
+
+Deno.test("the log has the failures of jobs that are not shown, and the last commands of any process", async () => {
+  const notesOf = async (store: LoggedStore): Promise<string[]> =>
+    (await overviewFrom(page({ cluster: "shop", store }), "find=nothing")).notes.map(({ id, text }) => `${id} ${text}`);
+  assertEquals(await notesOf(THOUSAND), ["tenant-700 failed on m1"]);
+  const store = await tenants(30);
+  const admin = jobAdmin({ cluster: "shop", store });
+  for (const { name } of await admin.list()) await admin.pause(name);
+  for (const verb of ["resume", "trigger", "remove"] as const) await admin[verb]("tenant-9");
+  assertEquals(
+    (await notesOf(store)).slice(16),
+    ["paused", "resumed", "triggered", "removed"].map((done) => `tenant-9 was ${done}`),
+  );
+});
+
+Deno.test("the page cancels only the run that it names", async () => {
+  await using cluster = await troubledCluster();
+  const handler = page(cluster.democracy, { actions: true });
+  const { startedAt } = (await overviewFrom(handler, "find=stuck")).jobs[0].runs[0];
+  for (const [started, status] of [["", 400], [startedAt - 1, 409], [startedAt, 200]]) {
+    const url = `http://app.example/?part=command&deed=cancel&job=stuck&started=${started}`;
+    const response = await handler(new Request(url, { method: "POST", headers: { "x-democracy-page": "1" } }));
+    assertEquals(response.status, status);
+  }
+});

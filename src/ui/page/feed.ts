@@ -66,9 +66,10 @@ export async function askJobs(find: string, offset: number): Promise<Overview | 
 }
 
 /** Triggers, pauses or resumes a job. Resolves with an error message on failure. */
-export async function commandJob(deed: string, job: string): Promise<string | undefined> {
+export async function commandJob(deed: string, job: string, startedAt?: number): Promise<string | undefined> {
+  const query = { deed, job, ...startedAt !== undefined && { started: String(startedAt) } };
   try {
-    const response = await fetch(urlOf("command", { deed, job }), {
+    const response = await fetch(urlOf("command", query), {
       method: "POST",
       headers: { "x-democracy-page": "1" },
       redirect: "error",

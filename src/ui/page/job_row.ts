@@ -6,9 +6,10 @@
 
 import { type Element, html, setAttribute, setText } from "./dom.ts";
 import { jobTextsOf, lengthOf, runTextsOf } from "./job_words.ts";
-import type { JobReport } from "./overview.ts";
+import type { JobDeed, JobReport } from "./overview.ts";
 
-export type JobDeed = "trigger" | "pause" | "resume";
+/** A run gets its button after this many ms. So a press that is meant for one run misses the next, and short runs move no row. */
+const CANCEL_AFTER = 5000;
 
 export class JobRow {
   readonly item: Element;
@@ -26,12 +27,15 @@ export class JobRow {
   readonly #runs = html("ol", { class: "runs numbers", hidden: "" });
   readonly #trigger = html("button", { type: "button" }, "Run now");
   readonly #pause = html("button", { type: "button" });
-  readonly #buttons = html("div", { class: "job-buttons" }, this.#trigger, this.#pause);
+  readonly #cancel = html("button", { type: "button", class: "job-cancel" }, "Cancel run");
+  readonly #buttons = html("div", { class: "job-buttons" }, this.#trigger, this.#pause, this.#cancel);
   #bars: readonly Element[] = [];
   #drawn = "";
   #isPaused = false;
+  /** The start of the run that the button cancels. */
+  #startedAt: number | undefined;
 
-  constructor(name: string, act: (deed: JobDeed) => Promise<void>) {
+  constructor(name: string, act: (deed: JobDeed, startedAt?: number) => Promise<void>) {
     const { badge, next, nextDate, trigger, last, error } = this.#texts;
     this.#opener.append(html("span", { class: "unseen" }, `Runs of ${name}`), this.#strip, last);
     this.item = html(
@@ -51,6 +55,8 @@ export class JobRow {
     setAttribute(this.#trigger, "aria-label", `Run now: ${name}`);
     onPress(this.#trigger, () => act("trigger"));
     onPress(this.#pause, () => act(this.#isPaused ? "resume" : "pause"));
+    setAttribute(this.#cancel, "aria-label", `Cancel run: ${name}`);
+    onPress(this.#cancel, () => act("cancel", this.#startedAt));
   }
 
   /** Renders the job at time `at`. */
@@ -64,7 +70,11 @@ export class JobRow {
     const label = this.#isPaused ? "Resume" : "Pause";
     setText(this.#pause, label);
     setAttribute(this.#pause, "aria-label", `${label}: ${job.name}`);
-    this.#buttons.hidden = !hasActions || job.pattern === null;
+    const [last] = job.runs;
+    this.#startedAt = last?.startedAt;
+    this.#cancel.hidden = last?.outcome !== "running" || at - last.startedAt < CANCEL_AFTER;
+    this.#trigger.hidden = this.#pause.hidden = job.pattern === null;
+    this.#buttons.hidden = !hasActions || (this.#pause.hidden && this.#cancel.hidden);
     this.#list(job);
     const lengths = job.runs.map((run) => lengthOf(run, at) ?? 0);
     const longest = Math.max(1, ...lengths);

@@ -6,9 +6,9 @@
 
 import { byId, page, setAttribute, setText } from "./dom.ts";
 import { askJobs, commandJob } from "./feed.ts";
-import { type JobDeed, JobRow } from "./job_row.ts";
+import { JobRow } from "./job_row.ts";
 import { wholeSeconds } from "./job_words.ts";
-import { JOBS_SHOWN, type Overview } from "./overview.ts";
+import { type JobDeed, JOBS_SHOWN, type Overview } from "./overview.ts";
 
 /** The ms between two requests, and between a key press in the filter and the next request. */
 const ASKING = { regular: 1000, typing: 150 } as const;
@@ -19,6 +19,7 @@ const DEEDS_DONE: Readonly<Record<JobDeed, string>> = {
   trigger: "is triggered; a member that declares it begins it",
   pause: "is paused",
   resume: "is resumed",
+  cancel: "is told to cancel its run",
 };
 
 export class Jobs {
@@ -67,9 +68,11 @@ export class Jobs {
     this.#show(overview);
   }
 
-  async #act(deed: JobDeed, name: string): Promise<void> {
-    const trouble = await commandJob(deed, name);
-    const delay = this.overview?.voters ? " The members learn of it within 25 s." : "";
+  async #act(deed: JobDeed, name: string, startedAt?: number): Promise<void> {
+    const trouble = await commandJob(deed, name, startedAt);
+    const delay = this.overview?.voters
+      ? " The members learn of it within 25 s by default."
+      : " Members that this one cannot reach learn of it within 25 s by default.";
     setText(byId("jobs-answer"), trouble ?? `${name} ${DEEDS_DONE[deed]}.${delay}`);
     setAttribute(byId("jobs-answer"), "data-tone", trouble === undefined ? "good" : "bad");
     await this.#ask();
@@ -91,7 +94,8 @@ export class Jobs {
 
   #arrange(names: readonly string[]): void {
     if (JSON.stringify(names) === JSON.stringify([...this.#rows.keys()])) return;
-    const rowOf = (name: string): JobRow => this.#rows.get(name) ?? new JobRow(name, (deed) => this.#act(deed, name));
+    const rowOf = (name: string): JobRow =>
+      this.#rows.get(name) ?? new JobRow(name, (deed, startedAt) => this.#act(deed, name, startedAt));
     this.#rows = new Map(names.map((name) => [name, rowOf(name)]));
     // An element loses the focus when it moves.
     const focused = page().activeElement;

@@ -8,31 +8,40 @@ import { byId, html, setText } from "./dom.ts";
 import type { Note } from "./trace.ts";
 import { type Clock, formatTime } from "./words.ts";
 
-/** Maximum lines displayed. */
+/** The most lines about members. */
 const SHOWN = 60;
 
 export class Log {
   readonly #list = byId("log");
-  #first: Note | undefined;
-  #count = -1;
+  #drawn = "";
 
-  /** Renders the notes up to time `at`. They must be in chronological order. */
-  show(notes: readonly Note[], at: number, clock: Clock): void {
+  /** Renders the notes up to time `at`, which must be in chronological order, and among them those of the jobs. */
+  show(notes: readonly Note[], at: number, clock: Clock, ofJobs: readonly Note[] = []): void {
     let end = notes.length;
     while (end > 0 && (notes[end - 1]?.at ?? 0) > at) end--;
-    const lines = notes.slice(Math.max(0, end - SHOWN), end).reverse();
-    if (lines[0] === this.#first && lines.length === this.#count) return;
-    this.#first = lines[0];
-    this.#count = lines.length;
+    const lines = [...notes.slice(Math.max(0, end - SHOWN), end), ...ofJobs]
+      .sort((one, other) => one.at - other.at).reverse();
+    const today = new Date(at).toDateString();
+    const facts = JSON.stringify([today, lines]);
+    if (facts === this.#drawn) return;
+    this.#drawn = facts;
     setText(byId("log-empty"), lines.length === 0 ? "Nothing yet." : "");
     this.#list.replaceChildren(...lines.map(({ at, id, text, tone }) =>
       html(
         "li",
         { "data-tone": tone },
-        html("time", {}, formatTime(at, clock)),
+        html("time", {}, clock === "wall" ? dayUnless(today, at) : "", formatTime(at, clock)),
         html("span", { class: "who" }, id === "" ? "cluster" : id),
         html("span", { class: "what" }, text),
       )
     ));
   }
+}
+
+/** A job may have failed long before the page was opened. */
+function dayUnless(today: string, at: number): string {
+  const date = new Date(at);
+  return date.toDateString() === today
+    ? ""
+    : `${date.toLocaleDateString(undefined, { month: "short", day: "numeric" })}, `;
 }

@@ -15,7 +15,7 @@ import { Log } from "./log.ts";
 import { Player } from "./player.ts";
 import { Ring } from "./ring.ts";
 import { type Act, Roster } from "./roster.ts";
-import { reasonsAt, type Scene, Trace, type WitnessReport } from "./trace.ts";
+import { type Note, reasonsAt, type Scene, Trace, type WitnessReport } from "./trace.ts";
 import { type Findings, verdictOf } from "./verdict.ts";
 import { announcementOf, type Clock, headlineOf, leaseOf, linksOf, witnessOf } from "./words.ts";
 
@@ -71,7 +71,7 @@ class View {
   }
 
   /** Renders time `at` with `span` on the timeline. Returns the headline. */
-  show(at: number, span: Span, now: number, live: boolean): string {
+  show(at: number, span: Span, now: number, live: boolean, jobNotes?: readonly Note[]): string {
     const { heading, trace } = this;
     const clock = this.#clock;
     const scene = this.scene = trace.sceneAt(at);
@@ -90,7 +90,7 @@ class View {
     this.#roster.show(scene, heading.observer);
     const cursor = live ? undefined : at;
     this.lanes.show(trace, { span, now, clock, live, cursor, exclusive: heading.exclusive });
-    this.#log.show(trace.notes, at, clock);
+    this.#log.show(trace.notes, at, clock, jobNotes);
     this.#elections.show(trace.elections, trace.electionChanges, clock);
     this.#announce(announcementOf(scene));
     return title;
@@ -123,11 +123,12 @@ function showVerdict(findings: Findings): void {
 
 /** Shows the jobs of a store. */
 function stored(): void {
-  const jobs = new Jobs();
+  const [jobs, log] = [new Jobs(), new Log()];
   setText(byId("detail"), "as its store records it");
   setInterval(() => {
     const { overview, isLost } = jobs;
     showVerdict({ overview, isLost });
+    log.show([], Date.now(), "wall", overview?.notes);
     if (overview !== undefined) setText(byId("title"), overview.cluster);
     if (overview !== undefined || isLost) connection(isLost ? "Connection lost" : "Live", isLost ? "bad" : "good");
   }, REDRAW);
@@ -150,7 +151,7 @@ function live({ jobs, act }: { readonly jobs?: Jobs; readonly act?: Act }): void
     const now = clock.now();
     const chosen = Number(byId("window").value);
     const from = chosen === 0 ? Math.min(view.trace.begin, now - 1000) : now - chosen;
-    const headline = view.show(now, { from, to: now }, now, true);
+    const headline = view.show(now, { from, to: now }, now, true, jobs?.overview?.notes);
     if (jobs === undefined) entitle(headline);
   };
   offer(WINDOWS.live, draw);

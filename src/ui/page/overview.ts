@@ -4,6 +4,13 @@
  * @module
  */
 
+import type { Note } from "./trace.ts";
+
+/** What the buttons do. */
+export const JOB_DEEDS = ["trigger", "pause", "resume", "cancel"] as const;
+
+export type JobDeed = typeof JOB_DEEDS[number];
+
 /** The states of a job that need attention, the worst first. */
 export const FAULTS = ["hung", "overdue", "failing"] as const;
 
@@ -48,7 +55,7 @@ export interface Overview {
   readonly age: number;
   /** Why the store cannot be read, or null. */
   readonly error: string | null;
-  /** Whether the page may trigger, pause and resume. */
+  /** Whether the page has buttons. */
   readonly hasActions: boolean;
   readonly total: number;
   readonly paused: number;
@@ -62,6 +69,8 @@ export interface Overview {
   readonly found: number;
   readonly offset: number;
   readonly jobs: readonly JobReport[];
+  /** The latest failed runs and commands, the oldest first. */
+  readonly notes: readonly Note[];
 }
 
 /** Whether the run is a later attempt that is in progress. */

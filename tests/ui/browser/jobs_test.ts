@@ -50,6 +50,12 @@ browserTest("a mounted page shows what is wrong with the jobs, and its buttons w
     await page.getByText("yearly is triggered; a member that declares it begins it.").waitFor();
     await democracy.advance(2000);
     assertEquals(cluster.runs, ["yearly"]);
+    await page.getByText("Members that this one cannot reach learn of it within 25 s by default.").waitFor();
+    await press("Cancel run");
+    await page.locator("#log").getByText("was told to cancel its run").waitFor();
+    await democracy.advance(26_000);
+    await page.locator("#log").getByText("The run was cancelled").waitFor();
+    assertEquals(await page.getByRole("button", { name: "Cancel run" }).count(), 0);
     await page.locator("#jobs-filter").fill("year");
     await page.locator(".job").nth(1).waitFor({ state: "detached" });
     assertEquals(await page.locator(".job h3").allInnerTexts(), ["yearly"]);

@@ -1,0 +1,48 @@
+/**
+ * The lines about jobs in the page's log.
+ *
+ * @module
+ */
+
+import type { LoggedCommand } from "../jobs/records/commands.ts";
+import { BOARD_LIMITS } from "./limits.ts";
+import type { JobReport, RunReport } from "./page/overview.ts";
+import type { Note } from "./page/trace.ts";
+
+const COMMAND_NOTES: ReadonlyMap<string, string> = new Map([
+  ["trigger", "was triggered"],
+  ["pause", "was paused"],
+  ["resume", "was resumed"],
+  ["cancel", "was told to cancel its run"],
+  ["remove", "was removed"],
+]);
+
+/** Remembers the latest failed runs, because a job's history is read only while the job is shown. */
+export class JobNotes {
+  #failures = new Map<string, Note>();
+
+  see(jobs: readonly Pick<JobReport, "name" | "runs">[]): void {
+    for (const { name, runs } of jobs) {
+      for (const run of runs.filter(({ outcome }) => outcome === "failed" || outcome === "lost")) {
+        this.#failures.set(`${run.startedAt} ${run.attempt} ${name}`, failureNote(name, run));
+      }
+    }
+    const sorted = [...this.#failures].sort(([, one], [, other]) => one.at - other.at);
+    this.#failures = new Map(sorted.slice(-BOARD_LIMITS.failures));
+  }
+
+  /** Returns the failures and the commands, the oldest first. */
+  with(commands: readonly LoggedCommand[]): Note[] {
+    return [...commands.map(commandNote), ...this.#failures.values()].sort((one, other) => one.at - other.at);
+  }
+}
+
+function commandNote({ name, verb, at }: LoggedCommand): Note {
+  return { kind: "note", at, id: name, text: COMMAND_NOTES.get(verb) ?? verb, tone: "plain" };
+}
+
+function failureNote(name: string, { startedAt, duration, outcome, attempt, runner, error }: RunReport): Note {
+  const what = outcome === "lost" ? "lost a run" : `failed on ${runner}`;
+  const text = `${what}${attempt > 1 ? ` in attempt ${attempt}` : ""}${error ? `: ${error}` : ""}`;
+  return { kind: "note", at: startedAt + (duration ?? 0), id: name, text, tone: "bad" };
+}
