@@ -29,6 +29,7 @@ import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./records/names.ts";
 import { News } from "./schedules/news.ts";
+import { withPause } from "./schedules/pauses.ts";
 import {
   formatJob,
   isRunning,
@@ -140,7 +141,8 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobControls {
     history: (name) => admin.history(name),
     trigger: (name) => admin.trigger(name),
     // Both write even if nothing seems to change, because members may remember a command that the store has lost.
-    pause: (name) => admin.command("pause", name, (control) => ({ ...control, isPaused: true, exempt: undefined })),
+    pause: (name) =>
+      admin.command("pause", name, (control, now, { record }) => withPause(control, now, record?.plan?.since ?? 0)),
     resume: (name) =>
       admin.command(
         "resume",
@@ -244,7 +246,7 @@ class Admin {
 
   trigger(name: string): Promise<void> {
     let trigger: number | undefined;
-    return this.command("trigger", name, async (control, now, calls) => {
+    return this.command("trigger", name, async (control, now, { calls }) => {
       const latest = Math.max(
         control.trigger ?? 0,
         (await readRecord(calls, this.#cluster, name, UNENDING))?.trigger ?? 0,
@@ -258,7 +260,7 @@ class Admin {
   command(
     verb: string,
     name: string,
-    change: (control: Control, now: number, calls: StoreCalls) => Control | Promise<Control | undefined>,
+    change: (control: Control, now: number, found: Found) => Control | Promise<Control | undefined>,
   ): Promise<void> {
     return explained(`${verb} the job ${describe(name)}`, async () => {
       const { calls, record } = await this.#find(name);
@@ -266,7 +268,7 @@ class Admin {
       if (!isSchedule) {
         throw new AdminError("refused", "it has no schedule. To let a job of runOnce run again, remove it");
       }
-      await this.#change(calls, verb, name, (control) => change(control, this.#now(), calls));
+      await this.#change(calls, verb, name, (control) => change(control, this.#now(), { calls, record }));
     });
   }
 

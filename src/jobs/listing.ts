@@ -10,6 +10,7 @@ import { CommandStore, type Control } from "./records/commands.ts";
 import { Firings } from "./schedules/firings.ts";
 import { readNames } from "./records/names.ts";
 import { jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
+import { pastPauses } from "./schedules/pauses.ts";
 import { Starts } from "./schedules/starts.ts";
 import { type JobStatus, statusFrom } from "./status.ts";
 
@@ -20,13 +21,14 @@ const LISTING_READS = 8;
 export function scheduleStatus(
   recorded: JobStatus,
   starts: Starts,
-  { isPaused, trigger, resumedAt = 0 }: Control,
+  control: Control,
   { since, now, begun }: { readonly since: number; readonly now: number; readonly begun: number | undefined },
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
+  const { isPaused, trigger } = control;
   const status = { ...recorded, pattern, timezone, isTriggered: trigger !== undefined && trigger !== begun };
   if (isPaused) return { ...status, isPaused };
-  const [oldest, next] = [firings.after(Math.max(since, resumedAt)), firings.after(Math.max(since, now))];
+  const [oldest, next] = [firings.after(pastPauses(firings, control, since)), firings.after(Math.max(since, now))];
   const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
   return { ...status, next: next === Infinity ? null : next, overdueSince };
 }

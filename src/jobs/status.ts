@@ -35,7 +35,7 @@ export interface JobStatus {
 export interface Counts {
   /** Firings that never began. */
   skipped: number;
-  /** Firings that began, and whose last attempt was lost. */
+  /** Firings that began, and whose last attempt was lost or whose retries were cut short. */
   givenUp: number;
   /** Runs that lasted past their next firing. */
   overruns: number;

@@ -65,10 +65,10 @@ await ledgerTest(
 await ledgerTest("a firing, and a trigger between its retries, pay once each", { works: ["bonus"] }, async (ledger) => {
   await ledger.start();
   await ledger.hears("bonus finds it done", 0);
-  // Any retry that follows the trigger comes before the next scheduled firing.
-  const isPastTrigger = () =>
-    ledger.numbers("bonus owes").some((at, index, all) => at % 3000 === 0 && all[index - 1]! % 3000 > 0);
-  await eventually(() => Promise.resolve(assert(isPastTrigger(), "a firing should follow the trigger")));
+  const isRetriedAfterTrigger = () =>
+    ledger.lines.flatMap(({ text }) => /^bonus owes (\d+)/u.exec(text)?.[1] ?? []).map(Number)
+      .some((at, index, all) => at % 3000 === 0 && all[index - 1]! > at);
+  await eventually(() => Promise.resolve(assert(isRetriedAfterTrigger(), "a retry should follow the trigger")));
   await ledger.stop();
   assertEquals(await ledger.assertSound("bonus"), ledger.numbers("bonus owes"));
 });

@@ -18,10 +18,17 @@ const COMMANDS_FIELD = "democracy-commands";
 const COMMANDS_FORMAT = 1;
 const COMMANDS_LOGGED = 20;
 
+/** The times after `from` and up to `to`. */
+export type Span = readonly [from: number, to: number];
+
 /** The effect of all commands to one job. Times are in ms since the Unix epoch. */
 export interface Control {
   readonly isPaused?: true;
-  /** No firing up to this time is made up. */
+  /** When the last pause began. Commit 608ed1cf drops this, and the pause then covers all earlier firings. */
+  readonly pausedAt?: number;
+  /** The pauses before it that the job had not got past by then. */
+  readonly earlierPauses?: readonly Span[];
+  /** When a pause last ended. */
   readonly resumedAt?: number;
   /** When a run was asked for, until it is known to have begun. */
   readonly trigger?: number;
@@ -115,6 +122,8 @@ export class CommandStore {
         name,
         serial: Math.max(serialOf(before) + 1, Math.floor(clock.wall())),
         isPaused,
+        pausedAt: control.pausedAt,
+        earlierPauses: control.earlierPauses,
         resumedAt,
         trigger,
         exempt,
@@ -198,6 +207,8 @@ function parseCommands(text: string | undefined, key: string): Commands {
     name: isText,
     serial: isWhole,
     isPaused: optional(isTrue),
+    pausedAt: optional(isTime),
+    earlierPauses: optional(listOf((span) => Array.isArray(span) && isTime(span[0]) && isTime(span[1]))),
     resumedAt: optional(isTime),
     trigger: optional(isTime),
     exempt: optional(isTime),

@@ -93,6 +93,8 @@ export interface JobRecord {
   readonly trigger?: number;
   /** Set if the last run is of a scheduled firing, although `trigger` has the same time. */
   readonly isScheduled?: true;
+  /** A firing whose retry waits while one of the other kind, scheduled or triggered, is the last run. */
+  readonly postponed?: Pick<JobRecord, "last" | "used" | "thrown" | "isScheduled">;
   /** When the last run was lost in its fence, or was found to have crashed a second time. */
   readonly lostAt?: number;
   /** When the job was last removed. Members forget what they remember from before. */
@@ -116,6 +118,17 @@ export function isRunning(record: JobRecord | undefined): boolean {
 /** Whether the last run is an attempt at a triggered firing. */
 export function isTriggered({ last, trigger, isScheduled }: JobRecord): boolean {
   return trigger !== undefined && last?.at === trigger && !isScheduled;
+}
+
+/** Returns the field `postponed` that keeps the last run's retry. */
+export function postponeRetry(record: JobRecord): JobRecord["postponed"] {
+  const { last, used, thrown } = record;
+  return { last, used, thrown, isScheduled: !isTriggered(record) || undefined };
+}
+
+/** Returns a record whose last run is the postponed one, if there is one. */
+export function postponedIn({ plan, failures, trigger, postponed }: JobRecord): JobRecord | undefined {
+  return postponed && { plan, failures, trigger, ...postponed };
 }
 
 /** Returns the record as the next runner must read it: a run that is still recorded as running was lost. */
@@ -182,6 +195,7 @@ const JOB_CHECKS: Record<keyof JobRecord, Check> = {
   thrown: optional(isWhole),
   trigger: optional(isTime),
   isScheduled: optional(isTrue),
+  postponed: optional(shaped({ last: isRun, used: optional(isWhole), thrown: isWhole, isScheduled: optional(isTrue) })),
   lostAt: optional(isTime),
   removedAt: optional(isTime),
   floor: optional(isWhole),

@@ -33,6 +33,7 @@ export interface Task extends Attempt {
   readonly at: number | null;
   /** The trigger that it carries out. */
   readonly trigger?: number;
+  readonly postponed?: JobRecord["postponed"];
   /** Aborts the work. */
   readonly signal?: AbortSignal;
   /** Called once the claim is stored. */
@@ -207,6 +208,7 @@ class Run {
       reported: (before?.reported ?? 0) > (plan?.since ?? Infinity) ? before!.reported : undefined,
       trigger,
       isScheduled: (at === trigger && this.#task.trigger === undefined) || undefined,
+      postponed: this.#task.postponed,
       removedAt: before?.removedAt,
     };
   }

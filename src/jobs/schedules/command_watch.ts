@@ -49,8 +49,8 @@ interface Watched {
   control: Control;
   /** Whether the job's own key may have a later one. */
   isUnknown: boolean;
-  /** The stored `resumedAt` from which that of `control` comes. */
-  resumedAt?: number;
+  /** As it was stored, by the operator's clock. */
+  stored?: Control;
   /** Since when its commands cannot be read, in monotonic ms. */
   failingSince?: number;
 }
@@ -303,17 +303,20 @@ export class CommandWatch {
     }
   }
 
-  /** The operator's clock may be wrong. A pause has ended between the last read that showed it and now. */
-  #obey(own: Watched, { isPaused, trigger, exempt, resumedAt, cancelled }: Control): void {
+  /** The operator's clock may be wrong. A pause has begun by now, and ended between the last read that showed it and now. */
+  #obey(own: Watched, stored: Control): void {
+    const { isPaused, pausedAt, resumedAt } = stored;
     const { clock } = this.#host;
     const [now, hasEnded] = [Math.floor(clock.wall()), own.control.isPaused === true && !isPaused];
     const earliest = hasEnded ? Math.floor(now - (clock.now() - this.#confirmedAt)) : 0;
-    const isSame = resumedAt === own.resumedAt;
+    const isSame = resumedAt === own.stored?.resumedAt;
     const ended = isSame && !hasEnded ? own.control.resumedAt : Math.min(now, Math.max(earliest, resumedAt ?? 0));
-    Object.assign(own, { control: { isPaused, trigger, exempt, resumedAt: ended }, isUnknown: false, resumedAt });
-    if (cancelled === undefined) return;
-    own.control = { cancelled, ...own.control };
-    own.job.current?.cancel(cancelled);
+    const began = pausedAt === own.stored?.pausedAt ? own.control.pausedAt : pausedAt && Math.min(now, pausedAt);
+    const control = began === pausedAt && ended === resumedAt
+      ? stored
+      : { ...stored, pausedAt: began, resumedAt: ended };
+    Object.assign(own, { control, isUnknown: false, stored });
+    if (stored.cancelled !== undefined) own.job.current?.cancel(stored.cancelled);
   }
 
   #storeOn(calls: StoreCalls): CommandStore {

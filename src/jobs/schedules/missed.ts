@@ -10,54 +10,72 @@ import { LIMITS } from "../../base/limits.ts";
 import { type Firings, LONGEST_SLEEP } from "./firings.ts";
 import type { Job } from "../runs/job.ts";
 import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
+import type { Control, Span } from "../records/commands.ts";
+import { outsidePauses, pastPauses, pausesIn } from "./pauses.ts";
+import type { Starts } from "./starts.ts";
 
-/** Firings that will never begin. Times are in ms since the Unix epoch. */
+const CATCH_UP_RULES = {
+  none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
+  last: 'With catchUp "last", only the last missed firing is made up',
+  all: `It makes up only its last ${LIMITS.missedFirings} missed firings`,
+} as const;
+
+/** What may explain why firings never begin. Times are in ms since the Unix epoch. */
 export interface Skip {
-  /** They lie after `since`, and up to `until`. */
-  readonly since: number;
-  readonly until: number;
-  /** The run before them. */
+  readonly terms: { readonly starts: Starts; readonly catchUp: keyof typeof CATCH_UP_RULES; readonly poll: number };
+  readonly control: Control;
+  /** The run before them, as it was stored. */
   readonly last: RunInfo | null;
   /** When this member declared the job. */
   readonly declaredAt: number;
-  /** Says why they are not made up. */
-  readonly rule: string;
 }
 
-/** Warns of the firings in a span, if there are any, and counts them. */
-export function reportSkip(job: Job, firings: Firings, skip: Skip): void {
-  const first = firings.after(skip.since);
+/** Warns of the firings in a span that were due in no pause, if there are any, and counts them. */
+export function reportSkip(job: Job, span: Span, skip: Skip): void {
+  for (const part of outsidePauses(skip.terms.starts.firings, skip.control, span)) reportSpan(job, part, skip);
+}
+
+function reportSpan(job: Job, [since, until]: Span, skip: Skip): void {
+  const { starts: { firings }, catchUp } = skip.terms;
+  const first = firings.after(since);
   let count = 0;
   let next = first;
-  for (; next <= skip.until && count < LIMITS.missedFirings; next = firings.after(next)) count += 1;
-  if (count === 0) return;
+  for (; next <= until && count < LIMITS.missedFirings; next = firings.after(next)) count += 1;
   job.counts.skipped += count;
-  const span = `from ${timeText(first)} to ${timeText(firings.last(skip.since, skip.until)!)}`;
+  const span = `from ${timeText(first)} to ${timeText(firings.last(since, until)!)}`;
   const which = count === 1
     ? `its firing of ${timeText(first)}`
-    : `${next <= skip.until ? "more than " : ""}${count} firings, ${span}`;
-  job.warn("firing-skipped", `has skipped ${which}, because ${causeOf(job, first, skip)}. ${skip.rule}`, {
+    : `${next <= until ? "more than " : ""}${count} firings, ${span}`;
+  job.warn("firing-skipped", `has skipped ${which}, because ${causeOf(job, first, skip)}. ${CATCH_UP_RULES[catchUp]}`, {
     at: timeText(first),
     count,
   });
 }
 
-function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, { last, declaredAt }: Skip): string {
-  const run = last?.at === null || last === null ? undefined : `its run for ${timeText(last.at)}`;
-  const wasInTime = run !== undefined && last!.startedAt <= first;
-  if (wasInTime && last!.duration !== null && last!.startedAt + last!.duration >= first) {
-    return `${run} lasted until ${timeText(last!.startedAt + last!.duration)}`;
+/** Names what held the job up when the firing `first` had its last chance. */
+function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, skip: Skip): string {
+  const { terms: { starts, starts: { firings }, catchUp, poll }, control, last, declaredAt } = skip;
+  const start = starts.of(first);
+  const limit = catchUp === "none"
+    ? start + MISSED_AFTER
+    : starts.of(firings.after(catchUp === "last" ? pastPauses(firings, control, first) : first));
+  const [pausedAt = 0, resumedAt = -Infinity] = pausesIn(control).findLast(([from]) => from < limit) ?? [];
+  if (resumedAt >= limit) return `it was paused at ${timeText(pausedAt)}, before that could begin`;
+  if (last?.at && last.duration !== null && last.startedAt + last.duration >= limit) {
+    const attempts = last.attempt > 1 ? `took ${last.attempt} attempts, and ` : "";
+    return `its run for ${timeText(last.at)} ${attempts}lasted until ${timeText(last.startedAt + last.duration)}`;
   }
-  if (trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= first) return `its store ${trouble.what}`;
-  if (run !== undefined && (last!.outcome === "lost" || last!.attempt > 1)) {
-    return `${run} was lost, and held up the job`;
+  if (trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= start) return `its store ${trouble.what}`;
+  if (last?.at && last.outcome === "running") return `its run for ${timeText(last.at)} was lost, and held up the job`;
+  if (declaredAt > start) return `no member ran the job before this one declared it at ${timeText(declaredAt)}`;
+  if (resumedAt + poll >= limit && clock.wall() - resumedAt <= poll + MISSED_AFTER) {
+    return `it was paused until ${timeText(resumedAt)}, and the members can take ${poll / 1000} s to learn of that`;
   }
-  if (declaredAt > first) return `no member ran the job before this one declared it at ${timeText(declaredAt)}`;
   return "no member could begin it in time: none was eligible, the election had no winner, or the member that led the " +
-    "job was paused or could not use its store";
+    "job was stalled or could not use its store";
 }
 
-/** Warns that a lost run is not made up, and counts it. */
+/** Warns that a run that was lost or has failed gets no further attempt, and counts it. */
 export function reportLoss(job: Job, { at, error }: RunInfo, why: string): void {
   job.counts.givenUp += 1;
   job.warn("firing-given-up", `has given up its firing of ${timeText(at!)} ${why}: ${error}`, {
@@ -82,7 +100,9 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
       "run-overrun",
       `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}. No firing begins until the ` +
         `work returns${
-          job.terms.timeLimit === undefined ? '; if it hangs, give the job a "timeLimit"' : " or runs out of time"
+          job.terms.timeLimit === undefined
+            ? '; if it hangs, cancel the run, and give the job a "timeLimit"'
+            : " or runs out of time"
         }`,
       { at: timeText(at) },
     );

@@ -10,6 +10,7 @@ import type { Witness } from "../../host/witness.ts";
 import { type CommandNews, CommandWatch } from "./command_watch.ts";
 import { isText, isWhole, listOf, optional, shaped } from "../records/format.ts";
 import type { Job } from "../runs/job.ts";
+import { PeerClocks } from "./peer_clocks.ts";
 import { sleep } from "../../base/waits.ts";
 
 /** In ms: how long records are collected, so that a short run is told once, and the pause between two messages. */
@@ -23,6 +24,7 @@ const USUAL_STORES = 3;
 
 /** The news of one member. */
 export class News {
+  readonly clocks: PeerClocks;
   readonly #host: JobHost;
   readonly #jobs = new Map<string, Job>();
   readonly #watches = new Map<Witness, CommandWatch>();
@@ -37,6 +39,7 @@ export class News {
 
   private constructor(host: JobHost) {
     this.#host = host;
+    this.clocks = new PeerClocks(host);
     host.subscribe((value, from) => this.#hear(Object(value), from));
     host.onAdvance = () => this.#watches.forEach((watch) => void watch.reread());
   }
@@ -116,7 +119,8 @@ export class News {
     }
   }
 
-  #hear({ records, commands }: Record<string, unknown>, from: string): void {
+  #hear({ records, commands, clock }: Record<string, unknown>, from: string): void {
+    this.clocks.hear(Object(clock), from);
     if (shaped({ version: isWhole, store: optional(isText) })(commands)) {
       for (const watch of this.#watches.values()) watch.hear(commands as CommandNews, from);
     }

@@ -15,6 +15,9 @@ import type { Job } from "../runs/job.ts";
 import { scheduleStatus } from "../listing.ts";
 import { reportLoss, reportSkip, watchOverrun } from "./missed.ts";
 import { News } from "./news.ts";
+import { outsidePauses, pastPauses } from "./pauses.ts";
+import { MOST_AHEAD } from "./peer_clocks.ts";
+import type { Control } from "../records/commands.ts";
 import { sleep } from "../../base/waits.ts";
 import {
   attemptsIn,
@@ -23,7 +26,8 @@ import {
   type JobRecord,
   MISSED_AFTER,
   type Plan,
-  type RunInfo,
+  postponedIn,
+  postponeRetry,
   unlessRemoved,
   withoutRun,
 } from "../records/record.ts";
@@ -42,11 +46,8 @@ import { describe } from "../../base/errors.ts";
 const RECORD_LOOK = { runner: [3000, 7000], others: 5000, heard: 60_000, overdue: 55_000, early: 50 } as const;
 /** How often the missed firings are counted while they are made up, in ms. */
 const RECOUNT = 60_000;
-const CATCH_UP_RULES = {
-  none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
-  last: 'With catchUp "last", only the last missed firing is made up',
-  all: `It makes up only its last ${LIMITS.missedFirings} missed firings`,
-} as const;
+/** A follower asks for its leader's time once a run is this many ms late. */
+const ASKS_AFTER = 1000;
 
 /** A schedule's validated arguments. */
 export interface ScheduleTerms {
@@ -64,6 +65,7 @@ interface Due extends Attempt {
   readonly at: number;
   readonly lateBy: number;
   readonly cause: "firing" | "trigger" | "earlier attempt";
+  readonly isTriggered: boolean;
 }
 
 /** One member's part in a schedule. Times are in ms since the Unix epoch. */
@@ -95,7 +97,7 @@ export class Scheduler implements Agenda {
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
     const times = { since: this.#sinceIn(known?.record), now: clock.wall(), begun: known?.record?.trigger };
-    return scheduleStatus(statusFrom(name, known?.record), this.#terms.starts, this.#commands.controlOf(name), times);
+    return scheduleStatus(statusFrom(name, known?.record), this.#terms.starts, this.#control, times);
   }
 
   async #repeat(): Promise<void> {
@@ -130,7 +132,7 @@ export class Scheduler implements Agenda {
     // The leader may have left a firing because of a pause of which this member has not heard.
     const mayStepIn = this.#isFollower() && !isRunning(record) &&
       starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner[0] <= job.host.clock.wall();
-    return this.#commands.prepare(job, mayStepIn && !this.#commands.controlOf(job.name).isPaused ? readAt : -Infinity);
+    return this.#commands.prepare(job, mayStepIn && !this.#control.isPaused ? readAt : -Infinity);
   }
 
   #isFollower(): boolean {
@@ -146,7 +148,7 @@ export class Scheduler implements Agenda {
     if (isRunning(record)) return job.store.known!.isHeard ? RECORD_LOOK.heard : RECORD_LOOK.others;
     // A member that has never seen the record would take its loss for a first start.
     if (record === undefined) return RECORD_LOOK.others;
-    if (this.#commands.controlOf(job.name).isPaused) return LONGEST_SLEEP;
+    if (this.#control.isPaused) return LONGEST_SLEEP;
     const untilNext = starts.of(starts.firings.after(this.#sinceIn(record))) - job.host.clock.wall();
     if (untilNext < 0) return RECORD_LOOK.others + Math.min(-untilNext / 10, RECORD_LOOK.overdue);
     // One member is enough to notice that the store has lost the record of an idle job.
@@ -163,17 +165,15 @@ export class Scheduler implements Agenda {
     if (stored === undefined) {
       return { record: { plan, last: null, failures: 0, removedAt: found?.removedAt, floor: found?.floor } };
     }
-    const { isPaused, trigger, exempt } = this.#commands.controlOf(job.name);
+    const { isPaused, trigger } = this.#control;
     const isLeader = job.enter().token !== null;
     if (isLeader && trigger !== undefined && trigger === stored.trigger && !isRunning(stored)) {
       this.#commands.confirm(job.name, trigger);
     }
     this.#rotation.review(isPaused ? 0 : now - starts.of(firings.after(since)));
     const record = withoutRun(stored);
-    if (isPaused && record.last?.at !== exempt && this.#attemptAfter(record, now) !== undefined) {
-      const onStored = (): void => this.#reportLoss(record, "since it is paused");
-      return { record: { ...record, ...NO_ATTEMPT_LEFT }, onStored };
-    }
+    const ending = isPaused ? this.#pauseStep(stored, record, now) : undefined;
+    if (ending !== undefined) return ending;
     // The run may have ended before its runner knew of the cancel.
     if (this.#attemptAfter(record, now) && this.#commands.controlOf(job.name).cancelled === runIdOf(record.last!)) {
       const onStored = (): void => reportLoss(job, record.last!, "since it is cancelled");
@@ -186,7 +186,7 @@ export class Scheduler implements Agenda {
       // Later firings wait too.
       if (due.lateBy < 0 && this.#attempts.waitsAfterLoss(record)) return -due.lateBy;
     }
-    if (due !== undefined && due.lateBy >= 0) return this.#runStep(stored, record, plan, due);
+    if (due !== undefined && due.lateBy >= 0) return this.#runStep(stored, record, plan, due, now);
     const step = this.#changeStep(stored, record, plan, now);
     if (step !== undefined) return step;
     if (since - now > MISSED_AFTER && isLeader && since !== this.#warnedOf) {
@@ -207,18 +207,48 @@ export class Scheduler implements Agenda {
     else this.#rotation.afterRun(record);
   }
 
+  get #control(): Control {
+    return this.#commands.controlOf(this.#job.name);
+  }
+
+  /** Returns the step that ends a firing's attempts in a pause, if any has some left. */
+  #pauseStep(stored: JobRecord, record: JobRecord, now: number): Step | undefined {
+    const owed = this.#rerunIn(record, now) === undefined ? this.#retriesIn(stored) : [record];
+    const ended = owed.find(({ last }) => last!.at !== this.#control.exempt);
+    return ended && {
+      record: ended === record ? { ...record, ...NO_ATTEMPT_LEFT } : { ...record, postponed: undefined },
+      onStored: () => {
+        if (ended !== record && record !== stored) this.#reportLoss(record);
+        reportLoss(this.#job, ended.last!, "since it is paused");
+      },
+    };
+  }
+
   /** A lost run comes first and a retry last, because the next firing ends the retries. */
   #dueIn(record: JobRecord, since: number, now: number): Due | undefined {
-    const { isPaused, trigger } = this.#commands.controlOf(this.#job.name);
-    const again = this.#attemptAfter(record, now);
-    if (again !== undefined && record.last!.outcome === "lost") return again;
+    const { isPaused, trigger } = this.#control;
+    const rerun = this.#rerunIn(record, now);
+    if (rerun !== undefined) return rerun;
     if (trigger !== undefined && trigger !== record.trigger) {
-      return { ...FIRST_ATTEMPT, at: trigger, lateBy: Math.max(0, now - trigger), cause: "trigger" };
+      return { at: trigger, lateBy: Math.max(0, now - trigger), cause: "trigger", isTriggered: true, ...FIRST_ATTEMPT };
     }
     const at = isPaused ? undefined : this.#firingAfter(since, now);
-    return at === undefined
-      ? again
-      : { at, lateBy: now - this.#terms.starts.of(at), cause: "firing", ...FIRST_ATTEMPT };
+    if (at !== undefined) {
+      return { at, lateBy: now - this.#terms.starts.of(at), cause: "firing", isTriggered: false, ...FIRST_ATTEMPT };
+    }
+    const retries = this.#retriesIn(record).flatMap((failed) => this.#attemptAfter(failed, now) ?? []);
+    return retries.sort((one, other) => other.lateBy - one.lateBy)[0];
+  }
+
+  #rerunIn(record: JobRecord, now: number): Due | undefined {
+    return record.last?.outcome === "lost" ? this.#attemptAfter(record, now) : undefined;
+  }
+
+  /** Returns a record for each firing that has retries left: at most a scheduled and a triggered one. */
+  #retriesIn(record: JobRecord): JobRecord[] {
+    return [record, postponedIn(record)].filter((each): each is JobRecord =>
+      each?.last?.outcome === "failed" && this.#attempts.after(each) !== undefined
+    );
   }
 
   #attemptAfter(record: JobRecord, now: number): Due | undefined {
@@ -230,15 +260,29 @@ export class Scheduler implements Agenda {
     // A triggered run may have waited past a firing, or fall into a pause. A firing that is due replaces it anyway.
     if (outcome === "failed" && !isTriggered(record) && firings.after(at) <= now) return undefined;
     const lateBy = this.#attempts.lateBy(record, this.#job.store.known!.seenAt);
-    return { ...next, at, lateBy, cause: "earlier attempt" };
+    return { ...next, at, lateBy, cause: "earlier attempt", isTriggered: isTriggered(record) };
   }
 
   #firingAfter(since: number, now: number): number | undefined {
     const { starts, catchUp } = this.#terms;
-    const at = catchUp === "all" ? starts.firings.after(this.#backlogAfter(since, now)) : starts.last(since, now);
+    const at = catchUp === "all" ? starts.firings.after(this.#backlogAfter(since, now)) : this.#lastOwed(since, now);
     if (at === undefined) return undefined;
     const lateBy = now - starts.of(at);
     return lateBy < 0 || (catchUp === "none" && lateBy >= MISSED_AFTER) ? undefined : at;
+  }
+
+  /** Returns the last firing after `since` that should have begun by `until`, and was due in no pause. */
+  #lastOwed(since: number, until: number): number | undefined {
+    const { starts, starts: { firings } } = this.#terms;
+    const last = starts.last(since, until);
+    if (last === undefined) return undefined;
+    const span = outsidePauses(firings, this.#control, [since, last]).at(-1);
+    return span && (span[1] === last ? last : firings.last(...span));
+  }
+
+  /** Returns the time up to which the firings after `since` can no longer begin. */
+  #skippedUntil(since: number, now: number): number {
+    return this.#lastOwed(since, Math.min(now, (this.#firingAfter(since, now) ?? Infinity) - 1)) ?? since;
   }
 
   #backlogAfter(since: number, now: number): number {
@@ -246,47 +290,57 @@ export class Scheduler implements Agenda {
       const limit = this.#terms.starts.firings.limit(since, now, LIMITS.missedFirings);
       this.#backlog = { since: limit > since ? limit : 0, countedAt: now };
     }
-    return Math.max(since, this.#backlog.since);
+    return pastPauses(this.#terms.starts.firings, this.#control, Math.max(since, this.#backlog.since));
   }
 
   /** `record` is `stored` once a run in it counts as lost. */
-  #runStep(stored: JobRecord, record: JobRecord, plan: Plan, { at, lateBy, cause, ...attempt }: Due): Step {
+  #runStep(stored: JobRecord, record: JobRecord, plan: Plan, due: Due, now: number): Step {
+    const { at, lateBy, cause, isTriggered: isOfTrigger, ...attempt } = due;
     const job = this.#job;
     const { starts, starts: { firings }, work, onError } = this.#terms;
+    const retries = this.#retriesIn(record);
+    const kept = cause === "firing" ? undefined : retries.find((failed) => isTriggered(failed) !== isOfTrigger);
+    const ended = cause === "earlier attempt" ? [] : retries.filter((failed) => failed !== kept);
+    // A triggered run replaces the last one in the record, which may be why firings were skipped.
+    const since = cause === "firing" ? at : cause === "trigger" ? this.#skippedUntil(plan.since, now) : plan.since;
+    const control = this.#control;
     const task: Task = {
       at,
       ...attempt,
-      plan: cause === "firing" ? { ...plan, since: at } : plan,
-      trigger: cause === "trigger" || (cause === "earlier attempt" && isTriggered(record)) ? at : undefined,
+      plan: { ...plan, since },
+      trigger: isOfTrigger ? at : undefined,
+      postponed: kept && postponeRetry(kept),
       onBegin: () => {
-        this.#report(stored, record, plan, cause === "firing" ? at - 1 : 0);
+        const why = isOfTrigger ? "since it was triggered again" : "since its next firing is due";
+        for (const { last } of ended) reportLoss(job, last!, why);
+        this.#report(stored, record, plan, cause === "firing" ? at - 1 : since, control);
         if (cause === "trigger") this.#commands.confirm(job.name, at);
       },
       work: (context) => watchOverrun(job, firings, at, () => work({ at: new Date(at), ...context })),
       attemptText: job.terms.retries ? this.#attempts.describe(attempt) : undefined,
       onError: (error) => onError(error, new Date(at)),
     };
+    const firstMissed = firings.after(pastPauses(firings, control, Math.max(plan.since, stored.reported ?? 0)));
+    const dueFor = cause === "firing"
+      ? now - Math.max(starts.of(Math.min(at, firstMissed)), control.resumedAt ?? 0)
+      : lateBy;
     // A leader with another pattern or another time has its own firings.
-    if (!this.#isCurrent(stored) || !this.#agreesWith(stored.last)) return { task, lateBy };
-    const firstMissed = starts.of(firings.after(Math.max(plan.since, stored.reported ?? 0)));
-    return {
-      task,
-      lateBy,
-      dueFor: cause === "firing" ? Math.max(lateBy, job.host.clock.wall() - firstMissed) : lateBy,
-    };
+    return this.#isCurrent(stored) && this.#agreesWithLeader(stored, dueFor)
+      ? { task, lateBy, dueFor }
+      : { task, lateBy };
   }
 
   /** Returns the step that records a lost run, firings that are too late, or a new plan, if there is any. */
   #changeStep(stored: JobRecord, record: JobRecord, plan: Plan, now: number): Step | undefined {
-    const { starts, catchUp } = this.#terms;
-    const skips = catchUp === "none" && !this.#commands.controlOf(this.#job.name).isPaused;
-    const tooLate = skips ? starts.last(Math.max(plan.since, stored.reported ?? 0), now - MISSED_AFTER) : undefined;
+    const control = this.#control;
+    const skips = this.#terms.catchUp === "none" && !control.isPaused;
+    const tooLate = skips ? this.#lastOwed(Math.max(plan.since, stored.reported ?? 0), now - MISSED_AFTER) : undefined;
     // Members without a leader would take turns at replacing each other's pattern.
     const isOutdated = !this.#isCurrent(stored) && this.#job.enter().token !== null;
     if (record === stored && tooLate === undefined && !isOutdated) return undefined;
     return {
       record: { ...record, plan, isRestored: undefined, reported: tooLate ?? stored.reported },
-      onStored: () => this.#report(stored, record, plan, tooLate ?? 0),
+      onStored: () => this.#report(stored, record, plan, tooLate ?? 0, control),
     };
   }
 
@@ -295,50 +349,44 @@ export class Scheduler implements Agenda {
     return firings.isOf(plan!) && (plan!.jitter ?? 0) === jitter;
   }
 
-  /** Whether this member saw a run of the leader soon after its time, which shows that its own clock is not far ahead. */
-  #agreesWith(last: RunInfo | null): boolean {
-    const { store: { known }, host: { clock } } = this.#job;
-    if (last === null || last.runner !== this.#job.leader()) return false;
+  /**
+   * Whether this member's clock is not far ahead of the leader's. A run that it saw soon after its time shows that, also if
+   * the leader cannot answer because it is blocked or of an earlier release.
+   */
+  #agreesWithLeader(stored: JobRecord, dueFor: number): boolean {
+    const { store: { known }, host, host: { clock } } = this.#job;
+    const [{ last }, leader] = [stored, this.#job.leader()];
     const seenAt = clock.wall() - (clock.now() - known!.seenAt);
-    return seenAt - (last.startedAt + (last.duration ?? 0)) <= MISSED_AFTER;
+    if (last && last.runner === leader && seenAt - (last.startedAt + (last.duration ?? 0)) <= MOST_AHEAD) return true;
+    return dueFor >= ASKS_AFTER && !isRunning(stored) && this.#isFollower() && News.of(host).clocks.agreesWith(leader!);
   }
 
   /** Reports what a write over `stored` has passed over: its lost run, and the firings up to `until`. */
-  #report(stored: JobRecord, record: JobRecord, plan: Plan, until: number): void {
-    const { starts: { firings }, catchUp } = this.#terms;
+  #report(stored: JobRecord, record: JobRecord, plan: Plan, until: number, control: Control): void {
     if (record !== stored) this.#reportLoss(record);
     const since = Math.max(plan.since, stored.reported ?? 0);
-    const rule = CATCH_UP_RULES[catchUp];
-    reportSkip(this.#job, firings, { since, until, last: record.last, declaredAt: this.#declaredAt, rule });
+    const skip = { terms: this.#terms, control, last: stored.last, declaredAt: this.#declaredAt };
+    reportSkip(this.#job, [since, until], skip);
   }
 
-  /** Reports a lost run that waits, or is not made up: for the reason `why`, or because its attempts are over. */
-  #reportLoss(record: JobRecord, why?: string): void {
+  /** Reports a lost run that waits, or is not made up. */
+  #reportLoss(record: JobRecord): void {
     const last = record.last!;
     if (last.outcome !== "lost" || last.at === null) return;
-    if (why === undefined && this.#attemptAfter(record, last.at) !== undefined) {
+    if (this.#attemptAfter(record, last.at) !== undefined) {
       if (this.#attempts.waitsAfterLoss(record)) this.#job.warn("job-waiting", lostTwiceText(record));
       return;
     }
     const attempts = Math.min(attemptsIn(record), last.attempt);
-    reportLoss(
-      this.#job,
-      last,
-      why ??
-        (this.#terms.rerun
-          ? `after ${attempts === 1 ? "one attempt" : `${attempts} attempts`}`
-          : 'since "rerun" is false'),
-    );
+    const after = `after ${attempts === 1 ? "one attempt" : `${attempts} attempts`}`;
+    reportLoss(this.#job, last, this.#terms.rerun ? after : 'since "rerun" is false');
   }
 
-  /** Returns the time after which no firing has begun or fell into a pause. */
+  /** Returns the time that the first owed firing follows. */
   #sinceIn(record: JobRecord | undefined): number {
-    const { resumedAt = 0 } = this.#commands.controlOf(this.#job.name);
-    return Math.max(
-      resumedAt,
-      record?.isRemoved ? record.removedAt ?? 0 : 0,
-      this.#begunUntil(unlessRemoved(record)?.plan),
-    );
+    const removedAt = record?.isRemoved ? record.removedAt ?? 0 : 0;
+    const since = Math.max(removedAt, this.#begunUntil(unlessRemoved(record)?.plan));
+    return pastPauses(this.#terms.starts.firings, this.#control, since);
   }
 
   /** A new pattern makes up nothing unless the old one missed a firing. */

@@ -1,14 +1,25 @@
 /** Each check of the seeds with jobs accepts one small history, and refuses another that differs in one value. */
 
 import { assertEquals } from "@std/assert";
+import { checkAccounts } from "../../support/simulate/jobs/accounts.ts";
 import { History } from "../../support/simulate/jobs/history.ts";
 import { SECOND } from "../../support/simulate/jobs/plan.ts";
-import { checkNoSilence, checkNoStarving, checkNoWait, hasRecovered } from "../../support/simulate/jobs/progress.ts";
+import { checkNoneMissed, checkNoStarving, checkNoWait, hasRecovered } from "../../support/simulate/jobs/progress.ts";
 import { Safety } from "../../support/simulate/jobs/safety.ts";
 import { EPOCH } from "../../support/simulate/jobs/scene.ts";
 
 const PERIOD = 5 * SECOND;
-const PLAN = { period: PERIOD, rerun: true, patience: 0, spread: 0, slowness: 0, faultsEnd: 0, flushAt: Infinity };
+const PLAN = {
+  period: PERIOD,
+  rerun: true,
+  patience: 0,
+  spread: 0,
+  slowness: 0,
+  retries: 0,
+  jitter: 0,
+  faultsEnd: 0,
+  flushAt: Infinity,
+};
 
 function lifeOf(name) {
   return { name, startedAt: 0, skew: 0, closedAt: Infinity, crashedAt: Infinity, troubledAt: -Infinity };
@@ -29,7 +40,17 @@ class Script {
   begin({ token = this.history.runs.length, lease = SECOND, ...rest } = {}) {
     const from = this.now;
     const context = { token, signal: { aborted: false }, remaining: () => from + lease - this.now };
-    const run = { job: "tick", at: from, life: this.a, context, from, to: Infinity, promised: from + lease, ...rest };
+    const run = {
+      job: "tick",
+      at: from,
+      isTriggered: false,
+      life: this.a,
+      context,
+      from,
+      to: Infinity,
+      promised: from + lease,
+      ...rest,
+    };
     this.safety.begins(run);
     this.history.runs.push(run);
     return run;
@@ -40,7 +61,7 @@ class Script {
   }
 
   write(last?) {
-    this.history.swaps.push({ job: "tick", time: this.now, writer: this.a, record: { last } });
+    this.history.swaps.push({ job: "tick", time: this.now, writer: this.a, record: { last, plan: { since: EPOCH } } });
   }
 
   recover({ firings = 4, late = 0, writes = 2, step = PERIOD, result = "returned", settled = "a" }) {
@@ -139,10 +160,39 @@ for (
   ]
 ) testCheck(check, `${fault} after the faults`, [{}, flaw], (script, how) => script.recover(how));
 
-testCheck("silence", "no warning names the job of a lost firing", ['"tick"', '"migration"'], (script, text) => {
-  script.finish();
-  script.now = 2 * PERIOD;
-  script.history.warnings.push({ time: script.now, text });
-  script.finish();
-  checkNoSilence(script, script.history);
+testCheck("liveness", "a member whose writes hang delays a firing", [5 * SECOND, 11 * SECOND], (script, late) => {
+  Object.assign(script.plan, { hasHangingWriter: true, faultsEnd: 2 * PERIOD });
+  script.now = PERIOD + late;
+  script.finish({ at: PERIOD });
+  checkNoneMissed(script, script.history);
+});
+
+/** `explain` has to account for the firing of `PERIOD`. */
+function testAccount(fault, values, explain) {
+  testCheck("silence", fault, values, (script, value) => {
+    script.write();
+    explain(script, value);
+    script.now = 2 * PERIOD;
+    script.finish();
+    checkAccounts(script, script.history);
+  });
+}
+
+testAccount("a warning gives the time of another firing", [PERIOD, 0], ({ history }, at) => {
+  history.warnings.push(`The job "tick" has skipped its firing of ${new Date(EPOCH + at).toISOString()}, because`);
+});
+
+testAccount("a lost firing was due before a pause", [PERIOD, PERIOD + 1], ({ history }, from) => {
+  history.pauses.push({ from, to: from + SECOND });
+});
+
+testAccount("a firing does not get its retry", [0, 1], (script, retries) => {
+  script.plan.retries = retries;
+  script.finish({ at: PERIOD, result: "threw" });
+});
+
+testAccount("no run follows a trigger", [EPOCH, undefined], (script, trigger) => {
+  script.finish({ at: PERIOD });
+  script.history.triggers.push(0);
+  script.history.swaps[0].record.trigger = trigger;
 });

@@ -20,7 +20,9 @@ export function testSweep(from: number, count: number, more: readonly string[] =
       assertEquals(outcome.failure?.text, undefined, replayCommand(seed));
       include(totals, outcome);
     }
-    for (const kind of [...FAULTS, "aborted run", "lost firing", ...more]) {
+    for (
+      const kind of [...FAULTS, "aborted run", "lost firing", "paused firing", "trigger", "hanging writer", ...more]
+    ) {
       assertGreater(totals.faults[kind] ?? 0, 0, `events of the kind "${kind}"`);
     }
   });

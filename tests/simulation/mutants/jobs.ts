@@ -69,6 +69,16 @@ export const JOBS: readonly Mutant[] = [
     search: { only: "jobs", check: "liveness" },
   },
   {
+    bug: "a pause covers all earlier firings",
+    changes: [{ of: "pausesIn", instead: "(real, control) => real({ ...control, pausedAt: 0 })" }],
+    search: { only: "jobs", check: "silence" },
+  },
+  {
+    bug: "a trigger ends a retry",
+    changes: [{ of: "postponeRetry", instead: "() => undefined" }],
+    search: { only: "jobs", check: "silence" },
+  },
+  {
     bug: "a run succeeds without its work",
     changes: [{ of: "Run.#work", without: ["#limit", "work"] }],
     search: { only: "jobs", check: "unfinished" },

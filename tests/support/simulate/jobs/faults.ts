@@ -39,6 +39,7 @@ export class Faults {
     const { plan } = scene;
     const random = this.#random;
     if (plan.slowness > 0) return await this.#slowDown();
+    if (plan.hasHangingWriter) return await this.#hangWrites();
     if (plan.flushAt < Infinity) void this.#flush();
     for (;;) {
       await scene.sleep(random.exponential(plan.pace));
@@ -142,6 +143,15 @@ export class Faults {
     const { slowness, faultsEnd } = this.#scene.plan;
     const calls = this.#random.pick(["calls", "reads", "writes"] as const);
     return this.#impose({ kind: "slow", calls, victim: undefined, share: 1, ms: slowness }, faultsEnd);
+  }
+
+  /** It begins between two runs, because a runner that cannot record its outcome may keep the job. */
+  async #hangWrites(): Promise<void> {
+    const scene = this.#scene;
+    await scene.sleep(1.75 * scene.plan.period);
+    const victim = this.#history.runsOf("tick").at(-1)!.life;
+    scene.count("hanging writer");
+    await this.#impose({ kind: "hanging", calls: "writes", victim, share: 1, ms: 0 }, Infinity);
   }
 
   #trouble(victim: Member | undefined, ms: number): Promise<void> {

@@ -7,13 +7,15 @@
 import type { JobContext } from "../../../../src/jobs/mod.ts";
 import type { JobName } from "./plan.ts";
 import { type Life, seconds } from "./scene.ts";
-import type { Stored } from "./store.ts";
+import type { JobRecord } from "../../../../src/jobs/records/record.ts";
 
 /** One call of a job's work. */
 export interface Run {
   readonly job: JobName;
   /** When the firing was due, or `null` for the `runOnce`. */
   readonly at: number | null;
+  /** As the fence is told. */
+  readonly isTriggered: boolean;
   readonly life: Life;
   readonly context: JobContext;
   readonly from: number;
@@ -25,18 +27,26 @@ export interface Run {
   result?: "returned" | "threw";
 }
 
+export type Firing = Pick<Run, "at" | "isTriggered">;
+
 /** One swap of a job's record. `record` is undefined if it found another text. */
 export interface Swap {
   readonly job: JobName;
   readonly time: number;
   readonly writer: Life;
-  readonly record: Stored | undefined;
+  readonly record: JobRecord | undefined;
+  /** Whether a fault of the store has hit it. */
+  readonly isTroubled: boolean;
 }
 
 export class History {
   readonly runs: Run[] = [];
   readonly swaps: Swap[] = [];
-  readonly warnings: { readonly time: number; readonly text: string }[] = [];
+  readonly warnings: string[] = [];
+  /** From the call of `pause` until a `resume` has resolved. */
+  readonly pauses: { readonly from: number; to: number }[] = [];
+  /** When each `trigger` that has resolved was called. */
+  readonly triggers: number[] = [];
   /** The tokens that `fencing` has handed out. */
   readonly minted = new Set<number>();
   /** The members whose `runOnce` has resolved or rejected. */
@@ -54,6 +64,10 @@ export class History {
 /** Whether the work is going on. */
 export function isActive({ to, life }: Run): boolean {
   return to === Infinity && life.crashedAt === Infinity;
+}
+
+export function isSameFiring(one: Firing, other: Firing): boolean {
+  return one.at === other.at && one.isTriggered === other.isTriggered;
 }
 
 export function describeRun({ job, at, life }: Run): string {

@@ -11,7 +11,7 @@ import { jobHostOf } from "../../../../src/host/job_host.ts";
 import type { Witness } from "../../../../src/host/witness.ts";
 import { JobError, runOnce, schedule } from "../../../../src/jobs/mod.ts";
 import type { History } from "./history.ts";
-import { CLUSTER, SECOND } from "./plan.ts";
+import { CLUSTER, patternOf, SECOND } from "./plan.ts";
 import type { Safety } from "./safety.ts";
 import { isUp, type Life, type Scene } from "./scene.ts";
 import type { Store } from "./store.ts";
@@ -102,12 +102,10 @@ export class Members {
 
   async #declare(member: Member, store: Witness | undefined): Promise<void> {
     const [scene, history, safety] = [this.#scene, this.#history, this.#safety];
-    const { period, catchUp, rerun, patience, onceAt } = scene.plan;
+    const { catchUp, rerun, patience, onceAt, retries, backoff, jitter } = scene.plan;
     const tick = workOf(scene, history, safety, member, "tick");
-    // The default would warn, and so cover the loss of another firing.
-    const onError = (): void => {};
-    const options = { store, patience, catchUp, rerun, onError };
-    schedule(member.democracy, "tick", `*/${period / SECOND} * * * * *`, tick, options);
+    const options = { store, patience, catchUp, rerun, retries, backoff, jitter };
+    schedule(member.democracy, "tick", patternOf(scene.plan), tick, options);
     await scene.sleep(onceAt - scene.now);
     if (!isUp(member)) return;
     const migration = workOf(scene, history, safety, member, "migration");
@@ -156,7 +154,7 @@ export class Members {
     const scene = this.#scene;
     const warn = (text: string): void => {
       if (life.crashedAt < Infinity) return;
-      this.#history.warnings.push({ time: scene.now, text });
+      this.#history.warnings.push(text);
       scene.line(life.name, `warns: ${text.split("\n")[0]}`);
     };
     return { debug() {}, info() {}, warn, error: warn };

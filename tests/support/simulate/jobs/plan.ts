@@ -42,6 +42,13 @@ export interface JobPlan {
   readonly flushAt: number;
   /** If above 0, the only fault is a store that takes this long for all members. */
   readonly slowness: number;
+  /** Whether the only fault is that the writes of one member hang. */
+  readonly hasHangingWriter: boolean;
+  readonly retries: number;
+  readonly backoff: number;
+  readonly jitter: number;
+  /** The mean time between two commands of the operator, or Infinity. */
+  readonly commandPace: number;
 }
 
 /** Whether a seed of the sweep has jobs. */
@@ -71,8 +78,34 @@ export function jobPlanOf(seed: number): JobPlan {
     faultsEnd,
     flushAt: random.chance(0.08) ? random.whole(10 * SECOND, faultsEnd) : Infinity,
     slowness: 0,
+    hasHangingWriter: false,
+    retries: random.pick([0, 1, 3]),
+    backoff: random.pick([0.3, 1, 3]) * SECOND,
+    jitter: random.pick([0, 0, 1, 8]) * SECOND,
+    commandPace: random.pick([Infinity, 2, 6]) * SECOND,
   };
-  if (random.chance(0.92)) return plan;
-  const slowness = random.whole(SECOND, 9 * SECOND);
-  return { ...plan, slowness, faults: [], faultsEnd: 150 * SECOND, flushAt: Infinity, longShare: 0, hasFencing: false };
+  if (random.chance(0.84)) return plan;
+  const calm: JobPlan = {
+    ...plan,
+    faults: [],
+    faultsEnd: 150 * SECOND,
+    flushAt: Infinity,
+    longShare: 0,
+    hasFencing: false,
+    commandPace: Infinity,
+  };
+  if (random.chance(0.5)) return { ...calm, slowness: random.whole(SECOND, 9 * SECOND) };
+  return {
+    ...calm,
+    hasHangingWriter: true,
+    size: Math.max(2, plan.size),
+    voters: plan.voters === "shared" ? "witness" : plan.voters,
+    spread: Math.min(plan.spread, 3000),
+    period: 20 * SECOND,
+    retries: 0,
+  };
+}
+
+export function patternOf({ period }: JobPlan): string {
+  return `*/${period / SECOND} * * * * *`;
 }

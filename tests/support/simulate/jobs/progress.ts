@@ -1,19 +1,24 @@
 /**
- * What must happen to the jobs: they run when they can, and say so when they cannot.
+ * What must happen to the jobs: they run when they can.
  *
  * @module
  */
 
+import { MISSED_AFTER } from "../../../../src/jobs/records/record.ts";
+import { Firings } from "../../../../src/jobs/schedules/firings.ts";
+import { Starts } from "../../../../src/jobs/schedules/starts.ts";
 import { describeRun, type History, isActive, type Run } from "./history.ts";
-import { type JobPlan, SECOND } from "./plan.ts";
+import { type JobPlan, patternOf, SECOND } from "./plan.ts";
 import { AFTERMATH } from "./safety.ts";
-import { type Life, type Scene, seconds } from "./scene.ts";
+import { EPOCH, type Life, type Scene, seconds } from "./scene.ts";
 
 /** Allowed after the faults: a run's end, a lease in the record, two outages of the voters, and the backlog. */
 const RECOVERY = 90 * SECOND;
 /** The least that a steady stretch lasts, and the fewest firings that it has. */
 const STEADY = { ms: 12 * SECOND, firings: 3 } as const;
 const AFTER_TWO_CRASHES = 30 * SECOND;
+/** A command reaches every member within this time. */
+export const COMMAND_DELAY: number = 25 * SECOND;
 const ON_TIME = 500;
 /** After this long, any member claims a firing that its leader has left. It may need two reads to know that. */
 const UNCLAIMED = 12 * SECOND;
@@ -27,13 +32,15 @@ export function clocksAgree({ spread }: JobPlan): boolean {
 
 /** Fails if the schedule waits for an election. Only a run in the record, or `fencing`, is a reason for that. */
 export function checkNoWait(scene: Scene, history: History, up: readonly Life[]): void {
-  const { now, plan: { hasFencing, period, spread, slowness } } = scene;
+  const { now, plan: { hasFencing, period, jitter, spread, slowness } } = scene;
   // No member is better off than the leader then, though one that has not written seems so.
   if (slowness > 0) return;
-  const since = now - (period + spread + UNCLAIMED);
+  const since = now - (period + jitter + spread + UNCLAIMED);
+  if (history.pauses.some(({ to }) => to + COMMAND_DELAY > since)) return;
   const { time = 0, record } = history.swapsOf("tick").findLast((swap) => swap.record !== undefined) ?? {};
   if (hasFencing || scene.isFlushed || time > since || record?.last?.outcome === "running") return;
-  const hasCrashedTwice = record?.last?.duration === null && (record.used ?? record.last.attempt) === 2;
+  const hasCrashedTwice = record?.last?.duration === null &&
+    (record.used ?? record.last.attempt) - (record.thrown ?? 0) === 2;
   if (hasCrashedTwice && time + AFTER_TWO_CRASHES > since) return;
   if (history.runsOf("tick").some((run) => Math.min(run.to, run.life.crashedAt) > since)) return;
   const able = up.find(({ startedAt, troubledAt }) => startedAt < since && troubledAt < since - AFTERMATH);
@@ -42,9 +49,9 @@ export function checkNoWait(scene: Scene, history: History, up: readonly Life[])
 
 /** Fails if a store that is merely slow stops the schedule. */
 export function checkNoStarving(scene: Scene, history: History): void {
-  const { now, plan: { slowness, period, spread } } = scene;
+  const { now, plan: { slowness, period, jitter, spread } } = scene;
   const since = history.runsOf("tick").at(-1)?.from ?? 0;
-  if (slowness === 0 || now - since <= period + spread + UNCLAIMED + CALLS_PER_RUN * slowness) return;
+  if (slowness === 0 || now - since <= period + jitter + spread + UNCLAIMED + CALLS_PER_RUN * slowness) return;
   scene.fail("liveness", `no firing has begun since ${seconds(since)}, though the store answers`);
 }
 
@@ -67,27 +74,25 @@ export function hasRecovered(scene: Scene, history: History, up: readonly Life[]
 
 function delayIn(runs: readonly Run[], plan: JobPlan): string | undefined {
   for (const [place, run] of runs.entries()) {
-    const late = run.from + run.life.skew - run.at!;
+    const late = lateBy(run, plan);
     if (late < 0 || late > (clocksAgree(plan) ? ON_TIME : UNCLAIMED)) return `${describeRun(run)} is ${late} ms late`;
     if (run.at !== runs[0]!.at! + place * plan.period) return `${describeRun(run)} is out of turn`;
     if (!isActive(run) && run.result === undefined) return `${describeRun(run)} was aborted`;
   }
 }
 
-/** Fails if a firing never finished, and no warning named the job between its time and the schedule's moving on. */
-export function checkNoSilence(scene: Scene, history: History): void {
-  const { period, spread, flushAt } = scene.plan;
+/** Returns the ms from the end of a firing's jitter to its run, by the runner's clock. */
+function lateBy({ at, from, life }: Run, plan: JobPlan): number {
+  return EPOCH + from + life.skew - new Starts(new Firings(patternOf(plan)), "tick", plan.jitter).of(EPOCH + at!);
+}
+
+/** Fails if one member whose writes hang makes the others miss a firing. */
+export function checkNoneMissed(scene: Scene, history: History): void {
+  const { plan } = scene;
+  if (!plan.hasHangingWriter) return;
   const runs = history.runsOf("tick");
-  const warnings = history.warnings.filter(({ text }) => text.includes('"tick"'));
-  for (let at = runs[0]!.at!; at < runs.at(-1)!.at!; at += period) {
-    if (runs.some((run) => run.at === at && run.result !== undefined)) continue;
-    scene.count("lost firing");
-    const from = Math.min(at - spread / 2, runs.find((run) => run.at! >= at)!.from);
-    const to = runs.findLast((run) => run.at! <= at)!.from;
-    const next = runs.find((run) => run.at! > at && run.from >= to)!;
-    // The members that knew of the firing may have gone with the record.
-    if (next.from >= flushAt && to <= flushAt + AFTERMATH) continue;
-    if (warnings.some(({ time }) => time >= from && time <= next.from + SECOND)) continue;
-    return scene.fail("silence", `the firing of ${seconds(at)} never finished, and no warning names the job`);
+  for (let at = plan.period; at < plan.faultsEnd; at += plan.period) {
+    if (runs.some((run) => run.at === at && lateBy(run, plan) < MISSED_AFTER)) continue;
+    return scene.fail("liveness", `the firing of ${seconds(at)} was missed, though only one member's writes hang`);
   }
 }

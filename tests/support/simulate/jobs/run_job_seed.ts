@@ -7,12 +7,14 @@
 import type { Outcome } from "../run_seed.ts";
 import { Random } from "../world/random.ts";
 import type { Spectator } from "../world/spectator.ts";
+import { checkAccounts } from "./accounts.ts";
 import { withEntropyOf } from "./entropy.ts";
 import { Faults } from "./faults.ts";
 import { History } from "./history.ts";
 import { Members } from "./members.ts";
+import { Operator } from "./operator.ts";
 import { jobPlanOf, SECOND } from "./plan.ts";
-import { checkNoSilence, checkNoStarving, checkNoWait, hasRecovered } from "./progress.ts";
+import { checkNoneMissed, checkNoStarving, checkNoWait, hasRecovered } from "./progress.ts";
 import { Safety } from "./safety.ts";
 import { Scene } from "./scene.ts";
 import { Store } from "./store.ts";
@@ -31,9 +33,13 @@ async function play(scene: Scene): Promise<Outcome> {
   const { plan, network } = scene;
   const history = new History();
   const safety = new Safety(scene, history);
-  const store = new Store(scene, (job, writer, record) => history.swaps.push({ job, time: scene.now, writer, record }));
+  const store = new Store(
+    scene,
+    (job, writer, record, isTroubled) => history.swaps.push({ job, time: scene.now, writer, record, isTroubled }),
+  );
   const members = new Members(scene, store, history, safety);
   const faults = new Faults(scene, members, store, history);
+  const operator = new Operator(scene, members, history);
   const watch = async (): Promise<void> => {
     for (let looks = 1; !scene.isOver; looks++) {
       await scene.sleep(LOOK);
@@ -42,12 +48,15 @@ async function play(scene: Scene): Promise<Outcome> {
       checkNoWait(scene, history, members.up());
       checkNoStarving(scene, history);
       if (!scene.isPeaceful || !hasRecovered(scene, history, members.up()) || !faults.areOver) continue;
-      checkNoSilence(scene, history);
+      if (!operator.isDone) continue;
+      checkAccounts(scene, history);
+      checkNoneMissed(scene, history);
       scene.isOver = true;
     }
   };
   for (let slot = 0; slot < plan.size; slot++) members.start(slot);
   void faults.unleash();
+  void operator.work();
   void watch();
   let steps = 0;
   await network.until(() => (steps++, scene.isOver), { within: LONGEST });

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { describeRun, type History, isActive, type Run } from "./history.ts";
+import { isTriggered } from "../../../../src/jobs/records/record.ts";
+import { describeRun, type History, isActive, isSameFiring, type Run } from "./history.ts";
 import { SECOND } from "./plan.ts";
 import { EPOCH, type Life, type Scene, seconds } from "./scene.ts";
 
@@ -85,14 +86,17 @@ export class Safety {
     const scene = this.#scene;
     // After a flush, a member can know only what it has done itself.
     const isKnown = (life: Life): boolean => !scene.isFlushed || life === run.life;
-    const [at, final] = run.at === null ? [null, ["succeeded"]] : [EPOCH + run.at, ["succeeded", "failed"]];
-    const recorded = this.#history.swapsOf(run.job).find(({ writer, record }) =>
-      isKnown(writer) && record?.last?.at === at && final.includes(record.last.outcome)
+    const at = run.at === null ? null : EPOCH + run.at;
+    const recorded = this.#history.swapsOf(run.job).flatMap(({ writer, record }) =>
+      isKnown(writer) && record?.last?.at === at && isTriggered(record) === run.isTriggered ? [record.last] : []
     );
-    if (recorded !== undefined) {
-      scene.fail("repeat", `${describeRun(run)} begins, though its outcome was recorded at ${seconds(recorded.time)}`);
+    const failures = new Set(recorded.filter(({ outcome }) => outcome === "failed").map(({ startedAt }) => startedAt));
+    if (
+      recorded.some(({ outcome }) => outcome === "succeeded") || (at !== null && failures.size > scene.plan.retries)
+    ) {
+      scene.fail("repeat", `${describeRun(run)} begins, though its last outcome was recorded`);
     }
-    const twin = earlier.find((other) => other.at === run.at && isKnown(other.life));
+    const twin = earlier.find((other) => isSameFiring(other, run) && isKnown(other.life) && other.result !== "threw");
     if (run.at !== null && !scene.plan.rerun && twin !== undefined) {
       scene.fail("repeat", `${describeRun(run)} begins after ${describeRun(twin)}, though rerun is false`);
     }

@@ -29,7 +29,7 @@ export class Scene {
   readonly plan: JobPlan;
   readonly network: MemoryNetwork;
   /** Each part draws its own numbers, so that one more call of the store does not change a seed's faults. */
-  readonly random: Readonly<Record<"faults" | "members" | "store" | "work", Random>>;
+  readonly random: Readonly<Record<"faults" | "members" | "store" | "work" | "operator", Random>>;
   /** How often each kind of event has occurred. */
   readonly counts: Record<string, number> = {};
   failure: Failure | undefined;
@@ -43,7 +43,7 @@ export class Scene {
     this.network = memoryNetwork({ seed: plan.seed % 2 ** 32, delay: [1, 2] });
     const root = new Random(plan.seed ^ 0x10b5);
     const fork = (): Random => new Random(root.bits());
-    this.random = { faults: fork(), members: fork(), store: fork(), work: fork() };
+    this.random = { faults: fork(), members: fork(), store: fork(), work: fork(), operator: fork() };
     this.#spectator = spectator;
   }
 

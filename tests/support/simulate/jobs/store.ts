@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../../../../src/host/witness.ts";
-import type { RunInfo } from "../../../../src/jobs/mod.ts";
+import type { JobRecord } from "../../../../src/jobs/records/record.ts";
 import { CLUSTER, type JobName, JOBS } from "./plan.ts";
 import { EPOCH, forever, type Life, type Scene, seconds } from "./scene.ts";
 
@@ -22,15 +22,8 @@ export interface StoreFault {
   readonly ms: number;
 }
 
-/** What the checks read of a job's record. */
-export interface Stored {
-  readonly used?: number;
-  readonly last: RunInfo | null;
-  readonly lease?: unknown;
-}
-
 /** Is told of each swap of a job's record. `record` is undefined if another text was there. */
-export type OnSwap = (job: JobName, writer: Life, record: Stored | undefined) => void;
+export type OnSwap = (job: JobName, writer: Life, record: JobRecord | undefined, isTroubled: boolean) => void;
 
 export class Store {
   readonly faults = new Set<StoreFault>();
@@ -47,7 +40,8 @@ export class Store {
   clientOf(life: Life): Witness {
     return {
       read: (key) => this.#call(life, "reads", () => this.#read(life, key)),
-      swap: (key, expected, next) => this.#call(life, "writes", () => this.#swap(life, key, expected, next)),
+      swap: (key, expected, next) =>
+        this.#call(life, "writes", (isTroubled) => this.#swap(life, key, expected, next, isTroubled)),
     };
   }
 
@@ -56,7 +50,7 @@ export class Store {
     for (const key of this.#texts.keys()) if (key !== CLUSTER) this.#texts.delete(key);
   }
 
-  async #call<Result>(life: Life, calls: StoreFault["calls"], act: () => Result): Promise<Result> {
+  async #call<Result>(life: Life, calls: StoreFault["calls"], act: (isTroubled: boolean) => Result): Promise<Result> {
     const scene = this.#scene;
     const random = scene.random.store;
     if (life.crashedAt < Infinity) return forever();
@@ -71,10 +65,10 @@ export class Store {
     await scene.sleep(there);
     if (fault?.kind === "away") throw new Error("connection refused");
     if (fault?.kind === "late") {
-      void scene.sleep(fault.ms).then(act);
+      void scene.sleep(fault.ms).then(() => act(true));
       return fail();
     }
-    const result = act();
+    const result = act(fault !== undefined);
     await scene.sleep(delay - there);
     if (life.crashedAt < Infinity) return forever();
     return fault?.kind === "unanswered" ? fail() : result;
@@ -85,20 +79,20 @@ export class Store {
     return this.#texts.get(key);
   }
 
-  #swap(life: Life, key: string, expected: string | undefined, next: string): boolean {
+  #swap(life: Life, key: string, expected: string | undefined, next: string, isTroubled: boolean): boolean {
     const isStored = this.#texts.get(key) === expected;
     if (isStored) this.#texts.set(key, next);
     this.#scene.detail(life.name, `${isStored ? "writes" : "fails to write"} ${key}: ${next}`);
     const job = JOBS.find((name) => key === `${CLUSTER}/jobs/${name}`);
     if (job === undefined) return isStored;
-    const record: Stored | undefined = isStored ? JSON.parse(next) : undefined;
+    const record: JobRecord | undefined = isStored ? JSON.parse(next) : undefined;
     if (record !== undefined) this.#scene.line(life.name, `records ${job}: ${describeStored(record)}`);
-    this.#onSwap(job, life, record);
+    this.#onSwap(job, life, record, isTroubled);
     return isStored;
   }
 }
 
-function describeStored({ last, lease }: Stored): string {
+function describeStored({ last, lease }: JobRecord): string {
   if (last === null) return "no run";
   const firing = last.at === null ? "" : `${seconds(last.at - EPOCH)} `;
   const leased = lease === undefined ? "" : `, lease ${JSON.stringify(lease)}`;

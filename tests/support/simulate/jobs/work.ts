@@ -4,6 +4,7 @@
  * @module
  */
 
+import { holderOf } from "../../../../src/host/holder.ts";
 import type { JobContext } from "../../../../src/jobs/mod.ts";
 import { describeRun, type History, isActive, type Run } from "./history.ts";
 import { type JobName, SECOND } from "./plan.ts";
@@ -18,10 +19,12 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
     if (life.crashedAt < Infinity) return forever();
     const { signal, attempt, token } = context;
     const at = context.at === undefined ? null : context.at.getTime() - EPOCH;
-    const run: Run = { job, at, life, context, from: scene.now, to: Infinity, promised: 0 };
+    const isTriggered = holderOf(context)!.firing?.isTriggered === true;
+    const run: Run = { job, at, isTriggered, life, context, from: scene.now, to: Infinity, promised: 0 };
     const ms = durationOf(scene, at);
     const isDeaf = scene.random.work.chance(0.25);
-    const throws = !scene.isPeaceful && scene.random.work.chance(job === "tick" ? 0.05 : 0.25);
+    const throws = !scene.isPeaceful &&
+      scene.random.work.chance(job !== "tick" ? 0.25 : scene.plan.retries > 0 ? 0.4 : 0.05);
     scene.count("run");
     scene.line(life.name, `BEGINS ${describeRun(run)}, attempt ${attempt}, token ${token}, for ${seconds(ms)}`);
     safety.begins(run);
@@ -47,7 +50,9 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
 function durationOf({ plan, random: { work: random }, isPeaceful }: Scene, at: number | null): number {
   // Every other steady run fills most of the period, so that a needless renewal shows in their cost.
   if (isPeaceful) {
-    return (at ?? 0) % (2 * plan.period) === 0 && clocksAgree(plan) ? 0.7 * plan.period : random.whole(1, 100);
+    return (at ?? 0) % (2 * plan.period) === 0 && clocksAgree(plan) && plan.jitter === 0
+      ? 0.7 * plan.period
+      : random.whole(1, 100);
   }
   if (random.chance(at === null ? 0.7 : plan.longShare)) return random.whole(2 * SECOND, 30 * SECOND);
   return random.whole(1, 1500);

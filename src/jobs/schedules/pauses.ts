@@ -1,0 +1,47 @@
+/**
+ * Tells the firings that were due in a pause from those before and after it, which are still owed. Times are in ms since
+ * the Unix epoch.
+ *
+ * @module
+ */
+
+import type { Control, Span } from "../records/commands.ts";
+import type { Firings } from "./firings.ts";
+
+/** Beyond this many the shortest is forgotten, and its firings count as missed. */
+const EARLIER_PAUSES = 8;
+
+/** Returns the control of a job that is paused at `now`. It owes no firing up to `since`. */
+export function withPause(control: Control, now: number, since: number): Control {
+  if (control.isPaused) return { ...control, exempt: undefined };
+  const kept = pausesIn(control).filter(([, to]) => to > since)
+    .sort((one, other) => (other[1] - other[0]) - (one[1] - one[0])).slice(0, EARLIER_PAUSES);
+  return { ...control, isPaused: true, pausedAt: now, earlierPauses: kept.length > 0 ? kept : undefined };
+}
+
+/** Returns a job's pauses by their start. One that goes on ends at Infinity. */
+export function pausesIn({ isPaused, pausedAt = 0, resumedAt = 0, earlierPauses = [] }: Control): Span[] {
+  // Only `resumedAt` is corrected for an operator's clock that is ahead.
+  const pauses = earlierPauses.map(([from, to]): Span => [from, Math.min(to, resumedAt)]);
+  pauses.push([pausedAt, isPaused ? Infinity : resumedAt]);
+  return pauses.filter(([from, to]) => from < to).sort(([one], [other]) => one - other);
+}
+
+/** Moves `since` past each pause that has ended, unless a firing before that pause is owed. */
+export function pastPauses(firings: Firings, control: Control, since: number): number {
+  for (const [from, to] of pausesIn(control)) {
+    if (since < to && to < Infinity && firings.after(since) > from) since = to;
+  }
+  return since;
+}
+
+/** Returns the parts of a span that have firings and lie in no pause, in their order. */
+export function outsidePauses(firings: Firings, control: Control, [since, until]: Span): Span[] {
+  const parts: Span[] = [];
+  for (const [from, to] of pausesIn(control)) {
+    parts.push([since, Math.min(from, until)]);
+    since = Math.max(since, to);
+  }
+  parts.push([since, until]);
+  return parts.filter(([from, to]) => from < to && firings.after(from) <= to);
+}

@@ -1,0 +1,68 @@
+/**
+ * Accounts for every firing of the schedule: it has finished, was due in a pause, or a warning gives its time.
+ *
+ * @module
+ */
+
+import { type Firing, type History, isSameFiring, type Swap } from "./history.ts";
+import { AFTERMATH } from "./safety.ts";
+import { EPOCH, type Scene, seconds } from "./scene.ts";
+
+const REPORT = /"tick" has (?:skipped|given up) (?:its firing of|\d+ firings, from) (\S+Z)(?: to (\S+Z))?/u;
+/** A healthy store answers within this many ms. */
+const ANSWER = 10;
+
+/** Call it once the schedule is steady again. */
+export function checkAccounts(scene: Scene, history: History): void {
+  const { period } = scene.plan;
+  const runs = history.runsOf("tick");
+  const records = history.swapsOf("tick").filter(({ record }) => record !== undefined);
+  const first = (Math.floor((records[0]!.record!.plan!.since - EPOCH) / period) + 1) * period;
+  for (let at = first; at < runs.at(-1)!.at!; at += period) {
+    checkFiring(scene, history, records, { at, isTriggered: false });
+  }
+  for (const run of runs) if (run.isTriggered && run.context.attempt === 1) checkFiring(scene, history, records, run);
+  if (scene.isFlushed) return;
+  const claimed = records.findLast(({ record }, place) => record!.trigger !== records[place - 1]?.record?.trigger);
+  const ignored = history.triggers.find((time) => time > (claimed?.time ?? -Infinity));
+  if (ignored !== undefined) scene.fail("silence", `no run has followed the trigger of ${seconds(ignored)}`);
+}
+
+function checkFiring(scene: Scene, history: History, records: readonly Swap[], firing: Firing): void {
+  const { retries, spread, flushAt } = scene.plan;
+  const at = firing.at!;
+  const runs = history.runsOf("tick").filter((run) => isSameFiring(run, firing));
+  const wasPaused = (margin: number): boolean =>
+    history.pauses.some(({ from, to }) => at >= from - margin && at <= to + margin);
+  const results = runs.flatMap(({ result }) => result ?? []);
+  if (results.includes("returned") || results.length > retries) return;
+  if (runs.length === 0 && wasPaused(spread / 2)) return scene.count("paused firing");
+  scene.count("lost firing");
+  if (history.warnings.some((text) => reports(text, at))) return;
+  const place = records.findLastIndex((swap) => owes(swap, firing, retries));
+  const [before, passing] = [records[place], records[place + 1]];
+  // The members that knew of the firing may have gone with the record.
+  if (passing !== undefined && passing.time >= flushAt && (before?.time ?? 0) <= flushAt + AFTERMATH) return;
+  if (passing !== undefined && isUnanswered(passing)) return scene.count("unanswered report");
+  const what = results.length > 0 ? "had retries left" : "never finished";
+  scene.fail("silence", `the firing of ${seconds(at)} ${what}, and no warning gives its time`);
+}
+
+function reports(warning: string, at: number): boolean {
+  const [, from = "", to = from] = REPORT.exec(warning) ?? [];
+  return Date.parse(from) <= EPOCH + at && EPOCH + at <= Date.parse(to);
+}
+
+/** Whether the record still shows that the firing may get an attempt. */
+function owes({ record }: Swap, { at, isTriggered }: Firing, retries: number): boolean {
+  const { plan, reported = 0, last, thrown = 0, postponed } = record!;
+  const time = EPOCH + at!;
+  if (postponed?.last?.at === time) return true;
+  if (last?.at !== time) return !isTriggered && Math.max(plan!.since, reported) < time;
+  return last.outcome === "running" || (last.outcome === "failed" && thrown > 0 && thrown <= retries);
+}
+
+/** Only the member whose write passes over a firing reports it, once it knows that the write is stored. */
+function isUnanswered({ time, writer, isTroubled }: Swap): boolean {
+  return isTroubled || writer.crashedAt <= time + ANSWER;
+}
