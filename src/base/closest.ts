@@ -16,17 +16,20 @@ export function closestTo(name: string, known: readonly string[]): string | unde
   return closest.distance <= Math.max(1, Math.floor(closest.each.length / 3)) ? closest.each : undefined;
 }
 
-/** Returns the Levenshtein distance between two words. */
+/** Returns the edit distance between two words. A swap of two adjacent letters counts as one edit. */
 function editDistance(from: string, to: string): number {
   if (from.length > LONGEST) return from.length;
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (const [line, letter] of [...from].entries()) {
+  let before = row;
+  for (let line = 0; line < from.length; line++) {
     const next = [line + 1];
     for (let column = 0; column < to.length; column++) {
-      const replace = (row[column] ?? 0) + (letter === to[column] ? 0 : 1);
-      next.push(Math.min(replace, (row[column + 1] ?? 0) + 1, (next[column] ?? 0) + 1));
+      const replace = (row[column] ?? 0) + (from[line] === to[column] ? 0 : 1);
+      const isSwap = from[line] === to[column - 1] && from[line - 1] === to[column];
+      const swap = isSwap ? (before[column - 1] ?? 0) + 1 : Infinity;
+      next.push(Math.min(replace, swap, (row[column + 1] ?? 0) + 1, (next[column] ?? 0) + 1));
     }
-    row = next;
+    [before, row] = [row, next];
   }
   return row[to.length] ?? 0;
 }

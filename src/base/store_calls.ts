@@ -10,6 +10,7 @@ import { describe } from "./errors.ts";
 import { LIMITS } from "./limits.ts";
 import { unlessAborted } from "./waits.ts";
 import { messagesIn } from "./error_code.ts";
+import { untraced } from "./tracing.ts";
 
 /** The first field of the witness's record, which tells it from the other texts in a store. */
 export const WITNESS_FIELD = "democracy-witness";
@@ -99,9 +100,11 @@ export async function callStore<Result>(
     controller.abort(signal.reason);
   });
   try {
-    const result = use(checked(store, controller.signal));
-    resume();
-    return await unlessAborted(result, controller.signal);
+    return await untraced(() => {
+      const result = use(checked(store, controller.signal));
+      resume();
+      return unlessAborted(result, controller.signal);
+    });
   } finally {
     suspendDeadline();
     callOff();

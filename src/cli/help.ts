@@ -69,7 +69,7 @@ Examples:
   democracy status
   democracy status 10.0.0.7:4040 --json
   democracy status --witness local:billing
-  DEMOCRACY_WITNESS="$DATABASE_URL" democracy status --witness --cluster billing`,
+  DEMOCRACY_WITNESS="$DATABASE_URL" democracy status --cluster billing`,
   jobs: `
 trigger, pause, resume and cancel are stored, and the members act on them within 25 s, unless their "poll" is raised.
 cancel ends the run in progress, with no retry. After remove, a job that runs once would run again.

@@ -129,23 +129,28 @@ function addStatus(program: Command, environment: Environment, start: Start): vo
   for (const option of optionsOf(STATUS_SETTINGS)) command.addOption(option);
   command.action((address: string | undefined, flags) =>
     start(async () => {
-      // Only the flag counts here. The variable and the file are a member's too, and `status` then asks that member.
-      if (flags.witness !== undefined) return await readRecord({ ...flags, http: address ?? flags.http }, environment);
-      const stray = RECORD_SETTINGS.find(({ name }) => flags[name] !== undefined);
-      if (stray !== undefined) throw new UsageError(`${flagOf(stray.name)} needs --witness`);
-      const { http, json } = readAll(
-        ASKING_SETTINGS,
-        { ...flags, http: address ?? flags.http },
-        environment,
-      );
+      const given = { ...flags, http: address ?? flags.http };
+      // Only flags count here. The variables and the file are a member's too, and `status` then asks that member.
+      const ofRecord = RECORD_SETTINGS.find(({ name }) => flags[name] !== undefined);
+      if (ofRecord !== undefined) return await readRecord(flagOf(ofRecord.name), given, environment);
+      const { http, json } = readAll(ASKING_SETTINGS, given, environment);
       const { status } = await import("./commands/status.ts");
-      return status(http, json === true);
+      return status(http, json === true, given.http === undefined ? () => showRecord(flags, environment) : undefined);
     })
   );
 }
 
-async function readRecord(flags: Values, environment: Environment): Promise<number> {
-  if (flags.http !== undefined) throw new UsageError("--witness asks no member, so the address must be left out");
+/** Prints the record, if the variable or the file names a witness. */
+async function showRecord(flags: Values, environment: Environment): Promise<void> {
+  const values = readSettings(RECORD_SETTINGS, flags, environment, complain);
+  if (!values.witness) return;
+  complain('Reading the witness instead. "status --witness" asks no member, and exits by what is recorded');
+  const { recordStatus } = await import("./commands/record_status.ts");
+  await recordStatus(values, environment);
+}
+
+async function readRecord(flag: string, flags: Values, environment: Environment): Promise<number> {
+  if (flags.http !== undefined) throw new UsageError(`${flag} asks no member, so the address must be left out`);
   const isBare = flags.witness === true;
   const values = readAll(
     STATUS_SETTINGS,
@@ -154,7 +159,9 @@ async function readRecord(flags: Values, environment: Environment): Promise<numb
   );
   if (!values.witness) {
     throw new UsageError(
-      '--witness must name a witness, unless DEMOCRACY_WITNESS or "witness" in the configuration does',
+      flags.witness === undefined
+        ? `${flag} needs --witness or DEMOCRACY_WITNESS`
+        : '--witness must name a witness, unless DEMOCRACY_WITNESS or "witness" in the configuration does',
     );
   }
   const { recordStatus } = await import("./commands/record_status.ts");

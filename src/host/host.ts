@@ -32,6 +32,7 @@ import { WitnessRelay } from "./witness_relay.ts";
 import { startWitnessThread } from "./witness_thread/start.ts";
 import { explainWorkerFailure } from "./worker_failure.ts";
 import type { Log } from "../base/log/events.ts";
+import { retraced } from "../base/tracing.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
@@ -111,11 +112,12 @@ export class Host {
     // The members of a test have only the hosts of their addresses.
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
+    const log = retraced(start.log);
     this.user = {
       timeout: settings.timeout,
       signal: this.#ended.signal,
-      warn: (text) => start.log("warn", "configuration", text),
-      onDenial: (reason) => start.log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
+      warn: (text) => log("warn", "configuration", text),
+      onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
     };
     this.#relay = witness && new WitnessRelay(witness, settings, this.clock, this.user);
     const watched = settings.isolation === "worker";

@@ -13,7 +13,7 @@ import type { EventSink } from "./events/events.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
 import type { StoreUser } from "../base/store_calls.ts";
-import { platformOf } from "./seams.ts";
+import { type Platform, platformOf } from "./seams.ts";
 import type { Roster } from "./roster.ts";
 import type { Witness } from "./witness.ts";
 import type { Log } from "../base/log/events.ts";
@@ -57,6 +57,7 @@ export interface JobHost {
   publish(value: unknown): void;
   /** Takes what the jobs of peers send, from now on. */
   subscribe(listener: (value: unknown, from: string) => void): void;
+  readonly onWork?: Platform["onWork"];
   /** Called before each wait for a lead. */
   readonly onWait: ((election: string) => void) | undefined;
   readonly log: Log;
@@ -88,6 +89,7 @@ export function hostJobs(
     user: host.user,
     over,
     onWait,
+    onWork: platform?.onWork,
     jobs: new Map(),
     claims: 0,
     // A fake stands in for a member that is configured elsewhere.

@@ -292,6 +292,8 @@ class Admin {
       await this.#change(calls, "remove", name, () => ({}));
       // The name goes last, so that a removal that has failed can be repeated.
       await queueWrite(calls.witness, () => dropName(calls, this.#clock, cluster, name, UNENDING));
+      const declared = this.#host && declaredBy(this.#host);
+      if (declared?.get(name)?.isActive() === false) declared.delete(name);
       // A member that still declares the job may have recorded it again, and found its name listed.
       if (unlessRemoved(await readRecord(calls, cluster, name, UNENDING))) {
         await addName(calls, cluster, name, UNENDING);

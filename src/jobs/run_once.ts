@@ -12,7 +12,9 @@ import { Job } from "./runs/job.ts";
 import { Once } from "./runs/once.ts";
 import { DECLARE, type JobOptions, readJob } from "./options.ts";
 import { unlessAborted } from "../base/waits.ts";
-import { declaredBy, statusFrom } from "./status.ts";
+import { type Declared, declaredBy, type JobStatus, statusFrom } from "./status.ts";
+
+const FINISHED = { result: Promise.resolve(), isActive: (): boolean => false, whileUnrecorded(): void {} };
 
 /** Options for {@linkcode runOnce}. */
 export interface RunOnceOptions extends JobOptions {
@@ -67,11 +69,14 @@ export function runOnce(
       cause,
     });
   };
-  const result = unlessAborted(new Once(job, work, signal).untilSettled(), signal).catch(explain).finally(() => {
+  const settled = new Once(job, work, signal).untilSettled();
+  const stopped = unlessAborted(settled, signal).catch(explain).finally(() => {
     callOff?.();
     void job.stop(undefined);
   });
-  const status = (): ReturnType<typeof statusFrom> => statusFrom(name, job.store.known?.record);
+  // The caller's promise gets no handler here, so that a failure that nobody awaits is still reported.
+  const result = stopped.then();
+  const status = (): JobStatus => statusFrom(name, job.store.known?.record);
   declared.set(name, {
     store: terms.store,
     counts: job.counts,
@@ -80,5 +85,14 @@ export function runOnce(
     isActive: () => !job.signal.aborted,
     whileUnrecorded: (listener) => job.whileUnrecorded(listener),
   });
+  // A run that was aborted records its outcome after the result has rejected.
+  void Promise.allSettled([settled, stopped]).then(() => {
+    if (declared.get(name)?.result === result) declared.set(name, finishedJob(terms.store, job.counts, status()));
+  });
   return result;
+}
+
+/** Returns an entry for the member's list that keeps neither the job nor its work and error. */
+function finishedJob(store: Declared["store"], counts: Declared["counts"], status: JobStatus): Declared {
+  return { store, counts, status: () => ({ ...status }), ...FINISHED };
 }

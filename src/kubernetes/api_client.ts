@@ -22,6 +22,7 @@ import { type Environment, environment } from "./environment.ts";
 import { type JsonObject, parseObject } from "./json.ts";
 import { API_LIMITS } from "./limits.ts";
 import { linesOf, textOf } from "./stream.ts";
+import { untraced } from "../base/tracing.ts";
 
 /** How to reach the API server. The defaults work inside a pod. */
 export interface ApiOptions {
@@ -90,7 +91,7 @@ export class ApiClient {
   async request(request: ApiRequest): Promise<JsonObject> {
     const limit = limited(request.signal, API_LIMITS.request);
     try {
-      const response = await this.#send({ ...request, signal: limit.signal });
+      const response = await untraced(() => this.#send({ ...request, signal: limit.signal }));
       const text = await textOf(response, API_LIMITS.bodyBytes);
       const { statusCode: status = 0 } = response;
       if (status < 200 || status > 299) throw errorOfAnswer(status, text, response.headers["retry-after"]);
@@ -113,7 +114,7 @@ export class ApiClient {
     const query = { ...request.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds: String(seconds) };
     const limit = limited(request.signal, API_LIMITS.request);
     try {
-      const response = await this.#send({ ...request, query, signal: limit.signal });
+      const response = await untraced(() => this.#send({ ...request, query, signal: limit.signal }));
       limit.extend(silence);
       const { statusCode: status = 0 } = response;
       if (status !== 200) {

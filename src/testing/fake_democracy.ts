@@ -24,7 +24,7 @@ import { randomBoot } from "../ipc/random_boot.ts";
 import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
 import { readWitnessChanges } from "./fake_witness.ts";
 import { MemoryWitness } from "./memory_witness.ts";
-import { checkRange, LONGEST_SPAN } from "./ranges.ts";
+import { type AdvanceOptions, checkAdvance } from "./advance.ts";
 import { turn } from "./turn.ts";
 import { VirtualClock } from "./virtual_clock.ts";
 
@@ -109,6 +109,7 @@ export class FakeDemocracy extends Democracy {
       scope: randomBoot(),
       timers: REAL_TIMERS,
       jobs: { clock, store: new MemoryWitness(clock), onWait },
+      onWork: (work, signal) => clock.track(work, signal),
       start: () => ({ ...near, terminate: () => Promise.resolve() }),
     }));
     this.#clock = clock;
@@ -249,14 +250,15 @@ export class FakeDemocracy extends Democracy {
    * Lets time pass for this member's jobs, and for nothing else. Their clock starts at 2100-01-01T00:00:00Z.
    *
    * @param ms The virtual ms, at most 2 ** 31 - 1.
+   * @param options `awaitJobs` waits for work that does real I/O.
    * @returns A promise that resolves once the firings in that time have begun, and work that waits for nothing has ended.
-   * @throws {TypeError | RangeError} If `ms` is no number in that range.
+   * @throws {TypeError | RangeError} If `ms` is no number in that range, or an option is invalid.
    */
-  async advance(ms: number): Promise<void> {
-    checkRange("ms", ms, 0, LONGEST_SPAN);
+  async advance(ms: number, options: AdvanceOptions = {}): Promise<void> {
+    checkAdvance(ms, options);
     for (const election of this.#jobs) this.#loop().fill(election);
     jobHostOf(this)!.onAdvance?.();
-    await this.#clock.run(ms, () => false);
+    await this.#clock.run(ms, () => false, options.awaitJobs);
   }
 
   async #act<Result>(action: string, act: (loop: FakeLoop) => Result): Promise<Result> {

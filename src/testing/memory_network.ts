@@ -20,6 +20,7 @@ import { onAwait } from "./on_await.ts";
 import { Switchboard } from "./switchboard.ts";
 import { turn } from "./turn.ts";
 import { VirtualClock } from "./virtual_clock.ts";
+import { type AdvanceOptions, checkAdvance } from "./advance.ts";
 
 /** How a network treats datagrams. */
 export interface Conditions {
@@ -131,6 +132,7 @@ export class MemoryNetwork {
     const member = new Democracy(onPlatform(filled, {
       clock: this.#clock,
       scope: this.#scope,
+      onWork: (work, signal) => this.#clock.track(work, signal),
       start: () => this.#start(address),
       watch: (handOver) => onAwait(handOver, () => this.#runDuring(handOver)),
     }));
@@ -152,11 +154,13 @@ export class MemoryNetwork {
    * Lets time pass.
    *
    * @param ms Virtual ms.
+   * @param options `awaitJobs` waits for work that does real I/O.
    * @returns A promise that resolves once that time has passed.
-   * @throws {RangeError} If `ms` is negative or too large.
+   * @throws {TypeError | RangeError} If `ms` is negative or too large, or an option is invalid.
    */
-  async advance(ms: number): Promise<void> {
-    await this.#clock.run(checkRange("ms", ms, 0, LONGEST_SPAN), () => false);
+  async advance(ms: number, options: AdvanceOptions = {}): Promise<void> {
+    checkAdvance(ms, options);
+    await this.#clock.run(ms, () => false, options.awaitJobs);
   }
 
   /**

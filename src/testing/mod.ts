@@ -17,6 +17,7 @@
  * @module
  */
 
+export type { AdvanceOptions } from "./advance.ts";
 export { checkWitness, type WitnessCheckOptions } from "./check_witness.ts";
 export { FakeDemocracy, type FakeOptions, type FakePeer } from "./fake_democracy.ts";
 export { type Conditions, type MemberOptions, type MemoryNetwork, memoryNetwork } from "./memory_network.ts";

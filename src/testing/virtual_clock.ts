@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from "../base/clock.ts";
+import { unlessAborted } from "../base/waits.ts";
 import { nextRandom, type Random } from "../core/util/random.ts";
 import { turn } from "./turn.ts";
 
@@ -24,6 +25,7 @@ export class VirtualClock implements Clock {
   /** Sorted by due time, earliest first. */
   readonly #timers: Timer[] = [];
   readonly #random: Random;
+  readonly #work = new Set<Promise<unknown>>();
   #now = 0;
 
   constructor(seed: number) {
@@ -52,11 +54,19 @@ export class VirtualClock implements Clock {
     };
   }
 
+  /** Notes the work of a job, for the runs that await it. */
+  track(work: Promise<void>, signal: AbortSignal): void {
+    const forget = (): boolean => this.#work.delete(ended);
+    const ended = unlessAborted(work, signal).then(forget, forget);
+    this.#work.add(ended);
+  }
+
   /** Lets time pass until `look` returns something truthy, for `ms` at most, and returns its last result. Runs may overlap. */
-  async run<Seen>(ms: number, look: () => Seen): Promise<Seen> {
+  async run<Seen>(ms: number, look: () => Seen, awaitsJobs = false): Promise<Seen> {
     const end = this.#now + ms;
     for (;;) {
       await turn();
+      while (awaitsJobs && this.#work.size > 0) await Promise.all(this.#work).then(turn);
       const seen = look();
       if (seen || this.#now >= end) return seen;
       this.#now = Math.min(end, this.#timers[0]?.due ?? end);

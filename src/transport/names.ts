@@ -20,6 +20,7 @@ import { onAbort } from "../base/abort.ts";
 import { LIMITS } from "../base/limits.ts";
 import { addressesIn, candidatesOf, isLocalhost, searchRulesIn } from "./name_files.ts";
 import { Turns } from "./turns.ts";
+import { untraced } from "../base/tracing.ts";
 
 /** A name resolver. */
 export interface Names {
@@ -57,8 +58,8 @@ const turns = new Turns();
 
 /** The system's resolver. */
 export const systemNames: Names = {
-  addresses: (host, signal) => turns.run(() => addressesOf(host, signal), signal),
-  services: (host, signal) => turns.run(() => askServices(host, signal), signal),
+  addresses: (host, signal) => turns.run(() => untraced(() => addressesOf(host, signal)), signal),
+  services: (host, signal) => turns.run(() => untraced(() => askServices(host, signal)), signal),
 };
 
 /**

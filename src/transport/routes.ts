@@ -10,6 +10,7 @@ import { type Address, canonicalHost } from "../base/address.ts";
 import { builtin } from "../base/builtin.ts";
 import { localInterfaces } from "./interfaces.ts";
 import { release } from "./open_socket.ts";
+import { untraced } from "../base/tracing.ts";
 
 /** Whether a socket can be bound to the IP address. */
 export async function canBind(address: Address): Promise<boolean> {
@@ -42,8 +43,11 @@ async function localEnd({ kind }: Address, event: string, open: (socket: Socket)
   const socket = builtin("node:dgram").createSocket(kind === "ipv6" ? "udp6" : "udp4");
   try {
     const opened = once(socket, event);
-    open(socket);
-    await opened;
+    // Node looks up even an IP address.
+    await untraced(() => {
+      open(socket);
+      return opened;
+    });
     const host = canonicalHost(socket.address().address)?.host;
     return host === "0.0.0.0" || host === "::" ? undefined : host;
   } catch {

@@ -23,13 +23,17 @@ const FAILED: RunInfo = {
 };
 
 /** Returns the exit code and the output of one call. */
-async function call(args: string[], environment = {}): Promise<{ code: number; stdout: string; stderr: string }> {
+async function call(
+  args: string[],
+  environment = {},
+  command = "jobs",
+): Promise<{ code: number; stdout: string; stderr: string }> {
   const output = { stdout: "", stderr: "" };
   const writes = [process.stdout.write, process.stderr.write];
   process.stdout.write = (text) => Boolean(output.stdout += text);
   process.stderr.write = (text) => Boolean(output.stderr += text);
   try {
-    return { code: await run(["jobs", ...args], environment), ...output };
+    return { code: await run([command, ...args], environment), ...output };
   } finally {
     [process.stdout.write, process.stderr.write] = writes;
   }
@@ -52,6 +56,28 @@ async function recorded(directory: string, more: Record<string, string> = {}) {
   return (...args: string[]) =>
     call(args, { DEMOCRACY_WITNESS: "local:billing", DEMOCRACY_WITNESS_DIRECTORY: directory });
 }
+
+Deno.test("status takes the witness from the variable, and a silent member still gives 69", async () => {
+  using folder = temporaryFolder();
+  await recorded(folder.cwd);
+  await using other = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, () => Response.json({}));
+  const address = `127.0.0.1:${other.addr.port}`;
+  const cases = [
+    [["--witness-directory", folder.cwd], "local:billing", 0, true],
+    [["--cluster", "billing"], "local:billing", 0, true],
+    [["--cluster", "billing"], "", 2, false],
+    [["--cluster", "billing", address], "local:billing", 2, false],
+    [[], "local:billing", 69, true],
+    [[], "nonsense", 69, false],
+    [["--json"], "local:billing", 69, false],
+    [[address], "local:billing", 69, false],
+  ] as const;
+  for (const [args, DEMOCRACY_WITNESS, ...expected] of cases) {
+    const variables = { DEMOCRACY_WITNESS, DEMOCRACY_WITNESS_DIRECTORY: folder.cwd, DEMOCRACY_HTTP: address };
+    const { code, stdout, stderr } = await call([...args], variables, "status");
+    assertEquals([code, stdout.includes("report")], expected, `${args}: ${stderr}`);
+  }
+});
 
 Deno.test("jobs lists, pauses and resumes, and escapes what it prints", async () => {
   using folder = temporaryFolder();

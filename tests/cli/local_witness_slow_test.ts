@@ -121,13 +121,11 @@ Deno.test("status --witness tells a missing, blank, full and damaged record apar
 
 Deno.test("status asks a member unless it has the flag, whatever the variable says", async () => {
   await using commands = new Commands({ DEMOCRACY_WITNESS: "local:billing" });
-  const [asking, both, stray] = await Promise.all([
+  const [asking, both] = await Promise.all([
     commands.run("status", "127.0.0.1:1"),
     commands.run("status", "127.0.0.1:1", "--witness"),
-    commands.run("status", "--cluster", "billing"),
   ]);
-  assertEquals([asking.code, both.code, stray.code], [69, 2, 2], commands.output);
-  assertStringIncludes(stray.stderr, "--cluster needs --witness");
+  assertEquals([asking.code, both.code], [69, 2], commands.output);
 });
 
 Deno.test("in a container, the warning names the flag for the directory", async () => {

@@ -9,16 +9,22 @@ import { jobStatusOf } from "../../sidecar/jobs.ts";
 import type { SidecarState } from "../../sidecar/sidecar.ts";
 import { jobLines } from "../job_lines.ts";
 import { askSidecar, UNAVAILABLE } from "../http/sidecar_client.ts";
-import { say } from "../terminal.ts";
+import { complainOf, say } from "../terminal.ts";
 
 /** The exit code when nobody leads. */
 const LEADERLESS = 3;
 const LISTED_ELECTIONS = 20;
 
-/** Queries the sidecar at `address`, or at the default address, and resolves with the exit code. */
-export async function status(address: unknown, asJson: boolean): Promise<number> {
+/**
+ * Queries the sidecar at `address`, or at the default address, and resolves with the exit code. If none answers, `fallback`
+ * prints what else is known. That changes neither the code nor the JSON, on which health checks rely.
+ */
+export async function status(address: unknown, asJson: boolean, fallback?: () => Promise<void>): Promise<number> {
   const state = await askSidecar(address, "/state", isState);
-  if (state === undefined) return UNAVAILABLE;
+  if (state === undefined) {
+    if (!asJson) await fallback?.().catch(complainOf);
+    return UNAVAILABLE;
+  }
   say(...(asJson ? [JSON.stringify(state)] : [...describe(state), ...named(state.elections), ...declared(state)]));
   return state.leader === null ? LEADERLESS : 0;
 }

@@ -20,6 +20,7 @@ import { News } from "../schedules/news.ts";
 import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
 import { logOutcome, runFields } from "./run_log.ts";
+import { inRunSpan } from "./span.ts";
 
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
 const OUTCOME_WAIT = 60_000;
@@ -146,17 +147,20 @@ class Run {
       this.#job.warn("run-repeated", `runs again, because ${before!.last!.error}`, runFields(claim.last!));
     }
     const startedAt = clock.now();
-    const { err, isReported = false, ...ending } = await this.#work(claim.last!);
-    const last = { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) };
-    logOutcome(this.#job, last, { attemptText: this.#task.attemptText, err, isReported });
+    const { last } = await inRunSpan(this.#job, claim.last!, async () => {
+      const { err, isReported = false, ...ending } = await this.#work(claim.last!);
+      const last = { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) };
+      logOutcome(this.#job, last, { attemptText: this.#task.attemptText, err, isReported });
+      return { last, err };
+    });
     return {
       ...claim,
-      thrown: this.#thrownAfter(ending),
+      thrown: this.#thrownAfter(last),
       last,
-      failures: ending.outcome === "succeeded" ? 0 : claim.failures + 1,
-      used: this.#used(ending.outcome === "lost" && this.#isHandedOver),
-      lostAt: ending.outcome === "lost" && holder.wasHindered ? Math.floor(clock.wall()) : undefined,
-      ...(holder.isRefusedForGood || (this.#isCancelled && ending.outcome === "lost")) && NO_ATTEMPT_LEFT,
+      failures: last.outcome === "succeeded" ? 0 : claim.failures + 1,
+      used: this.#used(last.outcome === "lost" && this.#isHandedOver),
+      lostAt: last.outcome === "lost" && holder.wasHindered ? Math.floor(clock.wall()) : undefined,
+      ...(holder.isRefusedForGood || (this.#isCancelled && last.outcome === "lost")) && NO_ATTEMPT_LEFT,
     };
   }
 
@@ -264,6 +268,7 @@ class Run {
     const { terms: { timeLimit, patience }, host: { clock, over, settings: { timeout } } } = this.#job;
     const startedAt = clock.now();
     const worked = this.#job.watch(runLease.signal, work, () => this.#cutShort === undefined ? timeout : patience);
+    this.#job.host.onWork?.(worked, runLease.signal);
     const ended = new Promise<void>((resolve) => {
       this.#interrupt = resolve;
       worked.then(resolve, resolve);

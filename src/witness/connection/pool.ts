@@ -12,6 +12,7 @@ import type { Clock } from "../../base/clock.ts";
 import { noAnswer } from "../../base/store_calls.ts";
 import { type Call, CallQueue, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
 import { type Connector, ignore, type Link, LockedError } from "./link.ts";
+import { untraced } from "../../base/tracing.ts";
 
 const OVERDUE_AFTER = 750;
 /** While calls are open, the pool looks at them this often. */
@@ -107,7 +108,8 @@ export class Pool {
     for (const connection of this.#connections) {
       const lane = isIdle(connection) ? this.#nextLane() : undefined;
       if (lane === undefined) continue;
-      void this.#serve(connection, this.#queue.take(lane, connection.link!.batchSize ?? 1));
+      // The context here may be that of an earlier call.
+      void untraced(() => this.#serve(connection, this.#queue.take(lane, connection.link!.batchSize ?? 1)));
     }
     if (this.#connections.length === 0) this.#grow();
     if (this.#isTicking || (this.#queue.size === 0 && this.#connections.every(isIdle))) return;
@@ -157,7 +159,7 @@ export class Pool {
     if (opening.length >= this.#queue.size || opening.some((each) => !overdue.includes(each))) return;
     if (now - this.#opensAt >= CONNECTING_PAUSE.reset) this.#backoff.reset();
     this.#opensAt = now + this.#backoff.next();
-    void this.#open();
+    void untraced(() => this.#open());
   }
 
   async #open(): Promise<void> {

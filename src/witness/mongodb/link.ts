@@ -17,6 +17,7 @@ import {
 import type { StoreUrl } from "../connection/store_url.ts";
 import { Documents, type MongodbDatabase } from "./collection.ts";
 import { checkDatabaseName } from "./names.ts";
+import { neverTraced } from "../../base/tracing.ts";
 
 interface OwnMongoClient extends Emitter {
   db(name?: string): MongodbDatabase;
@@ -47,15 +48,17 @@ export function mongodbConnector(create: () => OwnMongoClient, { schema, table }
   return {
     async open({ closed }) {
       const client = create();
-      const close = (): Promise<unknown> => client.close().catch(ignore);
+      const close = (): Promise<unknown> => neverTraced(() => client.close()).catch(ignore);
       client.on("error", ignore);
       const database = client.db(schema);
       checkDatabaseName("database", database.databaseName);
-      const ready = client.connect();
+      const ready = neverTraced(() => client.connect());
       // A client that is still reading files or DNS records goes on to connect after it has been closed.
       onAbort(closed, () => void Promise.allSettled([close(), ready]).then(close));
       await ready;
-      return new Documents(database, table);
+      // A failed command restarts the client's monitor, in that command's context.
+      const command: MongodbDatabase["command"] = (...values) => neverTraced(() => database.command(...values));
+      return new Documents({ databaseName: database.databaseName, command }, table);
     },
   };
 }

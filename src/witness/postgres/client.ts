@@ -7,6 +7,7 @@
 import { onAbort } from "../../base/abort.ts";
 import { clientError, hasMethods, replyText } from "../clients.ts";
 import type { Owner } from "../connection/link.ts";
+import { retraced } from "../../base/tracing.ts";
 
 /** What {@linkcode PostgresClient} needs of a `Pool` or `Client` of the package `pg`. */
 export interface PgClient {
@@ -124,15 +125,16 @@ export function throughPostgresJs(sql: PostgresJsClient): Query {
 function throughPool(pool: PgClient, closed: AbortSignal): Query {
   return async (text, values, signal) => {
     const connection = await pool.connect() as PooledConnection;
-    if (signal.aborted || closed.aborted) {
-      connection.release(false);
-      throw signal.reason ?? closed.reason;
-    }
     let isReleased = false;
-    const release = (isBroken: boolean): void => {
+    // The pool starts the application's next query from within this call.
+    const release = retraced((isBroken: boolean): void => {
       if (!isReleased) connection.release(isBroken);
       isReleased = true;
-    };
+    });
+    if (signal.aborted || closed.aborted) {
+      release(false);
+      throw signal.reason ?? closed.reason;
+    }
     const discard = (): void => release(true);
     // Without a listener, a lost connection would end the process.
     connection.on("error", discard);

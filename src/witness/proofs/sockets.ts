@@ -16,6 +16,7 @@ import { codeOf } from "../../base/error_code.ts";
 import { isGranted } from "../../base/permission.ts";
 import { PRIVATE_FILE, remove } from "./files.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks } from "./machine.ts";
+import { untraced } from "../../base/tracing.ts";
 
 /** What `sun_path` holds on macOS, which has the shortest. Node cuts a longer path off without an error. */
 const SOCKET_PATH_BYTES = 103;
@@ -46,7 +47,7 @@ export async function listenAt(folder: string, name: string, accept: (socket: So
 export function connectTo(folder: string, name: string): Promise<Answer> {
   return withAddress(folder, name, (path) =>
     new Promise<Answer>((resolve) => {
-      const socket = connect({ path });
+      const socket = untraced(() => connect({ path }));
       const settle = (answer: Answer): void => {
         clearTimeout(timer);
         if (answer !== socket) socket.destroy();

@@ -14,6 +14,7 @@ import { reasonOf } from "../connection/reason.ts";
 import { evaluateThrough, isReady, type RedisClient, untilConnected } from "./client.ts";
 import { keyLink } from "./key.ts";
 import { IOREDIS_SETTINGS, nodeRedisSocket, openIoredis, openNodeRedis } from "./nodes.ts";
+import { neverTraced } from "../../base/tracing.ts";
 
 const REDIS_SHARING = {
   kind: sharingWarning("it cannot copy this kind of client", "Pass the store's URL, or a client of ioredis"),
@@ -50,7 +51,8 @@ export function redisCopies(client: RedisClient): Connector {
         return keyLink(shared, owner);
       }
       try {
-        const evaluate = evaluateThrough(await tryOpening(owner, (own) => copyOf(client, database, own)));
+        const copy = await neverTraced(() => tryOpening(owner, (own) => copyOf(client, database, own)));
+        const evaluate = evaluateThrough(copy);
         return keyLink(async (script, key, values, signal) => {
           const isStill = await selected.isStill(database, termsOf(signal)?.priority === "voters");
           if (!isStill) owner.onLost();

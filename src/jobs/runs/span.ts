@@ -1,0 +1,59 @@
+/**
+ * The OpenTelemetry span of a run.
+ *
+ * @module
+ */
+
+import { ACTIVE_SPAN, outerOf, telemetry, type TraceContext } from "../../base/tracing.ts";
+import type { RunInfo } from "../records/record.ts";
+import type { Job } from "./job.ts";
+
+interface Span {
+  setAttribute(name: string, value: string): unknown;
+  setStatus(status: { readonly code: number; readonly message?: string }): unknown;
+  recordException(error: Error): void;
+  end(): void;
+}
+
+interface TracerProvider {
+  getTracer(name: string): { startSpan(name: string, options: object, context: TraceContext): Span };
+}
+
+const STATUS_ERROR = 2;
+
+/** Calls `perform` in a root span, if there is an SDK. A run may begin days after the request that declared its job. */
+export function inRunSpan<Ending extends { readonly last: RunInfo; readonly err: unknown }>(
+  { name, host }: Job,
+  { at, attempt, token }: RunInfo,
+  perform: () => Promise<Ending>,
+): Promise<Ending> {
+  const { context, trace } = telemetry();
+  if (context === undefined || trace === undefined) return perform();
+  const attributes = {
+    "democracy.cluster": host.settings.cluster,
+    "democracy.job": name,
+    "democracy.job.attempt": attempt,
+    "democracy.token": token,
+    ...at !== null && { "democracy.job.at": new Date(at).toISOString() },
+  };
+  const outer = outerOf(context.active());
+  const tracer = (trace as TracerProvider).getTracer("@polis/democracy");
+  const span = safely(() => tracer.startSpan(`job ${name}`, { root: true, attributes }, outer));
+  if (span === undefined) return perform();
+  return context.with(outer.setValue(ACTIVE_SPAN, span), perform).then((ending) => {
+    const { err, last: { outcome, error } } = ending;
+    if (err instanceof Error) safely(() => span.recordException(err));
+    span.setAttribute("democracy.job.outcome", outcome);
+    if (error !== null) span.setStatus({ code: STATUS_ERROR, message: error });
+    return ending;
+  }).finally(() => safely(() => span.end()));
+}
+
+/** The SDK passes on what a sampler or a span processor throws. That must not keep an outcome from being recorded. */
+function safely<Result>(act: () => Result): Result | undefined {
+  try {
+    return act();
+  } catch {
+    return undefined;
+  }
+}
