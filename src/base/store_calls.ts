@@ -11,6 +11,7 @@ import { LIMITS } from "./limits.ts";
 import { unlessAborted } from "./waits.ts";
 import { messagesIn } from "./error_code.ts";
 import { untraced } from "./tracing.ts";
+import { withoutPasswords } from "./passwords.ts";
 
 /** The first field of the witness's record, which tells it from the other texts in a store. */
 export const WITNESS_FIELD = "democracy-witness";
@@ -137,5 +138,5 @@ export function describeFailure(error: unknown): string {
   const { message, code } = Object(error);
   if (typeof message !== "string" || message === "") return describe(code ?? error);
   // Our stores give the cause after a colon, in better words than the driver's.
-  return message.includes(": ") ? message : messagesIn(error).join(": ");
+  return message.includes(": ") ? message : messagesIn(error).map(withoutPasswords).join(": ");
 }

@@ -10,9 +10,9 @@ import { Backoff } from "../base/backoff.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
-import type { Logger } from "../base/logger.ts";
 import { sleep } from "../base/waits.ts";
-import { RECOVERED } from "./discovery_logger.ts";
+import { MISCONFIGURED, RECOVERED } from "./discovery_logger.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
 
 /** The member list passed to the core. */
 export interface Voters {
@@ -44,28 +44,37 @@ const LONGEST_RETRY = 10_000;
  * signal.
  */
 export async function followDiscovery(discovery: Discovery, options: FollowOptions): Promise<void> {
-  const { signal, logger } = options;
-  const backoff = new Backoff(options.retry ?? 1000, LONGEST_RETRY);
+  const { signal, logger, retry = 1000 } = options;
+  const backoff = new Backoff(retry, LONGEST_RETRY);
+  let [isFailing, lastProblems] = [false, new Set<string>()];
+  const recover = (): void => {
+    if (isFailing && !signal.aborted) logger.info("Peers can be discovered again", RECOVERED);
+    isFailing = false;
+  };
   while (!signal.aborted) {
+    let cancelRecovery: (() => void) | undefined;
     try {
       for await (const update of until(signal, () => watch(discovery, options))) {
-        if (backoff.failures > 0) {
-          logger.info("Peers can be discovered again", RECOVERED);
-          options.onStale?.(false);
-        }
+        if (backoff.failures > 0) options.onStale?.(false);
         backoff.reset();
-        const voters = readUpdate(update, options);
+        // A watch may fail each time after its first update.
+        if (isFailing) cancelRecovery ??= SYSTEM_CLOCK.after(LONGEST_RETRY, recover);
+        const problems = new Set<string>();
+        const voters = readUpdate(update, options, problems);
+        for (const problem of problems) if (!lastProblems.has(problem)) logger.error(problem, MISCONFIGURED);
+        lastProblems = problems;
         if (voters !== undefined) options.onVoters(voters);
       }
-      return;
+      return recover();
     } catch (error) {
       if (signal.aborted) return;
-      if (backoff.failures === 0) {
-        logger.error("Cannot discover peers: trying again, with the peers known so far", error);
-      }
+      if (!isFailing) logger.error("Cannot discover peers: trying again, with the peers known so far", error);
+      isFailing = true;
       options.onStale?.(true);
-      await sleep(backoff.next(), signal);
+    } finally {
+      cancelRecovery?.();
     }
+    await sleep(backoff.next(), signal);
   }
 }
 
@@ -95,10 +104,9 @@ async function* until(
   }
 }
 
-function readUpdate(update: DiscoveryUpdate, options: FollowOptions): Voters | undefined {
-  const { logger } = options;
+function readUpdate(update: DiscoveryUpdate, options: FollowOptions, problems: Set<string>): Voters | undefined {
   const refuse = (why: string): undefined => {
-    logger.error(`Ignoring an update from discovery: ${why}`);
+    problems.add(`Ignoring an update from discovery: ${why}`);
     return undefined;
   };
   const { peers, clusterSize = options.clusterSize } = update;
@@ -109,27 +117,29 @@ function readUpdate(update: DiscoveryUpdate, options: FollowOptions): Voters | u
     );
   }
   const names = readUnresolved(update.unresolved);
-  const addresses = readAddresses(peers, "peer", logger);
+  const addresses = readAddresses(peers, "peer", problems);
   if (addresses.length > BOUNDS.maxConfiguredPeers) {
     return refuse(`it must have at most ${BOUNDS.maxConfiguredPeers} peers, got ${addresses.length}`);
   }
   if (update.voters === undefined) return { addresses, clusterSize, ...names };
   if (!Array.isArray(update.voters)) return refuse(`"voters" must be an array, got ${describe(update.voters)}`);
-  const voters = readAddresses(update.voters, "voter", logger);
+  const voters = readAddresses(update.voters, "voter", problems);
   const stranger = voters.find((voter) => voter !== options.source && !addresses.includes(voter));
   if (stranger !== undefined) return refuse(`"voters" must be among "peers", got ${describe(stranger)}`);
   return { addresses, voters, clusterSize, ...names };
 }
 
-/** Returns distinct canonical addresses. Logs and skips invalid entries. */
-function readAddresses(values: readonly unknown[], what: string, logger: Logger): readonly string[] {
+/** Returns distinct canonical addresses. Notes and skips invalid entries. */
+function readAddresses(values: readonly unknown[], what: string, problems: Set<string>): readonly string[] {
   const addresses = new Set<string>();
   for (const value of values) {
     const address = typeof value === "string" ? canonicalAddress(value) : undefined;
     if (address !== undefined) addresses.add(address);
-    else {logger.error(
+    else {
+      problems.add(
         `Ignoring a ${what} from discovery: it must be an IP address and a port, got ${describe(value)}`,
-      );}
+      );
+    }
   }
   return [...addresses];
 }

@@ -20,7 +20,6 @@ import { Work } from "./work/work.ts";
 import type { Log } from "../base/log/events.ts";
 import { EVENT_TEXTS } from "./events/event_lines.ts";
 import { JOB_PREFIX } from "./seams.ts";
-import { TroubleLog } from "../base/log/trouble.ts";
 
 /** Reports whether the member leads. */
 export interface LeadView {
@@ -116,7 +115,6 @@ export class ElectionHandle {
   #deferred: string | undefined;
   /** When the fence last refused a lead here, and for how many ms the member then stood aside. */
   #refused: { readonly at: number; readonly aside: number } | undefined;
-  #mintTrouble: TroubleLog | undefined;
   #hasQuit = false;
   #isIdle = false;
   #hasObstacle = false;
@@ -136,14 +134,14 @@ export class ElectionHandle {
     this.#minting = minter && new Minting(minter, { id: self.id, election }, {
       onToken: (term, token) => {
         owner.post({ type: "minted", term, token, ...this.#scope });
-        this.#mintTrouble?.recover(clock.now(), "Tokens can be minted again");
+        minter.trouble.recover(clock.now(), "Tokens can be minted again");
       },
       onFailure: (term, err, aside) => {
         const text = `No token could be minted for term ${term}; this member stands aside for ${aside} ms`;
-        (this.#mintTrouble ??= new TroubleLog(log, "mint")).fail(clock.now(), {
+        minter.trouble.fail(clock.now(), {
           text,
           topic: Object(err).message,
-          fields: { term, err },
+          fields: { term, ...this.#scope, err },
         });
         void this.giveAway({ reason: "failed", aside });
       },

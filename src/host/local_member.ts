@@ -142,7 +142,7 @@ export class LocalMember {
       roster: this.roster,
       over: this.#over.signal,
       requests: this.#requests,
-      minter: fencing && new Minter(fencing, settings.timeout, this.host.clock),
+      minter: fencing && new Minter(fencing, settings.timeout, this.host.clock, this.log),
       clock: this.host.clock,
       timers: platform?.timers ?? this.host.clock,
       watch: platform?.watch,
@@ -332,7 +332,8 @@ export class LocalMember {
       case "quorum":
         return void (this.#quorumReport = news.quorum);
       case "log":
-        return this.log(...news.line);
+        // A member that closes stands no more, and may wait long for its jobs.
+        return this.isLeaving() && news.line[1] === "election-failed" ? undefined : this.log(...news.line);
       default:
         // Only `done` remains. Any other unhandled report would fail to compile here.
         this.#requests.answer(news.request, news.obstacle);

@@ -10,6 +10,8 @@ import type { Clock } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Fencing, MintRequest } from "./fencing.ts";
+import { TroubleLog } from "../base/log/trouble.ts";
+import type { Log } from "../base/log/events.ts";
 
 /** The default deadline is this many timeouts, and at least `least` ms. Doubling ends at `most` ms. */
 const DEADLINE = { timeouts: 5, least: 5000, most: 60_000 };
@@ -21,6 +23,8 @@ const AS_LAST_RESORT = { first: 30_000, longest: 480_000 };
 /** A member's access to its `fencing`. It limits concurrent requests, so that many elections do not flood the server. */
 export class Minter {
   readonly clock: Clock;
+  /** One for all elections. */
+  readonly trouble: TroubleLog;
   readonly #fencing: Fencing;
   readonly #timeout: number;
   readonly #deadline: number;
@@ -29,8 +33,9 @@ export class Minter {
   #answeredAt = -Infinity;
 
   /** `timeout` is the member's, in ms. */
-  constructor(fencing: Fencing, timeout: number, clock: Clock) {
+  constructor(fencing: Fencing, timeout: number, clock: Clock, log: Log) {
     this.clock = clock;
+    this.trouble = new TroubleLog(log, "mint");
     this.#fencing = fencing;
     this.#timeout = timeout;
     this.#deadline = fencing.mintTimeout ?? Math.max(DEADLINE.least, DEADLINE.timeouts * timeout);

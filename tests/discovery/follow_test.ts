@@ -125,7 +125,7 @@ Deno.test("a discovery that throws is started again", async () => {
   const { voters, errors, stale } = await follow(discovery);
   assertEquals(voters.map(({ addresses }) => addresses), [["10.0.0.2:1"], ["10.0.0.3:1"]]);
   assertEquals(stale, [true, false, true, false], "the last update should count as stale until the next one");
-  assertEquals(errors, new Array(2).fill("Cannot discover peers: trying again, with the peers known so far"));
+  assertEquals(errors, ["Cannot discover peers: trying again, with the peers known so far"]);
 });
 
 Deno.test("a discovery that yields nothing valid is restarted", async () => {
@@ -138,7 +138,7 @@ Deno.test("a discovery that yields nothing valid is restarted", async () => {
     },
   };
   const { voters, errors } = await follow(discovery);
-  assertEquals([voters.length, errors.length], [1, 2]);
+  assertEquals([voters.length, errors.length], [1, 1]);
 });
 
 Deno.test("a discovery that ignores the signal is abandoned", async () => {
@@ -168,4 +168,15 @@ Deno.test("a discovery is stopped when its consumer stops", async () => {
   const { voters } = await follow(endless, () => true);
   await ended.promise;
   assertEquals(voters.length, 1);
+});
+
+Deno.test("a wrong peer in each update, and a failure after each, are logged once", async () => {
+  let updates = 0;
+  const { errors } = await follow({
+    async *watch() {
+      yield { peers: ["web:1"] };
+      throw new Error("refused");
+    },
+  }, () => ++updates === 5);
+  assertEquals(errors.map((text) => text.split(":")[0]), ["Ignoring a peer from discovery", "Cannot discover peers"]);
 });

@@ -47,7 +47,9 @@ const LIBRARIES = {
 };
 
 function callPartner() {
-  const error = Object.assign(new Error("fetch failed", { cause: new Error("refused") }), { request: {} });
+  const error = Object.assign(new Error("fetch failed", { cause: new Error("refused by https://u:hunter2@partner") }), {
+    request: { authorization: "hunter2" },
+  });
   throw error.request.error = error;
 }
 
@@ -74,5 +76,8 @@ for (const [name, create] of Object.entries(LIBRARIES)) {
     }
     assertMatch(JSON.stringify(runs[0].err), /fetch failed.*refused/su);
     assertStringIncludes(JSON.stringify(runs[0]), "at callPartner");
+    // LogTape formats and redacts the error itself.
+    if (name.includes("LogTape")) return;
+    assertEquals([runs[0].err.type, JSON.stringify(runs[0]).includes("hunter2")], ["Error", false]);
   });
 }

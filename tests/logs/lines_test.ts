@@ -131,6 +131,45 @@ Deno.test("a logger that throws stops neither the election nor a job", async () 
   assertEquals([member.isLeader(), last.outcome, last.attempt], [true, "succeeded", 1]);
 });
 
+Deno.test("a logger that takes every detail for an error still gets its lines", async () => {
+  await using s = stage();
+  const keep = (text, error) => s.lines.push(error ? error.stack.trim() : text);
+  s.join({ logger: { debug: keep, info: keep, warn: keep, error: keep } });
+  await s.network.advance(1000);
+  assertMatch(s.lines[0], /^Joined shop/u);
+});
+
+Deno.test("each member that has warned of refused writes ends that trouble, also if another one writes", async () => {
+  await using s = stage();
+  const inner = s.network.witness();
+  let isReadOnly = false;
+  const swap = (...call) => isReadOnly ? Promise.reject(new Error("READONLY")) : inner.swap(...call);
+  const store = { read: (...call) => inner.read(...call), swap };
+  for (let count = 0; count < 3; count++) schedule(s.join(), "sync", "* * * * *", () => {}, { store });
+  for (isReadOnly of [false, true, false]) await s.network.advance(200_000);
+  assertEquals(s.told("job-store").sort(), Array(3).fill(lasting("job-store")).flat().sort());
+});
+
+Deno.test("a mint that fails is one trouble for all elections", async () => {
+  await using s = stage();
+  let isDown = true;
+  const mint = ({ term }) => isDown ? Promise.reject(new Error("down")) : Promise.resolve(term);
+  const member = s.join({ fencing: { mint } });
+  for (const name of "abc") member.election(name);
+  for (isDown of [true, false]) await s.network.advance(120_000);
+  assertEquals(s.told("mint"), lasting("mint"));
+});
+
+Deno.test("a long close of the last member is no trouble with the election", async () => {
+  await using s = stage();
+  const member = s.join();
+  const work = ({ signal }) => new Promise((end) => signal.addEventListener("abort", end));
+  schedule(member, "export", "* * * * *", work, { patience: 60_000 });
+  await s.network.advance(65_000);
+  await Promise.all([member.close(), s.network.advance(70_000)]);
+  assertEquals([s.told("election"), s.told("close").length], [[], 2]);
+});
+
 Deno.test("a recorded error keeps its causes", () => {
   const caused = (message, cause) => recordedError(new Error(message, { cause }));
   const both = new AggregateError([new Error("refused ::1"), new Error("refused 127.0.0.1")]);

@@ -7,10 +7,13 @@
 import { inspect } from "node:util";
 import { codeOf, messagesIn } from "../error_code.ts";
 import { escapeUnprintable } from "../printable.ts";
+import { withoutPasswords } from "../passwords.ts";
 
 /** Formats the message and its details as one line. */
 export function inWords(message: string, details: readonly unknown[]): string {
-  return escapeUnprintable(details.length === 0 ? message : `${message}: ${details.map(wordsOf).join(", ")}`);
+  return escapeUnprintable(
+    details.length === 0 ? message : `${message}: ${details.map(wordsOf).map(withoutPasswords).join(", ")}`,
+  );
 }
 
 /** Maximum depth of a logged cause chain. */
@@ -42,7 +45,7 @@ function stackOf(failure: unknown): string {
   return chain.flatMap((error, index) => {
     const lead = index === 0 ? "" : "  caused by ";
     return error instanceof Error ? [lead + titleOf(error), ...framesOf(error)] : [lead + wordsOf(error)];
-  }).map(escapeUnprintable).join("\n");
+  }).map(withoutPasswords).map(escapeUnprintable).join("\n");
 }
 
 /** A failure to reach a name with several addresses has no message of its own. */
@@ -56,13 +59,13 @@ function framesOf({ stack, message }: Error): string[] {
   return lines.filter((line) => /^ +at /u.test(line));
 }
 
-/** Returns an error as data. JSON would drop its message, and fail on the cycles that an HTTP client leaves in it. */
+/** Returns an error as data. JSON would drop its message, and an HTTP client leaves cycles and credentials in it. */
 export function plainError(error: unknown, hasStack: boolean): object {
-  if (!(error instanceof Error)) return { type: typeof error, message: wordsOf(error) };
+  if (!(error instanceof Error)) return { type: typeof error, message: withoutPasswords(wordsOf(error)) };
   const code = codeOf(error);
   return {
     type: error.name,
-    message: messagesIn(error).join(": "),
+    message: messagesIn(error).map(withoutPasswords).join(": "),
     ...code !== undefined && { code },
     ...hasStack && { stack: stackOf(error) },
   };

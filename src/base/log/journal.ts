@@ -18,17 +18,28 @@ const CATEGORY = ["democracy"];
 export function logTo(logger: Logger | undefined, common?: Fields): Log {
   const write = writerFor(logger);
   return (level, event, text, fields) => {
-    try {
-      write(level, escapeUnprintable(text), { event, ...common, ...fields });
-    } catch {
-      // A logger that fails must not stop an election or a job, and nothing is left to report it to.
+    const plain = escapeUnprintable(text);
+    // A released logger may take any detail for an Error, and a thrown value may defy formatting.
+    if (throws(() => write(level, plain, { event, ...common, ...fields }))) {
+      throws(() => (logger ?? console)[level](plain));
     }
   };
 }
 
+/** A logger that fails must not stop an election or a job. */
+function throws(write: () => void): boolean {
+  try {
+    write();
+    return false;
+  } catch {
+    return true;
+  }
+}
+
 function writerFor(logger: Logger | undefined): Writer {
   if (logger === undefined) return toDefault();
-  if (Symbol.for("pino.serializers") in logger) return toPino(logger);
+  const isBunyan = "streams" in logger && "addSerializers" in logger;
+  if (Symbol.for("pino.serializers") in logger || isBunyan) return toPino(logger);
   if ("transports" in logger && "exceptions" in logger) return toWinston(logger);
   if ("category" in logger && "getChild" in logger) return toLogTape(logger);
   if (logger === console || ("table" in logger && "groupEnd" in logger)) return toConsole(logger);
@@ -42,13 +53,20 @@ function writerFor(logger: Logger | undefined): Writer {
 }
 
 function toPino(logger: Logger): Writer {
-  return (level, text, fields) => Reflect.apply(logger[level], logger, [fields, inOneLine(text, fields)]);
+  return (level, text, fields) => {
+    const plain = plainFields(fields, true);
+    // Its serializer takes the type from the constructor, or else from the name.
+    if ("err" in plain) {
+      Object.defineProperties(plain.err, { constructor: {}, name: { value: Object(plain.err).type } });
+    }
+    Reflect.apply(logger[level], logger, [plain, inOneLine(text, fields)]);
+  };
 }
 
 /** winston drops the fields after a message that has a `%s`, so they go in one object. */
 function toWinston(logger: Logger): Writer {
   return (level, text, fields) =>
-    Reflect.apply(logger[level], logger, [{ message: inOneLine(text, fields), ...plainFields(fields, true) }]);
+    Reflect.apply(logger[level], logger, [{ message: withError(text, fields), ...plainFields(fields, true) }]);
 }
 
 /** LogTape reads braces as placeholders. */

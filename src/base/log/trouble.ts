@@ -10,6 +10,8 @@ import { type Fields, type Log, secondsOf, type Subject } from "./events.ts";
 export const LASTING = 30_000;
 /** The most lines of each level for one trouble. */
 const LOGGED_CAUSES = 5;
+/** A member that has not tried for this many ms cannot tell whether the trouble has lasted, so a failure begins a new one. */
+const UNTRIED = 600_000;
 
 /** One sign of trouble. */
 export interface Symptom {
@@ -28,6 +30,7 @@ export class TroubleLog {
   readonly #log: Log;
   readonly #subject: Subject;
   readonly #common: Fields | undefined;
+  #failedAt = -Infinity;
   #open: { readonly since: number; readonly causes: Record<"warn" | "error", Set<string>> } | undefined;
 
   /** Each line gets the `common` fields. */
@@ -39,14 +42,16 @@ export class TroubleLog {
 
   /** Call it at each sign of the trouble. */
   fail(now: number, { text, fields, since = now, topic = "", isError }: Symptom): void {
+    if (now - this.#failedAt > UNTRIED) this.#open = undefined;
+    this.#failedAt = now;
     const open = this.#open ??= { since, causes: { warn: new Set(), error: new Set() } };
     const duration = Math.round(now - open.since);
     isError ??= duration >= LASTING;
     const level = isError ? "error" : "warn";
     // A store that restarts gives several reasons in a row. Numbers in them vary with each call.
-    const cause = `${topic} ${isError ? fields?.reason : ""}`.replaceAll(/\d+/gu, "");
+    const cause = `${topic} ${isError ? fields?.reason ?? "" : ""}`.replaceAll(/\d+/gu, "");
     const told = open.causes[level];
-    if (told.has(cause) || told.size >= LOGGED_CAUSES) return;
+    if (told.has(cause) || (told.size > 0 && open.causes.warn.has(cause)) || told.size >= LOGGED_CAUSES) return;
     told.add(cause);
     const whole = isError && duration >= LASTING ? `For ${secondsOf(duration)} now: ${text}` : text;
     this.#log(level, `${this.#subject}-failed`, whole, { ...this.#common, ...fields, duration });

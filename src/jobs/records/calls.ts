@@ -148,6 +148,11 @@ export class StoreCalls {
     }
   }
 
+  /** Notes that the job's record has changed, so that another member has made any write that failed here. */
+  noteChange(): void {
+    this.#listener?.log.pass(this.#listener.job, "swap");
+  }
+
   /** A slow answer is no failure. Another member would wait as long, and moving the job would only delay it. */
   #noteAnswer(kind: CallKind): void {
     this.#failing.delete(kind);
@@ -168,10 +173,7 @@ export class StoreCalls {
   review(): boolean {
     const { clock, settings: { timeout } } = this.#host;
     // A member that does not lead the job has nothing to write, and would never learn that it can again.
-    if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) {
-      this.#failing.delete("swap");
-      this.#listener?.log.forget(this.#listener.job, "swap");
-    }
+    if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) this.#failing.delete("swap");
     const isAway = [...this.#failing.values()].some(({ since, last }) => last - since >= STORE_AWAY * timeout);
     this.#listener?.onAway(isAway);
     return isAway;

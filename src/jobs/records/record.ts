@@ -217,7 +217,7 @@ export function recordedError(error: unknown): string {
   const { message = error } = Object(error);
   const text = typeof message === "object" && message !== null ? "an object was thrown" : String(message);
   const causes = messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES);
-  const parts = [text, ...causes.map(withoutPasswords)].filter((part) => part !== "")
+  const parts = [text, ...causes].map(withoutPasswords).filter((part) => part !== "")
     .map((part) => [...escapeUnprintable(part.slice(0, ERROR_BYTES))]);
   for (;;) {
     const whole = parts.map((part) => part.join("")).join(": ");

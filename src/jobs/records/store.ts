@@ -134,6 +134,7 @@ export class JobStore {
 
   #note(text: string | undefined): Version {
     if (this.known !== undefined && this.known.text === text) return this.known;
+    this.#calls.noteChange();
     const record = text === undefined ? undefined : parseJob(text, this.#key);
     const now = this.#host.clock.now();
     const version = this.known = { text, record, seenAt: now, readAt: now };

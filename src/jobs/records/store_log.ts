@@ -46,12 +46,7 @@ export class StoreLog {
     this.#trouble.fail(this.#host.clock.now(), { text, since, fields: { job: job.name, reason } });
   }
 
-  /** Takes the news that a job no longer tries. That alone does not show that the store works. */
-  forget(job: WaitingJob, access: Access): void {
-    this.#waiting.get(access)?.delete(job);
-  }
-
-  /** Takes an answer. */
+  /** Takes the end of a wait. */
   pass(job: WaitingJob, access: Access): void {
     const waiting = this.#waiting.get(access);
     if (waiting === undefined) return;
@@ -61,6 +56,6 @@ export class StoreLog {
       waiting.delete(other);
     }
     this.#waiting.delete(access);
-    if (this.#waiting.size === 0) this.#trouble.recover(this.#host.clock.now(), "The store of the jobs works again");
+    if (this.#waiting.size === 0) this.#trouble.recover(this.#host.clock.now(), "Jobs no longer wait for their store");
   }
 }
