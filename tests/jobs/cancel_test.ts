@@ -5,7 +5,7 @@ import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreCalls } from "../../src/jobs/records/calls.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
-import { cluster, logged, recordOf, SECOND, through, watched } from "./scene.ts";
+import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const FOR_EVER = 1e7;
 
@@ -53,6 +53,8 @@ for (const kind of ["schedule", "once"]) {
     await scene.kill([scene.runs[0].member]);
     await scene.run(15 * SECOND);
     assertEquals([scene.runs.length, await outcomeOf(scene)], [1, "lost"]);
+    if (kind !== "once") return;
+    assertEquals(scene.calls.filter(({ state }) => /has failed: its runner/.test(state.message)).length, 2);
   });
 
   Deno.test(`${kind}: a cancel after the time limit ends the retries`, async () => {
@@ -79,6 +81,27 @@ Deno.test("a firing is not made up if its runner died before the cancel", async 
   await scene.peer.cancel("a");
   await scene.run(15 * SECOND);
   assertEquals([scene.runs.length, await outcomeOf(scene)], [1, "lost"]);
+});
+
+Deno.test("a cancel that arrives after its run has failed ends the retry that a trigger has postponed", async () => {
+  await using scene = await cluster(1, { interval: 300 });
+  const [member, attempts] = [scene.leader(), []];
+  const slow = (ms) =>
+    through(
+      scene,
+      (call, args) => call === "swap" ? scene.network.sleep(ms).then(() => scene.jobs.swap(...args)) : undefined,
+    );
+  const work = async ({ attempt }) => {
+    if (attempts.push(attempt) > 1) return;
+    await jobAdmin(member).trigger("a");
+    // It is stored while the trigger's claim is on its way.
+    void jobAdmin({ cluster: "billing", store: slow(160) }).cancel("a");
+    await scene.network.sleep(10);
+    await refusal();
+  };
+  schedule(member, "a", "10 0 * * * *", work, { store: slow(100), retries: 1, backoff: 40 * SECOND });
+  await scene.run(60 * SECOND);
+  assertEquals([attempts, said(scene, /given up .* since it is cancelled/).length], [[1, 1], 1]);
 });
 
 Deno.test("work that ignores a cancel has its patience, and the next firing runs on another member", async () => {

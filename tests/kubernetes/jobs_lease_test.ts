@@ -8,6 +8,7 @@ import type { Witness } from "../../src/host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { addName } from "../../src/jobs/records/names.ts";
+import { formatJob, postponeRetry, recordedError } from "../../src/jobs/records/record.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
 import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
 import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
@@ -86,6 +87,24 @@ Deno.test("ten members write all the jobs that a cluster may have at once, and t
   assertLess(annotationBytesOf(api.get(JOBS)) + tokens, STORE_LIMITS.annotationBytes);
   // A member's write conflicts at most once with that of each other member.
   assertLess(api.requests("write").length, 56);
+});
+
+Deno.test("a pod's record with two long errors, one of a postponed retry, fits its share of the Lease", () => {
+  const [at, runner, error] = [Date.UTC(2100, 0), "p".repeat(63), recordedError("選".repeat(1000))];
+  const last = {
+    at,
+    startedAt: at,
+    duration: 60_000,
+    runner,
+    attempt: 2,
+    token: at,
+    outcome: "failed",
+    error,
+  } as const;
+  const plan = { pattern: "0 */5 8-18 * * MON-FRI", timezone: "America/Los_Angeles", since: at, jitter: 60_000 };
+  const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1 };
+  const text = formatJob({ ...record, postponed: postponeRetry(record) });
+  assertLess(new TextEncoder().encode(text).length, largestRecord("").length);
 });
 
 Deno.test("of two swaps of one key in a batch one wins, and a read never joins an earlier request", async () => {

@@ -28,6 +28,8 @@ const JOB_FORMAT = 1;
 const LEASED_FORMAT = 2;
 /** The most that an error's message takes in a record, in bytes. */
 const ERROR_BYTES = 300;
+/** The same for a postponed retry. A Lease has no room for two whole errors of each job. */
+const POSTPONED_ERROR_BYTES = 60;
 const RECORDED_CAUSES = 3;
 const OUTCOMES: readonly unknown[] = ["running", "succeeded", "failed", "lost"];
 /** A firing that has not begun after this many ms is missed. It covers a failover, and clocks that differ. */
@@ -110,6 +112,11 @@ export function attemptsIn(record: JobRecord | undefined): number {
   return record?.used ?? record?.last?.attempt ?? 0;
 }
 
+/** As {@linkcode attemptsIn}, without those that were given up unused, as at a cancel. */
+export function attemptsMade(record: JobRecord): number {
+  return Math.min(attemptsIn(record), record.last!.attempt);
+}
+
 /** Whether the record shows a run in progress. */
 export function isRunning(record: JobRecord | undefined): boolean {
   return record?.last?.outcome === "running";
@@ -122,7 +129,8 @@ export function isTriggered({ last, trigger, isScheduled }: JobRecord): boolean 
 
 /** Returns the field `postponed` that keeps the last run's retry. */
 export function postponeRetry(record: JobRecord): JobRecord["postponed"] {
-  const { last, used, thrown } = record;
+  const { used, thrown } = record;
+  const last = { ...record.last!, error: errorWithin(record.last!.error, POSTPONED_ERROR_BYTES) };
   return { last, used, thrown, isScheduled: !isTriggered(record) || undefined };
 }
 
@@ -214,14 +222,18 @@ export function isRemovedJob(text: string): boolean {
 
 /** Returns the start of an error's message and of its causes, as a record holds them. */
 export function recordedError(error: unknown): string {
+  return errorWithin(error, ERROR_BYTES);
+}
+
+function errorWithin(error: unknown, bytes: number): string {
   const { message = error } = Object(error);
   const text = typeof message === "object" && message !== null ? "an object was thrown" : String(message);
   const causes = messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES);
   const parts = [text, ...causes].map(withoutPasswords).filter((part) => part !== "")
-    .map((part) => [...escapeUnprintable(part.slice(0, ERROR_BYTES))]);
+    .map((part) => [...escapeUnprintable(part.slice(0, bytes))]);
   for (;;) {
     const whole = parts.map((part) => part.join("")).join(": ");
-    if (textBytes(JSON.stringify(whole)) <= ERROR_BYTES) return whole;
+    if (textBytes(JSON.stringify(whole)) <= bytes) return whole;
     // A long message, such as a failed query, must not push out its cause.
     parts.reduce((longest, part) => part.length > longest.length ? part : longest).pop();
   }

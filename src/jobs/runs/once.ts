@@ -9,7 +9,7 @@ import { DEFAULTS } from "../../base/limits.ts";
 import { Attempts, FIRST_ATTEMPT, lostTwiceText } from "./attempts.ts";
 import type { JobContext } from "../context.ts";
 import type { Job } from "./job.ts";
-import { attemptsIn, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "../records/record.ts";
+import { attemptsMade, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
 
@@ -129,7 +129,7 @@ export class Once implements Agenda {
     if (plan !== null) throw new JobError(`Cannot run the job ${name} once: a schedule has recorded that name`);
     if (this.#isExhausted(record) && lastRunIn(record) !== this.#earlier) {
       const options = this.#cause === undefined ? undefined : { cause: this.#cause };
-      const times = attemptsIn(record) === 1 ? "" : ` ${attemptsIn(record)} times`;
+      const times = attemptsMade(record!) === 1 ? "" : ` ${attemptsMade(record!)} times`;
       throw new JobError(`The job ${name} has failed${times}: ${last!.error}`, options);
     }
     return last?.outcome === "succeeded";

@@ -20,7 +20,7 @@ import { MOST_AHEAD } from "./peer_clocks.ts";
 import type { Control } from "../records/commands.ts";
 import { sleep } from "../../base/waits.ts";
 import {
-  attemptsIn,
+  attemptsMade,
   isRunning,
   isTriggered,
   type JobRecord,
@@ -172,13 +172,8 @@ export class Scheduler implements Agenda {
     }
     this.#rotation.review(isPaused ? 0 : now - starts.of(firings.after(since)));
     const record = withoutRun(stored);
-    const ending = isPaused ? this.#pauseStep(stored, record, now) : undefined;
+    const ending = this.#endingStep(stored, record, now);
     if (ending !== undefined) return ending;
-    // The run may have ended before its runner knew of the cancel.
-    if (this.#attemptAfter(record, now) && this.#commands.controlOf(job.name).cancelled === runIdOf(record.last!)) {
-      const onStored = (): void => reportLoss(job, record.last!, "since it is cancelled");
-      return { record: { ...record, ...NO_ATTEMPT_LEFT }, onStored };
-    }
     const due = this.#dueIn(record, since, now);
     if (due?.cause === "earlier attempt") {
       const waiting = this.#attempts.waitAfterCrash(stored);
@@ -211,15 +206,18 @@ export class Scheduler implements Agenda {
     return this.#commands.controlOf(this.#job.name);
   }
 
-  /** Returns the step that ends a firing's attempts in a pause, if any has some left. */
-  #pauseStep(stored: JobRecord, record: JobRecord, now: number): Step | undefined {
+  /** Returns the step that ends a firing's attempts in a pause, or after a cancel that its runner did not learn of. */
+  #endingStep(stored: JobRecord, record: JobRecord, now: number): Step | undefined {
+    const { isPaused, exempt, cancelled } = this.#control;
+    if (!isPaused && cancelled === undefined) return undefined;
+    const isCancelled = ({ last }: JobRecord): boolean => runIdOf(last!) === cancelled;
     const owed = this.#rerunIn(record, now) === undefined ? this.#retriesIn(stored) : [record];
-    const ended = owed.find(({ last }) => last!.at !== this.#control.exempt);
+    const ended = owed.find((each) => isCancelled(each) || (isPaused && each.last!.at !== exempt));
     return ended && {
       record: ended === record ? { ...record, ...NO_ATTEMPT_LEFT } : { ...record, postponed: undefined },
       onStored: () => {
         if (ended !== record && record !== stored) this.#reportLoss(record);
-        reportLoss(this.#job, ended.last!, "since it is paused");
+        reportLoss(this.#job, ended.last!, isCancelled(ended) ? "since it is cancelled" : "since it is paused");
       },
     };
   }
@@ -377,7 +375,7 @@ export class Scheduler implements Agenda {
       if (this.#attempts.waitsAfterLoss(record)) this.#job.warn("job-waiting", lostTwiceText(record));
       return;
     }
-    const attempts = Math.min(attemptsIn(record), last.attempt);
+    const attempts = attemptsMade(record);
     const after = `after ${attempts === 1 ? "one attempt" : `${attempts} attempts`}`;
     reportLoss(this.#job, last, this.#terms.rerun ? after : 'since "rerun" is false');
   }
