@@ -1,5 +1,5 @@
 /**
- * Accounts for every firing of the schedule: it has finished, was due in a pause, or a warning gives its time.
+ * Accounts for every firing of the schedule: it has finished, was cancelled, was due in a pause, or a warning gives its time.
  *
  * @module
  */
@@ -36,6 +36,7 @@ function checkFiring(scene: Scene, history: History, records: readonly Swap[], f
     history.pauses.some(({ from, to }) => at >= from - margin && at <= to + margin);
   const results = runs.flatMap(({ result }) => result ?? []);
   if (results.includes("returned") || results.length > retries) return;
+  if (runs.some(({ cancelledAt }) => cancelledAt !== undefined)) return;
   if (runs.length === 0 && wasPaused(spread / 2)) return scene.count("paused firing");
   scene.count("lost firing");
   if (history.warnings.some((text) => reports(text, at))) return;

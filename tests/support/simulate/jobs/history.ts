@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { JobContext } from "../../../../src/jobs/mod.ts";
+import type { JobContext, RunInfo } from "../../../../src/jobs/mod.ts";
 import type { JobName } from "./plan.ts";
 import { type Life, seconds } from "./scene.ts";
 import type { JobRecord } from "../../../../src/jobs/records/record.ts";
@@ -25,6 +25,8 @@ export interface Run {
   promised: number;
   /** Set if the work came to its end before its signal aborted. */
   result?: "returned" | "threw";
+  /** When a cancel aborted its signal. */
+  cancelledAt?: number;
 }
 
 export type Firing = Pick<Run, "at" | "isTriggered">;
@@ -47,6 +49,8 @@ export class History {
   readonly pauses: { readonly from: number; to: number }[] = [];
   /** When each `trigger` that has resolved was called. */
   readonly triggers: number[] = [];
+  /** The runs that `cancel` was called for. */
+  readonly cancels: RunInfo[] = [];
   /** The tokens that `fencing` has handed out. */
   readonly minted = new Set<number>();
   /** The members whose `runOnce` has resolved or rejected. */

@@ -1,10 +1,10 @@
 /**
- * An operator who triggers, pauses and resumes the schedule through any member, until the faults end.
+ * An operator who triggers, pauses, resumes and cancels the schedule through any member, until the faults end.
  *
  * @module
  */
 
-import { jobAdmin, JobError } from "../../../../src/jobs/mod.ts";
+import { jobAdmin, JobError, type RunInfo } from "../../../../src/jobs/mod.ts";
 import type { History } from "./history.ts";
 import type { Members } from "./members.ts";
 import { SECOND } from "./plan.ts";
@@ -31,6 +31,7 @@ export class Operator {
       for (let wait; scene.now + (wait = random.exponential(commandPace)) < faultsEnd;) {
         await scene.sleep(wait);
         await (random.chance(0.6) ? this.#trigger() : this.#pause());
+        if (random.chance(0.3)) await this.#cancel();
       }
       await scene.sleep(COMMAND_DELAY);
     }
@@ -40,6 +41,13 @@ export class Operator {
   async #trigger(): Promise<void> {
     const { now } = this.#scene;
     if (await this.#give("trigger")) this.#history.triggers.push(now);
+  }
+
+  async #cancel(): Promise<void> {
+    const run = this.#history.swapsOf("tick").findLast(({ record }) => record !== undefined)?.record!.last;
+    if (run?.outcome !== "running") return;
+    this.#history.cancels.push(run);
+    await this.#give("cancel", run);
   }
 
   async #pause(): Promise<void> {
@@ -55,7 +63,7 @@ export class Operator {
   }
 
   /** Returns whether the command has resolved. Otherwise it may be stored or not. */
-  async #give(verb: "trigger" | "pause" | "resume"): Promise<boolean> {
+  async #give(verb: "trigger" | "pause" | "resume" | "cancel", run?: RunInfo): Promise<boolean> {
     const scene = this.#scene;
     const up = this.#members.up();
     if (up.length === 0) return false;
@@ -63,7 +71,7 @@ export class Operator {
     scene.count(verb);
     scene.line(member.name, `is told to ${verb.toUpperCase()}`);
     try {
-      await jobAdmin(member.democracy)[verb]("tick");
+      await jobAdmin(member.democracy)[verb]("tick", run);
       return true;
     } catch (error) {
       if (!(error instanceof JobError)) scene.fail("throws", `${verb} rejects on ${member.name}: ${error}`);

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { CancelledRun } from "../../../../src/jobs/context.ts";
 import { isTriggered } from "../../../../src/jobs/records/record.ts";
 import { describeRun, type History, isActive, isSameFiring, type Run } from "./history.ts";
 import { SECOND } from "./plan.ts";
@@ -46,10 +47,11 @@ export class Safety {
     if (earlier.length > 0) this.#checkToken(run, earlier.at(-1)!);
   }
 
-  /** Only the end of its member's patience, trouble with the store or a voter's restart may abort a run. */
+  /** Only a cancel, the end of its member's patience, trouble with the store or a voter's restart may abort a run. */
   aborts(run: Run): void {
     const { now, plan, isFlushed, lastStartAt } = this.#scene;
     const { life, from } = run;
+    if (run.context.signal.reason instanceof CancelledRun) return this.#checkCancel(run);
     // The restart of a fixed voter voids its votes, so a lease that rests on them ends before its time.
     if (plan.voters === "fixed" && now - lastStartAt < SECOND) {
       if (run.promised < now + SECOND) run.promised = now;
@@ -62,6 +64,18 @@ export class Safety {
   resolves(life: Life): void {
     if (this.#history.runsOf("migration").some(({ result }) => result === "returned")) return;
     this.#scene.fail("unfinished", `runOnce resolves on ${life.name}, though no run has succeeded`);
+  }
+
+  #checkCancel(run: Run): void {
+    const { now, plan } = this.#scene;
+    const { token, attempt } = run.context;
+    run.cancelledAt = now;
+    run.promised = Math.min(run.promised, now + plan.patience);
+    this.#scene.count("cancelled run");
+    const isMeant = this.#history.cancels.some((meant) =>
+      meant.at === EPOCH + run.at! && meant.token === token && meant.attempt === attempt
+    );
+    if (!isMeant) this.#scene.fail("cut-off", `${describeRun(run)} is ended by the cancel of another run`);
   }
 
   #checkOverlap(run: Run, other: Run): void {
@@ -96,6 +110,12 @@ export class Safety {
     ) {
       scene.fail("repeat", `${describeRun(run)} begins, though its last outcome was recorded`);
     }
+    // A runner that crashes or lacks its store may not have recorded the cancel.
+    const isCancelled = earlier.some((other) =>
+      isSameFiring(other, run) && other.life.crashedAt > (other.cancelledAt ?? Infinity) + SECOND &&
+      other.life.troubledAt < other.from - AFTERMATH
+    );
+    if (isCancelled && !scene.isFlushed) scene.fail("repeat", `${describeRun(run)} begins, though it was cancelled`);
     const twin = earlier.find((other) => isSameFiring(other, run) && isKnown(other.life) && other.result !== "threw");
     if (run.at !== null && !scene.plan.rerun && twin !== undefined) {
       scene.fail("repeat", `${describeRun(run)} begins after ${describeRun(twin)}, though rerun is false`);
