@@ -57,6 +57,17 @@ for (const kind of ["schedule", "once"]) {
     assertEquals(scene.calls.filter(({ state }) => /has failed: its runner/.test(state.message)).length, 2);
   });
 
+  for (const outcome of ["lost", "failed"]) {
+    Deno.test(`${kind}: a run that ends as ${outcome} before any poll has found its cancel is not tried again`, async () => {
+      await using scene = await running(kind, { retries: 5, timeLimit: 2 * SECOND });
+      await scene.outside.cancel("a");
+      if (outcome === "lost") await scene.kill([scene.runs[0].member]);
+      await scene.run(10 * SECOND);
+      assertEquals([scene.runs.length, await outcomeOf(scene)], [1, outcome]);
+      if (kind === "once") assert(scene.calls.every(({ state }) => state instanceof Error));
+    });
+  }
+
   Deno.test(`${kind}: a cancel after the time limit ends the retries`, async () => {
     await using scene = await running(kind, { size: 1, isDeaf: true, timeLimit: 500 });
     await scene.peer.cancel("a");

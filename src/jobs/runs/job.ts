@@ -139,6 +139,12 @@ export class Job {
     return this.#named?.handle.leader()?.id;
   }
 
+  /** Whether another member is known to lead the job. */
+  isFollower(): boolean {
+    const { id } = this.host.settings;
+    return (this.leader() ?? id) !== id;
+  }
+
   /** Returns the ms for which this member has known no leader of the job, or undefined if it knows one. */
   vacancy(): number | undefined {
     const now = this.host.clock.now();

@@ -6,9 +6,11 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import { DEFAULTS } from "../../base/limits.ts";
-import { Attempts, FIRST_ATTEMPT, lostTwiceText } from "./attempts.ts";
+import { Attempts, FIRST_ATTEMPT, lostTwiceText, NO_ATTEMPT_LEFT } from "./attempts.ts";
 import type { JobContext } from "../context.ts";
 import type { Job } from "./job.ts";
+import { StoreCalls } from "../records/calls.ts";
+import { CommandStore, runIdOf } from "../records/commands.ts";
 import { attemptsMade, isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
 import { type Agenda, type Step, Turns } from "./turns.ts";
@@ -32,6 +34,7 @@ export class Once implements Agenda {
   readonly #calledAt: number;
   #cause: unknown;
   #hasWarned = false;
+  #cancelledRun: string | undefined;
 
   constructor(job: Job, work: (context: JobContext) => unknown, cancel: AbortSignal | undefined) {
     this.#job = job;
@@ -61,6 +64,19 @@ export class Once implements Agenda {
     }
   }
 
+  /** Looks for a cancel that the last runner did not learn of. */
+  async prepare(): Promise<void> {
+    const { host, name, terms, signal, store } = this.#job;
+    const { record } = store.known!;
+    if (this.#job.isFollower() || record === undefined || !this.#attempts.after(withoutRun(record))) return;
+    const commands = new CommandStore(new StoreCalls(host, terms.store), host.settings.cluster);
+    try {
+      this.#cancelledRun = (await commands.controlOf(name, await commands.read(signal), signal)).cancelled;
+    } catch {
+      // Commands that cannot be read must not hold up a migration.
+    }
+  }
+
   readsIn(): number {
     return this.#job.host.settings.timeout;
   }
@@ -70,6 +86,9 @@ export class Once implements Agenda {
     const record = stored?.last && lastRunIn(stored) !== this.#earlier ? withoutRun(stored) : undefined;
     const next = record === undefined ? FIRST_ATTEMPT : this.#attempts.after(record);
     if (next === undefined) return { record: record!, dueFor: Infinity };
+    if (record !== undefined && runIdOf(record.last!) === this.#cancelledRun) {
+      return { record: { ...record, ...NO_ATTEMPT_LEFT, thrown: 0 }, dueFor: Infinity };
+    }
     const waiting = this.#attempts.waitAfterCrash(stored);
     if (waiting) {
       return {

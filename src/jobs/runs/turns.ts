@@ -107,7 +107,7 @@ export class Turns {
       if (token === null && handle.known?.id === job.host.settings.id) wait = Math.min(wait, interval);
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
-    } else if ((job.leader() ?? job.host.settings.id) !== job.host.settings.id) wait += FOLLOWER_LAG;
+    } else if (job.isFollower()) wait += FOLLOWER_LAG;
     await untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
   }
 

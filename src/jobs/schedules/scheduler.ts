@@ -130,14 +130,11 @@ export class Scheduler implements Agenda {
     const { record, readAt } = job.store.known!;
     const { starts } = this.#terms;
     // The leader may have left a firing because of a pause of which this member has not heard.
-    const mayStepIn = this.#isFollower() && !isRunning(record) &&
+    const mayStepIn = this.#job.isFollower() && !isRunning(record) &&
       starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner[0] <= job.host.clock.wall();
-    return this.#commands.prepare(job, mayStepIn && !this.#control.isPaused ? readAt : -Infinity);
-  }
-
-  #isFollower(): boolean {
-    const { id } = this.#job.host.settings;
-    return (this.#job.leader() ?? id) !== id;
+    // The last run may have been cancelled since the last poll.
+    const mayRepeat = !job.isFollower() && record && this.#attemptAfter(withoutRun(record), job.host.clock.wall());
+    return this.#commands.prepare(job, mayRepeat || (mayStepIn && !this.#control.isPaused) ? readAt : -Infinity);
   }
 
   readsIn(record: JobRecord | undefined, ranAgo: number): number {
@@ -152,7 +149,7 @@ export class Scheduler implements Agenda {
     const untilNext = starts.of(starts.firings.after(this.#sinceIn(record))) - job.host.clock.wall();
     if (untilNext < 0) return RECORD_LOOK.others + Math.min(-untilNext / 10, RECORD_LOOK.overdue);
     // One member is enough to notice that the store has lost the record of an idle job.
-    return Math.min(RECORD_LOOK.others + untilNext, this.#isFollower() ? Infinity : LONGEST_SLEEP);
+    return Math.min(RECORD_LOOK.others + untilNext, this.#job.isFollower() ? Infinity : LONGEST_SLEEP);
   }
 
   stepAfter(found: JobRecord | undefined): Step | number {
@@ -356,7 +353,8 @@ export class Scheduler implements Agenda {
     const [{ last }, leader] = [stored, this.#job.leader()];
     const seenAt = clock.wall() - (clock.now() - known!.seenAt);
     if (last && last.runner === leader && seenAt - (last.startedAt + (last.duration ?? 0)) <= MOST_AHEAD) return true;
-    return dueFor >= ASKS_AFTER && !isRunning(stored) && this.#isFollower() && News.of(host).clocks.agreesWith(leader!);
+    return dueFor >= ASKS_AFTER && !isRunning(stored) && this.#job.isFollower() &&
+      News.of(host).clocks.agreesWith(leader!);
   }
 
   /** Reports what a write over `stored` has passed over: its lost run, and the firings up to `until`. */

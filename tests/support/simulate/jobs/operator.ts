@@ -44,7 +44,7 @@ export class Operator {
   }
 
   async #cancel(): Promise<void> {
-    const run = this.#history.swapsOf("tick").findLast(({ record }) => record !== undefined)?.record!.last;
+    const run = this.#history.swapsOf("tick").findLast(({ record }) => record !== undefined)?.record?.last;
     if (run?.outcome !== "running") return;
     this.#history.cancels.push(run);
     await this.#give("cancel", run);
