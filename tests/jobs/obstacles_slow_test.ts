@@ -71,7 +71,7 @@ Deno.test("while writes fail, a close is prompt, and no firing is claimed for la
   isRefusing = false;
   await scene.until(() => runs.length > 0);
   assertEquals(runs[0].at, Date.UTC(2100, 0, 1, 0, 2));
-  assertMatch(scene.warnings.join(), /its store fails: refused/);
+  assertMatch(scene.warnings.join(), /their store fails: refused/);
 });
 
 Deno.test("a claim that is stored after its member gave up on it costs no firing", async () => {

@@ -170,7 +170,7 @@ Deno.test("a leader whose writes hang says so and gives way, although a follower
   await scene.run(SECOND);
   victim = runs[0].member;
   await scene.until(() => runs.length === 3);
-  assertEquals([runs[2].from - runs[0].from, said(scene, /its store fails: no answer/).length], [40 * SECOND, 1]);
+  assertEquals([runs[2].from - runs[0].from, said(scene, /their store fails: no answer/).length], [40 * SECOND, 1]);
 });
 
 Deno.test("a firing that is given up is reported, although that write has no answer", async () => {
