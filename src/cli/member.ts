@@ -19,7 +19,6 @@ import { clusterOf, isPodsVoters, readClusterOptions } from "./settings/cluster_
 import { type Environment, type Indirect, MEMBER_SETTINGS, type Values } from "./settings/settings.ts";
 import { complain, complainOf } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
-import { isPrintedByDefault } from "../base/log/events.ts";
 import { logTo } from "../base/log/journal.ts";
 
 /** A member and the options that its callers need. */
@@ -58,10 +57,10 @@ const READ_HERE: Readonly<Record<Indirect | "peers" | "secret" | "witness", true
   checkTimeout: true,
 };
 
-/** Writes the lines that the default logger would print to stderr. */
+/** Writes trouble and its end to stderr. The commands say themselves what a close waits for. */
 const logger: Logger = {
   debug: () => {},
-  info: (message, ...details) => void (isPrintedByDefault("info", Object(details.at(-1)).event) && complain(message)),
+  info: (message, ...details) => void (Object(details.at(-1)).event.endsWith("-recovered") && complain(message)),
   warn: tell,
   error: tell,
 };

@@ -362,7 +362,7 @@ Deno.test("a schedule leaves a member that can read its record but not the comma
   }
   await scene.run(70 * SECOND);
   assertLess(EPOCH + scene.network.now - runs.at(-1).at, 6 * SECOND);
-  assertEquals(said(scene, /fails to give their commands: refused/).length, 1);
+  assertEquals(said(scene, /^Jobs .* fails to give their commands: refused/).length, 1);
 });
 
 Deno.test("a follower that has not heard of a pause does not run the job in its leader's place", async () => {

@@ -65,7 +65,7 @@ for (const [name, create] of Object.entries(LIBRARIES)) {
       await reset();
     }
     assertEquals(lines.filter(({ event, member }) => !event || member !== "m1"), []);
-    const runs = lines.filter(({ event }) => event.startsWith("run-"));
+    const runs = lines.filter(({ event }) => event.startsWith("run-") && event !== "run-started");
     assertEquals(runs.map(({ level, event, job, at, attempt }) => [level.toLowerCase(), event, job, at, attempt]), [
       ["warn", "run-failed", JOB, firings[0], 1],
       ["info", "run-succeeded", JOB, firings[1], 1],

@@ -122,6 +122,20 @@ Deno.test("a failure that onError takes is an outcome, and no warning", async ()
   assertEquals(s.told("run-"), ["info run-failed"]);
 });
 
+Deno.test("each command gets one line in the cluster, and a cancel at once, although the work hangs", async () => {
+  await using s = stage();
+  const members = [s.join(), s.join()];
+  for (const member of members) schedule(member, "sync", "0 0 29 2 *", () => new Promise(() => {}));
+  await s.network.advance(20_000);
+  s.lines.length = 0;
+  for (const verb of ["pause", "resume", "trigger", "cancel"]) {
+    await Promise.all([jobAdmin(members[0])[verb]("sync"), s.network.advance(2000)]);
+  }
+  assertEquals(s.told(""), ["info job-paused", "info job-resumed", "info run-started", "info run-aborted"]);
+  await s.network.advance(30_000);
+  assertEquals(s.told("run-").slice(2), ["warn run-cancelled"]);
+});
+
 Deno.test("a logger that throws stops neither the election nor a job", async () => {
   await using s = stage();
   const fail = () => assert(false, "the log is closed");

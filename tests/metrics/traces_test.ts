@@ -76,3 +76,13 @@ Deno.test("a span processor that throws changes no outcome", async () => {
     await assertRejects(() => runOnce(fake, "bad", () => Promise.reject("no disk")), Error, "no disk");
   }
 });
+
+Deno.test("a run that is lost exports its span, although its work never returns", async () => {
+  using sdk = startSdk();
+  await using network = memoryNetwork();
+  const member = network.join({ cluster: "shop", source: "10.0.0.1:7000", witness: network.witness() });
+  schedule(member, "report", "* * * * *", () => new Promise(() => {}));
+  await network.advance(65_000);
+  await member.close();
+  assertEquals(sdk.spans.map(({ attributes }) => attributes["democracy.job.outcome"]), ["lost"]);
+});

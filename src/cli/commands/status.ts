@@ -45,7 +45,7 @@ function voting(quorum: SidecarState["quorum"] | undefined): string[] {
     return `- ${source}  ${facts.join(", ")}`;
   });
   return [
-    `${reachable} voters answer, ${needed ?? "an unknown number"} needed`,
+    `${reachable} ${reachable === 1 ? "voter answers" : "voters answer"}, ${needed ?? "an unknown number"} needed`,
     ...(why === null ? [] : [why]),
     ...absent,
   ];

@@ -26,6 +26,8 @@ import { storeLogOf } from "../records/store_log.ts";
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
   readonly runLease: RunLease;
+  /** What identifies it in the log, once it is claimed. */
+  readonly fields: Fields | undefined;
   /** Whether a hand-over has to give it the job's patience. */
   isLive(): boolean;
   /** Called when a close or another hand-over begins to wait for it. */
@@ -174,7 +176,11 @@ export class Job {
     const { clock, over } = this.host;
     const onStuck = (): void => {
       if (this.isEnding()) return;
-      this.warn("work-stuck", "is still running after its signal aborted, and may overlap with its next run");
+      this.warn(
+        "work-stuck",
+        "is still running after its signal aborted, and may overlap with its next run",
+        this.current?.fields,
+      );
       this.setObstacle(signal, true);
     };
     const onUnstuck = (): void => this.setObstacle(signal, false);

@@ -21,6 +21,7 @@ import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
 import { logOutcome, runFields } from "./run_log.ts";
 import { inRunSpan } from "./span.ts";
+import type { Fields } from "../../base/log/events.ts";
 
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
 const OUTCOME_WAIT = 60_000;
@@ -106,6 +107,10 @@ class Run {
     this.#task = task;
   }
 
+  get fields(): Fields | undefined {
+    return this.#claim && runFields(this.#claim.last!);
+  }
+
   isLive(): boolean {
     return !this.runLease.signal.aborted || this.#cutShort !== undefined;
   }
@@ -143,12 +148,18 @@ class Run {
     this.#job.onStored?.();
     this.#job.history.add(before?.last ?? null);
     this.#task.onBegin?.();
-    if (isRunning(base.record) && claim.last!.attempt > 1) {
-      this.#job.warn("run-repeated", `runs again, because ${before!.last!.error}`, runFields(claim.last!));
-    }
+    if (before?.last?.outcome === "lost" && claim.last!.attempt > 1) {
+      // A runner that could record its loss has warned of it.
+      const level = isRunning(base.record) ? "warn" : "info";
+      this.#job.log(level, "run-repeated", `runs again, because ${before.last.error}`, this.fields);
+    } else if (this.#task.trigger === undefined) this.#job.log("debug", "run-started", "begins a run", this.fields);
+    else this.#job.log("info", "run-started", "begins a run, because it was triggered", this.fields);
     const startedAt = clock.now();
-    const { last } = await inRunSpan(this.#job, claim.last!, async () => {
+    const { last } = await inRunSpan(this.#job, claim.last!, async (onLost) => {
+      const { signal } = runLease;
+      const callOff = onLost && onAbort(signal, () => this.#cutShort ?? onLost(recordedError(signal.reason)));
       const { err, isReported = false, ...ending } = await this.#work(claim.last!);
+      callOff?.();
       const last = { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) };
       logOutcome(this.#job, last, { attemptText: this.#task.attemptText, err, isReported });
       return { last, err };
@@ -173,8 +184,10 @@ class Run {
       if (over.aborted) {
         this.#job.warn(
           "run-unrecorded",
-          "has ended here, but this member closes before its store has recorded that",
-          runFields(record.last!),
+          `${
+            record.last!.outcome === "lost" ? "was aborted" : "has ended"
+          } here, but this member closes before its store has recorded that`,
+          this.fields,
         );
       }
       throw error;
@@ -248,7 +261,7 @@ class Run {
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
       return {
         outcome: "lost",
-        error: recordedError(`its runner ${describe(runner)} was stopped. ${cause}`),
+        error: recordedError(`it was aborted on ${describe(runner)}. ${cause}`),
         isReported: true,
       };
     }
@@ -288,6 +301,7 @@ class Run {
         : new DOMException(`The run has reached its time limit of ${timeLimit} ms`, "TimeoutError");
       // Its frames would show nothing of the work.
       Object.defineProperty(this.#cutShort, "stack", { value: String(this.#cutShort) });
+      this.#job.log("info", "run-aborted", `is told to stop. ${this.#cutShort.message}`, this.fields);
       runLease.abort(this.#cutShort);
     }
     this.isAbandoned = !await endsWithin(unlessAborted(worked, over), patience, clock);
@@ -302,7 +316,7 @@ class Run {
     this.#job.warn(
       "run-unrecorded",
       `has finished here, but another member has taken it over, so the run counts as lost. ${cause}`,
-      runFields(this.#claim!.last!),
+      this.fields,
     );
   }
 }

@@ -23,7 +23,7 @@ import type { JobHost } from "../../host/job_host.ts";
 import { STORE_RETRY, type StoreCalls } from "../records/calls.ts";
 import type { JobRecord, RecordLease } from "../records/record.ts";
 import type { JobStore, Version } from "../records/store.ts";
-import type { LogEvent } from "../../base/log/events.ts";
+import type { Fields, LogEvent } from "../../base/log/events.ts";
 
 const RENEWALS_PER_LEASE = 5;
 /** A healthy lead's lease is up to this many intervals old, because a voter answers with its next heartbeat. */
@@ -40,7 +40,8 @@ export interface RunLeaseOwner {
   readonly host: JobHost;
   readonly store: JobStore;
   readonly calls: StoreCalls;
-  warn(event: LogEvent, text: string): void;
+  readonly current?: { readonly fields: Fields | undefined };
+  warn(event: LogEvent, text: string, fields?: Fields): void;
 }
 
 /** The leases of one run, from its claim to the end of its work. */
@@ -169,7 +170,7 @@ export class RunLease {
   /** As `lose`, with a warning. */
   expire(why: string): void {
     if (!this.signal.aborted && !this.#job.host.isFake) {
-      this.#job.warn("run-aborted", `is aborted on this member. ${why}`);
+      this.#job.warn("run-aborted", `is aborted on this member. ${why}`, this.#job.current?.fields);
     }
     this.lose(new Error(why));
   }

@@ -7,6 +7,7 @@
 import { type Fields, secondsOf } from "../../base/log/events.ts";
 import type { RunInfo } from "../records/record.ts";
 import type { Job } from "./job.ts";
+import { CancelledRun } from "../context.ts";
 
 /** What the record does not say of an outcome. */
 export interface OutcomeDetails {
@@ -32,6 +33,8 @@ export function logOutcome(job: Job, run: RunInfo, { attemptText, err, isReporte
     job.log("info", "run-succeeded", `has succeeded${firing} in ${secondsOf(run.duration!)}`, fields);
   } else if (run.outcome === "lost") {
     job.log(level, "run-lost", `has lost a run${firing}, because ${run.error}`, { ...fields, reason: run.error });
+  } else if (err instanceof CancelledRun) {
+    job.log(level, "run-cancelled", `has ended its run${firing}, which was cancelled`, fields);
   } else {
     job.log(level, "run-failed", `has failed${firing}${attemptText ? ` in attempt ${attemptText}` : ""}`, {
       ...fields,

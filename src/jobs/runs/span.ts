@@ -21,11 +21,14 @@ interface TracerProvider {
 
 const STATUS_ERROR = 2;
 
-/** Calls `perform` in a root span, if there is an SDK. A run may begin days after the request that declared its job. */
+/**
+ * Calls `perform` in a root span, if there is an SDK. A run may begin days after the request that declared its job.
+ * `onLost` ends the span at once, because work that hangs would never export it.
+ */
 export function inRunSpan<Ending extends { readonly last: RunInfo; readonly err: unknown }>(
   { name, host }: Job,
   { at, attempt, token }: RunInfo,
-  perform: () => Promise<Ending>,
+  perform: (onLost?: (error: string) => void) => Promise<Ending>,
 ): Promise<Ending> {
   const { context, trace } = telemetry();
   if (context === undefined || trace === undefined) return perform();
@@ -40,13 +43,21 @@ export function inRunSpan<Ending extends { readonly last: RunInfo; readonly err:
   const tracer = (trace as TracerProvider).getTracer("@polis/democracy");
   const span = safely(() => tracer.startSpan(`job ${name}`, { root: true, attributes }, outer));
   if (span === undefined) return perform();
-  return context.with(outer.setValue(ACTIVE_SPAN, span), perform).then((ending) => {
-    const { err, last: { outcome, error } } = ending;
+  let hasEnded = false;
+  const end = (outcome: string, error: string | null, err?: unknown): void => {
+    if (hasEnded) return;
+    hasEnded = true;
     if (err instanceof Error) safely(() => span.recordException(err));
     span.setAttribute("democracy.job.outcome", outcome);
     if (error !== null) span.setStatus({ code: STATUS_ERROR, message: error });
-    return ending;
-  }).finally(() => safely(() => span.end()));
+    safely(() => span.end());
+  };
+  return context.with(outer.setValue(ACTIVE_SPAN, span), () => perform((error) => end("lost", error))).then(
+    (ending) => {
+      end(ending.last.outcome, ending.last.error, ending.err);
+      return ending;
+    },
+  );
 }
 
 /** The SDK passes on what a sampler or a span processor throws. That must not keep an outcome from being recorded. */

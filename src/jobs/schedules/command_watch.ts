@@ -315,6 +315,10 @@ export class CommandWatch {
     const control = began === pausedAt && ended === resumedAt
       ? stored
       : { ...stored, pausedAt: began, resumedAt: ended };
+    // One member says so for all.
+    if (isPaused !== own.control.isPaused && own.job.leader() === this.#host.settings.id) {
+      own.job.log("info", isPaused ? "job-paused" : "job-resumed", isPaused ? "is paused" : "is resumed");
+    }
     Object.assign(own, { control, isUnknown: false, stored });
     if (stored.cancelled !== undefined) own.job.current?.cancel(stored.cancelled);
   }

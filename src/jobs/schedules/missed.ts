@@ -96,16 +96,10 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
     const left = limit - clock.wall();
     if (left > 0) return void (cancel = clock.after(Math.min(left, LONGEST_SLEEP), watch));
     job.counts.overruns += 1;
-    job.warn(
-      "run-overrun",
-      `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}. No firing begins until the ` +
-        `work returns${
-          job.terms.timeLimit === undefined
-            ? '; if it hangs, cancel the run, and give the job a "timeLimit"'
-            : " or runs out of time"
-        }`,
-      { at: timeText(at) },
-    );
+    // The abort has its own line.
+    if (job.current?.runLease.signal.aborted) return;
+    const text = `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}`;
+    job.warn("run-overrun", `${text}. No firing begins until the work returns${remedyFor(job)}`, job.current?.fields);
   };
   watch();
   const callOff = onAbort(over, () => cancel());
@@ -115,6 +109,13 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
     cancel();
     callOff();
   }
+}
+
+function remedyFor({ host, terms }: Job): string {
+  if (host.isFake) return '; if it does real I/O, give advance() the option "awaitJobs"';
+  return terms.timeLimit === undefined
+    ? '; if it hangs, cancel the run, and give the job a "timeLimit"'
+    : " or runs out of time";
 }
 
 function timeText(time: number): string {

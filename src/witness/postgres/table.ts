@@ -34,9 +34,14 @@ export function tableConnector(open: OpenQuery, options: TableOptions): Connecto
       };
       const check = hungWriteCheck(() => query(hungSql(tag), [], owner.closed));
       const table = new Table(query, plan, check, () => owner.warn(FALLBACK_WARNING));
+      // The calls of a batch come together, and a connection takes one statement at a time.
+      let looking: Promise<Layout> | undefined;
       return {
         ...batchingLink((action, records, signal) => table.run(action, records, signal)),
-        lacksTable: async (signal) => (await look(query, plan, signal)).tables.length === 0,
+        lacksTable: async () => {
+          looking ??= look(query, plan, owner.closed).finally(() => looking = undefined);
+          return (await looking).tables.length === 0;
+        },
       };
     },
   };
