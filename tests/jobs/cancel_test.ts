@@ -179,3 +179,14 @@ Deno.test("runs of runOnce do not put off a schedule's poll", async () => {
   }
   assertEquals(abortsOf(scene), ["AbortError"]);
 });
+
+Deno.test("commands that cannot be read do not hold up the takeover of a runOnce", async () => {
+  await using scene = await cluster(3);
+  const runs = [];
+  const store = through(scene, (_, [key]) => key.endsWith("commands") ? new Promise(() => {}) : undefined);
+  for (const member of scene.members()) watched(runOnce(member, "a", logged(scene, runs, member, FOR_EVER), { store }));
+  await scene.until(() => runs.length === 1);
+  await scene.run(SECOND);
+  await scene.kill([runs[0].member]);
+  await scene.until(() => runs.length === 2, 5 * SECOND);
+});

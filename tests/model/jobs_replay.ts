@@ -93,6 +93,7 @@ class Process {
     over: new AbortController().signal,
     // A fake member renews nothing on its own.
     isFake: true,
+    news: { watch() {}, unwatch() {} },
   };
   readonly #job: Job;
 
@@ -103,6 +104,7 @@ class Process {
     this.#host.settings.id = String(id);
     const calls = {
       latency: { read: 0, swap: 0 },
+      noteChange() {},
       persist: (_: unknown, act: () => unknown) => act(),
       get: () => texts.get(nameOf(this.step.world.store)),
       put: (_: string, base: string, text: string) => {
@@ -121,6 +123,7 @@ class Process {
       history: { add() {} },
       enter: () => handle,
       watch: (_: unknown, work: () => unknown) => work(),
+      log() {},
       warn() {},
     } as unknown as Job;
   }

@@ -6,6 +6,7 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import { DEFAULTS } from "../../base/limits.ts";
+import { endsWithin } from "../../base/waits.ts";
 import { Attempts, FIRST_ATTEMPT, lostTwiceText, NO_ATTEMPT_LEFT } from "./attempts.ts";
 import type { JobContext } from "../context.ts";
 import type { Job } from "./job.ts";
@@ -68,13 +69,13 @@ export class Once implements Agenda {
   async prepare(): Promise<void> {
     const { host, name, terms, signal, store } = this.#job;
     const { record } = store.known!;
-    if (this.#job.isFollower() || record === undefined || !this.#attempts.after(withoutRun(record))) return;
+    if (record === undefined || !this.#attempts.after(withoutRun(record))) return;
+    if (this.#job.isFollower() && isRunning(record)) return;
     const commands = new CommandStore(new StoreCalls(host, terms.store), host.settings.cluster);
-    try {
-      this.#cancelledRun = (await commands.controlOf(name, await commands.read(signal), signal)).cancelled;
-    } catch {
-      // Commands that cannot be read must not hold up a migration.
-    }
+    const read = commands.read(signal).then((latest) => commands.controlOf(name, latest, signal))
+      .then(({ cancelled }) => void (this.#cancelledRun = cancelled), () => {});
+    // Commands that cannot be read must not hold up a migration.
+    await endsWithin(read, host.settings.timeout, host.clock);
   }
 
   readsIn(): number {
@@ -87,7 +88,10 @@ export class Once implements Agenda {
     const next = record === undefined ? FIRST_ATTEMPT : this.#attempts.after(record);
     if (next === undefined) return { record: record!, dueFor: Infinity };
     if (record !== undefined && runIdOf(record.last!) === this.#cancelledRun) {
-      return { record: { ...record, ...NO_ATTEMPT_LEFT, thrown: 0 }, dueFor: Infinity };
+      return {
+        record: { ...record, ...record.last!.outcome === "lost" && NO_ATTEMPT_LEFT, thrown: 0 },
+        dueFor: Infinity,
+      };
     }
     const waiting = this.#attempts.waitAfterCrash(stored);
     if (waiting) {

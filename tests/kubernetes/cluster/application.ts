@@ -153,8 +153,8 @@ export class Application {
   }
 
   /** Whether the pod's member has logged a message with this beginning after `since`. */
-  hasLogged(name: string, beginning: string, since: number): boolean {
-    return this.events().some(({ pod, at, text }) => pod === name && at > since && text?.startsWith(beginning));
+  hasLogged(name: string, part: string, since: number): boolean {
+    return this.events().some(({ pod, at, text }) => pod === name && at > since && text?.includes(part));
   }
 
   /** Records that the scene is about to break a pod. */

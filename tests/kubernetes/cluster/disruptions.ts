@@ -109,12 +109,12 @@ export async function cutOffLeader(
   await cluster.network.cut([number]);
   try {
     await app.leader(token);
-    await eventually(`${pod} loses its peers`, () => app.hasLogged(pod, "removed", since));
+    await eventually(`${pod} loses its peers`, () => app.hasLogged(pod, "is gone", since));
     await meanwhile?.(pod);
   } finally {
     await cluster.network.heal([number]);
   }
-  await eventually(`${pod} finds its peers again`, () => app.hasLogged(pod, "added", since));
+  await eventually(`${pod} finds its peers again`, () => app.hasLogged(pod, "has joined", since));
 }
 
 /**

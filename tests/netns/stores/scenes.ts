@@ -33,7 +33,7 @@ const nobodyLeads = (all: readonly Instance[]) => (): boolean => all.every(({ st
 async function leadThroughWitness(site: Site): Promise<void> {
   await site.network.impose(...APART);
   const all = PLACES.map((place) => site.start(place, { patient: false }));
-  await site.until("a member warns", () => all.some((instance) => isWarned(instance, /through the witness/u)));
+  await site.until("a member warns", () => all.some((instance) => isWarned(instance, /cannot reach the voters/u)));
   const first = await site.leaderAmong(all);
   const token = first.state?.beliefs.at(-1)?.token;
   await sleep(1.5 * TIMING.outage);
