@@ -152,7 +152,7 @@ export class Application {
     return this.#cluster.logs.of(this.namespace);
   }
 
-  /** Whether the pod's member has logged a message with this beginning after `since`. */
+  /** Whether the pod's member has logged a message with this part after `since`. */
   hasLogged(name: string, part: string, since: number): boolean {
     return this.events().some(({ pod, at, text }) => pod === name && at > since && text?.includes(part));
   }
