@@ -250,3 +250,12 @@ for (const version of ["1", "2.3"]) {
     assertEquals([stdout, stderr], ['["told to one alone"]\n', ""]);
   });
 }
+
+Deno.test("an error that is its own cause is logged once", () => {
+  const err = new Error("loop");
+  let reads = 0;
+  Object.defineProperty(err, "cause", { get: () => ++reads < 1000 ? err : assert(false, "endless") });
+  const logger = new StdLogger();
+  logTo(logger)("warn", "work-failed", "Failed", { err });
+  assertEquals(logger.printed, ["WARN Failed: Error: loop"]);
+});

@@ -19,11 +19,21 @@ export function inWords(message: string, details: readonly unknown[]): string {
 /** Maximum depth of a logged cause chain. */
 const MOST_CAUSES = 4;
 
+/** Returns a failure, followed by its causes. */
+function chainOf(failure: unknown): unknown[] {
+  const chain: unknown[] = [failure];
+  for (let error = failure; chain.length < MOST_CAUSES && error instanceof Error; error = error.cause) {
+    if (error.cause === undefined || chain.includes(error.cause)) break;
+    chain.push(error.cause);
+  }
+  return chain;
+}
+
 function wordsOf(detail: unknown): string {
   if (typeof detail === "string") return detail;
   if (!(detail instanceof Error)) return inspect(detail, { depth: 4, breakLength: Infinity, compact: true });
   const words: string[] = [];
-  for (let error: unknown = detail; words.length < MOST_CAUSES && error instanceof Error; error = error.cause) {
+  for (const error of chainOf(detail).filter((each) => each instanceof Error)) {
     // A wrapping error often quotes its cause.
     if (!error.message || !words.some((said) => said.includes(error.message))) words.push(titleOf(error));
   }
@@ -37,12 +47,7 @@ export function withStack(message: string, failure: unknown): string {
 
 /** Later lines are indented, so that none can pass for a message. */
 function stackOf(failure: unknown): string {
-  const chain: unknown[] = [failure];
-  for (let error = failure; chain.length < MOST_CAUSES && error instanceof Error; error = error.cause) {
-    if (error.cause === undefined || chain.includes(error.cause)) break;
-    chain.push(error.cause);
-  }
-  return chain.flatMap((error, index) => {
+  return chainOf(failure).flatMap((error, index) => {
     const lead = index === 0 ? "" : "  caused by ";
     return error instanceof Error ? [lead + titleOf(error), ...framesOf(error)] : [lead + wordsOf(error)];
   }).map(withoutPasswords).map(escapeUnprintable).join("\n");
