@@ -11,20 +11,10 @@ const REPEAT_AFTER = 600_000;
 export class WarningLimit {
   #warnedAt: number | undefined;
 
-  /** Whether a warning has been allowed since the last reset. */
-  get hasWarned(): boolean {
-    return this.#warnedAt !== undefined;
-  }
-
   /** Whether to warn now. If so, the warning counts as given. */
   allows(now: number): boolean {
     if (this.#warnedAt !== undefined && now - this.#warnedAt < REPEAT_AFTER) return false;
     this.#warnedAt = now;
     return true;
-  }
-
-  /** Allows the next warning at once, because the problem has ended or changed. */
-  reset(): void {
-    this.#warnedAt = undefined;
   }
 }

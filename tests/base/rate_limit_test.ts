@@ -6,10 +6,3 @@ Deno.test("a warning is allowed at once, and again ten minutes after the last on
   const times = [0, 1, 599_999, 600_000, 600_001, 1_199_999, 1_300_000, 1_800_000];
   assertEquals(times.filter((now) => limit.allows(now)), [0, 600_000, 1_300_000]);
 });
-
-Deno.test("a reset forgets the last warning", () => {
-  const limit = new WarningLimit();
-  assertEquals([limit.hasWarned, limit.allows(0), limit.hasWarned], [false, true, true]);
-  limit.reset();
-  assertEquals([limit.hasWarned, limit.allows(1), limit.allows(2)], [false, true, false]);
-});
