@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.4.0";
+export const VERSION = "0.5.0";

@@ -10,6 +10,7 @@ import { mustRun } from "../support/harness/process.ts";
 import { factsOf } from "./command.ts";
 import { consumerBreaks } from "./consumer.ts";
 import { declarationsOf, publicNames } from "./declarations.ts";
+import { fenceFixtureOf, writeFenceRows } from "./fence_rows.ts";
 import { fixturePath, readFixture, writeFixture } from "./fixtures.ts";
 import { treeOf } from "./history.ts";
 import { FOR_CONSUMERS, FOR_MEMBERS, install } from "./projects.ts";
@@ -19,9 +20,10 @@ import { writeTokens } from "./stored.ts";
 import { Stores } from "./stores.ts";
 
 for (const [index, release] of RELEASES.entries()) {
-  const { commit, consumers } = release;
+  const { commit, consumers, fences = [] } = release;
   const lacks = (name: string): boolean => !existsSync(fixturePath(commit, name));
-  if (!["leases.json", "types.json", "command.json", ...scenesOf(release).map(fixtureOf)].some(lacks)) continue;
+  const stored = [...scenesOf(release).map(fixtureOf), ...fences.map(fenceFixtureOf)];
+  if (!["leases.json", "types.json", "command.json", ...stored].some(lacks)) continue;
   using tree = await treeOf(commit);
   // Without JSR, every machine builds the same way.
   await mustRun(Deno.execPath(), ["run", "--quiet", "-A", "scripts/build_npm.ts"], {
@@ -42,5 +44,6 @@ for (const [index, release] of RELEASES.entries()) {
   }
   await using stores = new Stores();
   for (const scene of scenesOf(release)) if (lacks(fixtureOf(scene))) await writeRecords(scene, project, stores);
+  for (const kind of fences) if (lacks(fenceFixtureOf(kind))) await writeFenceRows(commit, kind, project, stores);
   console.log(`Wrote ${fixturePath(commit, "")}`);
 }

@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
 import { findNonce } from "../../src/host/admission_nonces.ts";
+import { fenceFixtureOf } from "./fence_rows.ts";
 import { fixturePath, readFixture } from "./fixtures.ts";
 import { fixtureOf, scenesOf } from "./records.ts";
 import { RELEASES } from "./releases.ts";
@@ -10,7 +11,7 @@ Deno.test("each release has its consumers and fixtures", () => {
   const paths = RELEASES.flatMap((release, index) => [
     ...release.consumers.map((name) => new URL(`consumers/${name}`, import.meta.url)),
     ...["types.json", "command.json", "leases.json", ...index > 0 ? ["state"] : [], ...scenesOf(release).map(fixtureOf)]
-      .map((name) => fixturePath(release.commit, name)),
+      .concat(release.fences?.map(fenceFixtureOf) ?? []).map((name) => fixturePath(release.commit, name)),
   ]);
   assertEquals(paths.filter((path) => !existsSync(path)).map(String), [], "tests/releases/add.ts writes fixtures");
 });

@@ -91,6 +91,7 @@ export async function bundleRelease(commit: string): Promise<Folder> {
   const files = Object.entries({
     ".": "mod",
     "./worker": "main",
+    "./fence": "fence",
     "./jobs": "jobs",
     "./witness": "witness",
     "./kubernetes": "kubernetes",

@@ -19,6 +19,8 @@ export interface Release {
   readonly stores?: readonly Kind[];
   /** Whether its jobs have histories and commands, and its schedules a lease in the record. */
   readonly hasJobControl?: true;
+  /** The databases in which it fences transactions. */
+  readonly fences?: readonly Kind[];
 }
 
 export const RELEASES: readonly Release[] = [
@@ -54,5 +56,14 @@ export const RELEASES: readonly Release[] = [
     ],
     stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
     hasJobControl: true,
+  },
+  {
+    commit: "0353c7dd",
+    version: "0.4.0",
+    wire: 2,
+    consumers: ["await_jobs.mts", "cancel.mts", "fence.mts"],
+    stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
+    hasJobControl: true,
+    fences: ["postgres", "mysql"],
   },
 ];

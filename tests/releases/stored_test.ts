@@ -2,6 +2,7 @@
 
 import { beside } from "./beside.ts";
 import { skipIf } from "../tools.ts";
+import { fenceBreaks } from "./fence_rows.ts";
 import { whyNoHistory } from "./history.ts";
 import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
 import { recordBreaks, scenesOf } from "./records.ts";
@@ -16,6 +17,10 @@ Deno.test(skipIf(await whyNoHistory(), "what a release stored opens whole"), asy
   // The newest has the longest waits.
   for (const release of RELEASES.filter((each) => each.stores).reverse()) {
     const visitors = { today, release: stack.use(await bundleRelease(release.commit)) };
+    for (const kind of release.fences ?? []) {
+      const name = `${release.commit}: its fence's rows in ${kind}, and today's after a rollback`;
+      steps.push(beside(t, await whyNo(kind), name, () => fenceBreaks(release.commit, kind, stores, visitors)));
+    }
     for (const kind of release.stores!) {
       steps.push(
         beside(

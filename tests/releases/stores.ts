@@ -111,18 +111,23 @@ async function openPostgres(server: Server, number: number, contents: Contents):
   };
 }
 
-async function readPostgres(url: string): Promise<Contents> {
-  const schemas = (await query(url, "SELECT schemaname FROM pg_tables WHERE tablename = $1", [TABLE])).flat();
-  if (schemas.length !== 1) throw new Error(`the database should have one table, but has it in [${schemas}]`);
-  const table = `${schemas[0]}.${TABLE}`;
+/** Returns the definition of a table in Postgres. */
+export async function columnsOf(url: string, table: string): Promise<string> {
   const definition = `
     SELECT concat_ws(' ', attname, format_type(atttypid, atttypmod), CASE WHEN attnotnull THEN 'NOT NULL' END)
       FROM pg_attribute WHERE attrelid = '${table}'::regclass AND attnum > 0
     UNION ALL SELECT pg_get_constraintdef(oid)
       FROM pg_constraint WHERE conrelid = '${table}'::regclass AND contype <> 'n'`;
+  return (await query(url, definition)).join(", ");
+}
+
+async function readPostgres(url: string): Promise<Contents> {
+  const schemas = (await query(url, "SELECT schemaname FROM pg_tables WHERE tablename = $1", [TABLE])).flat();
+  if (schemas.length !== 1) throw new Error(`the database should have one table, but has it in [${schemas}]`);
+  const table = `${schemas[0]}.${TABLE}`;
   return {
     schema: schemas[0] === "public" ? undefined : schemas[0],
-    columns: (await query(url, definition)).join(", "),
+    columns: await columnsOf(url, table),
     texts: Object.fromEntries(await query(url, `SELECT key, value FROM ${table} ORDER BY key`)),
   };
 }
