@@ -162,6 +162,8 @@ export type Effect =
    * member keeps the lead until the driver answers with the input `resign`.
    */
   | { readonly kind: "relocate"; readonly election?: ElectionName; readonly to?: string }
+  /** The failures of this election's work fell into an outage of the witness, which is over. */
+  | { readonly kind: "pardon"; readonly election?: ElectionName }
   /** This member was removed from the list of members, or is back on it. */
   | { readonly kind: "listing"; readonly isDelisted: boolean }
   /** Datagrams are sealed under this boot from now on, including those of this step. */

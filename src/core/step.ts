@@ -56,6 +56,7 @@ import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
 import { noteDiscovered, takeFromWitness, takeVoters } from "./voters/mod.ts";
 import { removeGone } from "./witness/ends.ts";
+import { noteResignation } from "./witness/pardon.ts";
 import { takeAnswer } from "./witness/requests.ts";
 import { applyRecord, noteRefusal, reviewWitness } from "./witness/review.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
@@ -134,6 +135,7 @@ function obey(self: MemberState, input: Input | ElectionEvent): void {
       break;
     case "resign":
       resign(election, input);
+      if (self.witness !== undefined) noteResignation(self.witness, input);
       break;
     case "enter":
       enter(election, input.election, input);

@@ -39,6 +39,7 @@ import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
 import { type Identity, newIdentity } from "./holder.ts";
 import { logCloseWait } from "./close_wait.ts";
 import { EVENT_TEXTS } from "./events/event_lines.ts";
+import { foldWorkFailures } from "./work/repeated_failures.ts";
 
 const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
 
@@ -85,7 +86,8 @@ export class LocalMember {
     if (platform !== undefined && search !== undefined) {
       throw JOIN.wrongType("source", "an ip:port in a test", options.source);
     }
-    const log = this.log = logTo(logger, { cluster: settings.cluster, member: settings.id });
+    const journal = logTo(logger, { cluster: settings.cluster, member: settings.id });
+    const log = this.log = foldWorkFailures(journal, () => this.host.clock.now());
     this.settings = settings;
     this.waits = waits;
     this.#listener = listener;
@@ -325,6 +327,8 @@ export class LocalMember {
         return this.#handleOf(news.election)?.mint(news.term);
       case "relocate":
         return this.#handleOf(news.election)?.relocate(news.to);
+      case "pardon":
+        return this.#handleOf(news.election)?.work.pardon();
       case "listing":
         return this.#noteListing(news.isDelisted);
       case "message":

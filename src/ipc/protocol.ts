@@ -161,6 +161,8 @@ export type LoopReport =
   | { readonly type: "mint"; readonly term: number | null; readonly election?: string }
   /** The lead should move to member `to`, or to any member. */
   | { readonly type: "relocate"; readonly election?: string; readonly to?: string }
+  /** The work has failed while the witness was away, which has now returned. */
+  | { readonly type: "pardon"; readonly election?: string }
   | { readonly type: "listing"; readonly isDelisted: boolean }
   | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
   | RelayCall

@@ -348,6 +348,8 @@ export class Loop {
         return this.#leads.prolong(effect, this.#offset.translate(effect.deadline));
       case "relocate":
         return this.#port.post({ type: "relocate", election: effect.election, to: effect.to });
+      case "pardon":
+        return this.#port.post({ type: "pardon", election: effect.election });
       case "listing":
         return this.#port.post({ type: "listing", isDelisted: effect.isDelisted });
       case "witness":

@@ -13,7 +13,7 @@ import { nextRandom } from "../util/random.ts";
 import { reviewLead, scheduleRebalance, setEntry, updateEntry } from "./announce/lists.ts";
 import { leaveOffice, overtake, stand, stepBack } from "./candidacy.ts";
 import { mayLead } from "./eligibility.ts";
-import { noteFailure } from "./named/probation.ts";
+import { forgetFailures, noteFailure } from "./named/probation.ts";
 import { rankedRivals } from "./named/standing.ts";
 import { newParticipation } from "./participation.ts";
 import { RETIREMENT } from "./waits.ts";
@@ -79,6 +79,18 @@ export function resign(self: ElectionState, resignation: Resignation): void {
     if (reason === "failed") noteFailure(self, participation);
   } else if (reason === "outweighed") noteOffer(self, to);
   handOver(self, lead, reason, { to });
+}
+
+/** Lets a failure at `failedAt` cost no more than a resignation. */
+export function pardon(self: ElectionState, election: ElectionName, failedAt: number): void {
+  const { named, context: { config, effects } } = self;
+  const participation = participationIn(self, election);
+  if (participation === undefined) return;
+  participation.retiredUntil = Math.min(participation.retiredUntil, failedAt + RETIREMENT * config.timeout);
+  if (!isNamedParticipation(participation)) return void effects.push({ kind: "pardon" });
+  effects.push({ kind: "pardon", election });
+  named.isDirty = true;
+  if (participation.isShard) forgetFailures(self);
 }
 
 /** Handles an external token that has reached `term`. A leader at or below that term stands for a newer one at once. */

@@ -11,6 +11,7 @@ import { leadIn } from "../election/state.ts";
 import { currentOf } from "../message/record.ts";
 import { ageOf } from "../voters/mod.ts";
 import { reaches } from "./choice.ts";
+import { isInquiryDue } from "./pardon.ts";
 import type { WitnessState } from "./state.ts";
 
 /** How much later than the reader a voter reads, in ms. A store that is slow should not get more reads for it. */
@@ -25,7 +26,7 @@ export function periodOf({ config, recorded: { record } }: WitnessState): number
 
 /** Whether this member should read now. */
 export function isReadDue(self: WitnessState): boolean {
-  if (self.recorded.base === undefined || self.unanswered > 0 || doubtsLineage(self)) return true;
+  if (self.recorded.base === undefined || self.unanswered > 0 || doubtsLineage(self) || isInquiryDue(self)) return true;
   if (!needsRecord(self)) return missesReports(self);
   return (isOnItsOwn(self) || isTurnToRead(self)) && mayReadAgain(self);
 }

@@ -11,6 +11,7 @@ import { isSameRecord, lists, type WitnessRecord } from "../message/record.ts";
 import { type Draft, sendRead } from "../voters/mod.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { isLosingQuorum } from "./holders.ts";
+import { judgeFailedWork } from "./pardon.ts";
 import { chooseWrite, owesEnd } from "./policy.ts";
 import { isReadDue, periodOf } from "./reads.ts";
 import type { WitnessState } from "./state.ts";
@@ -82,7 +83,9 @@ export function takeAnswer(
 ): void {
   const { recorded, context: { now } } = self;
   const { sentAt, isWrite, adoptions } = ticket;
-  if (stored !== undefined) {
+  if (stored === undefined) self.failedAt = now;
+  else {
+    judgeFailedWork(self, ticket);
     self.answeredAt = now;
     self.readAt = Math.max(self.readAt, sentAt.now);
     // Only a write and the read after it are open if the witness refuses writes alone. After more, it was away.

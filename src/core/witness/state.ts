@@ -10,10 +10,13 @@ import type { ElectionState } from "../election/state.ts";
 import type { WitnessConfig } from "../input.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
-import type { Boot } from "../message/message.ts";
+import type { Boot, ElectionName } from "../message/message.ts";
 import { UNKNOWN_MACHINE, type WitnessRecord } from "../message/record.ts";
 import { hashOf } from "../util/hash.ts";
 import type { Recorded, Role, VoterSet } from "../voters/mod.ts";
+
+/** Timeouts without an answer after which the witness is away. */
+const AWAY = 2;
 
 /** What one process last said about the record. */
 export interface PeerStatus {
@@ -58,6 +61,10 @@ export interface WitnessState {
   /** Requests since the last answer, and when the first of them was sent. */
   unanswered: number;
   unansweredSince: number;
+  /** When a request last failed. */
+  failedAt: number;
+  /** When the work of each election failed here, until the witness's next answer. */
+  readonly failedWork: Map<ElectionName, number>;
   /** Writes in a row that neither succeeded nor lost to another, and when to try the next. */
   failedWrites: number;
   writesFrom: number;
@@ -120,6 +127,8 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     busyUntil: never,
     unanswered: 0,
     unansweredSince: now,
+    failedAt: never,
+    failedWork: new Map(),
     failedWrites: 0,
     writesFrom: never,
     writingUntil: never,
@@ -146,6 +155,11 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
 export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | undefined {
   const known = statuses.get(peer);
   return known?.boot === peer.boot ? known : undefined;
+}
+
+/** Whether the witness has answered no request for a while. */
+export function isSilent({ unanswered, unansweredSince, context: { now, config } }: WitnessState): boolean {
+  return unanswered > 0 && now - unansweredSince >= AWAY * config.timeout;
 }
 
 /** Whether this member should not be a voter. */

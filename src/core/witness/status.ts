@@ -11,10 +11,8 @@ import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.t
 import { reaches, reachesAll } from "./choice.ts";
 import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { periodOf } from "./reads.ts";
-import type { WitnessState } from "./state.ts";
+import { isSilent, type WitnessState } from "./state.ts";
 
-/** Timeouts without an answer after which the witness is away. */
-const AWAY = 2;
 /** Tries of one write that are not worth a warning. */
 const FEW_FAILURES = 2;
 
@@ -72,10 +70,9 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
     ? -Infinity
     : confirmed + leaseLength(currentOf(record).outage, config.drift);
   const [wait, waitsUntil = Infinity] = self.election.leader === undefined ? waitOf(self, now < lastsUntil) : [];
-  const isSilent = self.unanswered > 0 && now - self.unansweredSince >= AWAY * config.timeout;
   return {
-    isAway: isSilent || self.failedWrites > FEW_FAILURES,
-    isSilent,
+    isAway: isSilent(self) || self.failedWrites > FEW_FAILURES,
+    isSilent: isSilent(self),
     failedWrites: self.failedWrites,
     lastContact: Math.max(self.answeredAt, confirmed),
     lastsUntil,

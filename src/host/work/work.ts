@@ -37,7 +37,7 @@ export interface WhileLeadingOptions {
   /**
    * How long the member stays out of the election after a failure, in ms. The delay starts at about `first` and doubles
    * with each consecutive failure, up to `longest`. It is always at least two timeouts, so that another member can take
-   * over.
+   * over. If the work has failed while the witness was away, the delay ends when that returns, and starts anew.
    *
    * @default `{ first: 1000, longest: 60_000 }`
    */
@@ -80,6 +80,7 @@ export interface WorkContext {
 interface StandAside {
   readonly waits: Backoff;
   readonly longest: number;
+  failedAt: number;
 }
 
 /** Runs a member's leader-only work. */
@@ -96,6 +97,7 @@ export class Work {
   #withdrawal: ClosedError | undefined;
   /** Calls of `lead` and `whileLeading` that have not ended. */
   #calls = 0;
+  #pardonedAt = -Infinity;
 
   constructor(office: Office, context: WorkContext) {
     this.#office = office;
@@ -189,6 +191,11 @@ export class Work {
     this.wake();
   }
 
+  /** Lets the failures so far lengthen no later backoff. */
+  pardon(): void {
+    this.#pardonedAt = this.#context.clock.now();
+  }
+
   /** Ends all waits for leadership with this error, now and later. */
   withdraw(error: ClosedError): void {
     this.#withdrawal = error;
@@ -218,9 +225,10 @@ export class Work {
   async #serve(
     work: LeadWork<unknown>,
     token: number,
-    { waits, longest }: StandAside,
+    standAside: StandAside,
     signal: AbortSignal | undefined,
   ): Promise<void> {
+    const { waits, longest } = standAside;
     const startedAt = this.#context.clock.now();
     let hasExpired = false;
     try {
@@ -229,8 +237,9 @@ export class Work {
     } catch (error) {
       // Aborted work may throw, which is not a failure.
       if (!hasExpired && this.#office.token() === token && signal?.aborted !== true) {
-        // Reset the backoff after a long successful run.
-        if (this.#context.clock.now() - startedAt >= longest) waits.reset();
+        const now = this.#context.clock.now();
+        if (now - startedAt >= longest || this.#pardonedAt > standAside.failedAt) waits.reset();
+        standAside.failedAt = now;
         const ms = Math.ceil(waits.next());
         this.#context.log(
           "warn",
@@ -309,7 +318,7 @@ export class Work {
 function readBackoff(clock: Clock, { first, longest }: NonNullable<WhileLeadingOptions["backoff"]> = {}): StandAside {
   const most = checkWait("backoff.longest", longest ?? Math.max(DEFAULTS.longestBackoff, first ?? 0));
   const least = checkWait("backoff.first", first ?? Math.min(DEFAULTS.firstBackoff, most));
-  if (least <= most) return { waits: new Backoff(least, most, clock), longest: most };
+  if (least <= most) return { waits: new Backoff(least, most, clock), longest: most, failedAt: -Infinity };
   throw LEAD.outOfRange("backoff.first", `at most "backoff.longest" (${most})`, least);
 }
 

@@ -39,6 +39,13 @@ export function noteFailure(self: ElectionState, participation: NamedParticipati
   updateShards(self);
 }
 
+/** Ends any probation, because the fault did not lie with this member. */
+export function forgetFailures(self: ElectionState): void {
+  const { probation } = self.named;
+  probation.failures = 0;
+  if (probation.trialAt !== undefined) endProbation(self);
+}
+
 /** A shard that its last owner has given up too says nothing about this member. */
 function reviewGiver({ named: { lists } }: ElectionState, shard: NamedParticipation): void {
   if (shard.handedBy === undefined || lists.get(shard.handedBy.boot)?.entries.get(shard.election)?.stands) return;
