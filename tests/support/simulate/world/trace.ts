@@ -110,6 +110,8 @@ export function describeEffect<MemberState>(
         : undefined;
     case "relocate":
       return `${effect.election ?? "the lead"} should move to ${effect.to ?? "another member"}`;
+    case "pardon":
+      return `is pardoned in ${effect.election ?? "the default election"}`;
     case "listing":
       return effect.isDelisted ? "is no longer listed" : "is listed again";
     case "reboot":
