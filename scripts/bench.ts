@@ -6,6 +6,7 @@
 
 import { CALL, START } from "./bench/latency/calls.ts";
 import { STEADY, WITNESS } from "./bench/cost/steady.ts";
+import { CPU_LIMIT } from "./bench/cpu_limit/cpu_limit.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
@@ -24,7 +25,7 @@ import { table } from "../tests/support/harness/table.ts";
 import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
 
 /** These need much time or quiet, so they run only if `--only` names them. */
-const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS];
+const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT];
 
 const SECTIONS: readonly Section[] = [
   ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS, FENCE],
