@@ -71,6 +71,8 @@ export interface Runs {
   isWorking(): boolean;
   /** Called when a hand-over begins to wait for that run. */
   onHandOver(): void;
+  /** Called when the lead may have got an earlier deadline. */
+  reviewLease(): void;
   /** Called when `patience` has run out. */
   abort(reason: ResignReason): void;
 }
@@ -374,6 +376,11 @@ export class ElectionHandle {
     // Reports lag behind the shared view: work may already run under the next leadership.
     this.work.end(reason, this.view.term());
     this.#tell("resigned", { ...office, reason });
+  }
+
+  /** Wakes a run that sleeps until its lease runs low. */
+  reviewLease(): void {
+    this.#runs?.reviewLease();
   }
 
   /** Requests a token for the term. `null` cancels the request. */

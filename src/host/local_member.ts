@@ -325,6 +325,8 @@ export class LocalMember {
         return this.#handleOf(news.election)?.lose(news.reason);
       case "mint":
         return this.#handleOf(news.election)?.mint(news.term);
+      case "lease-shortened":
+        return this.named.all().forEach((handle) => handle.reviewLease());
       case "relocate":
         return this.#handleOf(news.election)?.relocate(news.to);
       case "pardon":

@@ -159,6 +159,8 @@ export type LoopReport =
   }
   /** This member won `term` and leads once its token is `minted`. `null` means that it has since lost the term. */
   | { readonly type: "mint"; readonly term: number | null; readonly election?: string }
+  /** Some lead ends sooner than its view has said. */
+  | { readonly type: "lease-shortened" }
   /** The lead should move to member `to`, or to any member. */
   | { readonly type: "relocate"; readonly election?: string; readonly to?: string }
   /** The work has failed while the witness was away, which has now returned. */

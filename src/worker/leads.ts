@@ -17,6 +17,14 @@ type Lease = Extract<Effect, { kind: "lease" }>;
 interface Entry {
   readonly view: LeaseView;
   readonly gate: MintGate | undefined;
+  /** The lease that its view points to, while it leads. */
+  lease?: Published;
+}
+
+/** The last deadline of one lease, on the loop's clock. */
+interface Published {
+  readonly generation: number;
+  deadline: number;
 }
 
 /** The elections that this member stands in. The default one has no name here. */
@@ -24,6 +32,9 @@ export class Leads {
   readonly #leases: SharedLeases;
   readonly #entries = new Map<string | undefined, Entry>();
   readonly #makeGate: ((election: string | undefined) => MintGate) | undefined;
+  /** By slot. */
+  readonly #published: Published[] = [];
+  #isShortened = false;
 
   readonly #run: (event: InputEvent) => void;
   /** Commands queued until the core has its peers, which must be its first input. */
@@ -72,12 +83,28 @@ export class Leads {
 
   /** Publishes whether this member leads an election. */
   show({ election, leading, term, slot, generation }: Lead): void {
-    this.#entries.get(election)?.view.publish({ leading, term, slot, generation });
+    const entry = this.#entries.get(election);
+    if (entry === undefined) return;
+    entry.view.publish({ leading, term, slot, generation });
+    const lease = leading ? this.#published[slot] : undefined;
+    if (lease && entry.lease && lease.deadline < entry.lease.deadline) this.#isShortened = true;
+    entry.lease = lease;
   }
 
-  /** Publishes a lease's deadline. `deadline` is on the application thread's clock. */
-  prolong({ slot, generation, wallDeadline }: Lease, deadline: number): void {
-    this.#leases.publish({ slot, generation, deadline, wallDeadline });
+  /** Publishes a lease's deadline. `translated` is on the application thread's clock. */
+  prolong({ slot, generation, deadline, wallDeadline }: Lease, translated: number): void {
+    this.#leases.publish({ slot, generation, deadline: translated, wallDeadline });
+    const lease = this.#published[slot];
+    if (lease?.generation !== generation) return void (this.#published[slot] = { generation, deadline });
+    if (deadline < lease.deadline) this.#isShortened = true;
+    lease.deadline = deadline;
+  }
+
+  /** Returns whether any lead has got an earlier deadline since the last call, as it can when the voters change. */
+  takeShortened(): boolean {
+    const isShortened = this.#isShortened;
+    this.#isShortened = false;
+    return isShortened;
   }
 
   /** Clears all leaderships when the loop ends. */

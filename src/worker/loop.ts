@@ -315,6 +315,7 @@ export class Loop {
         if (gate === undefined) this.#perform(effect);
         else for (const passed of gate.pass(effect)) this.#perform(passed);
       }
+      if (this.#leads.takeShortened()) this.#port.post({ type: "lease-shortened" });
       if (this.#handingOver) this.#reviewHandOver();
     } catch (error) {
       this.fail(error);

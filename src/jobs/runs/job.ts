@@ -120,6 +120,7 @@ export class Job {
       isLive: () => this.current?.isLive() === true,
       isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
+      reviewLease: () => this.current?.runLease.review(),
       abort: (reason) =>
         this.current?.runLease.expire(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
     };

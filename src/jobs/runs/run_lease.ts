@@ -147,7 +147,7 @@ export class RunLease {
     await this.#writing;
   }
 
-  /** Aborts the run if it has neither lease, and otherwise writes what is due. Call it when the lead begins or ends. */
+  /** Aborts the run if it has neither lease, and otherwise writes what is due. Call it when the lead begins, shortens or ends. */
   review(): void {
     if (this.#state !== "held") return;
     const { clock, isFake } = this.#job.host;
