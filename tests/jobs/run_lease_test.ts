@@ -215,3 +215,28 @@ Deno.test("with a raised stallTimeout, a migration waits for the lead that can o
     assertEquals((await recordOf(scene, "migration")).lease === undefined, isLed);
   }
 });
+
+Deno.test("a run outlives a lease that has become shorter, because a voter closed while another was silent", async () => {
+  const aborted = [];
+  // A run looks at its lease about twice a second, so only some moments of the close catch it asleep.
+  for (let phase = 0; phase < 600; phase += 75) {
+    for (const silence of [350, 450]) {
+      await using scene = await cluster(3);
+      const [runner, [closing, silent], runs] = [scene.leader(), scene.followers(), []];
+      schedule(runner, "report", "* * * * * *", logged(scene, runs, runner, 1e6));
+      await scene.until(() => runs.length === 1);
+      scene.jobs.set({ delay: 50 });
+      await scene.run(SECOND + phase);
+      scene.network.partition([silent]);
+      await scene.run(silence);
+      void closing.close();
+      // The two that remain become the voters, and then stay so.
+      await scene.run(15);
+      scene.witness.set({ away: true });
+      await scene.run(2 * SECOND);
+      if (runs[0].signal.aborted) aborted.push({ phase, silence });
+      await scene.kill(scene.members());
+    }
+  }
+  assertEquals(aborted, []);
+});
