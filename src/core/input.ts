@@ -114,6 +114,8 @@ export type InputEvent =
     /** Whether it has failed because other members use another record of this cluster. */
     readonly isSplit?: boolean;
   }
+  /** A voter or a peer waits for this member's nonce, and answers nothing else until it has found that. */
+  | { readonly kind: "asked" }
   /** A member has not found this one's nonce in its own store, so one of the two stores is a copy. */
   | { readonly kind: "refused" }
   | ({ readonly kind: "ends" } & Ends)

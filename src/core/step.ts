@@ -58,7 +58,7 @@ import { noteDiscovered, takeFromWitness, takeVoters } from "./voters/mod.ts";
 import { removeGone } from "./witness/ends.ts";
 import { noteResignation } from "./witness/pardon.ts";
 import { takeAnswer } from "./witness/requests.ts";
-import { applyRecord, noteRefusal, reviewWitness } from "./witness/review.ts";
+import { applyRecord, noteAsked, noteRefusal, reviewWitness } from "./witness/review.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
 
 export { createMember } from "./state.ts";
@@ -116,6 +116,9 @@ function obey(self: MemberState, input: Input | ElectionEvent): void {
       break;
     case "witness":
       hearWitness(self, input);
+      break;
+    case "asked":
+      noteAsked(self.witness!);
       break;
     case "refused":
       noteRefusal(self.witness!);

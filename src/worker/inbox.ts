@@ -8,7 +8,7 @@ import type { Clock } from "../base/clock.ts";
 import type { Input, InputEvent } from "../core/input.ts";
 import type { Mutable } from "../core/message/blank.ts";
 import { type Boot, type Message, NO_COOKIE, UNKNOWN_BOOT } from "../core/message/message.ts";
-import { type MemberState, peersOf } from "../core/step.ts";
+import { isKnownProcess, type MemberState, peersOf } from "../core/step.ts";
 import type { Counters, DropReason } from "../ipc/counters.ts";
 import type { NonceResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
@@ -138,8 +138,10 @@ export class Inbox {
   #takeAdmission(from: Boot, message: AdmissionMessage): void {
     if (this.#prover === undefined) return this.drop("foreign");
     if (!this.#parts.hasPeers()) return;
-    if (message.step === "ask") this.#prover.answer(message.address);
-    else if (message.step !== "refuse") this.#gate?.takeProof(from, message);
+    if (message.step === "ask") {
+      this.#prover.answer(message.address);
+      if (isKnownProcess(this.#parts.member, from)) this.#parts.run({ kind: "asked" });
+    } else if (message.step !== "refuse") this.#gate?.takeProof(from, message);
     else if (this.#prover.takeRefusal(message)) this.#parts.run({ kind: "refused" });
   }
 

@@ -26,6 +26,8 @@ import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
 const OTHER_KIND = 3;
+/** Timeouts for which a request for the nonce shows that its sender runs. */
+const STILL_ASKED = 2;
 /** The least time between two notices, the share that a member may add to it, and how rare a small share is. */
 const NOTICE_PAUSE = { outages: 1 / 5, timeouts: 3, jitter: 1 / 3, skew: 4 };
 /** Timeouts for which a member must have led before it replaces a voter that only others reach. */
@@ -121,8 +123,17 @@ function chooseChange(self: WitnessState, record: WitnessRecord): Change | undef
   // A write that only drops a set would make those that wait for the notice begin again.
   if (record.notice) return isQuorate ? { keep: rest, notice: false } : undefined;
   if (rest.length < record.sets.length) return { keep: rest, notice: false };
-  const mayAnnounce = now >= announcesFrom(self, current);
+  const mayAnnounce = now >= announcesFrom(self, current) && !awaitsAdmission(self);
   return isStuck && mayAnnounce && !keep.every((set) => hasHalf(self, set)) ? { keep: rest, notice: true } : undefined;
+}
+
+/**
+ * Whether the voters are silent only because the store is slow with this member's nonce. A notice would slow it further.
+ * The wait has an end, because voters that have lost the store ask forever.
+ */
+function awaitsAdmission({ admission, isRefused, context: { now, config } }: WitnessState): boolean {
+  if (admission === undefined || isRefused) return false;
+  return now - admission.askedAt < STILL_ASKED * config.timeout && now - admission.since < LIMITS.storeCallTimeout;
 }
 
 /**

@@ -90,6 +90,12 @@ function isTendedAfar(
   return isSameRecord({ ...before, version: record.version, notice: false }, record);
 }
 
+/** Notes that a member which seems silent runs, and has yet to admit this one. */
+export function noteAsked(self: WitnessState): void {
+  const { now } = self.context;
+  self.admission = { since: self.admission?.since ?? now, askedAt: now };
+}
+
 /** Notes that a member with another store has refused this one. */
 export function noteRefusal(self: WitnessState): void {
   self.isRefused = true;

@@ -90,6 +90,8 @@ export interface WitnessState {
   voterLostAt: number;
   /** Whether a member with another store has refused this one since it last heard a quorum. */
   isRefused: boolean;
+  /** When this member was first and last asked for its nonce. */
+  admission: { readonly since: number; readonly askedAt: number } | undefined;
   /** Since when no leader is known. */
   vacantSince: number | undefined;
   /** Whether it knows a leader or hears a quorum. */
@@ -143,6 +145,7 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     voterLostAt: never,
     dampedUntil: never,
     isRefused: false,
+    admission: undefined,
     vacantSince: now,
     hasQuorum: false,
     betterSince: undefined,

@@ -8,10 +8,12 @@ import { basename } from "node:path";
 import { clusterOfNonces } from "../../host/admission_nonces.ts";
 import type { Witness } from "../../host/witness.ts";
 import { explained, Folder } from "../proofs/folder.ts";
+import { takeTurns } from "./turns.ts";
 import { readText, swapText } from "./versions.ts";
 
 /** Returns the witness for a validated directory. */
 export function folderWitness(directory: string | undefined): Witness {
+  const inTurn = takeTurns();
   return {
     adaptiveOutage: true,
     read: (key, signal) =>
@@ -20,11 +22,12 @@ export function folderWitness(directory: string | undefined): Witness {
         return await folder.exists() ? await readText(folder.path, signal) : undefined;
       }),
     swap: (key, expected, next, signal) =>
-      explained(async () => {
-        const folder = folderOf(directory, key);
-        await folder.create();
-        return await swapText(folder.path, expected, next, signal);
-      }),
+      inTurn(key, signal, () =>
+        explained(async () => {
+          const folder = folderOf(directory, key);
+          await folder.create();
+          return await swapText(folder.path, expected, next, signal);
+        })),
   };
 }
 

@@ -15,6 +15,7 @@ import { isKnownProcess } from "../../core/step.ts";
 import type { NonceResult } from "../../ipc/protocol.ts";
 import type { AdmissionMessage } from "../../wire/admission.ts";
 import type { Packet } from "../../wire/wire.ts";
+import { CallPace } from "./call_pace.ts";
 import type { AdmissionLink } from "./link.ts";
 
 /** Timeouts for which a process is not asked again after its second miss, and at most. The first may be a lost nonce. */
@@ -38,7 +39,7 @@ interface Waiting {
   /** How many of its stored nonces the store has lacked. */
   misses: number;
   asksFrom: number;
-  looksFrom: number;
+  readonly looks: CallPace;
 }
 
 /** One member's gate. */
@@ -76,7 +77,7 @@ export class AdmissionGate {
         hasKey: false,
         misses: 0,
         asksFrom: now,
-        looksFrom: now,
+        looks: new CallPace(),
       };
     remember(this.#waiting, LIMITS.waitingProcesses, from, waiting);
     waiting.source = source;
@@ -97,9 +98,8 @@ export class AdmissionGate {
     if (waiting === undefined) return;
     if (formerBoots.some((boot) => this.#admitted.has(boot) || isKnownProcess(member, boot))) return this.#open(from);
     const now = this.#link.now();
-    if (nonce === "" || now < waiting.looksFrom || (step === "unstored" && waiting.hasKey)) return;
-    // A read that is slow must not be repeated for every heartbeat.
-    waiting.looksFrom = now + member.context.config.timeout;
+    if (nonce === "" || (step === "unstored" && waiting.hasKey)) return;
+    if (!waiting.looks.begin(now, member.context.config.timeout)) return;
     waiting.nonce = nonce;
     waiting.isStored = step === "stored";
     this.#link.call({ action: "find", nonce, sender: from });
@@ -114,13 +114,16 @@ export class AdmissionGate {
       this.#link.log("warn", "configuration", UNSUPPORTED);
     }
     if (outcome === "present" || outcome === "unsupported") return this.#open(sender);
+    const [now, { timeout }] = [this.#link.now(), this.#link.member.context.config];
+    waiting.looks.end(Math.max(waiting.asksFrom, now + timeout));
     if (outcome !== "missing") return;
     waiting.hasKey = true;
     if (nonce !== waiting.nonce || !waiting.isStored) return;
     const timeouts = ++waiting.misses < 2
       ? 0
       : Math.min(AFTER_MISSES.first * 2 ** (waiting.misses - 2), AFTER_MISSES.most);
-    waiting.asksFrom = waiting.looksFrom = this.#link.now() + timeouts * this.#link.member.context.config.timeout;
+    waiting.asksFrom = now + timeouts * timeout;
+    waiting.looks.end(waiting.asksFrom);
     this.#link.send(waiting.address, { step: "refuse", nonce, formerBoots: [] });
   }
 

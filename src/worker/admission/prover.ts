@@ -10,6 +10,7 @@ import type { Boot } from "../../core/message/message.ts";
 import { drawNonceText } from "../../core/step.ts";
 import type { NonceResult } from "../../ipc/protocol.ts";
 import type { AdmissionMessage } from "../../wire/admission.ts";
+import { CallPace } from "./call_pace.ts";
 import type { AdmissionLink } from "./link.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 
@@ -30,7 +31,7 @@ export class Prover {
   readonly #askers = new Map<string, true>();
   #nonce = "";
   #servesUntil = -Infinity;
-  #writesFrom = -Infinity;
+  readonly #writes = new CallPace();
   #failures = 0;
   /** The latest nonce that was refused, and whether the one before it was too. */
   #refused: string | undefined;
@@ -56,8 +57,7 @@ export class Prover {
     if (now < this.#servesUntil) return this.#tell(address, "stored", this.#nonce);
     if (this.#formerBoots.length > 0) this.#tell(address, "unstored", "");
     remember(this.#askers, LIMITS.waitingProcesses, address, true);
-    if (now < this.#writesFrom) return;
-    this.#writesFrom = now + WRITE_TIMEOUTS * member.context.config.timeout;
+    if (!this.#writes.begin(now, WRITE_TIMEOUTS * member.context.config.timeout)) return;
     this.#link.call({ action: "store", nonce: drawNonceText(member, now), sender: this.#boot });
   }
 
@@ -66,7 +66,7 @@ export class Prover {
     const isStored = outcome === "present";
     this.#failures = isStored ? 0 : this.#failures + 1;
     const [now, { timeout }] = [this.#link.now(), this.#link.member.context.config];
-    this.#writesFrom = isStored ? now : now + timeout;
+    this.#writes.end(isStored ? now : now + timeout);
     if (isStored) {
       this.#wasRefusedBefore = this.#refused === this.#nonce;
       this.#nonce = nonce;
