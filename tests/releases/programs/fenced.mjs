@@ -34,7 +34,14 @@ const store = {
   read: (key) => Promise.resolve(texts[key]),
   swap: (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next),
 };
-const democracy = new Democracy({ cluster: "billing", source: "127.0.0.1:0", peers: [], quorum: "none" });
+// A worker would have the real clock.
+const democracy = new Democracy({
+  cluster: "billing",
+  source: "127.0.0.1:0",
+  peers: [],
+  quorum: "none",
+  isolation: "none",
+});
 await democracy.lead((lead) => commit("leader", lead));
 await democracy.election("Bücher").lead((lead) => commit("named", lead));
 const DECLARE = {
