@@ -2,10 +2,10 @@
 
 import { assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
 import { foldWorkFailures } from "../../src/host/work/repeated_failures.ts";
-import { KINDS, serve } from "../promises/kinds.ts";
 import { settled } from "./fleet.ts";
 
 const SECOND = 1000;
+const KINDS = ["default", "named", "shard"];
 const failuresIn = ({ warnings }) => warnings.filter((text) => text.includes("stands aside")).length;
 
 /** Each member has work of each kind, which throws while `scene.isBroken`. */
@@ -17,7 +17,11 @@ async function serving(size, outage = 600 * SECOND) {
     scene.working.delete(kind);
     throw new Error("connection refused");
   };
-  for (const member of scene.members()) for (const kind of KINDS) serve(kind, member, workOf(kind), {}, kind);
+  for (const member of scene.members()) {
+    void member.whileLeading(workOf("default"));
+    void member.election("named").whileLeading(workOf("named"));
+    member.spread(["shard"], { start: workOf("shard") });
+  }
   await scene.until(() => scene.working.size === KINDS.length);
   return scene;
 }
