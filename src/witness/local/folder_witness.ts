@@ -22,7 +22,7 @@ export function folderWitness(directory: string | undefined): Witness {
         return await folder.exists() ? await readText(folder.path, signal) : undefined;
       }),
     swap: (key, expected, next, signal) =>
-      inTurn(key, signal, () =>
+      inTurn(JSON.stringify([key, next]), signal, () =>
         explained(async () => {
           const folder = folderOf(directory, key);
           await folder.create();
