@@ -7,6 +7,28 @@
 import { onAbort } from "./abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 
+const RUNNING_STEP = 100;
+
+/** Returns timers that leave out the time in which this thread was blocked. A block counts as one short step. */
+export function runningTime(clock: Pick<Clock, "now" | "after">): Pick<Clock, "after"> {
+  return {
+    after(ms, run): () => void {
+      let cancel: () => void;
+      const wait = (left: number): void => {
+        const [start, step] = [clock.now(), Math.min(left, RUNNING_STEP)];
+        cancel = clock.after(step, () => {
+          const elapsed = clock.now() - start;
+          left -= elapsed > step && elapsed < 2 * RUNNING_STEP ? elapsed : step;
+          if (left > 0) wait(left);
+          else run();
+        });
+      };
+      wait(ms);
+      return () => cancel();
+    },
+  };
+}
+
 /** Resolves after `ms`, or as soon as any of the signals aborts. */
 export function sleep(
   ms: number,

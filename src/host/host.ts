@@ -22,14 +22,14 @@ import { drawEntropy } from "../ipc/entropy.ts";
 import { startLocal, workerEntry } from "../worker/entry.ts";
 import { Latch } from "../ipc/latch.ts";
 import { type Attach, attachOf, type Platform } from "./seams.ts";
-import { spawn, type Thread } from "../ipc/port.ts";
+import { flagsForThread, spawn, type Thread } from "../ipc/port.ts";
 import type { LeaveListener } from "../ipc/prepared_leave.ts";
 import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 import type { Witness } from "./witness.ts";
 import type { StoreUser } from "../base/store_calls.ts";
 import { WitnessRelay } from "./witness_relay.ts";
-import { startWitnessThread } from "./witness_thread/start.ts";
+import { planThread, type ThreadPlan } from "./witness_thread/plan.ts";
 import { explainWorkerFailure } from "./worker_failure.ts";
 import type { Log } from "../base/log/events.ts";
 import { retraced } from "../base/tracing.ts";
@@ -37,7 +37,7 @@ import { retraced } from "../base/tracing.ts";
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
   LoopReport,
-  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" }
+  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" }
 >;
 
 /** Options for starting the loop. */
@@ -92,9 +92,10 @@ export class Host {
   readonly #thread: Thread<LoopCommand, LoopReport>;
   /** In ms since 1970. */
   readonly #createdAt: number;
-  readonly #stampPeriod: number;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
   readonly #relay: WitnessRelay | undefined;
+  readonly #threadPlan: ThreadPlan | undefined;
+  #unshareThread: (() => void) | undefined;
   /** Aborts once the loop has ended, or will never start. */
   readonly #ended = new AbortController();
   #isStarted = false;
@@ -123,15 +124,8 @@ export class Host {
     const watched = settings.isolation === "worker";
     this.#thread = watched ? this.#spawn(workerUrl) : platform?.start() ?? startLocal();
     this.#thread.receive((report) => this.#receive(report));
-    const hasThread = watched && witness !== undefined && startWitnessThread(witness, settings, {
-      signal: this.#ended.signal,
-      log: start.log,
-      setPort: (port) => this.post({ type: "witness-thread", port }, port && [port]),
-    });
-    // The loop must notice a block before it takes the witness for absent, and at once if it has another way there.
-    const notice = hasThread ? settings.interval : witness ? settings.timeout : Infinity;
-    this.#stampPeriod = Math.min(settings.stallTimeout / 10, STAMP_PERIOD, notice);
-    if (watched) this.#stamps = this.#stamp(this.#stampPeriod);
+    this.#threadPlan = watched && witness ? planThread(witness, settings, start.log) : undefined;
+    if (watched) this.#stamps = this.#stamp(Math.min(settings.stallTimeout / 10, STAMP_PERIOD));
     const attach = witness && platform === undefined ? attachOf(witness) : undefined;
     if (search === undefined && attach === undefined) this.#start(this.#settings, fenced);
     else {this.#prepare(settings, start, attach).then((whole) =>
@@ -166,7 +160,7 @@ export class Host {
       settings,
       entropy: drawEntropy(),
       stamp: this.#lastRun.buffer,
-      stampPeriod: this.#stampPeriod,
+      isThreadLasting: this.#threadPlan?.isLasting,
       view: this.view.buffer,
       leases: this.leases.buffer,
       counters: this.counters.buffer,
@@ -236,12 +230,15 @@ export class Host {
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
+    if (report.type === "pulse") return this.#lastRun.write(this.clock.now());
     if (report.type === "witness" || report.type === "nonce") {
+      this.#lastRun.write(this.clock.now());
       return this.#relay?.serve(report, (answer) => this.post(answer));
     }
     // Send a second clock reading, because thread startup delayed the first.
     if (report.type === "ready") {
       this.#bound = true;
+      this.#unshareThread = this.#threadPlan?.share(this);
       const { wall = this.#createdAt } = report;
       if (Math.max(this.#createdAt - wall, wall - this.clock.wall()) > this.#settings.interval) {
         this.user.warn(OTHER_DATE);
@@ -263,6 +260,7 @@ export class Host {
   #end(): Promise<void> {
     this.#over = true;
     this.#relay?.stop();
+    this.#unshareThread?.();
     clearInterval(this.#stamps);
     if (!this.#isStarted) this.#ended.abort();
     // The abort frees the votes for this member, so its loop must have stopped.
@@ -289,7 +287,7 @@ export class Host {
     try {
       url ??= workerEntry();
       // The state file needs fsync, which no flag allows in a confined thread.
-      return spawn(url, `democracy ${this.#settings.id}`, failed, { isConfined: false });
+      return spawn(url, `democracy ${this.#settings.id}`, failed, flagsForThread({ isConfined: false }));
     } catch (error) {
       soon(() => failed(error instanceof Error ? error : new Error(String(error))));
       return { post: () => {}, receive: () => {}, terminate: () => Promise.resolve(), flush: () => {} };

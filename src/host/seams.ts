@@ -11,7 +11,7 @@ import type { Ends } from "../core/input.ts";
 import type { Witness } from "./witness.ts";
 import type { Clock } from "../base/clock.ts";
 import type { StoreUser } from "../base/store_calls.ts";
-import type { MessagePortLike, Thread } from "../ipc/port.ts";
+import type { Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 
 /** One member's use of a witness. */
@@ -42,15 +42,14 @@ export function attachOf(witness: Witness): Attach | undefined {
   return Reflect.get(witness, ATTACH);
 }
 
-/** A member that uses its witness's thread. */
-export interface ThreadUser extends Pick<StoreUser, "timeout" | "signal"> {
-  readonly cluster: string;
-  /** Called if the thread dies. */
-  onFailure(reason: string): void;
-}
+/** The worker of a member that may use its witness's thread. */
+export type ThreadUser = Pick<Thread<LoopCommand, LoopReport>, "post">;
+
+/** Lets a worker use the thread. Call the result just before that worker is terminated. */
+export type ShareThread = (user: ThreadUser) => () => void;
 
 /** A `WitnessThread`. It is `"needless"` where no application can block the main thread. */
-export type ThreadOffer = { connect(user: ThreadUser): MessagePortLike } | "needless";
+export type ThreadOffer = { locate(): ShareThread } | "needless";
 
 const WITNESS_THREAD = Symbol.for("@polis/democracy/witness-thread");
 

@@ -5,19 +5,15 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import {
-  type CallLimits,
-  callStore,
-  type CheckedStore,
-  describeFailure,
-  type Priority,
-  type StoreUser,
-} from "../base/store_calls.ts";
+import { type CallLimits, callStore, type CheckedStore, describeFailure, type StoreUser } from "../base/store_calls.ts";
+import { runningTime } from "../base/waits.ts";
 import type { NonceCall, NonceResult, RelayAnswer, RelayCall, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
 import { isSplit } from "./seams.ts";
 import type { Witness } from "./witness.ts";
+
+type Kind = "read" | "swap" | "nonce";
 
 /** Calls one member's witness. Every call is answered once, unless the relay stops first. */
 export class WitnessRelay {
@@ -25,6 +21,12 @@ export class WitnessRelay {
   readonly #key: string;
   readonly #stopped = new AbortController();
   readonly #limits: Omit<CallLimits, "priority">;
+  readonly #runningTime: CallLimits["clock"];
+  /**
+   * The kinds of which a call is open whose deadline ignores blocks. Without such a call, a busy thread might never get
+   * its first record. With more, they would pile up.
+   */
+  readonly #patient = new Set<Kind>();
 
   constructor(
     witness: Witness,
@@ -34,12 +36,19 @@ export class WitnessRelay {
   ) {
     this.#witness = witness;
     this.#key = cluster;
+    this.#runningTime = runningTime(clock);
     this.#limits = { clock, timeout, user, signal: this.#stopped.signal };
   }
 
   serve(call: RelayCall, answer: (answer: RelayAnswer) => void): void {
-    if (call.type === "witness") this.#serveRecord(call, (result) => answer({ ...result, type: "witness" }));
-    else this.#serveNonce(call, (result) => answer({ ...result, type: "nonce" }));
+    if (call.type === "witness") {
+      this.#serveRecord(call, (result) => answer({ ...result, type: "witness", id: call.id }));
+    } else this.#serveNonce(call, (result) => answer({ ...result, type: "nonce", id: call.id }));
+  }
+
+  /** Passes on the record's text, or undefined if it is missing or the call fails. */
+  peek(answer: (text: string | undefined) => void): void {
+    this.#run("read", (store) => store.read(this.#key), answer, () => answer(undefined));
   }
 
   /** Abandons all calls. */
@@ -51,7 +60,7 @@ export class WitnessRelay {
   #serveRecord({ ticket, swap }: WitnessCall, answer: (result: WitnessResult) => void): void {
     const key = this.#key;
     this.#run(
-      "voters",
+      swap === undefined ? "read" : "swap",
       async (store) =>
         swap !== undefined && await store.swap(key, swap.expected, swap.next) ? swap.next : store.read(key),
       (text) => answer({ ticket, text }),
@@ -65,17 +74,21 @@ export class WitnessRelay {
       call.action === "store"
         ? { ...call, nonce: await storeNonce(store, this.#key, call.nonce), outcome: "present" }
         : { ...call, outcome: await findNonce(store, this.#key, call.nonce) };
-    this.#run("lease", use, answer, (error) => answer({ ...call, error: describeFailure(error) }));
+    this.#run("nonce", use, answer, (error) => answer({ ...call, error: describeFailure(error) }));
   }
 
   #run<Result>(
-    priority: Priority,
+    kind: Kind,
     use: (store: CheckedStore) => Promise<Result>,
     onResult: (result: Result) => void,
     onError: (error: unknown) => void,
   ): void {
     const { signal } = this.#stopped;
-    callStore(this.#witness, { ...this.#limits, priority }, use)
+    const isPatient = !this.#patient.has(kind);
+    const clock = isPatient ? this.#runningTime : this.#limits.clock;
+    this.#patient.add(kind);
+    callStore(this.#witness, { ...this.#limits, clock, priority: kind === "nonce" ? "lease" : "voters" }, use)
+      .finally(() => isPatient && this.#patient.delete(kind))
       .then((result) => signal.aborted || onResult(result), (error) => signal.aborted || onError(error));
   }
 }

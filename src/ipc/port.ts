@@ -24,7 +24,6 @@ export interface Port<Sent, Received> {
 export interface MessagePortLike {
   onmessage: ((event: never) => void) | null;
   postMessage(message: unknown): void;
-  close(): void;
 }
 
 /** A child thread. */
@@ -42,15 +41,28 @@ const isDeno = "Deno" in globalThis;
 
 /**
  * Starts the module at `url` as a thread, with the application's environment but without its preloads. `onFailure` is
- * called at most once, if the thread dies unexpectedly. `isConfined` extends Node's `--permission` to the thread.
+ * called at most once, if the thread dies unexpectedly.
  */
 export function spawn<Sent, Received>(
   url: string,
   name: string,
   onFailure: (error: Error) => void,
-  { isConfined = true }: { readonly isConfined?: boolean } = {},
+  flags: string[] = flagsForThread(),
 ): Thread<Sent, Received> {
-  return isDeno ? spawnWebWorker(url, name, onFailure) : nodeThread(startNodeWorker(url, name, isConfined), onFailure);
+  return isDeno ? spawnWebWorker(url, name, onFailure) : nodeThread(startNodeWorker(url, name, flags), onFailure);
+}
+
+/** Returns the flags for a child of this thread. `isConfined` extends Node's `--permission` to it. */
+export function flagsForThread({ isConfined = true }: { readonly isConfined?: boolean } = {}): string[] {
+  return isDeno ? [] : threadFlags(process.env.NODE_OPTIONS ?? "", process.execArgv, isConfined);
+}
+
+/** Wraps one end of a `MessageChannel`. */
+export function portOf<Sent, Received>(port: MessagePortLike): Port<Sent, Received> {
+  return {
+    post: (message) => port.postMessage(message),
+    receive: (handler) => port.onmessage = ({ data }: MessageEvent<Received>): void => handler(data),
+  };
 }
 
 function spawnWebWorker<Sent, Received>(
@@ -88,9 +100,8 @@ function spawnWebWorker<Sent, Received>(
   };
 }
 
-function startNodeWorker(url: string, name: string, isConfined: boolean): NodeWorker {
-  const { NODE_OPTIONS = "", ...env } = process.env;
-  const flags = threadFlags(NODE_OPTIONS, process.execArgv, isConfined);
+function startNodeWorker(url: string, name: string, flags: string[]): NodeWorker {
+  const { NODE_OPTIONS: _, ...env } = process.env;
   const threads = builtin("node:worker_threads");
   const start = (execArgv: string[]): NodeWorker =>
     new threads.Worker(new URL(url), { name, env, execArgv, resourceLimits: WORKER_HEAP });

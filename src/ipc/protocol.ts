@@ -11,7 +11,7 @@ import type { QuorumReport } from "./quorum.ts";
 import type { Settings } from "../options/settings.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { Entropy } from "./entropy.ts";
-import type { MessagePortLike } from "./port.ts";
+import type { ThreadWiring } from "./thread_wiring.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
 import type { Line } from "../base/log/events.ts";
 
@@ -55,11 +55,15 @@ export interface NonceResult extends NonceCall {
   readonly error?: string;
 }
 
-/** A call from the loop to a thread that has the witness. */
-export type RelayCall = ({ readonly type: "witness" } & WitnessCall) | ({ readonly type: "nonce" } & NonceCall);
+/** A call from the loop to a thread that has the witness. `isCopy` says that the other thread has it too. */
+export type RelayCall =
+  & { readonly id?: number; readonly isCopy?: boolean }
+  & (({ readonly type: "witness" } & WitnessCall) | ({ readonly type: "nonce" } & NonceCall));
 
-/** The answer to a {@linkcode RelayCall} of the same type. */
-export type RelayAnswer = ({ readonly type: "witness" } & WitnessResult) | ({ readonly type: "nonce" } & NonceResult);
+/** The answer to the {@linkcode RelayCall} of the same type and id. */
+export type RelayAnswer =
+  & { readonly id?: number }
+  & (({ readonly type: "witness" } & WitnessResult) | ({ readonly type: "nonce" } & NonceResult));
 
 /** From the application's thread to the loop. */
 export type LoopCommand =
@@ -69,8 +73,8 @@ export type LoopCommand =
     readonly entropy: Entropy;
     /** See `Stamp`. */
     readonly stamp: SharedArrayBuffer;
-    /** The ms between two stamps. */
-    readonly stampPeriod?: number;
+    /** Whether the witness's thread runs all the time. */
+    readonly isThreadLasting?: boolean;
     /** The default election's `LeaseView`. */
     readonly view: SharedArrayBuffer;
     /** See `SharedLeases`. */
@@ -116,8 +120,7 @@ export type LoopCommand =
   /** Answers `mint` with the minted token, which is at least the term. */
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
   | RelayAnswer
-  /** The port to the witness's thread, or undefined if that has died. */
-  | { readonly type: "witness-thread"; readonly port: MessagePortLike | undefined }
+  | ThreadWiring
   | ({ readonly type: "ends" } & Ends)
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
@@ -168,6 +171,8 @@ export type LoopReport =
   | { readonly type: "listing"; readonly isDelisted: boolean }
   | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
   | RelayCall
+  /** Asks for a `Stamp`, as a call does too. */
+  | { readonly type: "pulse" }
   /** The current state of the voters. */
   | { readonly type: "quorum"; readonly quorum: QuorumReport }
   /** A peer's behavior or report needs attention. */

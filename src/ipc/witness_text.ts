@@ -101,7 +101,7 @@ export function awayText({ error, lastsUntil }: Contact, now: number): string {
 export const BLOCKED_REASON = "the main thread, which calls it, was blocked";
 const BLOCKED_TEXT =
   "This member could not read its witness, because the main thread was blocked. A long block, or a " +
-  'series of short ones, ends its leads: see "stallTimeout"';
+  'series of short ones, ends its leads: see "A blocked main thread" in the manual';
 
 /** Warns that the record that a member knew is gone. */
 export const LOST_RECORD_TEXT: string =

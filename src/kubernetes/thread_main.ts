@@ -7,4 +7,4 @@
 import { serveWitness } from "../host/witness_thread/serve.ts";
 import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
 
-serveWitness<LeaseWitnessOptions>((options) => new LeaseWitness(options));
+serveWitness<LeaseWitnessOptions>(({ store }) => new LeaseWitness(store));

@@ -75,6 +75,7 @@ function urlWitness(
   const thread = new WitnessThread<ThreadStore>(threadEntry, { url, schema: options.schema, table: options.table });
   const connection = new StoreConnection(url, async () => (connect ?? await loadDriver(kind))(url, options), {
     mostConnections: () => LIMITS.storeConnections - (thread.isRunning ? 1 : 0),
+    onConnections: (count) => thread.noteConnections(count),
   });
   const witness = withProofs(connection, options, false);
   // An imported package cannot pass to another thread.

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LIMITS } from "../base/limits.ts";
 import { serveWitness } from "../host/witness_thread/serve.ts";
 import { loadDriver } from "./connection/drivers.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
@@ -14,8 +15,9 @@ import { folderWitness } from "./local/folder_witness.ts";
 /** Where the record is. All values are validated. */
 export type ThreadStore = { readonly directory: string | undefined } | ({ readonly url: StoreUrl } & TableOptions);
 
-serveWitness<ThreadStore>(async (store) => {
+serveWitness<ThreadStore>(async ({ store, taken }) => {
   if (!("url" in store)) return folderWitness(store.directory);
   const connect = await loadDriver(store.url.kind);
-  return new StoreConnection(store.url, () => connect(store.url, store), { mostConnections: () => 1 });
+  const mostConnections = (): number => Math.min(1, LIMITS.storeConnections - Atomics.load(taken, 0));
+  return new StoreConnection(store.url, () => connect(store.url, store), { mostConnections });
 });

@@ -58,7 +58,8 @@ import { StallWatch } from "./stall_watch.ts";
 import { openStateFile } from "./state_file.ts";
 import { Warnings } from "./diagnostics/warnings.ts";
 import { WitnessLink } from "./witness_link.ts";
-import { WitnessRoute } from "./witness_route.ts";
+import { WitnessRoute } from "./witness_thread/route.ts";
+import { isVoterGoing } from "./witness_thread/going.ts";
 
 export type LoopPort = Port<LoopReport, LoopCommand | CommandBatch>;
 export type Start = Extract<LoopCommand, { type: "start" }>;
@@ -113,8 +114,9 @@ export class Loop {
     this.#counters = new Counters(start.counters);
     this.#latch = new Latch(start.latch);
     this.#offset = new ClockOffset(watched ? start.sentAt : now, now);
-    const ages = { blocked: (start.stampPeriod ?? 0) + settings.interval, stalled: settings.stallTimeout };
-    this.#stalls = watched ? new StallWatch(new Stamp(start.stamp), this.#offset, clock, ages) : undefined;
+    this.#stalls = watched
+      ? new StallWatch(new Stamp(start.stamp), this.#offset, clock, settings.stallTimeout)
+      : undefined;
     const { key, ...entropy } = start.entropy;
     this.#keyring = new Keyring(settings, key, (secrets) => this.#wire.rekey(secrets));
     const keyed = { ...settings, secrets: this.#keyring.secrets };
@@ -130,14 +132,9 @@ export class Loop {
       deliver: (from, message) => port.post({ type: "message", from, ...message }, transferOf(message)),
       drop: (reason, count) => this.#inbox.drop(reason, count),
     });
-    this.#route = new WitnessRoute({
-      isBlocked: () => this.#stalls?.isBlocked() === true,
-      isKnownLineage: (text) => this.#link.isKnownLineage(text),
-      post: (call) => port.post(call),
-      onAnswer: (answer) => this.obey(answer),
-    });
     this.#warnings = new Warnings({ ...settings, keyring: this.#keyring }, now, (report) => port.post(report));
     this.#link = new WitnessLink(settings.cluster, this.#keyring, () => this.#warnings.lostRecord());
+    this.#route = this.#createRoute(start.isThreadLasting === true);
     this.#inbox = this.#createInbox();
     const gateFor = (election: string | undefined): MintGate =>
       new MintGate(settings.id, (term) => port.post({ type: "mint", term, election }));
@@ -145,6 +142,26 @@ export class Loop {
     this.#gate = this.#leads.gateOf(undefined);
     this.#announcer = new Announcer(settings, this.#member, this.#gate, clock, (report) => port.post(report));
     port.post({ type: "ready", address, ...watched && { wall: clock.wall() } });
+  }
+
+  #createRoute(isLasting: boolean): WitnessRoute {
+    const { cluster, timeout, witness } = this.#settings;
+    return new WitnessRoute({
+      cluster,
+      timeout,
+      isLasting,
+      shortOutage: witness?.shortOutage ?? Infinity,
+      clock: this.#clock,
+      stamp: this.#stalls?.stamp,
+      link: this.#link,
+      isVoterGoing: () => isVoterGoing(this.#member),
+      log: (...line) => this.#port.post({ type: "log", line }),
+      post: (report) => this.#port.post(report),
+      onAnswer: (answer) =>
+        answer.type === "nonce"
+          ? this.#inbox.takeNonce(answer)
+          : this.#link.take(answer, (event) => this.#run(event), (error) => this.fail(error)),
+    });
   }
 
   #createInbox(): Inbox {
@@ -203,11 +220,12 @@ export class Loop {
       case "batch":
         return this.#changeElections(command.commands);
       case "witness":
-        return this.#link.take(command, (event) => this.#run(event), (error) => this.fail(error));
       case "nonce":
-        return this.#inbox.takeNonce(command);
-      case "witness-thread":
-        return this.#route.setPort(command.port);
+        return this.#route.take(command);
+      case "thread-keep":
+      case "thread-guest":
+      case "thread-visit":
+        return this.#route.thread.wire(command);
       case "ends":
         return this.#run({ ...command, kind: "ends" });
       case "minted":
@@ -284,7 +302,6 @@ export class Loop {
     if (this.#over) return;
     const stalled = this.#stalls?.look();
     if (stalled !== undefined) this.#run({ kind: "stall", stalled });
-    this.#route.review();
     this.#exchange.expire(now);
     if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
     if (this.#hasPeers && now >= this.#recountAt) this.#reviewQuorumStatus(now, wall);
@@ -388,6 +405,7 @@ export class Loop {
     if (this.#over) return;
     this.#over = true;
     this.#alarm.stop();
+    this.#route.close();
     this.#leads.clear();
     this.#latch.open();
     this.#announcer.close();

@@ -48,6 +48,10 @@ export class WitnessLink {
     return this.#keyring.sharesKey && !this.#hasAnswered;
   }
 
+  get hasRecord(): boolean {
+    return this.#last !== undefined;
+  }
+
   /** Whether a text is of the lineage that was last read. */
   isKnownLineage(text: string | undefined): boolean {
     try {

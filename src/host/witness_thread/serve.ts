@@ -7,40 +7,41 @@
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { parentPort } from "../../ipc/port.ts";
 import type { RelayCall } from "../../ipc/protocol.ts";
+import type { ThreadAnswer, ThreadCommand, ThreadReport } from "../../ipc/witness_thread.ts";
+import type { ThreadRecipe } from "../../ipc/thread_wiring.ts";
 import type { Witness } from "../witness.ts";
 import { WitnessRelay } from "../witness_relay.ts";
 
-/** From the application's thread. Calls come straight from the member's loop, through `port`. */
-export type ThreadCommand<Store> =
-  | {
-    readonly type: "join";
-    readonly id: number;
-    readonly store: Store;
-    readonly cluster: string;
-    readonly timeout: number;
-    readonly port: MessagePort;
-  }
-  | { readonly type: "leave"; readonly id: number };
-
 /** Serves the members that join. If `open` fails, the thread ends with its error. */
-export function serveWitness<Store>(open: (store: Store) => Witness | Promise<Witness>): void {
-  const members = new Map<number, () => void>();
-  let opening: Witness | Promise<Witness> | undefined;
-  parentPort<never, ThreadCommand<Store>>().receive(async (command) => {
-    if (command.type === "join") opening ??= open(command.store);
-    const witness = await opening!;
-    if (command.type === "leave") return members.get(command.id)?.();
-    const { id, port, timeout } = command;
-    const left = new AbortController();
-    // The application's thread has given the store's warnings.
-    const relay = new WitnessRelay(witness, command, SYSTEM_CLOCK, { timeout, signal: left.signal, warn: () => {} });
-    port.onmessage = ({ data }: MessageEvent<RelayCall>): void =>
-      relay.serve(data, (answer) => port.postMessage(answer));
-    members.set(id, () => {
-      members.delete(id);
-      relay.stop();
-      left.abort();
-      port.close();
-    });
+export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witness | Promise<Witness>): void {
+  const members = new Map<number, { readonly relay: WitnessRelay; readonly left: AbortController }>();
+  const port = parentPort<ThreadReport, ThreadCommand<Store>>();
+  let opening: Witness | Promise<Witness>;
+  port.receive(async (command) => {
+    if ("store" in command) return void (opening = open(command));
+    const [witness, { guest, request }] = [await opening, command];
+    const member = members.get(guest);
+    if (request.type === "join") {
+      const left = new AbortController();
+      // The application's thread has given the store's warnings.
+      const user = { timeout: request.timeout, signal: left.signal, warn: (): void => {} };
+      members.set(guest, { relay: new WitnessRelay(witness, request, SYSTEM_CLOCK, user), left });
+    } else if (request.type === "leave") {
+      members.delete(guest);
+      member!.relay.stop();
+      member!.left.abort();
+    } else carryOut(member!.relay, request, (found) => port.post({ type: "answer", guest, call: request, ...found }));
   });
+}
+
+/** A nonce does not show which store it is in, so the record is read with it. */
+function carryOut(
+  relay: WitnessRelay,
+  call: RelayCall,
+  reply: (found: Pick<ThreadAnswer, "answer" | "record">) => void,
+): void {
+  const serve = (record?: string): void =>
+    relay.serve(call, (answer) => reply({ answer, record: answer.type === "witness" ? answer.text : record }));
+  if (call.type === "witness") serve();
+  else relay.peek((record) => record === undefined ? reply({ answer: call, record }) : serve(record));
 }

@@ -5,19 +5,19 @@
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
-import { describeFailure } from "../../base/store_calls.ts";
-import { spawn, type Thread } from "../../ipc/port.ts";
-import type { ThreadUser } from "../seams.ts";
-import type { ThreadCommand } from "./serve.ts";
+import { builtin } from "../../base/builtin.ts";
+import { flagsForThread, type MessagePortLike } from "../../ipc/port.ts";
+import type { ShareThread, ThreadUser } from "../seams.ts";
 
-/** The thread of one witness object. It runs while a member needs it. */
+/** Connects the workers of one witness object's members, so that they can start and share its thread by themselves. */
 export class WitnessThread<Store> {
   readonly #entry: () => string;
   readonly #store: Store;
-  readonly #users = new Set<ThreadUser>();
-  #thread: Thread<ThreadCommand<Store>, never> | undefined;
-  #lastId = 0;
+  /** By their numbers as guests. The first is the keeper. */
+  readonly #users = new Map<number, ThreadUser>();
+  readonly #taken = sharedCell();
+  #running = sharedCell();
+  #lastGuest = 0;
 
   /** `entry` returns the URL of a module that calls `serveWitness`, which gets a copy of `store`. */
   constructor(entry: () => string, store: Store) {
@@ -26,27 +26,48 @@ export class WitnessThread<Store> {
   }
 
   get isRunning(): boolean {
-    return this.#thread !== undefined;
+    return Atomics.load(this.#running, 0) === 1;
   }
 
-  /** Returns the port for a member's loop. Throws if the runtime refuses the thread. */
-  connect(user: ThreadUser): MessagePort {
-    const thread = this.#thread ??= spawn(this.#entry(), "democracy witness", (error) => this.#fail(error));
-    const [{ port1, port2 }, { cluster, timeout }, id] = [new MessageChannel(), user, ++this.#lastId];
-    this.#users.add(user);
-    thread.post({ type: "join", id, store: this.#store, cluster, timeout, port: port1 }, [port1]);
-    onAbort(user.signal, () => {
-      if (!this.#users.delete(user)) return;
-      if (this.#users.size > 0) return thread.post({ type: "leave", id });
-      this.#thread = undefined;
-      void thread.terminate();
-    });
-    return port2;
+  /** Notes how many connections the application's thread has. */
+  noteConnections(count: number): void {
+    Atomics.store(this.#taken, 0, count);
   }
 
-  #fail(error: Error): void {
-    this.#thread = undefined;
-    for (const user of this.#users) user.onFailure(describeFailure(error));
-    this.#users.clear();
+  /** Throws if the thread's module is missing. */
+  locate(): ShareThread {
+    const entry = this.#entry();
+    return (user) => {
+      const guest = ++this.#lastGuest;
+      this.#users.set(guest, user);
+      this.#wire(entry, guest, user);
+      return () => this.#remove(entry, guest);
+    };
   }
+
+  #wire(entry: string, guest: number, user: ThreadUser): void {
+    const [keeper] = this.#users.values();
+    if (user === keeper) {
+      const recipe = { entry, flags: flagsForThread(), store: this.#store, running: this.#running, taken: this.#taken };
+      return user.post({ type: "thread-keep", recipe });
+    }
+    // The global is missing under jsdom.
+    const { port1, port2 }: Record<"port1" | "port2", MessagePortLike> =
+      new (globalThis.MessageChannel ?? builtin("node:worker_threads").MessageChannel)();
+    keeper!.post({ type: "thread-guest", guest, port: port1 }, [port1]);
+    user.post({ type: "thread-visit", port: port2 }, [port2]);
+  }
+
+  #remove(entry: string, guest: number): void {
+    const [[keeper], user] = [this.#users.values(), this.#users.get(guest)];
+    if (!this.#users.delete(guest)) return;
+    if (user !== keeper) return keeper!.post({ type: "thread-guest", guest });
+    // The thread ends with its keeper, who may still write to the old cell.
+    this.#running = sharedCell();
+    for (const each of this.#users) this.#wire(entry, ...each);
+  }
+}
+
+function sharedCell(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 }

@@ -5,8 +5,10 @@
  */
 
 import type { Socket } from "node:net";
-import { setTimeout } from "node:timers";
+import { clearTimeout, setTimeout } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
+import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
+import { endsWithin, runningTime } from "../../base/waits.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { TableOptions } from "./table_options.ts";
 import type { StoreUrl } from "./store_url.ts";
@@ -23,6 +25,11 @@ export interface Link extends Pick<Witness, "read" | "swap"> {
 export interface Owner {
   /** Aborts when the connection must close, also during or after a failed login. */
   readonly closed: AbortSignal;
+  /**
+   * `CONNECTING_TIME`, stretched while this thread is busy. It is for a driver that cannot use {@linkcode inLoginTime},
+   * because its own limit also makes it try another host or give a reason.
+   */
+  readonly connectingTime: number;
   /** Says that the connection has ended by itself, or should be replaced. */
   onLost(): void;
   /** Each member logs each message once. */
@@ -60,6 +67,24 @@ export const CLOSING_TIME = 25;
 
 /** After this many ms on the application's connections, the witness tries again to get its own. */
 export const BORROWING_TIME = 60_000;
+
+/** Its timers do not keep the process alive. */
+export const UNHELD_CLOCK: Clock = {
+  ...SYSTEM_CLOCK,
+  after(ms, run): () => void {
+    const timer = setTimeout(run, ms).unref();
+    return () => clearTimeout(timer);
+  },
+};
+
+/** A login has taken too long. */
+export class LateLoginError extends Error {}
+
+/** Limits a login. That takes many turns of this thread, so the time in which it is blocked does not count. */
+export async function inLoginTime<Result>(login: Promise<Result>, ms: number = CONNECTING_TIME): Promise<Result> {
+  if (await endsWithin(login, ms, runningTime(UNHELD_CLOCK))) return login;
+  throw new LateLoginError(`no answer within ${ms} ms`);
+}
 
 /** A client without an error listener ends the process when its server restarts. The next call reports the failure. */
 export function ignore(): void {}

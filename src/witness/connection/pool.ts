@@ -11,12 +11,14 @@ import { Backoff } from "../../base/backoff.ts";
 import type { Clock } from "../../base/clock.ts";
 import { noAnswer } from "../../base/store_calls.ts";
 import { type Call, CallQueue, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
-import { type Connector, ignore, type Link, LockedError } from "./link.ts";
+import { CONNECTING_TIME, type Connector, ignore, type Link, LockedError } from "./link.ts";
 import { untraced } from "../../base/tracing.ts";
 
 const OVERDUE_AFTER = 750;
 /** While calls are open, the pool looks at them this often. */
 const POOL_TICK = 100;
+/** What one tick leaves of the memory of a busy thread, and the bound of that memory. */
+const SLOWNESS = { decay: 0.8, most: 50 };
 /** A shorter wait in the queue is not worth one of the server's connections. */
 const GROW_AFTER = 300;
 /** The pauses between attempts to connect, and the time without an attempt after which they start anew. */
@@ -32,6 +34,8 @@ export interface PoolUsers {
   /** How long a connection may be silent. */
   patience(): number;
   mostConnections(): number;
+  /** Told how many there are. */
+  onConnections?(count: number): void;
   hasMembers(): boolean;
   warn(message: string): void;
   /** Told of a failure that concerns more than one job. */
@@ -64,6 +68,8 @@ export class Pool {
   #connections: Connection[] = [];
   /** The pool's time. It passes only while calls are open and this thread runs, so a busy thread is no silent store. */
   #time = 0;
+  /** How many times faster than that the clock has lately run. */
+  #slowness = 1;
   #isTicking = false;
   #opensAt = -Infinity;
   /** When a job's call was last answered, in the pool's time. */
@@ -128,6 +134,7 @@ export class Pool {
   #tick(elapsed: number): void {
     this.#isTicking = false;
     this.#time += Math.min(elapsed, 2 * POOL_TICK);
+    this.#slowness = Math.min(Math.max(1, SLOWNESS.decay * this.#slowness, elapsed / (2 * POOL_TICK)), SLOWNESS.most);
     const patience = this.#users.patience();
     for (const silent of this.#waitingFor(patience)) {
       this.#silentAt = Math.min(this.#silentAt, this.#clock.now());
@@ -177,10 +184,12 @@ export class Pool {
       if (isIdle(connection)) this.#drop(connection);
     };
     this.#connections = [...this.#connections, connection];
+    this.#users.onConnections?.(this.#connections.length);
     try {
       connection.link = await this.#connector.open({
         closed,
         onLost,
+        connectingTime: Math.round(CONNECTING_TIME * this.#slowness),
         warn: this.#users.warn,
       });
       this.#release(connection);
@@ -255,6 +264,7 @@ export class Pool {
     if (this.#connections.length > 0) this.#opensAt = Math.max(this.#opensAt, this.#clock.now() + POOL_TICK);
     connection.cancelTimer();
     connection.closing.abort();
+    this.#users.onConnections?.(this.#connections.length);
   }
 }
 

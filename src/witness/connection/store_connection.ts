@@ -4,9 +4,9 @@
  * @module
  */
 
-import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
+import { clearInterval, setInterval } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
-import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
+import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { WarningLimit } from "../../base/rate_limit.ts";
 import { describeFailure, type StoreUser, termsOf } from "../../base/store_calls.ts";
@@ -17,23 +17,17 @@ import { warnOfKillTimeout } from "../pm2.ts";
 import type { Call } from "./call_queue.ts";
 import { isDeniedBy, storeFailure, withoutLogin } from "./failures.ts";
 import { STORE_KINDS } from "./kinds.ts";
-import { CLOSING_TIME, type Connector, ignore, type Link } from "./link.ts";
+import { CLOSING_TIME, type Connector, ignore, type Link, UNHELD_CLOCK } from "./link.ts";
 import { Pool } from "./pool.ts";
 import type { StoreUrl } from "./store_url.ts";
 
 const HOLDING_INTERVAL = 3_600_000;
-const UNHELD_CLOCK: Clock = {
-  ...SYSTEM_CLOCK,
-  after(ms, run): () => void {
-    const timer = setTimeout(run, ms).unref();
-    return () => clearTimeout(timer);
-  },
-};
 
 interface ConnectionOptions {
   readonly clock?: Clock;
   /** Returns this thread's share of the witness's connections. */
   readonly mostConnections?: () => number;
+  readonly onConnections?: (count: number) => void;
 }
 
 /** Connects at the first call, and closes after the last member. With a URL, errors name the server. */
@@ -43,7 +37,7 @@ export class StoreConnection implements Witness {
   readonly #store: StoreUrl | Pick<StoreUrl, "kind">;
   readonly #load: () => Connector | Promise<Connector>;
   readonly #clock: Clock;
-  readonly #mostConnections: () => number;
+  readonly #share: Omit<ConnectionOptions, "clock">;
   /** The members that have not closed, by their signals, and when each may hear of a refusal again. */
   readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimit }>();
   readonly #warnings = new Set<string>();
@@ -59,13 +53,13 @@ export class StoreConnection implements Witness {
   constructor(
     store: StoreUrl | Pick<StoreUrl, "kind">,
     load: () => Connector | Promise<Connector>,
-    { clock = UNHELD_CLOCK, mostConnections = () => LIMITS.storeConnections }: ConnectionOptions = {},
+    { clock = UNHELD_CLOCK, ...share }: ConnectionOptions = {},
   ) {
     this.patient = STORE_KINDS[store.kind].isPatient ?? false;
     this.#store = store;
     this.#load = load;
     this.#clock = clock;
-    this.#mostConnections = mostConnections;
+    this.#share = share;
     withAttach(this, async (member) => {
       await this.#join(member);
       warnOfKillTimeout(member);
@@ -116,7 +110,8 @@ export class StoreConnection implements Witness {
       connector,
       pool: new Pool(connector, {
         patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.values()].map(({ timeout }) => timeout)),
-        mostConnections: this.#mostConnections,
+        mostConnections: () => LIMITS.storeConnections,
+        ...this.#share,
         hasMembers: () => this.#members.size > 0,
         warn: (message) => this.#warn(message),
         onFailure: (error) => this.#reportDenial(error),

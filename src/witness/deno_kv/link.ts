@@ -7,7 +7,7 @@
 import { statSync } from "node:fs";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
-import { CONNECTING_TIME, type Connector, ignore } from "../connection/link.ts";
+import { type Connector, ignore, inLoginTime } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import type { DenoKvClient } from "./client.ts";
 import { entryLink, whenUnlocked } from "./entries.ts";
@@ -27,7 +27,7 @@ export function kvConnector(driver: KvDriver, url: StoreUrl): Connector {
   return {
     advice: () => isFile ? nameRisk(url) ?? fileRisk(url.database) : undefined,
     async open({ closed, onLost }) {
-      if (!isFile) await checkServer(url.database, closed);
+      if (!isFile) await inLoginTime(checkServer(url.database, closed));
       let opened: Promise<OpenKv> | undefined;
       onAbort(closed, () => void opened?.then((kv) => kv.close()).catch(ignore));
       const fail = (error: unknown): never => {
@@ -62,25 +62,17 @@ async function checkServer(location: string, closed: AbortSignal): Promise<void>
   if (!/^[ -~]+$/u.test(token)) {
     throw new Error(`the variable ${KV_TOKEN_VARIABLE} must hold the access token, in ASCII and without a line break`);
   }
-  const request = new AbortController();
-  const limit = setTimeout(() => request.abort(new Error(`no answer within ${CONNECTING_TIME} ms`)), CONNECTING_TIME);
-  const stopWatching = onAbort(closed, () => request.abort());
-  try {
-    const { status, body } = await fetch(location, {
-      method: "POST",
-      headers: { authorization: `Bearer ${token}`, "content-type": "application/json", connection: "close" },
-      body: JSON.stringify({ supportedVersions: [1, 2, 3] }),
-      redirect: "manual",
-      signal: request.signal,
-    }).catch((error) => {
-      // The cause of "fetch failed" has the reason.
-      throw error.cause ?? error;
-    });
-    await body?.cancel();
-    if (status === 401 || status === 403) throw new Error(`it refuses the token in ${KV_TOKEN_VARIABLE} (${status})`);
-    if (status >= 400) throw new Error(`it answers with status ${status}`);
-  } finally {
-    clearTimeout(limit);
-    stopWatching();
-  }
+  const { status, body } = await fetch(location, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token}`, "content-type": "application/json", connection: "close" },
+    body: JSON.stringify({ supportedVersions: [1, 2, 3] }),
+    redirect: "manual",
+    signal: closed,
+  }).catch((error) => {
+    // The cause of "fetch failed" has the reason.
+    throw error.cause ?? error;
+  });
+  await body?.cancel();
+  if (status === 401 || status === 403) throw new Error(`it refuses the token in ${KV_TOKEN_VARIABLE} (${status})`);
+  if (status >= 400) throw new Error(`it answers with status ${status}`);
 }

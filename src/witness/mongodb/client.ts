@@ -7,7 +7,7 @@
 import { clientError, driverClassOf, hasMethods } from "../clients.ts";
 import { type Connector, sharingWarning } from "../connection/link.ts";
 import { Documents, type MongodbDatabase } from "./collection.ts";
-import { MONGODB_LIMITS, mongodbConnector, type MongodbDriver } from "./link.ts";
+import { mongodbConnector, type MongodbDriver, mongodbLimits } from "./link.ts";
 import { checkDatabaseName } from "./names.ts";
 
 export type { MongodbDatabase };
@@ -52,13 +52,13 @@ export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: str
     return () => ({ open: () => new Documents(database, table), advice });
   }
   return () =>
-    mongodbConnector(() => {
+    mongodbConnector((connectingTime) => {
       // The constructor does not take parsed options, so they replace those of this placeholder.
       const copy = new MongoClient("mongodb://placeholder.invalid");
       const [from, to] = [optionsOf(client)!, optionsOf(copy)!];
       for (const key of Reflect.ownKeys(from)) Reflect.set(to, key, Reflect.get(from, key));
       const pool = { maxPoolSize: 1, minPoolSize: 0, timeoutMS: undefined };
-      Object.assign(to, MONGODB_LIMITS, pool, { hosts: [...from.hosts] });
+      Object.assign(to, mongodbLimits(connectingTime), pool, { hosts: [...from.hosts] });
       return copy;
     }, { schema: database.databaseName, table });
 }

@@ -31,23 +31,31 @@ export interface MongodbDriver {
 }
 
 /** These replace the driver's 30 s, and its endless wait for a reply. */
-export const MONGODB_LIMITS = {
-  serverSelectionTimeoutMS: CONNECTING_TIME,
-  connectTimeoutMS: CONNECTING_TIME,
-  socketTimeoutMS: 2 * STATEMENT_TIME,
-} as const;
+export function mongodbLimits(connectingTime: number): Record<string, number> {
+  return {
+    serverSelectionTimeoutMS: connectingTime,
+    connectTimeoutMS: connectingTime,
+    socketTimeoutMS: 2 * STATEMENT_TIME,
+  };
+}
 
 /** Connects through the package `mongodb`. */
 export function throughMongodb({ MongoClient }: MongodbDriver): Connect {
   return (url, options) =>
-    mongodbConnector(() => new MongoClient(connectionStringOf(url), { maxPoolSize: 1 }), options);
+    mongodbConnector(
+      (connectingTime) => new MongoClient(connectionStringOf(url, connectingTime), { maxPoolSize: 1 }),
+      options,
+    );
 }
 
 /** Returns the connector whose clients come from `create`. The options are validated. */
-export function mongodbConnector(create: () => OwnMongoClient, { schema, table }: TableOptions): Connector {
+export function mongodbConnector(
+  create: (connectingTime: number) => OwnMongoClient,
+  { schema, table }: TableOptions,
+): Connector {
   return {
-    async open({ closed }) {
-      const client = create();
+    async open({ closed, connectingTime }) {
+      const client = create(connectingTime);
       const close = (): Promise<unknown> => neverTraced(() => client.close()).catch(ignore);
       client.on("error", ignore);
       const database = client.db(schema);
@@ -64,12 +72,15 @@ export function mongodbConnector(create: () => OwnMongoClient, { schema, table }
 }
 
 /** Returns the URL as the driver wants it, with the time limits that it lacks. */
-export function connectionStringOf({ scheme, user, password, host, port, database, parameters }: StoreUrl): string {
+export function connectionStringOf(
+  { scheme, user, password, host, port, database, parameters }: StoreUrl,
+  connectingTime: number = CONNECTING_TIME,
+): string {
   const encode = encodeURIComponent;
   const login = user === "" && password === "" ? "" : `${encode(user)}${password && `:${encode(password)}`}@`;
   const hosts = (host || "localhost").split(",").map((each) => each.includes("/") ? encode(each) : each).join(",");
   const given = Object.keys(parameters).map((name) => name.toLowerCase());
-  const limits = Object.entries(MONGODB_LIMITS).filter(([name]) => !given.includes(name.toLowerCase()));
+  const limits = Object.entries(mongodbLimits(connectingTime)).filter(([name]) => !given.includes(name.toLowerCase()));
   const query = [...Object.entries(parameters), ...limits].map(([name, value]) => `${name}=${encode(value)}`);
   return `${scheme}://${login}${hosts}${port === undefined ? "" : `:${port}`}/${encode(database)}?${query.join("&")}`;
 }

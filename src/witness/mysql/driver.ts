@@ -7,7 +7,7 @@
 import { connect, type Socket } from "node:net";
 import { onAbort } from "../../base/abort.ts";
 import { clientError, driverClassOf, hasMethods } from "../clients.ts";
-import { CONNECTING_TIME, destroySoon, ignore, type Owner } from "../connection/link.ts";
+import { destroySoon, ignore, inLoginTime, type Owner } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import { bareHost } from "../connection/tls.ts";
 import { mysqlTlsFor } from "./url.ts";
@@ -53,7 +53,7 @@ type DriverClass<Instance> = new (options: { config: object }) => Instance;
 /** These replace whatever the application has set to change statements and results. 45 is utf8mb4. */
 const SESSION_SETTINGS = {
   charsetNumber: 45,
-  connectTimeout: CONNECTING_TIME,
+  connectTimeout: 0,
   debug: false,
   namedPlaceholders: false,
   nestTables: false,
@@ -115,7 +115,9 @@ export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl
     }
     const connection = new Connection!({ config: copy });
     closeWith(owner, connection, connection);
-    await new Promise<void>((resolve, reject) => connection.connect((error) => error ? reject(error) : resolve()));
+    await inLoginTime(
+      new Promise<void>((resolve, reject) => connection.connect((error) => error ? reject(error) : resolve())),
+    );
     return sessionOn(connection, owner);
   };
   const url: StoreUrl = {
@@ -132,10 +134,12 @@ export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl
 }
 
 function sessionInPool(pool: DriverPool, owner: Owner): Promise<MysqlSession> {
-  return new Promise((resolve, reject) => {
-    pool.getConnection((error, connection) => error ? reject(error) : resolve(sessionOn(connection, owner)));
-    closeWith(owner, pool, pool._allConnections?.get(0));
-  });
+  return inLoginTime(
+    new Promise((resolve, reject) => {
+      pool.getConnection((error, connection) => error ? reject(error) : resolve(sessionOn(connection, owner)));
+      closeWith(owner, pool, pool._allConnections?.get(0));
+    }),
+  );
 }
 
 /** The driver's goodbye would wait behind a login or a statement that hangs. */

@@ -5,7 +5,6 @@
  */
 
 import { setTimeout } from "node:timers";
-import { unlessAborted } from "../../base/waits.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
 import { exportsOf, importPackage } from "../connection/drivers.ts";
@@ -14,6 +13,8 @@ import {
   CONNECTING_TIME,
   type Connector,
   ignore,
+  inLoginTime,
+  LateLoginError,
   type Owner,
   sharingWarning,
   tryOpening,
@@ -49,13 +50,12 @@ function copyOrBorrow(copy: OpenQuery, share: OpenQuery): OpenQuery {
   let isAsking = false;
   let lateCopies = 0;
   return async (owner) => {
-    // This comes before the driver's own limit.
-    const late = AbortSignal.timeout(0.9 * CONNECTING_TIME);
     try {
-      return await tryOpening(owner, (own) => unlessAborted(answering(copy, own), late));
+      // This comes before the limit of the login itself.
+      return await tryOpening(owner, (own) => inLoginTime(answering(copy, own), 0.9 * CONNECTING_TIME));
     } catch (error) {
       const isFull = codeOf(error) === SQLSTATE.noConnection || POOLER_IS_FULL.test(reasonOf(error));
-      if (isAsking || owner.closed.aborted || !(isFull || late.aborted)) throw error;
+      if (isAsking || owner.closed.aborted || !(isFull || error instanceof LateLoginError)) throw error;
       isAsking = true;
       const query = await answering(share, owner).finally(() => isAsking = false);
       // Each further late copy holds up the calls again.

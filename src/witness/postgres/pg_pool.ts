@@ -7,7 +7,7 @@
 import type { Socket } from "node:net";
 import { onAbort } from "../../base/abort.ts";
 import { driverClassOf } from "../clients.ts";
-import { CONNECTING_TIME, destroySoon, ignore, type Owner } from "../connection/link.ts";
+import { destroySoon, ignore, inLoginTime, type Owner } from "../connection/link.ts";
 import { outsideTransaction, type PgClient, type PooledConnection, type Query } from "./client.ts";
 
 /** A real pool. */
@@ -41,7 +41,7 @@ export const APPLICATION_NAME = "democracy";
 export const POOL_OF_ONE = {
   max: 1,
   min: 0,
-  connectionTimeoutMillis: CONNECTING_TIME,
+  connectionTimeoutMillis: 0,
   idleTimeoutMillis: 0,
   // It would give up on a statement that the server still runs.
   query_timeout: 0,
@@ -60,7 +60,7 @@ export async function openPgPool(pool: PgPool, { closed, onLost }: Owner): Promi
     Promise.resolve(pool.end()).catch(ignore);
     destroySoon(first?.connection?.stream);
   });
-  const connection = await connecting as PooledConnection;
+  const connection = await inLoginTime(connecting) as PooledConnection;
   connection.on("error", onLost);
   // Nobody else takes it from this pool, and the application's listeners should not see a leak.
   connection.release(false);

@@ -6,7 +6,7 @@
 
 import { connect, type Socket } from "node:net";
 import { onAbort } from "../../base/abort.ts";
-import { CONNECTING_TIME, destroySoon, ignore, type Owner } from "../connection/link.ts";
+import { destroySoon, ignore, type Owner } from "../connection/link.ts";
 import { type PostgresJsClient, type Query, throughPostgresJs } from "./client.ts";
 
 type Instance = PostgresJsClient & { end(options: object): Promise<void> };
@@ -32,8 +32,8 @@ export function isPostgresJs(driver: unknown): driver is PostgresJsDriver {
 /** Connects an instance that `create` makes with the given options. It holds no socket or timer that keeps the process alive. */
 export async function openPostgresJs(
   create: (options: object) => Instance,
-  { closed, onLost }: Owner,
-  open: OpenSocket = inTurn(closed),
+  { closed, onLost, connectingTime }: Owner,
+  open: OpenSocket = inTurn(closed, connectingTime),
 ): Promise<Query> {
   let [sockets, isReady] = [0, false];
   const socket: OpenSocket = async (options, ...target) => {
@@ -47,7 +47,7 @@ export async function openPostgresJs(
   const sql = create({
     socket,
     max: 1,
-    connect_timeout: CONNECTING_TIME / 1000,
+    connect_timeout: connectingTime / 1000,
     idle_timeout: null,
     max_lifetime: null,
     // Nobody awaits the query for the types, so its failure at a close would end the process.
@@ -63,7 +63,7 @@ export async function openPostgresJs(
   return query;
 }
 
-function inTurn(closed: AbortSignal): OpenSocket {
+function inTurn(closed: AbortSignal, connectingTime: number): OpenSocket {
   let turn = 0;
   const open: OpenSocket = (options, wantedHost, wantedPort) => {
     const index = turn++ % options.host.length;
@@ -74,7 +74,7 @@ function inTurn(closed: AbortSignal): OpenSocket {
     return new Promise<Socket>((resolve, reject) => {
       // Version 3 takes the name for TLS from the socket.
       socket.unref().on("error", reject).once("connect", () => resolve(Object.assign(socket, { host, port })));
-      socket.setTimeout(CONNECTING_TIME, giveUp);
+      socket.setTimeout(connectingTime, giveUp);
       onAbort(closed, giveUp);
     }).catch((error) => {
       // Version 3 would not go on to the next host.

@@ -12,7 +12,8 @@ import { chmod, mkdtemp, open, rename, rmdir, symlink } from "node:fs/promises";
 import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
-import { clearTimeout, setTimeout } from "node:timers";
+import { runningTime } from "../../base/waits.ts";
+import { UNHELD_CLOCK } from "../connection/link.ts";
 import { IS_WINDOWS } from "../../base/builtin.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { isGranted } from "../../base/permission.ts";
@@ -54,11 +55,11 @@ export function connectTo(folder: string, name: string): Promise<Answer> {
     new Promise<Answer>((resolve) => {
       const socket = untraced(() => connect({ path }));
       const settle = (answer: Answer): void => {
-        clearTimeout(timer);
+        cancel();
         if (answer !== socket) socket.destroy();
         resolve(answer);
       };
-      const timer = setTimeout(() => settle("unknown"), CONNECT_TIMEOUT);
+      const cancel = runningTime(UNHELD_CLOCK).after(CONNECT_TIMEOUT, () => settle("unknown"));
       socket.on("error", (error) => settle(codeOf(error) === "ECONNREFUSED" ? "refused" : "unknown"));
       socket.once("connect", () => settle(inBackground(socket)));
     })).catch(() => "unknown");

@@ -13,7 +13,7 @@ import { BORROWING_TIME, type Connector, type Owner, sharingWarning, tryOpening 
 import { reasonOf } from "../connection/reason.ts";
 import { evaluateThrough, isReady, type RedisClient, untilConnected } from "./client.ts";
 import { keyLink } from "./key.ts";
-import { IOREDIS_SETTINGS, nodeRedisSocket, openIoredis, openNodeRedis } from "./nodes.ts";
+import { ioredisSettings, nodeRedisSocket, openIoredis, openNodeRedis } from "./nodes.ts";
 import { neverTraced } from "../../base/tracing.ts";
 
 const REDIS_SHARING = {
@@ -131,7 +131,7 @@ async function copyOf(client: RedisClient, database: number, owner: Owner): Prom
   if ("status" in client) {
     const settings = isCluster(client)
       ? [[], { lazyConnect: true, clusterRetryStrategy: () => null }]
-      : [{ ...IOREDIS_SETTINGS, db: database, sentinelRetryStrategy: () => null }];
+      : [{ ...ioredisSettings(owner), db: database, sentinelRetryStrategy: () => null }];
     copy = await openIoredis(original.duplicate(...settings), owner);
   } else {
     const socket = { ...original.options?.socket, ...nodeRedisSocket(owner) };

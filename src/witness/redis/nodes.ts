@@ -7,7 +7,7 @@
 import { setMaxListeners } from "node:events";
 import { onAbort } from "../../base/abort.ts";
 import type { IoredisClient, NodeRedisClient, RedisClient } from "./client.ts";
-import { CONNECTING_TIME, type Emitter, ignore, type Owner } from "../connection/link.ts";
+import { type Emitter, ignore, type Owner } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
 import { redisTls } from "../connection/tls.ts";
 
@@ -39,22 +39,24 @@ export interface NodeRedisDriver {
 }
 
 /** With these, a client of `ioredis` connects once. */
-export const IOREDIS_SETTINGS = {
-  connectTimeout: CONNECTING_TIME,
-  lazyConnect: true,
-  retryStrategy: (): null => null,
-  reconnectOnError: null,
-  // It needs INFO, and prints a line if an ACL denies that.
-  enableReadyCheck: false,
-  // This timer would keep the process alive after a failed connection.
-  disconnectTimeout: 0,
-} as const;
+export function ioredisSettings({ connectingTime }: Owner): object {
+  return {
+    connectTimeout: connectingTime,
+    lazyConnect: true,
+    retryStrategy: (): null => null,
+    reconnectOnError: null,
+    // It needs INFO, and prints a line if an ACL denies that.
+    enableReadyCheck: false,
+    // This timer would keep the process alive after a failed connection.
+    disconnectTimeout: 0,
+  };
+}
 
 /** With these options of its socket, a client of `redis` connects once. Version 4 needs the signal while it does. */
-export function nodeRedisSocket({ closed }: Owner): object {
+export function nodeRedisSocket({ closed, connectingTime }: Owner): object {
   // Each node of a cluster adds a listener.
   setMaxListeners(0, closed);
-  return { connectTimeout: CONNECTING_TIME, reconnectStrategy: false, signal: closed };
+  return { connectTimeout: connectingTime, reconnectStrategy: false, signal: closed };
 }
 
 /** Connects a new client of `ioredis`. */
@@ -85,7 +87,7 @@ export async function openNodeRedis(client: OwnNodeRedis, { closed, onLost }: Ow
 export function ioredisNodes(Redis: IoredisDriver): OpenNode {
   return (url, host, port, owner) => {
     const server = { ...socketOf(url, host, port), tls: redisTls(url, host), db: Number(url.database) };
-    return openIoredis(new Redis({ ...server, ...loginOf(url), ...IOREDIS_SETTINGS }), owner);
+    return openIoredis(new Redis({ ...server, ...loginOf(url), ...ioredisSettings(owner) }), owner);
   };
 }
 

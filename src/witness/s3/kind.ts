@@ -11,7 +11,7 @@ import { codeOf } from "../../base/error_code.ts";
 import { optional } from "../../base/permission.ts";
 import { hasMethods } from "../clients.ts";
 import type { StoreKind } from "../connection/kind.ts";
-import { CONNECTING_TIME, type Connector } from "../connection/link.ts";
+import { type Connector } from "../connection/link.ts";
 import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_url.ts";
 import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Driver } from "./bucket.ts";
@@ -91,7 +91,7 @@ function s3Connector(driver: S3Driver, url: StoreUrl): Connector {
   const probe = new ConditionProbe();
   return {
     open(owner) {
-      const client = new driver.S3Client(s3Config(url));
+      const client = new driver.S3Client(s3Config(url, owner.connectingTime));
       onAbort(owner.closed, () => client.destroy());
       return objectLink(new Bucket(client, driver, url.host, folderOf(url.database)!), probe, owner);
     },
@@ -99,14 +99,14 @@ function s3Connector(driver: S3Driver, url: StoreUrl): Connector {
 }
 
 /** What is left out comes from the SDK's variables and files. */
-function s3Config({ user, password, parameters }: StoreUrl): object {
+function s3Config({ user, password, parameters }: StoreUrl, connectionTimeout: number): object {
   const { endpoint, region, forcePathStyle, sslmode, sslrootcert } = parameters;
   const httpsAgent = {
     ...sslrootcert === undefined || sslrootcert === "system" ? {} : { ca: readFileSync(sslrootcert, "utf8") },
     ...sslmode === "no-verify" ? { rejectUnauthorized: false } : {},
   };
   const config: Record<string, unknown> = {
-    requestHandler: { connectionTimeout: CONNECTING_TIME, httpsAgent },
+    requestHandler: { connectionTimeout, httpsAgent },
     // Some compatible stores refuse the default checksums. The signature covers the body.
     requestChecksumCalculation: "WHEN_REQUIRED",
     responseChecksumValidation: "WHEN_REQUIRED",

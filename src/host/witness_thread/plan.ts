@@ -1,0 +1,42 @@
+/**
+ * Decides whether a member can have a witness's thread, and whether it needs one from its start.
+ *
+ * @module
+ */
+
+import { DEFAULTS, LIMITS } from "../../base/limits.ts";
+import type { Log } from "../../base/log/events.ts";
+import { describeFailure } from "../../base/store_calls.ts";
+import type { Settings } from "../../options/settings.ts";
+import { type ShareThread, threadOf } from "../seams.ts";
+import type { Witness } from "../witness.ts";
+
+/** How a member gets its thread. */
+export interface ThreadPlan {
+  readonly share: ShareThread;
+  /** Whether the options expect a block that outlasts a confirmation. With the default times, none does. */
+  readonly isLasting: boolean;
+}
+
+/** Returns undefined if there can be no thread, and then says why if the options need one. */
+export function planThread(witness: Witness, settings: Settings, log: Log): ThreadPlan | undefined {
+  const { stallTimeout, drift } = settings;
+  const longestBlock = Math.floor(settings.witness!.shortOutage * (1 - drift - 1 / LIMITS.readsPerOutage));
+  const [thread, isLasting] = [threadOf(witness), stallTimeout > longestBlock];
+  if (thread === "needless") return undefined;
+  let why =
+    'Its witness can be called only on that thread, so give it a URL instead of a client or a "driver", or raise "outage"';
+  try {
+    if (thread !== undefined) return { share: thread.locate(), isLasting };
+  } catch (error) {
+    why = `The thread that calls its witness meanwhile cannot run: ${describeFailure(error)}`;
+  }
+  if (!isLasting) return undefined;
+  log(
+    stallTimeout === DEFAULTS.stallTimeout ? "info" : "warn",
+    "configuration",
+    `This member is only sure to keep its leads if the main thread is blocked for less than ${longestBlock} ms, ` +
+      `although "stallTimeout" is ${stallTimeout}. ${why}`,
+  );
+  return undefined;
+}

@@ -1,0 +1,33 @@
+/**
+ * The messages between a member, the keeper of its witness's thread, and that thread.
+ *
+ * @module
+ */
+
+import type { RelayAnswer, RelayCall } from "./protocol.ts";
+import type { ThreadRecipe } from "./thread_wiring.ts";
+
+/** From a member to the keeper. A `"lasting"` need is the user's choice, and holds even if memory is short. */
+export type ThreadRequest =
+  | { readonly type: "join"; readonly cluster: string; readonly timeout: number; readonly need: "lasting" | "passing" }
+  | { readonly type: "leave" }
+  | RelayCall;
+
+/** `record` is the text that the thread has found under the cluster's key. */
+export interface ThreadAnswer {
+  readonly type: "answer";
+  readonly call: RelayCall;
+  readonly answer: RelayAnswer;
+  readonly record: string | undefined;
+}
+
+/** From the keeper to a member. After a failure, the member has left. */
+export type ThreadReply = ThreadAnswer | { readonly type: "failed"; readonly reason: string };
+
+/** From the keeper to the thread. The recipe comes first. */
+export type ThreadCommand<Store = unknown> =
+  | ThreadRecipe<Store>
+  | { readonly guest: number; readonly request: ThreadRequest };
+
+/** From the thread to the keeper. */
+export type ThreadReport = ThreadAnswer & { readonly guest: number };

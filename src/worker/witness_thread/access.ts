@@ -1,0 +1,115 @@
+/**
+ * One member's use of its witness's thread, from the first need to a long calm.
+ *
+ * @module
+ */
+
+import type { Clock } from "../../base/clock.ts";
+import type { Log } from "../../base/log/events.ts";
+import { localPorts, type Port, portOf } from "../../ipc/port.ts";
+import type { RelayCall } from "../../ipc/protocol.ts";
+import type { ThreadAnswer, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
+import type { ThreadWiring } from "../../ipc/thread_wiring.ts";
+import { ThreadKeeper } from "./keeper.ts";
+
+/** In ms: the time without a need after which the member leaves the thread, and the pause after a failure. */
+const LONG_CALM = 600_000;
+const RETRY_PAUSE = 60_000;
+/** The keeper's own number among its guests. */
+const SELF = 0;
+
+/** The member that uses the thread. */
+export interface AccessOwner {
+  readonly cluster: string;
+  readonly timeout: number;
+  /** Whether it needs the thread all the time. */
+  readonly isLasting: boolean;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Joins and leaves the thread. */
+export class ThreadAccess {
+  readonly #owner: AccessOwner;
+  readonly #onAnswer: (answer: ThreadAnswer) => void;
+  #state: "resting" | "joined" | "failed" | "closed" = "resting";
+  #port: Port<ThreadRequest, ThreadReply> | undefined;
+  #keeper: ThreadKeeper | undefined;
+  #cancelRest: (() => void) | undefined;
+  #lastFailure: string | undefined;
+
+  constructor(owner: AccessOwner, onAnswer: (answer: ThreadAnswer) => void) {
+    this.#owner = owner;
+    this.#onAnswer = onAnswer;
+  }
+
+  get isJoined(): boolean {
+    return this.#state === "joined";
+  }
+
+  wire(wiring: ThreadWiring): void {
+    if (wiring.type === "thread-visit") this.#use(portOf(wiring.port));
+    else if (wiring.type === "thread-keep") {
+      const [near, far] = localPorts<ThreadRequest, ThreadReply>();
+      this.#keeper = new ThreadKeeper(wiring.recipe);
+      this.#keeper.serve(SELF, far);
+      this.#use(near);
+    } else if (wiring.port === undefined) this.#keeper!.dismiss(wiring.guest);
+    else this.#keeper!.serve(wiring.guest, portOf(wiring.port));
+  }
+
+  /** Joins if that is possible, or stays for longer. */
+  need(): void {
+    if (this.#port === undefined) return;
+    if (this.#state === "resting") this.#join();
+    if (this.isJoined && !this.#owner.isLasting) this.#restAfter(LONG_CALM);
+  }
+
+  /** The call gets no answer if the thread dies or changes its keeper. */
+  send(call: RelayCall): void {
+    this.#port!.post(call);
+  }
+
+  close(): void {
+    this.#leave("closed");
+  }
+
+  #use(port: Port<ThreadRequest, ThreadReply>): void {
+    this.#port = port;
+    port.receive((reply) => {
+      if (!this.isJoined) return;
+      if (reply.type === "answer") this.#onAnswer(reply);
+      else if (port === this.#port) this.#fail(reply.reason);
+    });
+    if (this.isJoined) this.#join();
+    else if (this.#owner.isLasting) this.need();
+  }
+
+  #join(): void {
+    const { cluster, timeout, isLasting } = this.#owner;
+    this.#state = "joined";
+    this.#port!.post({ type: "join", cluster, timeout, need: isLasting ? "lasting" : "passing" });
+  }
+
+  #leave(state: "resting" | "closed"): void {
+    if (this.isJoined) this.#port!.post({ type: "leave" });
+    this.#cancelRest?.();
+    this.#state = state;
+  }
+
+  #restAfter(ms: number): void {
+    this.#cancelRest?.();
+    this.#cancelRest = this.#owner.clock.after(ms, () => this.#leave("resting"));
+  }
+
+  #fail(reason: string): void {
+    this.#state = "failed";
+    this.#restAfter(RETRY_PAUSE);
+    if (reason === this.#lastFailure) return;
+    this.#lastFailure = reason;
+    const text =
+      "Blocks of the main thread can cost this member its leads, because the thread that calls its witness " +
+      `meanwhile cannot run: ${reason}`;
+    this.#owner.log("warn", "configuration", text, { reason });
+  }
+}

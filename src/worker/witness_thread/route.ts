@@ -1,0 +1,154 @@
+/**
+ * Sends the calls to the witness through the application's thread, and through the witness's own if that lags. A call may
+ * so be made twice. That is harmless, because no text of a record ever returns, and so only one swap can succeed.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import type { LoopReport, RelayAnswer, RelayCall } from "../../ipc/protocol.ts";
+import type { Stamp } from "../../ipc/stamp.ts";
+import type { ThreadAnswer } from "../../ipc/witness_thread.ts";
+import { type AccessOwner, ThreadAccess } from "./access.ts";
+
+const OTHER_STORE = "the main thread is blocked, and the witness's thread does not find this cluster's record";
+/** While calls are open, the application's thread is asked for a stamp this often, in ms. */
+const LAG_STEP = 100;
+/** Further calls are sent, but not followed. */
+const MOST_OPEN = 256;
+
+/** What the route needs of the loop. */
+export interface RouteOwner extends AccessOwner {
+  /** Absent if the application runs on this thread. */
+  readonly stamp: Pick<Stamp, "read"> | undefined;
+  readonly shortOutage: number;
+  readonly link: {
+    /** Whether this member has read a record. */
+    readonly hasRecord: boolean;
+    isKnownLineage(text: string | undefined): boolean;
+  };
+  /** Whether a voter, which may be this member, has said that it will end. */
+  isVoterGoing(): boolean;
+  /** Sends to the application's thread. */
+  post(report: LoopReport): void;
+  onAnswer(answer: RelayAnswer): void;
+}
+
+/** A call that the application's thread has yet to answer. */
+interface OpenCall {
+  readonly call: RelayCall;
+  /** For how many ms that thread has not run since. */
+  lag: number;
+  onThread: "unsent" | "sent" | "answered";
+}
+
+/**
+ * The witness's thread has its own copy of the driver, without the application's settings such as `pg.defaults`. That
+ * could lead to another database. So it neither creates a record, nor is believed about another one.
+ */
+export class WitnessRoute {
+  readonly thread: ThreadAccess;
+  readonly #owner: RouteOwner;
+  readonly #startedAt: number;
+  readonly #open = new Map<number | undefined, OpenCall>();
+  #lastId = 0;
+  #cancelLook: (() => void) | undefined;
+
+  constructor(owner: RouteOwner) {
+    this.#owner = owner;
+    this.#startedAt = owner.clock.now();
+    this.thread = new ThreadAccess(owner, (answer) => this.#takeFromThread(answer));
+  }
+
+  /** Whether calls wait for the application's thread, and have no other way. */
+  isBlocked(): boolean {
+    return !this.#hasThread() && this.#lag() >= this.#owner.timeout / 2;
+  }
+
+  send(given: RelayCall): void {
+    const call = { id: ++this.#lastId, ...given };
+    // One call on the application's thread is enough to show when its lag ends.
+    if (this.#lag() > 0 && this.#suitsThread(call)) this.thread.send(call);
+    else this.#post(call, "unsent");
+  }
+
+  /** Takes an answer from the application's thread. */
+  take(answer: RelayAnswer): void {
+    const isRepeated = this.#open.get(answer.id)?.onThread === "answered";
+    this.#open.delete(answer.id);
+    if (!isRepeated || (answer.type === "witness" && answer.isSplit)) this.#owner.onAnswer(answer);
+  }
+
+  close(): void {
+    this.#cancelLook?.();
+    this.thread.close();
+  }
+
+  #lag(): number {
+    return this.#open.values().next().value?.lag ?? 0;
+  }
+
+  #hasThread(): boolean {
+    return this.thread.isJoined && this.#owner.link.hasRecord;
+  }
+
+  #suitsThread(call: RelayCall): boolean {
+    return this.#hasThread() && (call.type === "nonce" || call.swap === undefined || call.swap.expected !== undefined);
+  }
+
+  #post(call: RelayCall, onThread: OpenCall["onThread"]): void {
+    if (this.#owner.stamp !== undefined && this.#open.size < MOST_OPEN) {
+      if (this.#open.size === 0) this.#lookLater();
+      this.#open.set(call.id, { call, lag: 0, onThread });
+    }
+    this.#owner.post(call);
+  }
+
+  /** A look counts the same however late it is, so a pause of the whole process is no lag. */
+  #lookLater(): void {
+    const { clock, stamp } = this.#owner;
+    const before = stamp!.read();
+    this.#cancelLook?.();
+    this.#cancelLook = clock.after(LAG_STEP, () => {
+      if (this.#open.size === 0) return;
+      this.#lookLater();
+      if (stamp!.read() === before) this.#noteLag();
+      else this.#owner.post({ type: "pulse" });
+    });
+  }
+
+  #noteLag(): void {
+    const calls = [...this.#open.values()];
+    for (const open of calls) open.lag += LAG_STEP;
+    if (this.#owner.link.hasRecord && calls.some(({ call, lag }) => lag >= this.#bearableLag(call))) this.thread.need();
+    for (const open of calls) {
+      if (open.onThread !== "unsent" || !this.#suitsThread(open.call)) continue;
+      open.onThread = "sent";
+      this.thread.send({ isCopy: true, ...open.call });
+    }
+  }
+
+  #bearableLag(call: RelayCall): number {
+    const { clock, timeout, shortOutage } = this.#owner;
+    const [urgent, period] = [Math.max(timeout / 2, 3 * LAG_STEP), shortOutage / LIMITS.readsPerOutage];
+    // Such a voter waits only a few timeouts for the write that replaces it.
+    if (this.#owner.isVoterGoing()) return urgent;
+    // An application that is still loading its modules blocks once.
+    if (clock.now() - this.#startedAt < shortOutage) return 2 * period;
+    // An admission or a write may be the beginning of a deploy.
+    return call.type === "witness" && call.swap === undefined ? period : urgent;
+  }
+
+  #takeFromThread({ call, answer, record }: ThreadAnswer): void {
+    const open = this.#open.get(call.id);
+    if (call.isCopy && open === undefined) return;
+    const error = answer.error ?? (this.#owner.link.isKnownLineage(record) ? undefined : OTHER_STORE);
+    if (error === undefined) {
+      if (open !== undefined) open.onThread = "answered";
+      return this.#owner.onAnswer(answer);
+    }
+    // The application's thread may answer between two blocks, and only it can tell that the record is lost.
+    if (open === undefined) this.#post(call, "sent");
+    if (answer.type === "witness") this.#owner.onAnswer({ ...answer, text: undefined, error });
+  }
+}
