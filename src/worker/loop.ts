@@ -59,7 +59,7 @@ import { openStateFile } from "./state_file.ts";
 import { Warnings } from "./diagnostics/warnings.ts";
 import { WitnessLink } from "./witness_link.ts";
 import { WitnessRoute } from "./witness_thread/route.ts";
-import { isVoterGoing } from "./witness_thread/going.ts";
+import { bearableLag } from "./witness_thread/bearable_lag.ts";
 
 export type LoopPort = Port<LoopReport, LoopCommand | CommandBatch>;
 export type Start = Extract<LoopCommand, { type: "start" }>;
@@ -145,16 +145,15 @@ export class Loop {
   }
 
   #createRoute(isLasting: boolean): WitnessRoute {
-    const { cluster, timeout, witness } = this.#settings;
+    const { cluster, timeout } = this.#settings;
     return new WitnessRoute({
       cluster,
       timeout,
       isLasting,
-      shortOutage: witness?.shortOutage ?? Infinity,
       clock: this.#clock,
       stamp: this.#stalls?.stamp,
       link: this.#link,
-      isVoterGoing: () => isVoterGoing(this.#member),
+      bearableLag: (call) => bearableLag(this.#member, call),
       log: (...line) => this.#port.post({ type: "log", line }),
       post: (report) => this.#port.post(report),
       onAnswer: (answer) =>
@@ -311,8 +310,10 @@ export class Loop {
   #reviewQuorumStatus(now: number, wall: number): void {
     const status = quorumStatusOf(this.#member);
     if (status.witness?.failedWrites === 0) this.#link.forgetWrite();
-    const isBlocked = status.witness?.isSilent === true && this.#route.isBlocked();
-    this.#warnings.quorumStatus(status, now, wall, this.#link.error ?? (isBlocked ? BLOCKED_REASON : undefined));
+    const { error } = this.#link;
+    const waitsFor = error === undefined && status.witness?.isSilent ? this.#route.waitsFor() : "store";
+    if (waitsFor === "thread") return;
+    this.#warnings.quorumStatus(status, now, wall, waitsFor === "application" ? BLOCKED_REASON : error);
     if (status.isSettled) this.#recountAt = now + this.#settings.timeout;
   }
 

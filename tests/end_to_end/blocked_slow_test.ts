@@ -7,7 +7,7 @@ import { WitnessThread } from "../../src/host/witness_thread/thread.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { local } from "../../src/witness/mod.ts";
 import { threadEntry } from "../../src/witness/thread_entry.ts";
-import { BLOCKED, outlastOutage } from "../support/harness/blocked.ts";
+import { block, BLOCKED, outlastOutage } from "../support/harness/blocked.ts";
 import { Command } from "../support/harness/command.ts";
 import { until } from "../support/harness/waiting.ts";
 
@@ -48,6 +48,24 @@ Deno.test("all members are blocked in a migration: it runs once, and the leader 
   assertEquals([runs, leader.token], [[true], token]);
 });
 
+Deno.test("a series of short blocks costs no lead and no warning, while a voter comes and goes", async () => {
+  await using scene = stage();
+  const witness = scene.witness();
+  const [keeper, leader] = ["other", "billing"].map((cluster) => scene.join(cluster, witness, { timeout: 2000 }));
+  await until("both lead", () => keeper.isLeader() && leader.isLeader());
+  const tokens = [keeper.token, leader.token];
+  const flags = ["--witness=local:billing", `--witness-directory=${scene.directory}`, "--timeout=2s"];
+  const peer = scene.adopt(new Command(["join", ...flags]), (command) => command.kill());
+  await new Promise((resolve) => leader.on("added", resolve));
+  for (let round = 0; round < 3; round++) {
+    block(5500);
+    if (round === 0) peer.signal("SIGTERM");
+    await new Promise((resolve) => setTimeout(resolve));
+  }
+  assertEquals([keeper.token, leader.token], tokens);
+  assertEquals(/could not read/.test(keeper.said() + leader.said()), false);
+});
+
 Deno.test("where no thread can confirm the record, a block ends the lead and is named as the cause", async () => {
   await using scene = stage();
   const inner = scene.witness();
@@ -78,17 +96,20 @@ Deno.test("where no thread can confirm the record, a block ends the lead and is 
   assertEquals([...Deno.readDirSync(scene.directory)].filter(({ name }) => name === "other"), []);
 });
 
-Deno.test("a member with default times starts no thread, and a short outage alone is worth no warning", async () => {
+Deno.test("a member with default times starts no thread while its modules load, and a short outage alone is worth no warning", async () => {
   await using scene = stage();
   const thread = new WitnessThread(threadEntry, { directory: scene.directory });
   const witness = withThread(scene.witness(), thread);
   const usual = scene.join("usual", witness, {});
   await usual.ready;
+  block(1500);
+  await until("it leads", () => usual.isLeader());
+  block(4000);
   assertEquals([thread.isRunning, /stallTimeout/.test(usual.said())], [false, false]);
   const patient = scene.join("patient", witness, { stallTimeout: 11_000 });
-  assertEquals(thread.isRunning, true);
+  await until("it runs", () => thread.isRunning);
   await patient.close();
-  assertEquals(thread.isRunning, false);
+  await until("it has ended", () => !thread.isRunning);
   const short = scene.join("short", { read: witness.read, swap: witness.swap }, { outage: 3000 });
   assertMatch(short.said(), /^info: .*less than 203\d ms/);
 });

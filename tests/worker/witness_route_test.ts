@@ -1,31 +1,95 @@
+/** When a member uses its witness's thread, in virtual time. */
+
 import { assertEquals } from "@std/assert";
-import { WitnessRoute } from "../../src/worker/witness_route.ts";
+import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+import { WitnessRoute } from "../../src/worker/witness_thread/route.ts";
 
 const READ = { type: "witness", ticket: { isWrite: false } };
+const NONCE = { type: "nonce", action: "find" };
 const write = (expected) => ({ type: "witness", ticket: { isWrite: true }, swap: { expected, next: "next" } });
 
-Deno.test("what the witness's thread cannot confirm is left to the blocked main thread", () => {
-  const seen = [];
-  let isBlocked = true;
+/** The main thread is blocked, unless `runs` is set. The worker's timers come `late` by that many ms. */
+function stage() {
+  const [clock, seen, main, thread] = [new VirtualClock(1), [], [], []];
+  let stamp = 0;
+  const link = { hasRecord: true, isKnownLineage: (text) => text === "ours" };
   const route = new WitnessRoute({
-    isBlocked: () => isBlocked,
-    isKnownLineage: (text) => text === "ours",
-    post: () => seen.push("main"),
+    clock: { now: () => clock.now(), after: (ms, run) => clock.after(ms + scene.late, run) },
+    link,
+    stamp: { read: () => stamp },
+    bearableLag: () => 2000,
+    log: (level) => seen.push(level),
+    post(report) {
+      if (scene.runs) stamp++;
+      if (report.type !== "pulse") main.push(report), seen.push("main");
+    },
     onAnswer: ({ text, error }) => seen.push(error === undefined ? text : "error"),
   });
-  const port = { postMessage: () => seen.push("thread") };
-  route.setPort(port);
-  const after = (answer) => {
-    port.onmessage({ data: { ...READ, ...answer } });
-    for (const call of [READ, write("ours"), write(undefined)]) route.send(call);
-    return seen.splice(0);
+  const port = { postMessage: (sent) => seen.push(sent.id ? thread.push(sent) && "thread" : sent.type) };
+  route.thread.wire({ type: "thread-visit", port });
+  const reply = (data) => port.onmessage({ data });
+  const scene = {
+    ...{ route, link, reply, runs: false, late: 0 },
+    fromMain: (result) => route.take({ ...main.shift(), ...result }),
+    fromThread(result, call = thread.pop()) {
+      reply({ type: "answer", call, answer: { ...call, ...result }, record: result.text });
+    },
+    async expect(ms, expected, call?) {
+      if (call) route.send(call);
+      await clock.run(ms, () => {});
+      assertEquals(seen.splice(0).join(" "), expected);
+    },
   };
+  return scene;
+}
+
+Deno.test("the thread takes over from a lagging main thread, each call has one answer, and a long calm ends it", async () => {
+  const { expect, fromMain, fromThread, route } = stage();
+  await expect(1900, "main", READ);
+  await expect(100, "join thread");
+  assertEquals(route.waitsFor(), "thread");
+  await expect(3000, "");
+  assertEquals(route.waitsFor(), "store");
+  fromThread({ text: "ours" });
+  await expect(0, "ours thread", write("ours"));
+  await expect(500, "main", write(undefined));
+  fromMain({ error: "late" });
+  fromMain({ text: "created" });
+  await expect(500_000, "created");
+  await expect(100, "main thread", READ);
+  fromMain({ text: "first" });
+  fromThread({ text: "ours" });
+  await expect(100_000, "first leave");
+});
+
+Deno.test("no thread starts for a slow store, a pause of the whole process, or before the first record", async () => {
+  const [slow, paused, fresh] = [stage(), stage(), stage()];
+  slow.runs = true;
+  paused.late = 8000;
+  fresh.link.hasRecord = false;
+  for (const { expect } of [slow, paused, fresh]) await expect(9000, "main", READ);
+  assertEquals([slow.route.waitsFor(), fresh.route.waitsFor()], ["store", "application"]);
+});
+
+Deno.test("what the witness's thread cannot confirm is left to the blocked main thread", async () => {
+  const { expect, fromThread } = stage();
+  await expect(2000, "main join thread", READ);
   for (const answer of [{ text: undefined }, { text: "theirs" }, { error: "refused" }]) {
-    assertEquals(after(answer), ["main", "error", "thread", "main", "main"]);
-    assertEquals(after({ text: "ours" }), ["ours", "thread", "thread", "main"]);
+    for (const call of [READ, write("ours"), NONCE]) {
+      await expect(0, "thread", call);
+      fromThread(answer);
+      await expect(500, call === NONCE ? "main" : "main error");
+    }
   }
-  after({ error: "refused" });
-  for (isBlocked of [false, true]) route.review();
-  route.send(write("ours"));
-  assertEquals(seen, ["thread"], "the next block starts afresh");
+});
+
+Deno.test("a thread that cannot run is tried once a minute, with one warning", async () => {
+  const { expect, reply, route } = stage();
+  await expect(2000, "main join thread", READ);
+  for (const said of ["warn", ""]) {
+    reply({ type: "failed", reason: "no memory" });
+    await expect(59_000, said);
+    assertEquals(route.waitsFor(), "application");
+    await expect(2000, "join");
+  }
 });

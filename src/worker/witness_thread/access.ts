@@ -15,6 +15,8 @@ import { ThreadKeeper } from "./keeper.ts";
 /** In ms: the time without a need after which the member leaves the thread, and the pause after a failure. */
 const LONG_CALM = 600_000;
 const RETRY_PAUSE = 60_000;
+/** The ms in which a new thread should have answered. */
+const STARTING_TIME = 3000;
 /** The keeper's own number among its guests. */
 const SELF = 0;
 
@@ -36,6 +38,7 @@ export class ThreadAccess {
   #port: Port<ThreadRequest, ThreadReply> | undefined;
   #keeper: ThreadKeeper | undefined;
   #cancelRest: (() => void) | undefined;
+  #joinedAt = -Infinity;
   #lastFailure: string | undefined;
 
   constructor(owner: AccessOwner, onAnswer: (answer: ThreadAnswer) => void) {
@@ -45,6 +48,12 @@ export class ThreadAccess {
 
   get isJoined(): boolean {
     return this.#state === "joined";
+  }
+
+  /** Whether the thread is starting, or can be expected to once it is needed. */
+  get isComing(): boolean {
+    if (this.isJoined) return this.#owner.clock.now() - this.#joinedAt < STARTING_TIME;
+    return this.#state === "resting" && this.#port !== undefined;
   }
 
   wire(wiring: ThreadWiring): void {
@@ -88,6 +97,7 @@ export class ThreadAccess {
   #join(): void {
     const { cluster, timeout, isLasting } = this.#owner;
     this.#state = "joined";
+    this.#joinedAt = this.#owner.clock.now();
     this.#port!.post({ type: "join", cluster, timeout, need: isLasting ? "lasting" : "passing" });
   }
 

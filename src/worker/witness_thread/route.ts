@@ -5,7 +5,6 @@
  * @module
  */
 
-import { LIMITS } from "../../base/limits.ts";
 import type { LoopReport, RelayAnswer, RelayCall } from "../../ipc/protocol.ts";
 import type { Stamp } from "../../ipc/stamp.ts";
 import type { ThreadAnswer } from "../../ipc/witness_thread.ts";
@@ -21,14 +20,12 @@ const MOST_OPEN = 256;
 export interface RouteOwner extends AccessOwner {
   /** Absent if the application runs on this thread. */
   readonly stamp: Pick<Stamp, "read"> | undefined;
-  readonly shortOutage: number;
   readonly link: {
     /** Whether this member has read a record. */
     readonly hasRecord: boolean;
     isKnownLineage(text: string | undefined): boolean;
   };
-  /** Whether a voter, which may be this member, has said that it will end. */
-  isVoterGoing(): boolean;
+  bearableLag(call: RelayCall): number;
   /** Sends to the application's thread. */
   post(report: LoopReport): void;
   onAnswer(answer: RelayAnswer): void;
@@ -37,8 +34,9 @@ export interface RouteOwner extends AccessOwner {
 /** A call that the application's thread has yet to answer. */
 interface OpenCall {
   readonly call: RelayCall;
-  /** For how many ms that thread has not run since. */
+  /** For how many ms that thread has lagged since, and for how many it has run. */
   lag: number;
+  ran: number;
   onThread: "unsent" | "sent" | "answered";
 }
 
@@ -49,20 +47,21 @@ interface OpenCall {
 export class WitnessRoute {
   readonly thread: ThreadAccess;
   readonly #owner: RouteOwner;
-  readonly #startedAt: number;
   readonly #open = new Map<number | undefined, OpenCall>();
   #lastId = 0;
   #cancelLook: (() => void) | undefined;
 
   constructor(owner: RouteOwner) {
     this.#owner = owner;
-    this.#startedAt = owner.clock.now();
     this.thread = new ThreadAccess(owner, (answer) => this.#takeFromThread(answer));
   }
 
-  /** Whether calls wait for the application's thread, and have no other way. */
-  isBlocked(): boolean {
-    return !this.#hasThread() && this.#lag() >= this.#owner.timeout / 2;
+  /** Says whom the open calls have mostly waited for. With `"thread"`, that is about to take them over. */
+  waitsFor(): "store" | "application" | "thread" {
+    const [oldest] = this.#open.values();
+    if (oldest === undefined || oldest.lag <= oldest.ran) return "store";
+    if (this.#owner.link.hasRecord && this.thread.isComing) return "thread";
+    return this.#hasThread() ? "store" : "application";
   }
 
   send(given: RelayCall): void {
@@ -99,7 +98,7 @@ export class WitnessRoute {
   #post(call: RelayCall, onThread: OpenCall["onThread"]): void {
     if (this.#owner.stamp !== undefined && this.#open.size < MOST_OPEN) {
       if (this.#open.size === 0) this.#lookLater();
-      this.#open.set(call.id, { call, lag: 0, onThread });
+      this.#open.set(call.id, { call, lag: 0, ran: 0, onThread });
     }
     this.#owner.post(call);
   }
@@ -112,31 +111,23 @@ export class WitnessRoute {
     this.#cancelLook = clock.after(LAG_STEP, () => {
       if (this.#open.size === 0) return;
       this.#lookLater();
-      if (stamp!.read() === before) this.#noteLag();
-      else this.#owner.post({ type: "pulse" });
+      if (stamp!.read() === before) return this.#noteLag();
+      for (const open of this.#open.values()) open.ran += LAG_STEP;
+      this.#owner.post({ type: "pulse" });
     });
   }
 
   #noteLag(): void {
     const calls = [...this.#open.values()];
     for (const open of calls) open.lag += LAG_STEP;
-    if (this.#owner.link.hasRecord && calls.some(({ call, lag }) => lag >= this.#bearableLag(call))) this.thread.need();
+    if (this.#owner.link.hasRecord && calls.some(({ call, lag }) => lag >= this.#owner.bearableLag(call))) {
+      this.thread.need();
+    }
     for (const open of calls) {
       if (open.onThread !== "unsent" || !this.#suitsThread(open.call)) continue;
       open.onThread = "sent";
       this.thread.send({ isCopy: true, ...open.call });
     }
-  }
-
-  #bearableLag(call: RelayCall): number {
-    const { clock, timeout, shortOutage } = this.#owner;
-    const [urgent, period] = [Math.max(timeout / 2, 3 * LAG_STEP), shortOutage / LIMITS.readsPerOutage];
-    // Such a voter waits only a few timeouts for the write that replaces it.
-    if (this.#owner.isVoterGoing()) return urgent;
-    // An application that is still loading its modules blocks once.
-    if (clock.now() - this.#startedAt < shortOutage) return 2 * period;
-    // An admission or a write may be the beginning of a deploy.
-    return call.type === "witness" && call.swap === undefined ? period : urgent;
   }
 
   #takeFromThread({ call, answer, record }: ThreadAnswer): void {

@@ -14,9 +14,14 @@ import { until } from "./waiting.ts";
 /** The lease outlasts the delays of a busy machine. */
 export const BLOCKED = { source: "127.0.0.1:0", timeout: 2000, outage: 8000, stallTimeout: 60_000, patient: false };
 
+/** Blocks this thread without using a CPU. */
+export function block(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+}
+
 /** Blocks this thread until a confirmation from before has run out. */
 export function outlastOutage(): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCKED.outage);
+  block(BLOCKED.outage);
 }
 
 /** Takes a value for `--witness`, or an API server and a service account. Returns "kept\n", or all that was printed. */
