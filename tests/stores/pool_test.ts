@@ -81,6 +81,17 @@ class Scene {
 
 const outcomes = (calls) => [...new Set(calls.map(({ outcome }) => outcome))];
 
+Deno.test("pool: a call waits while the other thread has all connections", async () => {
+  await using scene = await Scene.joined();
+  scene.share = 0;
+  const call = scene.read("voters");
+  await scene.pass(3000);
+  assertEquals(scene.opened, 0);
+  scene.share = 1;
+  await scene.pass(200);
+  assertEquals(call.outcome, "text");
+});
+
 Deno.test("pool: a queue of a minute fails no call, and its connections close again", async () => {
   await using scene = await Scene.joined();
   scene.serve = () => scene.wait(600);

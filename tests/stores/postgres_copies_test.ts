@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
+import { block } from "../support/harness/blocked.ts";
 import { capture } from "../support/harness/process.ts";
 import { freePort, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import type { Witness } from "../../src/host/witness.ts";
@@ -39,6 +40,16 @@ const CASES: Record<string, (url: string, administrator: pg.Client) => Promise<v
       member[Symbol.dispose]();
       await eventually(async () => assertEquals(await sessions(), 1));
     }
+  },
+
+  async "a block of the main thread does not count against a login"(url) {
+    const { hostname: host, port } = new URL(url);
+    const password = () => (block(5100), "hunter2");
+    await using pool = ending(new pg.Pool({ host, port: Number(port), user: "guest", database: "postgres", password }));
+    const witness = postgres(pool.on("connect", (client) => void client.query("SET ROLE postgres")), NO_PROOFS);
+    using member = await join(witness);
+    await assertAnswers(witness);
+    assertEquals([pool.totalCount, member.warnings], [0, []]);
   },
 
   async "a busy instance of postgres is copied"(url, administrator) {
