@@ -11,7 +11,7 @@ import { codeOf } from "../../base/error_code.ts";
 import { optional } from "../../base/permission.ts";
 import { hasMethods } from "../clients.ts";
 import type { StoreKind } from "../connection/kind.ts";
-import { type Connector } from "../connection/link.ts";
+import type { Connector } from "../connection/link.ts";
 import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_url.ts";
 import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Driver } from "./bucket.ts";

@@ -32,7 +32,7 @@ export function freeMemory(read: (path: string) => string = readIfAllowed): numb
   let least = Infinity;
   for (const { line, root, limit, usage, cache } of CGROUPS) {
     // The limit may be a parent's, and a container may see its own group as the root.
-    for (const path = line.exec(groups)?.[1]!.split("/") ?? []; path.length > 0; path.pop()) {
+    for (const path = line.exec(groups)?.[1]?.split("/") ?? []; path.length > 0; path.pop()) {
       const textOf = (file: string): string => read(`${root}${path.join("/")}/${file}`);
       const unused = parseInt(textOf(limit)) - parseInt(textOf(usage));
       if (Number.isNaN(unused)) continue;
