@@ -92,8 +92,8 @@ export const LIMITS = {
   stateFileBytes: 67_108_864,
   /** Parts of one request. A voter tracks them as the bits of an integer. */
   requestParts: 31,
-  /** Concurrent candidacies of one member in named elections. */
-  candidacies: 200,
+  /** Commands about named elections in one step of the core. */
+  batchedCommands: 200,
   /** Work on more elections than this is paced. Heartbeats would otherwise wait behind it until the leases expire. */
   unpacedElections: 1000,
   /** Leases: the default election's, and one for each of 64 sets of voters in named elections. */

@@ -7,8 +7,8 @@
 
 import { LIMITS } from "../base/limits.ts";
 import { stepDown } from "./election/commands.ts";
+import { reviewWindows } from "./election/pacing.ts";
 import { isVoteWanted } from "./election/readiness.ts";
-import { repeatReleases } from "./election/releases.ts";
 import { endVoting } from "./election/voting.ts";
 import { highestTermOf } from "./lease/mod.ts";
 import { cookieTo } from "./membership/sending.ts";
@@ -91,7 +91,7 @@ function goOn(self: MemberState, departure: Departure): void {
   if (now < departure.nextTry) return;
   const again = departure.nextTry !== -Infinity;
   departure.nextTry = now + config.interval / LEAVES;
-  if (again) repeatReleases(self.election);
+  if (again) reviewWindows(self.election);
   const term = self.witness && { highestTerm: highestTermOf(self.lease) };
   for (const [address, { cookie, nonce }] of departure.pending) {
     effects.push({ kind: "send", address, cookie, message: { kind: "leave", nonce, idle: departure.idle, ...term } });

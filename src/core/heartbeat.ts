@@ -6,14 +6,14 @@
 
 import { isListNews } from "./election/announce/lists.ts";
 import { abandon } from "./election/candidacy.ts";
-import { sendClaims } from "./election/claims.ts";
+import { repeatClaims } from "./election/claims.ts";
 import { isWilling } from "./election/eligibility.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
 import { seeksQuorum } from "./election/named/standing.ts";
 import { isExhausted } from "./election/waits.ts";
+import { reviewWindows, sendQueued } from "./election/pacing.ts";
 import { considerHandOver } from "./election/preemption.ts";
 import { reviewBackoffs } from "./election/recovery.ts";
-import { repeatReleases } from "./election/releases.ts";
 import { remindOfVacancies } from "./election/reminders.ts";
 import { ask, awaitsAnswers, owesAnswer, requestTo } from "./election/requests.ts";
 import { isAboutToStand } from "./election/standing.ts";
@@ -55,7 +55,7 @@ export function heartbeat(self: MemberState): void {
   considerRebalance(election);
   const candidacy = candidacyIn(election);
   if (candidacy !== undefined && isExhausted(election, candidacy)) abandon(election, candidacy);
-  repeatReleases(election);
+  reviewWindows(election);
   remindOfVacancies(election);
   const eligible = isWilling(election);
   if (eligible !== membership.toldEligible) tellEligible(membership, eligible);
@@ -146,7 +146,9 @@ function round(self: MemberState, all: boolean): void {
     if (asks && isVoter(membership, peer)) message.request = requestTo(election, peer);
     message.answer = owedAnswer(election, peer);
   }
-  if (asks) sendClaims(election);
+  if (!asks) return;
+  repeatClaims(election);
+  sendQueued(election, true);
 }
 
 /** Whether this member is a candidate, or leads, in any election. */

@@ -7,7 +7,7 @@
 
 import { drop } from "./drop.ts";
 import { respond } from "./election/reception.ts";
-import { acknowledgeRelease } from "./election/releases.ts";
+import { acknowledgeRelease } from "./election/pacing.ts";
 import { roundTripOf } from "./election/requests.ts";
 import { deferAnswer } from "./election/voting.ts";
 import { fact } from "./fact.ts";

@@ -20,6 +20,7 @@ import {
   withdraw,
 } from "./election/commands.ts";
 import { type QuorumStatus as VotersStatus, quorumStatusOf as electionQuorumStatus } from "./election/quorum_status.ts";
+import { awaitsReleases } from "./election/releases.ts";
 import { nextDue, review, reviewCandidacy } from "./election/review.ts";
 import { postpone } from "./election/standing.ts";
 import { leadIn } from "./election/state.ts";
@@ -244,7 +245,7 @@ export function namedLeaderOf(self: MemberState, election: ElectionName): Leader
 
 /** Whether this member is not the leader and every release has been acknowledged or has run out of retries. */
 export function hasHandedOver({ election }: MemberState): boolean {
-  return leadIn(election) === undefined && election.releases.length === 0;
+  return leadIn(election) === undefined && !awaitsReleases(election);
 }
 
 /** The peers that are alive. */

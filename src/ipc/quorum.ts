@@ -109,6 +109,8 @@ export interface QuorumReport extends Omit<QuorumInfo, "why"> {
   readonly size: number | null;
   /** The number of live, eligible members. */
   readonly candidates: number;
+  /** Whether late answers are why nobody leads. */
+  readonly isLate?: boolean;
   /** What the record keeps the cluster waiting for. */
   readonly wait?: Wait;
 }
@@ -137,9 +139,13 @@ export const NO_CONTACT: WitnessInfo = {
 /** Maximum number of voters listed per state. */
 const NAMED = 10;
 
+const LATE_TEXT = "Nobody leads, because the voters' answers come too late for a lease. This member or its peers " +
+  'are short of CPU, or the network is slow: raise the CPU limit, or "interval" and "timeout"';
+
 /** Explains why no leader is elected. `now` is in Unix ms. */
 export function reasonOf(report: QuorumReport, now: number): string {
   const { needed, size, voters, isQuorum, candidates } = report;
+  if (report.isLate) return LATE_TEXT;
   if (report.wait !== undefined) return waitText(report.wait, report.witness!, now);
   if (needed === null || size === null) return "Nobody can be elected: discovery has not reported the voters yet";
   if (!isQuorum) return unreachableText(report, needed, size, now);

@@ -47,7 +47,7 @@ for (const voters of [[1, 2, 3], [1, 3]]) {
     cluster.run(INTERVAL);
     cluster.passes = () => false;
     cluster.command(1, { kind: "withdraw", election: "dropped" });
-    cluster.state(1).election.releases = [];
+    cluster.state(1).election.windows.clear();
     cluster.passes = () => true;
     enter(cluster, 2, "dropped");
     cluster.runUntil(() => cluster.leadersOf("dropped")[0] === 2, 5 * TIMEOUT);

@@ -281,10 +281,12 @@ Deno.test("support: a release to a previous process is not resent to the current
   solo.introduce(second);
   solo.advance(INTERVAL);
   solo.input({ kind: "resign", to: first.id });
-  assert(solo.state.election.releases.some(({ peer }) => peer.address === second.address));
+  const inFlight = () =>
+    solo.state.election.windows.get(solo.state.membership.peers.get(second.address))?.flights ?? [];
+  assertEquals(inFlight().length, 1);
   solo.introduce(puppetOf(3, { boot: "00000000000000bb", incarnation: 2 }));
   solo.advance(INTERVAL);
-  assertEquals(solo.state.election.releases.filter(({ peer }) => peer.address === second.address), []);
+  assertEquals(inFlight(), []);
 });
 
 Deno.test("a vote in one election does not block another election", () => {

@@ -233,7 +233,7 @@ const anyStep = fc.record({ after: fc.constantFrom(0, 0, 0, 1, 10, INTERVAL, TIM
 /** Counts the entries of the member's state that remote input can create. */
 function kept(state: MemberState): number {
   let count = state.membership.peers.size + state.membership.byBoot.size + state.membership.indirectProbes.size +
-    state.election.releases.length +
+    [...state.election.windows.values()].reduce((sum, { queued, flights }) => sum + queued + flights.length, 0) +
     state.membership.broadcasts.size + state.membership.lookups.size + state.membership.probing.peers.length +
     state.membership.suspects.size +
     state.lease.proposer.sent.size + state.lease.proposer.acknowledgements.size + state.lease.acceptor.supports.size +

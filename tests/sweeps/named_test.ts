@@ -225,7 +225,8 @@ Deno.test("a voter that sends unsolicited grants and no acknowledgments causes n
       solo.packet(second, { kind: "votes", answer: { sequence: 1, epoch: 1, votes } });
     }
   }
-  const kept = election.releases.filter(({ peer }) => peer.address === second.address);
+  const { releases, flights } = election.windows.get(solo.state.membership.peers.get(second.address));
+  const kept = [...releases, ...flights.filter(({ kind }) => kind === "release")];
   assert(kept.length <= 2, `one release is kept, got ${kept.length}`);
 });
 

@@ -42,8 +42,8 @@ function takeVotes(self: ElectionState, peer: Peer, votes: readonly Vote[]): voi
   for (let index = 0; index < votes.length; index++) takeVote(self, peer, votes[index]!);
 }
 
-function noteChanged(self: ElectionState, { address }: Peer, changed: readonly Candidacy[]): void {
-  for (let index = 0; index < changed.length; index++) reviewOwed(self, address, changed[index]!);
+function noteChanged(self: ElectionState, peer: Peer, changed: readonly Candidacy[]): void {
+  for (let index = 0; index < changed.length; index++) reviewOwed(self, peer, changed[index]!);
 }
 
 function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, limit }: Vote): void {

@@ -13,7 +13,8 @@ import { DEFAULT_ELECTION } from "../message/message.ts";
 import { nextRandom } from "../util/random.ts";
 import { setLeader } from "./announce/leader.ts";
 import { reviewLead, scheduleRebalance, updateEntry } from "./announce/lists.ts";
-import { adjustWindow, cancelClaims, queueClaims } from "./claims.ts";
+import { cancelClaims, queueClaims } from "./claims.ts";
+import { shrinkWindows } from "./pacing.ts";
 import { newSuccessor, type Participation, type Successor } from "./participation.ts";
 import { backoffAfter, RETRY, turnOf } from "./waits.ts";
 import { releaseTerm } from "./releases.ts";
@@ -51,7 +52,6 @@ export function stand(self: ElectionState, participation: Participation, success
 export function takeOffice(self: ElectionState, candidacy: Candidacy): void {
   announce(self, candidacy, true);
   if (candidacy.election === DEFAULT_ELECTION) return;
-  adjustWindow(self, candidacy);
   self.named.candidates -= 1;
   self.named.isDirty = true;
   // A higher-ranked member may have missed its turn without ever being removed.
@@ -86,6 +86,7 @@ export function abandon(self: ElectionState, candidacy: Candidacy): void {
 
 /** Handles the end of a candidacy that this member did not ask for. */
 export function noteAbort(self: ElectionState, candidacy: Candidacy, cause: ResignReason | "outdated"): void {
+  if (cause === "lease-expired") shrinkWindows(self);
   if (cause === "outdated") backOff(self, candidacy);
   else finish(self, candidacy, {});
 }
@@ -100,7 +101,6 @@ function backOff(self: ElectionState, candidacy: Candidacy): void {
   const isAnswered = isQuorum(self, ({ address }) => participation.answered.has(address));
   finish(self, candidacy, { unanswered: !isAnswered });
   if (isAnswered) return void (participation.notBefore = now + RETRY * turnOf(self) * nextRandom(random));
-  if (isNamedParticipation(participation)) adjustWindow(self, candidacy);
   participation.notBefore = now + backoffAfter(self, participation.failures++) * (0.5 + nextRandom(random) / 2);
   self.steadySince = undefined;
 }

@@ -6,7 +6,7 @@
  * complete.
  *
  * All of it has to fit into the rest of the old promise. So the candidate does not wait for heartbeats: it asks as soon
- * as the new process votes, and sends each batch of claims when the one before is answered.
+ * as the new process votes.
  *
  * @module
  */
@@ -17,42 +17,36 @@ import { ping } from "../membership/sending.ts";
 import { isVoter } from "../membership/state.ts";
 import type { Answer, Boot } from "../message/message.ts";
 import { takeHeld } from "./answers.ts";
-import { claimFrom, owe } from "./claims.ts";
+import { claimAgain, oweAtOnce, settleClaim } from "./claims.ts";
 import { ask, requestTo } from "./requests.ts";
-import {
-  candidacyIn,
-  type Changeover,
-  type ElectionState,
-  hasNamedCandidacy,
-  namedCandidacies,
-  recordOf,
-} from "./state.ts";
+import { candidacyIn, type ElectionState, hasNamedCandidacy, namedCandidacies, recordOf } from "./state.ts";
 
 /** Handles the news that a process has begun to vote. If it replaces a voter of named leads, its answer begins the changeover. */
 export function noteVoting(self: ElectionState, peer: Peer): void {
+  claimAgain(self, peer, self.named.owed.get(peer.address) ?? []);
   if (hasNamedCandidacy(self) && hasOldPromise(self, peer, peer.boot)) askNow(self, peer);
 }
 
 function askNow(self: ElectionState, peer: Peer): void {
   if (!isVoter(self.membership, peer) || !ask(self, false)) return;
   ping(self.membership, peer).request = requestTo(self, peer);
-  claimFrom(self, peer, self.named.owed.get(peer.address) ?? []);
 }
 
 /** Takes an answer that belongs to a changeover, and returns whether it does. The last one has them all counted. */
 export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): boolean {
   const record = recordOf(self, peer);
   const mayWait = answer.epoch > 0 && record.voting && hasOldPromise(self, peer, from);
-  if (record.changeover?.held.epoch !== answer.epoch) {
+  const isFirst = record.changeover?.epoch !== answer.epoch;
+  if (isFirst) {
     if (mayWait || record.changeover !== undefined) oweAll(self, peer);
     record.changeover = undefined;
     if (!mayWait) return false;
   }
-  const held = holdAnswer(self.lease, record.changeover?.held);
-  const changeover = record.changeover = { held, awaited: record.changeover?.awaited };
-  noteVotes(self, peer, changeover, answer);
+  const held = record.changeover = holdAnswer(self.lease, record.changeover);
+  noteVotes(self, peer, answer);
   if (mayWait && !hasAllVotes(self, held)) {
-    if (changeover.awaited === undefined && (self.named.owed.get(peer.address)?.size ?? 0) > 0) askNow(self, peer);
+    // The ping claims the vote in the default election.
+    if (isFirst && hasNamedCandidacy(self)) askNow(self, peer);
     return true;
   }
   record.changeover = undefined;
@@ -71,15 +65,14 @@ function hasOldPromise(self: ElectionState, peer: Peer, from: Boot): boolean {
   return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);
 }
 
-function oweAll(self: ElectionState, { address }: Peer): void {
-  for (const candidacy of namedCandidacies(self)) owe(self, address, candidacy);
+function oweAll(self: ElectionState, peer: Peer): void {
+  oweAtOnce(self, peer, namedCandidacies(self));
 }
 
-function noteVotes(self: ElectionState, { address }: Peer, changeover: Changeover, answer: Answer): void {
+function noteVotes(self: ElectionState, peer: Peer, answer: Answer): void {
   for (const vote of answer.votes) {
-    if (vote.election === changeover.awaited) changeover.awaited = undefined;
     const candidacy = candidacyIn(self, vote.election);
-    if (candidacy?.term === vote.term) self.named.owed.get(address)?.delete(candidacy);
+    if (candidacy?.term === vote.term) settleClaim(self, peer, candidacy);
   }
 }
 

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { LIMITS } from "../../base/limits.ts";
 import type { ResignReason } from "../effect.ts";
 import type { Ranking, Resignation } from "../input.ts";
 import { isWithholding, noteTerm } from "../lease/mod.ts";
@@ -15,6 +14,7 @@ import { leaveOffice, overtake, stand, stepBack } from "./candidacy.ts";
 import { mayLead } from "./eligibility.ts";
 import { forgetFailures, noteFailure } from "./named/probation.ts";
 import { rankedRivals } from "./named/standing.ts";
+import { roomToStand } from "./pacing.ts";
 import { newParticipation } from "./participation.ts";
 import { RETIREMENT } from "./waits.ts";
 import { noteOffer } from "./preemption.ts";
@@ -95,7 +95,7 @@ export function pardon(self: ElectionState, election: ElectionName, failedAt: nu
 
 /** Handles an external token that has reached `term`. A leader at or below that term stands for a newer one at once. */
 export function advanceTerm(self: ElectionState, election: ElectionName, term: number): void {
-  const { lease, named, context: { config, voters } } = self;
+  const { lease, context: { config, voters } } = self;
   noteTerm(lease, election, term);
   const candidacy = candidacyIn(self, election);
   if (candidacy === undefined || candidacy.term > term) return;
@@ -106,7 +106,7 @@ export function advanceTerm(self: ElectionState, election: ElectionName, term: n
   const participation = participationIn(self, election)!;
   leaveOffice(self, candidacy, "outweighed", { successor: { boot: config.boot } });
   participation.successor &&= { ...participation.successor, chosen: participation.chosen };
-  const hasRoom = election === DEFAULT_ELECTION || named.candidates < LIMITS.candidacies;
+  const hasRoom = election === DEFAULT_ELECTION || roomToStand(self) > 0;
   if (hasRoom) stand(self, participation, participation.successor);
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { isQuarantined, isWithholding, quarantineLength } from "../lease/mod.ts";
+import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isTrusted } from "../membership/state.ts";
 import { isEligible } from "./eligibility.ts";
@@ -36,6 +37,8 @@ export interface VoterStatus {
 export interface QuorumStatus {
   /** Whether enough voters respond to elect a leader. */
   readonly isQuorum: boolean;
+  /** Whether nobody leads, and a quorum would need voters whose answers come late. */
+  readonly isLate: boolean;
   readonly hasLeader: boolean;
   /** Whether a leader is known and every voter votes. */
   readonly isSettled: boolean;
@@ -62,6 +65,7 @@ export function quorumStatusOf(self: ElectionState): QuorumStatus {
   const voters = role === "current" ? [ownStatus(self), ...others] : others;
   return {
     isQuorum: isQuorum(self, (peer) => ["votes", "quarantined"].includes(stateOf(self, peer))),
+    isLate: self.leader === undefined && isQuorumLate(self),
     hasLeader: self.leader !== undefined,
     isSettled: self.leader !== undefined && voters.every(({ state }) => state === "votes"),
     needed: set.current.needed,
@@ -69,6 +73,17 @@ export function quorumStatusOf(self: ElectionState): QuorumStatus {
     voters,
     candidates: rivals.length + (isEligible(self) ? 1 : 0),
   };
+}
+
+function isQuorumLate(self: ElectionState): boolean {
+  const isVoting = (peer: Peer): boolean => stateOf(self, peer) === "votes";
+  // A candidate that backs off gets no acks, so its last one counts for the whole vacancy.
+  const isLate = (peer: Peer): boolean =>
+    isSlow(self.membership, peer)
+      ? stateOf(self, peer) !== "quarantined"
+      : isVoting(peer) && peer.lateAckAt >= (self.default.vacantSince ?? Infinity);
+  return !isQuorum(self, (peer) => isVoting(peer) && !isLate(peer)) &&
+    isQuorum(self, (peer) => isVoting(peer) || isLate(peer));
 }
 
 /** A recorded voter that this member has not met, or whose address another process has taken. */

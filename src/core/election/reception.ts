@@ -22,6 +22,7 @@ import { takeAnswer } from "./answers.ts";
 import { overtake } from "./candidacy.ts";
 import { completeAnswer, noteVoting } from "./changeover.ts";
 import { settleConflict } from "./conflicts.ts";
+import { acknowledgeClaims } from "./pacing.ts";
 import { newSuccessor } from "./participation.ts";
 import { outranks } from "./rank.ts";
 import { type ElectionState, leadIn, recordOf } from "./state.ts";
@@ -60,6 +61,7 @@ export function respond(self: ElectionState, heard: Heard): Answer | undefined {
 }
 
 function hearAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): void {
+  acknowledgeClaims(self, peer, from, answer);
   if (!completeAnswer(self, peer, from, answer)) takeAnswer(self, peer, answer);
 }
 

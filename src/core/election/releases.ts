@@ -4,126 +4,109 @@
  * @module
  */
 
-import { LIMITS } from "../../base/limits.ts";
 import { hasEnded, releaseWith } from "../lease/mod.ts";
 import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { audience, isVoter, nextNonce } from "../membership/state.ts";
-import { type Boot, DEFAULT_ELECTION, type ElectionName, type ReleasedTerm } from "../message/message.ts";
-import { RELEASE_BYTES, textBytes } from "../message/size.ts";
-import type { ElectionState, PendingRelease } from "./state.ts";
+import { DEFAULT_ELECTION, type ElectionName, type ReleasedTerm } from "../message/message.ts";
+import { RELEASE_BYTES } from "../message/size.ts";
+import { type ElectionState, windowTo } from "./state.ts";
+import { type Flight, type SendWindow, takePage } from "./window.ts";
 
-/** The number of released terms to resend to a peer without evidence of loss. */
-const BLIND_REPEATS = 16;
-
-/** Releases a term to its successor and to the voters it was `claimed` from. Named ones wait for the end of the step. */
+/** Releases a term to its successor and to the voters it was `claimed` from. */
 export function releaseTerm(self: ElectionState, released: ReleasedTerm, claimed: readonly Peer[]): void {
-  const { membership, named, closing, context: { voters } } = self;
+  const { membership, lease, closing, context: { now, config, voters } } = self;
   const next = released.successor === undefined ? undefined : membership.byBoot.get(released.successor);
   const successor = next === undefined ? [] : [next];
   if (released.election !== DEFAULT_ELECTION) {
-    return void named.releases.push({ released, told: new Set([...claimed, ...successor]) });
+    // Votes end with their support. If a delayed request has kept one in force, its voter sends a reminder.
+    const isSupported = now < lease.proposer.lastAt + config.timeout;
+    for (const peer of [...successor, ...isSupported ? claimed : []]) queueRelease(self, peer, released);
+    return;
   }
   // The successor comes first, because it has the most to do. The release also tells followers of the vacancy.
   // A fleet that shrinks may close the successor and all voters at once, so the members that stay must hear it too.
   const mayShrink = closing && voters.kind.votesByProcess && next !== undefined;
   const followers = mayShrink ? membership.byBoot.values() : audience(membership);
-  for (const peer of new Set([...successor, ...followers, ...claimed])) sendReleases(self, peer, [released]);
+  for (const peer of new Set([...successor, ...followers, ...claimed])) queueRelease(self, peer, released);
 }
 
 /** Releases a vote for a term that this member has given up. There is none in an election that it never entered. */
 export function releaseGrant(self: ElectionState, peer: Peer, election: ElectionName, term: number): void {
-  const released = { election, term, successor: undefined, unanswered: false };
-  if (election === DEFAULT_ELECTION) sendReleases(self, peer, [released]);
-  else if (self.named.list.entries.has(election)) releaseTerm(self, released, [peer]);
+  if (election !== DEFAULT_ELECTION && !self.named.list.entries.has(election)) return;
+  queueRelease(self, peer, { election, term, successor: undefined, unanswered: false });
 }
 
-/** Sends the releases of this step's named terms. */
-export function sendQueuedReleases(self: ElectionState): void {
-  if (self.named.releases.length === 0) return;
-  const queued = self.named.releases.splice(0);
-  for (const peer of new Set(queued.flatMap(({ told }) => [...told]))) {
-    sendReleases(self, peer, queued.filter(({ told }) => told.has(peer)).map(({ released }) => released));
+/** Tells a peer that a term has ended: at once in the default election, and otherwise when its window has room. */
+export function queueRelease(self: ElectionState, peer: Peer, released: ReleasedTerm): void {
+  const { election, term } = released;
+  // A voter may name a term that this member has yet to use.
+  if (!hasEnded(self.lease, election, term) || !(peer.alive || isVoter(self.membership, peer))) return;
+  const window = windowTo(self, peer);
+  if (term <= pendingTerm(window, election)) return;
+  window.releases.set(election, released);
+  if (peer.alive) sendReleases(self, window, 0);
+}
+
+/** Returns the newest term of an election whose release the peer has yet to acknowledge, or -Infinity. */
+export function pendingTerm({ releases, flights }: SendWindow, election: ElectionName): number {
+  let newest = releases.get(election)?.term ?? -Infinity;
+  for (const flight of flights) {
+    if (flight.kind !== "release") continue;
+    for (const each of flight.message.terms) if (each.election === election) newest = Math.max(newest, each.term);
   }
+  return newest;
 }
 
-/** Tells a peer in as few messages as possible that these terms have ended: now, or when a voter returns. */
-export function sendReleases(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
-  let [page, room]: [ReleasedTerm[], number] = [[], self.context.config.rumorBytes];
-  const told = toldTerms(self, peer);
-  for (const released of terms) {
-    const { election, term } = released;
-    // A voter may name a term that this member has yet to use.
-    if (!hasEnded(self.lease, election, term) || term <= (told.get(election) ?? -Infinity)) continue;
-    const bytes = RELEASE_BYTES + textBytes(election);
-    if (page.length > 0 && (room < bytes || page.length >= LIMITS.electionsPerMessage)) {
-      tell(self, peer, page);
-      [page, room] = [[], self.context.config.rumorBytes];
-    }
-    page.push(released);
-    room -= bytes;
-  }
-  if (page.length > 0 && (peer.alive || isVoter(self.membership, peer))) tell(self, peer, page);
-}
-
-/** Returns the newest term of each election whose release the peer has yet to acknowledge. */
-function toldTerms({ releases }: ElectionState, { boot }: Peer): Map<ElectionName, number> {
-  const told = new Map<ElectionName, number>();
-  for (const { message } of releases.filter((pending) => pending.boot === boot)) {
-    for (const { election, term } of message.terms) told.set(election, Math.max(term, told.get(election) ?? term));
-  }
-  return told;
-}
-
-function tell(self: ElectionState, peer: Peer, terms: readonly ReleasedTerm[]): void {
-  const { membership, lease, context: { now, config } } = self;
-  const message = releaseWith(lease, nextNonce(membership, peer), terms);
-  const newest = new Map(terms.map(({ election, term }) => [election, term]));
-  // Drop the releases that this one supersedes, so they do not pile up for a voter that never acknowledges.
-  self.releases = self.releases.filter((pending) =>
-    pending.peer !== peer || pending.boot !== peer.boot ||
-    pending.message.terms.some(({ election, term }) => term > (newest.get(election) ?? -Infinity))
+/** Whether any peer has yet to acknowledge a release. */
+export function awaitsReleases({ windows }: ElectionState): boolean {
+  return [...windows.values()].some(({ releases, flights }) =>
+    releases.size > 0 || flights.some(({ kind }) => kind === "release")
   );
-  self.releases.push({ peer, boot: peer.boot, sentAt: now, until: now + config.timeout, message });
-  if (peer.alive) send(membership, peer, message);
+}
+
+/** Sends the queued release of the default election, and up to `room` others. Returns the room that is left. */
+export function sendReleases(self: ElectionState, window: SendWindow, room: number): number {
+  const { releases } = window;
+  const first = releases.get(DEFAULT_ELECTION);
+  if (first !== undefined) {
+    releases.delete(DEFAULT_ELECTION);
+    tell(self, window, [first]);
+  }
+  while (room > 0 && releases.size > 0 && !window.isFull) {
+    const page = takePage(releases, room, { room: self.context.config.rumorBytes, each: RELEASE_BYTES });
+    tell(self, window, page);
+    room -= page.length;
+  }
+  return room;
+}
+
+function tell({ membership, lease, context }: ElectionState, window: SendWindow, page: readonly ReleasedTerm[]): void {
+  // A term that was taken back while its release waited may be used again.
+  const terms = page.filter(({ election, term }) => hasEnded(lease, election, term));
+  if (terms.length === 0) return;
+  const message = releaseWith(lease, nextNonce(membership, window.peer), terms);
+  // A release replaces one of the same election alone. Those of the default election need no room, and would pile up.
+  const before = window.flights.findIndex((flight) => releasesOnly(flight, terms[0]!.election));
+  if (before >= 0) window.flights.splice(before, 1);
+  window.add({ kind: "release", sentAt: context.now, message });
+  send(membership, window.peer, message);
 }
 
 /**
- * Repeats unacknowledged releases: the newest few, and those that were overtaken. The others may still wait in the
- * queue of a busy peer, which would never catch up if all were resent.
+ * Repeats the default election's release and the last datagram's, because nothing may follow whose answer would show their
+ * loss. If the peer is slow, they more likely wait in its queue.
  */
-export function repeatReleases(self: ElectionState): void {
-  if (self.releases.length === 0) return;
-  self.releases = self.releases.filter((pending) => isOwed(self, pending));
-  const { now, config } = self.context;
-  const repeated = new Map<Peer, number>();
-  for (const pending of self.releases.toReversed()) {
-    const { peer, message, isOvertaken } = pending;
-    const count = repeated.get(peer) ?? 0;
-    const isDue = isOvertaken === true || count < BLIND_REPEATS || message.terms[0]?.election === DEFAULT_ELECTION;
-    if (!peer.alive || !isDue) continue;
-    // A whole timeout without an ack points to a long queue rather than to loss.
-    const isBusy = now > pending.until || isSlow(self.membership, peer);
-    if (isBusy && now - pending.sentAt < config.timeout) continue;
-    pending.sentAt = now;
-    pending.isOvertaken = false;
-    repeated.set(peer, count + message.terms.length);
-    send(self.membership, peer, message);
+export function repeatReleases({ membership, context }: ElectionState, window: SendWindow): void {
+  const { peer, flights, isSilent } = window;
+  if (!peer.alive || isSilent || isSlow(membership, peer)) return;
+  for (const flight of flights) {
+    if (flight.kind !== "release" || flight.sentAt === context.now) continue;
+    if (flight === flights.at(-1) || releasesOnly(flight, DEFAULT_ELECTION)) send(membership, peer, flight.message);
   }
 }
 
-/** Marks the release with this nonce, if any, as acknowledged. */
-export function acknowledgeRelease(self: ElectionState, from: Boot, nonce: number): void {
-  if (self.releases.length === 0) return;
-  const index = self.releases.findIndex(({ boot, message }) => boot === from && message.nonce === nonce);
-  if (index < 0) return;
-  self.releases.splice(index, 1);
-  for (const older of self.releases.slice(0, index)) if (older.boot === from) older.isOvertaken = true;
-}
-
-function isOwed({ membership, context: { now } }: ElectionState, { peer, boot, until }: PendingRelease): boolean {
-  // A new process at that address has promised nothing.
-  if (peer.boot !== boot || membership.peers.get(peer.address) !== peer) return false;
-  return isVoter(membership, peer) || now < until;
+function releasesOnly(flight: Flight, election: ElectionName): boolean {
+  return flight.kind === "release" && flight.message.terms.every((each) => each.election === election);
 }

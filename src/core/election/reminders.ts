@@ -7,11 +7,15 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { answerWith, isInForce, noteContested, stateIn } from "../lease/mod.ts";
+import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
 import { DEFAULT_ELECTION, type ElectionName, type Vote } from "../message/message.ts";
 import { CLAIM_BYTES, textBytes } from "../message/size.ts";
 import type { ElectionState } from "./state.ts";
+
+/** Timeouts for which the release of a slow holder may wait for room in its window. */
+const SLOW_RELEASE = 5;
 
 /** Checks the vacant elections. A member cannot stand in one while a peer holds its vote. */
 export function remindOfVacancies(self: ElectionState): void {
@@ -35,7 +39,8 @@ export function remindHolders(self: ElectionState, blocked: readonly ElectionNam
     const holder = membership.byBoot.get(boot);
     if (holder === undefined || epoch !== supports.get(boot)?.epoch) continue;
     if (state.contestedAt === undefined) noteContested(lease, election);
-    if (now - state.contestedAt! < config.timeout) continue;
+    const timeouts = election !== DEFAULT_ELECTION && isSlow(membership, holder) ? SLOW_RELEASE : 1;
+    if (now - state.contestedAt! < timeouts * config.timeout) continue;
     room -= CLAIM_BYTES + textBytes(election);
     if (room < 0 || ++count > LIMITS.electionsPerMessage) break;
     noteContested(lease, election);

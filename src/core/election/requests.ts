@@ -5,6 +5,7 @@
  */
 
 import { type Candidacy, leaseLength, openRequest, requestWith } from "../lease/mod.ts";
+import { isSlow } from "../membership/congestion.ts";
 import { nameOf, type Peer } from "../membership/peer.ts";
 import { isMeshed, isVoter } from "../membership/state.ts";
 import type { Answer, Request } from "../message/message.ts";
@@ -48,8 +49,8 @@ export function noteShorterLease(self: ElectionState, peer: Peer, timeout: numbe
  * may while every lease has half of its time left, and would keep that with answers that are an interval late.
  */
 function mayWait(self: ElectionState, length: number): boolean {
-  const { lease: { proposer }, named, membership, context: { now, config } } = self;
-  if (candidacyIn(self) !== undefined || named.candidates > 0 || !isMeshed(membership)) return false;
+  const { lease: { proposer }, membership, context: { now, config } } = self;
+  if (candidacyIn(self) !== undefined || !isMeshed(membership)) return false;
   const half = leaseLength(length, config.drift) / 2;
   if (2 * config.interval >= half) return false;
   return proposer.leases.every((lease) => lease === undefined || lease.deadline - now >= half);
@@ -73,13 +74,13 @@ export function awaitsAnswers(self: ElectionState): boolean {
   return false;
 }
 
-/** Whether a live voter owes a vote, or an answer to the last request to all voters. */
+/** Whether a live voter owes a vote, or an answer to the last request to all voters, and is not just slow. */
 export function owesAnswer(self: ElectionState, peer: Peer): boolean {
   const { lease: { proposer }, named, membership } = self;
   const { address, alive } = peer;
-  if (!alive || !isVoter(membership, peer)) return false;
+  if (!alive || !isVoter(membership, peer) || isSlow(membership, peer)) return false;
   if (candidacyIn(self)?.granted.has(address) === false) return true;
-  if (named.candidates > 0 && (named.owed.get(address)?.size ?? 0) > 0) return true;
+  if ((named.owed.get(address)?.size ?? 0) > 0) return true;
   return (proposer.acknowledgements.get(address)?.sentAt.now ?? -Infinity) < self.askedAt;
 }
 

@@ -10,10 +10,11 @@ import type { LeaderInfo } from "../effect.ts";
 import type { Candidacy, HeldAnswers, LeaseState, PeerClaim } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
-import { type Boot, DEFAULT_ELECTION, type ElectionName, type Release } from "../message/message.ts";
+import { type Boot, DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { FlapDamping } from "./flap_damping.ts";
 import { createNamed, type Named, type NamedParticipation } from "./named/state.ts";
 import { type Blocked, newParticipation, type Participation } from "./participation.ts";
+import { SendWindow } from "./window.ts";
 import type { WitnessNews } from "./witness_news.ts";
 
 /** The newest claim in the default election that was refused. It is answered if the vote is free while it is fresh. */
@@ -21,13 +22,6 @@ export interface DeferredClaim {
   readonly claim: PeerClaim;
   readonly nonce: number;
   readonly receivedAt: number;
-}
-
-/** The answers of a restarted voter that are held back until it has voted again in all elections. */
-export interface Changeover {
-  readonly held: HeldAnswers;
-  /** The last election of the newest batch of claims, until it is answered. */
-  awaited: ElectionName | undefined;
 }
 
 /** The default election's leader as this member knows it. */
@@ -44,28 +38,13 @@ export interface KnownLeader {
   until: number;
 }
 
-/** A release that was not acknowledged yet. */
-export interface PendingRelease {
-  readonly peer: Peer;
-  readonly boot: Boot;
-  /**
-   * When to stop resending to a non-voter. A voter is retried until it acknowledges, because its vote would otherwise
-   * last as long as its support.
-   */
-  readonly until: number;
-  readonly message: Release;
-  /** When it was last sent. */
-  sentAt: number;
-  /** Whether a later release was acknowledged since this one was last sent. */
-  isOvertaken?: boolean;
-}
-
 /** The known state of one process as a voter, candidate and leader. */
 export interface PeerRecord {
   boot: Boot;
   /** Whether it can vote, according to its latest status. */
   voting: boolean;
-  changeover: Changeover | undefined;
+  /** Its answers since a restart, which are held back until it has voted again in all elections. */
+  changeover: HeldAnswers | undefined;
   /** The longest lease in ms that it grants; Infinity until it has refused one. */
   longestLease: number;
   /** Whether the answer to its last request waits for this member's next heartbeat. */
@@ -94,7 +73,8 @@ export interface ElectionState {
   /** When this member last asked all voters to answer at once, and whether its newest request does. */
   askedAt: number;
   isUrgent: boolean;
-  releases: PendingRelease[];
+  /** The peers that were recently sent claims or releases, or are owed some. */
+  readonly windows: Map<Peer, SendWindow>;
   deferred: DeferredClaim | undefined;
   /** Whether the vote in the default election has neither elected its holder nor been recorded as wasted. */
   isUndecided: boolean;
@@ -139,7 +119,7 @@ export function createElection(membership: Membership, lease: LeaseState): Elect
     named: createNamed(),
     askedAt: -Infinity,
     isUrgent: true,
-    releases: [],
+    windows: new Map(),
     deferred: undefined,
     isUndecided: false,
     leader: undefined,
@@ -216,6 +196,12 @@ export function isQuorum(
     const peer = membership.peers.get(address)!;
     return (boot ?? peer.boot) === peer.boot && counts(peer);
   });
+}
+
+/** Returns the window to the current or most recent process at a peer's address. */
+export function windowTo({ windows, membership }: ElectionState, peer: Peer): SendWindow {
+  if (windows.get(peer)?.boot !== peer.boot) windows.set(peer, new SendWindow(membership, peer));
+  return windows.get(peer)!;
 }
 
 /** Returns the record of the current or most recent process at a peer's address. A new process gets a new record. */

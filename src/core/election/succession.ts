@@ -17,7 +17,7 @@ import { noteSuccessor, placeShards, successorFor } from "./named/placement.ts";
 import { precedes, type Rival } from "./named/rank.ts";
 import { candidatesOf, rankedRivals } from "./named/standing.ts";
 import { heaviest } from "./rank.ts";
-import { sendReleases } from "./releases.ts";
+import { pendingTerm, queueRelease } from "./releases.ts";
 import { isReady, rivals } from "./standing.ts";
 import { type ElectionState, isNamedParticipation, participationIn } from "./state.ts";
 
@@ -89,10 +89,10 @@ export function reviewSuccession(self: ElectionState): void {
   if (self.lease.terms.seen > term || !owesAck(self, successor.boot)) return;
   const second = heaviest(rivals(self).filter((peer) => isReady(self, peer) && !owesAck(self, peer.boot)));
   if (second === undefined) return;
-  sendReleases(self, second, [{ election: DEFAULT_ELECTION, term, successor: second.boot, unanswered: false }]);
+  queueRelease(self, second, { election: DEFAULT_ELECTION, term, successor: second.boot, unanswered: false });
 }
 
 /** Whether the process has yet to acknowledge the release of the default election. */
-function owesAck({ releases }: ElectionState, by: Boot): boolean {
-  return releases.some(({ boot, message }) => boot === by && message.terms[0]?.election === DEFAULT_ELECTION);
+function owesAck({ windows }: ElectionState, by: Boot): boolean {
+  return [...windows.values()].some((window) => window.boot === by && pendingTerm(window, DEFAULT_ELECTION) > 0);
 }

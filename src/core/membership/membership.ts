@@ -139,6 +139,7 @@ export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
 /** Adds a round-trip time, in ms, to the estimate and to the statistics. */
 export function recordRoundTrip(self: Membership, peer: Peer, ms: number): void {
   const { now, config } = self.context;
+  peer.fastestTrip = Math.min(peer.fastestTrip, ms);
   // A stranger could slow this member down by delaying its acks.
   if (isCredible(self, peer)) noteRoundTrip(self.roundTrips, Math.min(ms, config.timeout), now);
   self.context.effects.push(self.context.pool.roundTrip(ms));

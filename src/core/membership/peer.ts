@@ -97,6 +97,8 @@ export interface Peer {
   lastPinged: number;
   /** When its latest ack arrived, if that was late. Otherwise -Infinity. */
   lateAckAt: number;
+  /** The shortest round trip to this process so far, in ms. The rest of a longer one is spent in queues. */
+  fastestTrip: number;
   readonly pings: PendingPings;
   probe: PendingProbe | undefined;
   suspicion: Suspicion | undefined;
@@ -138,6 +140,7 @@ export function unknownPeer(address: string): Peer {
     lastPing: -Infinity,
     lastPinged: -Infinity,
     lateAckAt: -Infinity,
+    fastestTrip: Infinity,
     pings: new PendingPings(),
     probe: undefined,
     suspicion: undefined,

@@ -47,7 +47,7 @@ export class QuorumReporter {
   }
 
   #reportOf(
-    { isQuorum, needed, size, voters, candidates }: QuorumStatus,
+    { isQuorum, isLate, needed, size, voters, candidates, witness }: QuorumStatus,
     now: number,
     timeOf: (at: number) => number,
   ): QuorumReport {
@@ -61,8 +61,11 @@ export class QuorumReporter {
       until: null,
       reason: null,
     }));
+    // Voters that answer very late look silent, which causes these two waits.
+    const hasOtherCause = candidates === 0 || ![undefined, "notice", "unreachable"].includes(witness?.wait?.reason);
     return {
       isQuorum,
+      isLate: isLate && !hasOtherCause,
       needed: Number.isFinite(needed) ? needed : null,
       size: Number.isFinite(size) ? size : null,
       reachable: infos.filter(({ state }) => state === "votes" || state === "quarantined").length,
@@ -94,7 +97,7 @@ export class QuorumReporter {
     const contact = witness &&
       [witness.lastContact, witness.lastsUntil, witness.waitsUntil].map((at) => Math.round(at / GRAIN));
     const record = witness && [witness.isAway, witness.version, witness.wait, report.witness?.error, contact];
-    return JSON.stringify([isQuorum, needed, size, candidates, times, states, record]);
+    return JSON.stringify([isQuorum, report.isLate, needed, size, candidates, times, states, record]);
   }
 }
 

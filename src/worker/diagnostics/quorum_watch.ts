@@ -15,7 +15,7 @@ const QUIET_TIMEOUTS = 2;
 export class QuorumWatch {
   readonly #quietTime: number;
   readonly #trouble: TroubleLog;
-  /** Since when there is no quorum, or the record keeps the members waiting. */
+  /** Since when there is no timely quorum, or the record keeps the members waiting. */
   #blockedSince: number | undefined;
   #vacantSince: number | undefined;
   #topic = "";
@@ -28,11 +28,11 @@ export class QuorumWatch {
 
   /** Logs what is due. `wall` is in ms since 1970. Call it on every tick. */
   look(report: QuorumReport, hasLeader: boolean, now: number, wall: number): void {
-    const { isQuorum, wait, reachable, needed } = report;
-    const isBlocked = !isQuorum || wait !== undefined;
+    const { isQuorum, isLate, wait, reachable, needed } = report;
+    const isBlocked = !isQuorum || isLate || wait !== undefined;
     this.#blockedSince = isBlocked ? this.#blockedSince ?? now : undefined;
     // Voters that are out of reach have a leader among them.
-    this.#vacantSince = hasLeader || wait?.reason === "unreachable" ? undefined : this.#vacantSince ?? now;
+    this.#vacantSince = hasLeader || (wait?.reason === "unreachable" && !isLate) ? undefined : this.#vacantSince ?? now;
     if (hasLeader && !isBlocked) return this.#trouble.recover(now, "This member has a quorum and knows the leader");
     const [blockedSince, vacantSince] = [this.#blockedSince ?? now, this.#vacantSince ?? now];
     const isError = now - vacantSince >= Math.max(LASTING, 2 * this.#quietTime);
@@ -50,6 +50,7 @@ export class QuorumWatch {
 /** Discovery may drop voters long after they fell silent. A refusal may come as late, and explains their silence. */
 function topicOf(report: QuorumReport): string {
   const { wait } = report;
+  if (report.isLate) return "late";
   if (wait === undefined) return listsTooFew(report) ? "too few" : "";
   return wait.reason === "notice" && wait.cause === "copy" ? wait.cause : wait.reason;
 }

@@ -87,12 +87,13 @@ export class Warnings {
     const quorum = this.#reporter.look(quorumStatus, now, wall, error);
     this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
-    if (isAway) {
+    // A member that is short of CPU hears the store late too.
+    if (isAway && (error !== undefined || !quorum.isLate)) {
       const text = isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!);
       // A block must not hide a store that fails at the same time.
       const topic = `${isSilent} ${error === BLOCKED_REASON}`;
       this.#witness.fail(now, { text, topic, fields: { reason: error ?? "it does not answer" } });
-    } else if (error === undefined) this.#witness.recover(now, "This member can use the witness again");
+    } else if (!isAway && error === undefined) this.#witness.recover(now, "This member can use the witness again");
     this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall);
   }
 

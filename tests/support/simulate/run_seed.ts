@@ -7,6 +7,7 @@
 import { DEFAULT_ELECTION } from "../../../src/core/message/message.ts";
 import { adversaryOf } from "./faults/adversary.ts";
 import { AnyPolicy } from "./faults/any_policy.ts";
+import { calmsDown } from "./checkers/congestion.ts";
 import { recovers } from "./checkers/recovery.ts";
 import { imbalanceOf, ranksAbove } from "./checkers/balance.ts";
 import { hasQuorum, makePeace, unleash } from "./faults/chaos.ts";
@@ -59,6 +60,7 @@ export function runSeed<MemberState>(
     if (plan.witness !== undefined) world.timeline.at(plan.faultsEnd, () => policy.mood = undefined);
     if (plan.treatment === "chaos") runChaos(world, plan, liveness);
     else runCalm(world, plan);
+    if (plan.headroom !== undefined && hasQuorum(world)) runOverload(world, plan, plan.headroom);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     failure = { check: error.check, text: error.message };
@@ -100,6 +102,13 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
   agreesOnAll(world);
   balances(world, peace + BALANCE * plan.timeout);
   staysAtRest?.();
+}
+
+/** Pauses all members under a limited processor. The traffic must calm down, and all elections get leaders again. */
+function runOverload<MemberState>(world: World<MemberState>, plan: SeedPlan, headroom: number): void {
+  calmsDown(world, plan.fair, headroom);
+  if (world.candidatesIn(DEFAULT_ELECTION).length > 0) lookForLeader(world);
+  agreesOnAll(world);
 }
 
 /** Checks that every named election has an agreed leader. Retries because a rebalance may be in progress. */

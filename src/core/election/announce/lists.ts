@@ -9,6 +9,7 @@ import { LIMITS } from "../../../base/limits.ts";
 import { drop } from "../../drop.ts";
 import type { LeaderInfo } from "../../effect.ts";
 import { isAbsurd, noteTerm } from "../../lease/mod.ts";
+import { isSlow } from "../../membership/congestion.ts";
 import type { Peer } from "../../membership/peer.ts";
 import { send } from "../../membership/sending.ts";
 import { audience, isTrusted } from "../../membership/state.ts";
@@ -26,7 +27,8 @@ import { evictOldest } from "../../util/small_set.ts";
 import { isWilling, mayLead } from "../eligibility.ts";
 import { ownRank } from "../named/rank.ts";
 import { isUnfitFor, type KnownLead, type NamedParticipation, type OwnList, type PeerList } from "../named/state.ts";
-import { candidacyIn, type ElectionState, leadIn } from "../state.ts";
+import { candidacyIn, type ElectionState, leadIn, windowTo } from "../state.ts";
+import { WINDOW } from "../window.ts";
 
 /** Minimum time between two announcements of changes, as a fraction of the interval. */
 const TOGETHER = 1 / 40;
@@ -97,9 +99,15 @@ export function tellChanges(self: ElectionState): void {
   if (now < nextTelling(self)) return;
   list.toldAt = now;
   const since = list.told < list.floor ? 0 : list.told;
+  list.toldBefore = list.told;
   list.told = list.version;
   const lists = changesSince(self, since, Infinity);
   for (const peer of audience(self.membership)) for (const message of lists) send(self.membership, peer, message);
+}
+
+/** Returns the version for this step's heartbeats. They go out ahead of its changes, which peers would then request too. */
+export function advertisedVersion({ named: { list }, context: { now } }: ElectionState): number {
+  return list.toldAt === now ? list.toldBefore : list.told;
 }
 
 /** Returns when the next changes should be sent, or Infinity if there are none. */
@@ -111,7 +119,8 @@ export function nextTelling({ named: { list }, context: { config } }: ElectionSt
 export function answerListRequest(self: ElectionState, peer: Peer, known: number): void {
   const { list } = self.named;
   const since = known < list.floor || known > list.version ? 0 : known;
-  for (const message of changesSince(self, since, LIMITS.listPages)) send(self.membership, peer, message);
+  const pages = LIMITS.listPages * Math.min(1, windowTo(self, peer).size / WINDOW.initial);
+  for (const message of changesSince(self, since, pages)) send(self.membership, peer, message);
 }
 
 /** Returns the changes after version `since`, in at most `most` messages. */
@@ -208,7 +217,8 @@ function clear(self: ElectionState, list: PeerList, election: ElectionName): voi
 function askForMore(self: ElectionState, peer: Peer, list: PeerList): void {
   const { now, config } = self.context;
   if (list.known >= list.newest || now < list.asksAt) return;
-  list.asksAt = now + (isFarBehind(list) ? config.timeout / 2 : ASK_AGAIN * config.interval);
+  list.asksAt = now +
+    (isFarBehind(list) || isSlow(self.membership, peer) ? config.timeout / 2 : ASK_AGAIN * config.interval);
   send(self.membership, peer, { kind: "list-request", known: list.known });
 }
 
@@ -300,6 +310,8 @@ export function reviewLead(self: ElectionState, election: ElectionName): void {
   const participation = participations.get(election);
   if (participation !== undefined) {
     if (lead !== undefined) {
+      const { vacantSince } = participation;
+      if (own === undefined && vacantSince !== undefined) self.named.filled = { at: now, vacantSince };
       participation.vacantSince = undefined;
       participation.successor = undefined;
       participation.failures = 0;

@@ -10,6 +10,7 @@ import type { Lead, Mutable } from "../../message/blank.ts";
 import type { LeaderHint, Status } from "../../message/message.ts";
 import { isWilling } from "../eligibility.ts";
 import { type ElectionState, leadIn } from "../state.ts";
+import { advertisedVersion } from "./lists.ts";
 
 /** The status fields that the election provides. */
 export type SaidByElection = "eligible" | "idle" | "voting" | "highestTerm" | "leading" | "list";
@@ -23,7 +24,7 @@ export function sayStatus(self: ElectionState, status: Mutable<Status>): void {
       !isWithholding(self.lease),
     highestTerm: status.highestTerm = self.lease.terms.seen,
     leading: status.leading = ownLead(self),
-    list: status.list = self.named.list.version,
+    list: status.list = advertisedVersion(self),
   } satisfies Pick<Status, SaidByElection>);
 }
 

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { LIMITS } from "../../../base/limits.ts";
 import { scheduleRebalance } from "../announce/lists.ts";
 import { healthyPeers, isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
@@ -24,7 +23,7 @@ const STEADY = 10;
  * Leaderships moved per heartbeat: a fraction of those due, with a minimum and a maximum. The maximum leaves the
  * successor room for the leaderships that other members move to it at the same time.
  */
-const PACE = { least: 8, part: 1 / 8, most: LIMITS.candidacies / 2 };
+const PACE = { least: 8, part: 1 / 8, most: 100 };
 
 /** Asks for the leaderships that are due to move. Call it on every heartbeat. */
 export function considerRebalance(self: ElectionState): void {

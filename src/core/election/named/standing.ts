@@ -10,8 +10,8 @@ import { forceEnds, isWithholding, stateIn } from "../../lease/mod.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
 import { forgetGone, isFarBehind, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
-import { isVoterBehind } from "../claims.ts";
 import { mayLead } from "../eligibility.ts";
+import { roomToStand, turnsToFill } from "../pacing.ts";
 import type { Successor } from "../participation.ts";
 import { isExhausted, turnOf } from "../waits.ts";
 import { noteBlocked } from "../recovery.ts";
@@ -54,10 +54,8 @@ export function considerNamed(self: ElectionState): void {
     noteRankChange(self);
   }
   if (!named.isDirty && now < named.dueAt) return;
-  if (named.open.size > LIMITS.unpacedElections && isVoterBehind(self)) return;
   named.isDirty = false;
   if (now < named.restsUntil) return void (named.dueAt = named.restsUntil);
-  named.restsUntil = now + (named.open.size - LIMITS.unpacedElections) * REST_PER_VACANCY * config.interval;
   named.dueAt = Infinity;
   endExhausted(self);
   returnFromRetirement(self);
@@ -87,27 +85,30 @@ export function seeksQuorum(self: ElectionState): boolean {
 }
 
 /**
- * Stands in the elections that are due, starting with those in which this member ranks first. When many are vacant at
- * once, these use up each member's candidacy limit. Competing for the same elections would only split the votes.
+ * Stands in the elections that are due, as far as the windows have room: first where this member is the successor or
+ * ranks first. Competing for the same elections would only split the votes.
  */
 function standWhereDue(self: ElectionState, readySince: number): void {
-  const { named, context: { now } } = self;
+  const { named, context: { now, config } } = self;
+  let room = roomToStand(self);
+  // An answer that makes room brings the next pass forward.
+  if (room === 0) return void (named.dueAt = Math.min(named.dueAt, now + config.interval));
+  named.restsUntil = now + (named.open.size - LIMITS.unpacedElections) * REST_PER_VACANCY * config.interval;
   const others = rankedRivals(self);
   placeShards(self, others);
   const heardFrom = introducedBy(self);
   if (now < heardFrom) return void (named.dueAt = Math.min(named.dueAt, heardFrom));
+  const turns = turnsToFill(self);
   const later: NamedParticipation[] = [];
-  for (const participation of [...named.open]) {
-    const at = standingAt(self, participation, others, readySince);
+  const handed = [...named.open].filter((each) => isSuccessor(self, each));
+  for (const participation of new Set([...handed, ...named.open])) {
+    const at = standingAt(self, participation, others, readySince, turns);
     if (now < at) named.dueAt = Math.min(named.dueAt, at);
-    else if (participation.rank.before > 0) later.push(participation);
-    // Each win frees a slot and triggers another pass.
-    else if (named.candidates < named.window) standIn(self, participation);
+    else if (participation.rank.before > 0 && !isSuccessor(self, participation)) later.push(participation);
+    else if (room-- > 0) standIn(self, participation);
     else return;
   }
-  for (const participation of later.slice(0, Math.max(0, named.window - named.candidates))) {
-    standIn(self, participation);
-  }
+  for (const participation of later.slice(0, room)) standIn(self, participation);
 }
 
 /** Stands in those of the elections in which at most `rank` members outrank this one, although they have a leader. */
@@ -117,14 +118,16 @@ export function standDespiteLeader(self: ElectionState, led: readonly NamedParti
   if (!mayLead(self) || isWithholding(lease) || (isMeshed(membership) && !reachesQuorum(self))) return;
   const others = rankedRivals(self);
   placeShards(self, others);
+  let room = roomToStand(self);
   for (const participation of led) {
     const { election, retiredUntil, notBefore } = participation;
-    if (named.candidates >= named.window) break;
+    if (room === 0) break;
     if (candidacyIn(self, election) !== undefined || now < Math.max(retiredUntil, notBefore)) continue;
     const { holder } = stateIn(lease, election);
     if (holder?.boot !== config.boot && now < forceEnds(lease, holder)) continue;
     if (participation.isLastResort ? rank < Infinity : rankIn(self, participation, others) > rank) continue;
     standIn(self, participation);
+    room -= 1;
     // That pass also ends the candidacies that have timed out.
     named.isDirty = true;
   }
@@ -147,6 +150,7 @@ function standingAt(
   participation: NamedParticipation,
   others: readonly Rival[],
   readySince: number,
+  turns: number,
 ): number {
   const { context: { now, config }, lease } = self;
   const { successor, vacantSince = now, election } = participation;
@@ -161,10 +165,16 @@ function standingAt(
   const before = rankIn(self, participation, others);
   const rank = awaitsSuccessor(self, participation) ? Math.max(before, 1) : before;
   // The top-ranked member may have many elections to stand in, and it handles them in batches.
-  const crowd = rank > 0 ? self.named.open.size / self.named.window : 0;
-  const inTurn = Math.max(vacantSince, readySince) + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
+  const crowd = rank > 0 ? turns : 0;
+  const from = Math.max(vacantSince, readySince, rank > 0 ? lastProgress(self, vacantSince) : -Infinity);
+  const inTurn = from + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
   const again = retryAt(self, participation);
   return Math.max(inTurn, again, lastResortAt(self, participation, inTurn), participation.retiredUntil, freeAt);
+}
+
+/** Returns when a peer last won an election that fell vacant with this one. Later ones could keep it waiting for ever. */
+function lastProgress({ named: { filled }, context: { config } }: ElectionState, vacantSince: number): number {
+  return filled !== undefined && filled.vacantSince <= vacantSince + config.timeout ? filled.at : -Infinity;
 }
 
 /**

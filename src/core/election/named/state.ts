@@ -4,11 +4,9 @@
  * @module
  */
 
-import { LIMITS } from "../../../base/limits.ts";
 import type { Ranking } from "../../input.ts";
 import type { Candidacy } from "../../lease/mod.ts";
-import type { Peer } from "../../membership/peer.ts";
-import type { Boot, ElectionList, ElectionName, ListEntry, ReleasedTerm } from "../../message/message.ts";
+import type { Boot, ElectionList, ElectionName, ListEntry } from "../../message/message.ts";
 import type { Blocked, Participation } from "../participation.ts";
 
 /** This member's part in a named election. */
@@ -79,6 +77,8 @@ export interface OwnList {
   /** The last version announced, and when. */
   told: number;
   toldAt: number;
+  /** The version announced before that. */
+  toldBefore: number;
   /** Ordered by the version of each entry's last change. */
   readonly entries: Map<ElectionName, ListEntry & { readonly version: number }>;
 }
@@ -109,12 +109,6 @@ export interface KnownLead {
   readonly term: number;
 }
 
-/** A term given up in this step, and the peers to notify. */
-export interface QueuedRelease {
-  readonly released: ReleasedTerm;
-  readonly told: ReadonlySet<Peer>;
-}
-
 /** The named elections. Times are monotonic ms. */
 export interface Named {
   /** The elections that this member stands in. */
@@ -125,13 +119,10 @@ export interface Named {
   readonly retired: Set<NamedParticipation>;
   /** How many of its candidacies have not won yet. */
   candidates: number;
-  /** How many candidacies may wait at once. */
-  window: number;
-  /** Candidacies whose claims have not been sent yet, and when fresh claims were last sent. */
-  readonly fresh: Set<Candidacy>;
+  /** Whether a candidacy has begun since the last request. */
+  hasStood: boolean;
+  /** When claims were last sent between two rounds of pings. */
   claimedAt: number;
-  /** The sequence of the request that carried them. */
-  claimedIn: number;
   /** The candidacies that each voter has not granted in its current epoch, by voter address. */
   readonly owed: Map<string, Set<Candidacy>>;
   readonly list: OwnList;
@@ -141,7 +132,8 @@ export interface Named {
   readonly reach: Reach;
   readonly challenge: Challenge;
   readonly probation: Probation;
-  releases: QueuedRelease[];
+  /** When a peer last won a vacant election, and since when that had been vacant. */
+  filled: { readonly at: number; readonly vacantSince: number } | undefined;
   /** Whether something has happened that may let this member stand. */
   isDirty: boolean;
   /** When to next check whether this member should stand. */
@@ -180,12 +172,10 @@ export function createNamed(): Named {
     open,
     retired: new Set(),
     candidates: 0,
-    window: LIMITS.candidacies,
-    fresh: new Set(),
+    hasStood: false,
     claimedAt: -Infinity,
-    claimedIn: 0,
     owed: new Map(),
-    list: { version: 0, floor: 0, told: 0, toldAt: -Infinity, entries: new Map() },
+    list: { version: 0, floor: 0, told: 0, toldAt: -Infinity, toldBefore: 0, entries: new Map() },
     lists: new Map(),
     leads: new Map(),
     placement: { shards: new Set(), at: -Infinity, boots: "", isStale: false, counts: new Map(), countedAt: -Infinity },
@@ -200,7 +190,7 @@ export function createNamed(): Named {
       reviewAt: -Infinity,
       endedAt: -Infinity,
     },
-    releases: [],
+    filled: undefined,
     isDirty: false,
     dueAt: Infinity,
     restsUntil: -Infinity,

@@ -54,10 +54,11 @@ function checkNamed(self: ElectionState): void {
   const { named } = self;
   if (named.participations.size === 0) return;
   const candidates = namedCandidacies(self).filter(({ elected }) => !elected).length;
-  expect(
-    candidates === named.candidates && candidates <= LIMITS.candidacies,
-    "the count of candidacies is correct and within its limit",
-  );
+  expect(candidates === named.candidates, "the count of candidacies is correct");
+  for (const { peer, flights, claims } of self.windows.values()) {
+    expect(flights.length <= LIMITS.requestParts, "the datagrams in flight are within their limit");
+    expect([...claims.values()].every((each) => named.owed.get(peer.address)?.has(each)), "a queued claim is owed");
+  }
   for (const [election, participation] of named.participations) {
     const isVacant = participation.vacantSince !== undefined;
     expect(named.leads.has(election) !== isVacant, "an election that nobody leads is vacant");
@@ -95,14 +96,15 @@ function checkLeader(self: ElectionState): void {
 }
 
 function checkRest(self: ElectionState): void {
-  const { releases, membership: { peers }, context: { now } } = self;
+  const { windows, membership: { peers }, context: { now } } = self;
   if (self.deferred !== undefined) {
     const { claim: { term }, receivedAt } = self.deferred;
     expect(Number.isSafeInteger(term) && receivedAt <= now, "a deferred claim is intact");
   }
-  const ofDefault = releases.filter(({ message }) => message.terms.some(({ election }) => election === ""));
-  const told = new Set(ofDefault.map(({ peer, boot }) => [peer.address, boot].join()));
-  expect(told.size === ofDefault.length, "a peer has at most one pending release in the default election");
+  for (const { flights } of windows.values()) {
+    const ofDefault = flights.filter((each) => each.kind === "release" && each.message.terms[0]!.election === "");
+    expect(ofDefault.length <= 1, "a peer has at most one pending release in the default election");
+  }
   for (const peer of peers.values()) {
     const record = self.records.get(peer);
     if (record === undefined) continue;

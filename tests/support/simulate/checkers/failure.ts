@@ -32,6 +32,8 @@ export type Check =
   | "dropped-set"
   /** The witness's record does not come to rest after the faults have ended. */
   | "recovery"
+  /** Under a limited processor, the traffic stays high after a pause. */
+  | "congestion"
   /** A member's state or message is invalid. See `invariants.ts`. */
   | "invariant"
   /** A job's run begins within the lease of another. */

@@ -34,6 +34,8 @@ export interface SeedPlan extends WorldPlan {
   readonly rollouts: boolean;
   /** How often the adversary strikes when it could: 0 to 1. */
   readonly spite: number;
+  /** If the seed ends with a limited processor: how many times its calm traffic a member can then handle. */
+  readonly headroom?: number;
 }
 
 /** The default allowance with the rates at which chrony slews, and a narrowed one with those of oscillators. */
@@ -49,7 +51,14 @@ const CALM = 62_000;
 /** Makes the plan of a seed. */
 export function planOf(seed: number): SeedPlan {
   const plan = fixedPlanOf(seed);
-  return seed < FIRST_SEED_WITH_WITNESS ? plan : withWitness(plan);
+  return withHeadroom(seed < FIRST_SEED_WITH_WITNESS ? plan : withWitness(plan));
+}
+
+/** Limits the processor where there are many elections. A timeout of under five intervals leaves no time for a queue. */
+function withHeadroom(plan: SeedPlan): SeedPlan {
+  const { seed, elections = [], interval, timeout } = plan;
+  if (elections.length < 8 || timeout < 5 * interval) return plan;
+  return { ...plan, headroom: new Random(seed ^ 0xc9f).pick([4, 5, 8]) };
 }
 
 /** Turns the machines into a pool with a few to spare, and leaves the choice of voters to the members. */

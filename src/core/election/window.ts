@@ -1,0 +1,152 @@
+/**
+ * The congestion window: how many claims and releases may be on their way to one peer. Heartbeats wait in the same queues,
+ * so without a bound, elections that fail for late answers would keep the answers late. Prompt answers double the window,
+ * and a late one halves it. A loss leaves it alone, because queues grow long before they overflow.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import type { Candidacy } from "../lease/mod.ts";
+import { isSlow, lateAfter } from "../membership/congestion.ts";
+import type { Peer } from "../membership/peer.ts";
+import type { Membership } from "../membership/state.ts";
+import type { Boot, ElectionName, Release, ReleasedTerm } from "../message/message.ts";
+import { textBytes } from "../message/size.ts";
+
+/** The sizes of a window, in elections. A datagram counts as `least` or more, so the smallest window holds one. */
+export const WINDOW = { least: 8, initial: 128, most: 512 } as const;
+/** The wait in queues that makes an answer late, as a fraction of the time for a late ack. It backs off before those do. */
+const QUEUEING = 1 / 4;
+/** How many times that wait the smallest window stays closed after a late answer, so that the queues drain. */
+const DRAINING = 2;
+/** The longest round trip that may be due to distance alone, in timeouts. */
+const FARTHEST = 1 / 3;
+/** Intervals by which a datagram may overtake another that is not lost. */
+const REORDERING = 1 / 40;
+
+/** A datagram that has not been answered. */
+export type Flight =
+  & { readonly sentAt: number }
+  & (
+    | { readonly kind: "claims"; readonly sequence: number; readonly candidacies: readonly Candidacy[] }
+    | { readonly kind: "release"; readonly message: Release }
+  );
+
+/** The traffic to one process. Times are monotonic ms. */
+export class SendWindow {
+  readonly peer: Peer;
+  readonly boot: Boot;
+  /** The claims and releases that wait for room. */
+  readonly claims: Map<ElectionName, Candidacy> = new Map();
+  readonly releases: Map<ElectionName, ReleasedTerm> = new Map();
+  /** Oldest first. */
+  readonly flights: Flight[] = [];
+  size: number;
+  /** Whether a datagram has timed out since the last answer. */
+  isSilent = false;
+  usedAt: number;
+  readonly #membership: Membership;
+  #opensAt = -Infinity;
+  #shrunkAt = -Infinity;
+
+  constructor(membership: Membership, peer: Peer) {
+    const { now } = membership.context;
+    this.peer = peer;
+    this.boot = peer.boot;
+    this.size = isSlow(membership, peer) ? WINDOW.least : WINDOW.initial;
+    this.usedAt = now;
+    this.#membership = membership;
+  }
+
+  /** How many elections may be sent now. None until half of the window is free, which keeps the datagrams full. */
+  get room(): number {
+    if (this.#membership.context.now < this.#opensAt) return 0;
+    const used = this.flights.reduce((sum, flight) => sum + Math.max(WINDOW.least, countOf(flight)), 0);
+    return used > this.size / 2 || this.flights.length > LIMITS.requestParts / 2 ? 0 : this.size - used;
+  }
+
+  /** Whether no further datagram may be sent. Long names would otherwise fill the peer's socket buffer. */
+  get isFull(): boolean {
+    return this.flights.length >= LIMITS.requestParts - 1;
+  }
+
+  /** The number of elections that wait for room. */
+  get queued(): number {
+    return this.claims.size + this.releases.size;
+  }
+
+  /** Records a datagram that is sent now. */
+  add(flight: Flight): void {
+    this.flights.push(flight);
+    this.usedAt = flight.sentAt;
+  }
+
+  /** Takes the answer to a datagram. */
+  acknowledge(flight: Flight): void {
+    const { now, config } = this.#membership.context;
+    const queueing = now - flight.sentAt - Math.min(this.peer.fastestTrip, FARTHEST * config.timeout);
+    this.flights.splice(this.flights.indexOf(flight), 1);
+    this.isSilent = false;
+    if (queueing <= QUEUEING * lateAfter(this.#membership)) {
+      this.size = Math.min(this.size + countOf(flight), WINDOW.most);
+    } else if (flight.sentAt >= this.#shrunkAt) {
+      // The late answers to one burst count once.
+      if (this.size === WINDOW.least) this.#opensAt = now + DRAINING * queueing;
+      this.shrink(this.size / 2);
+    }
+  }
+
+  /** Makes the window as large as it gets. */
+  widen(): void {
+    this.size = WINDOW.most;
+    this.#opensAt = -Infinity;
+  }
+
+  /** Makes the window smaller, by default as small as it gets. */
+  shrink(size = 0): void {
+    this.size = Math.max(Math.floor(size), WINDOW.least);
+    this.#shrunkAt = this.#membership.context.now;
+  }
+
+  /** Removes and returns the datagrams that are lost, given that the peer has answered one from `sentAt`. */
+  takeOvertaken(sentAt: number): Flight[] {
+    return this.#takeUntil(sentAt - REORDERING * this.#membership.context.config.interval);
+  }
+
+  /** Removes and returns the datagrams that have had no answer for a timeout. */
+  takeExpired(): Flight[] {
+    const { now, config } = this.#membership.context;
+    const expired = this.#takeUntil(now - config.timeout);
+    if (expired.length === 0) return expired;
+    this.isSilent = true;
+    this.shrink();
+    if (isSlow(this.#membership, this.peer)) this.#opensAt = now + DRAINING * config.timeout;
+    return expired;
+  }
+
+  #takeUntil(time: number): Flight[] {
+    return this.flights.splice(0, this.flights.findLastIndex(({ sentAt }) => sentAt <= time) + 1);
+  }
+}
+
+/** Removes and returns the first items of a queue: at most `most`, and as many as fit into a datagram of `bytes`. */
+export function takePage<Item>(
+  queue: Map<ElectionName, Item>,
+  most: number,
+  bytes: { readonly room: number; readonly each: number },
+): Item[] {
+  const page: Item[] = [];
+  let { room } = bytes;
+  for (const [election, item] of queue) {
+    room -= bytes.each + textBytes(election);
+    if (page.length > 0 && (room < 0 || page.length >= Math.min(most, LIMITS.electionsPerMessage))) break;
+    queue.delete(election);
+    page.push(item);
+  }
+  return page;
+}
+
+function countOf(flight: Flight): number {
+  return flight.kind === "claims" ? flight.candidacies.length : flight.message.terms.length;
+}
