@@ -6,7 +6,7 @@
 
 import { isListNews } from "./election/announce/lists.ts";
 import { abandon } from "./election/candidacy.ts";
-import { repeatClaims } from "./election/claims.ts";
+import { isAsked, repeatClaims } from "./election/claims.ts";
 import { isWilling } from "./election/eligibility.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
 import { seeksQuorum } from "./election/named/standing.ts";
@@ -27,7 +27,7 @@ import { reviewOutgoing, sweepStrangers } from "./membership/membership.ts";
 import type { Peer } from "./membership/peer.ts";
 import { isAwaited, listAwaited, sendProbe } from "./membership/probing.ts";
 import { answerTime } from "./membership/round_trip.ts";
-import { isVoter, votes } from "./membership/state.ts";
+import { votes } from "./membership/state.ts";
 import { lookUpCondemned, prolongSuspicions } from "./membership/suspicion.ts";
 import { findRepeats, findSkipped, findTurns, renewBudget } from "./membership/turns.ts";
 import { reviewVoterLists } from "./membership/voter_lists.ts";
@@ -67,6 +67,7 @@ export function heartbeat(self: MemberState): void {
     fullPace: !follows(self) || isListNews(election),
     isClose: (peer) => isClose(self, peer),
   });
+  for (const peer of election.named.learners) if (peer.alive) membership.turns.add(peer);
   round(self, true);
   pullIfDue(membership);
 }
@@ -143,7 +144,7 @@ function round(self: MemberState, all: boolean): void {
   const asks = stands(self) && ask(election, all);
   for (const peer of membership.turns.items) {
     const message = sendProbe(membership, peer);
-    if (asks && isVoter(membership, peer)) message.request = requestTo(election, peer);
+    if (asks && isAsked(election, peer)) message.request = requestTo(election, peer);
     message.answer = owedAnswer(election, peer);
   }
   if (!asks) return;

@@ -1,6 +1,7 @@
 /** Tests that work on thousands of elections is batched and paced. */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
+import { WINDOW } from "../../src/core/election/window.ts";
 import { INTERVAL, messages, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
 function entered(count: number, peerList = 0, others = []) {
@@ -36,13 +37,35 @@ Deno.test("among thousands of vacancies, answers share the next pass", () => {
   assert(messages(solo.advance(INTERVAL / 5), "claims").length > 0);
 });
 
-Deno.test("among thousands of vacancies, a member waits for its slowest voter, but not forever", () => {
-  const { solo, peer, grant, effects } = entered(2000, 0, [puppetOf(3, { eligible: false })]);
-  const claimsIn = (ms) =>
-    messages(solo.advance(ms), "claims").filter(({ address }) => address === peer.address).length;
-  grant(effects);
-  assertEquals(claimsIn(TIMEOUT - 1), 0);
-  assert(claimsIn(INTERVAL) > 0);
+function claimsTo({ address }, effects) {
+  return messages(effects, "claims").flatMap((each) => each.address === address ? each.message.request.claims : [])
+    .length;
+}
+
+Deno.test("a voter that leaves its claims unanswered gets one window of them, and delays no other", () => {
+  const slow = puppetOf(3, { eligible: false });
+  const { solo, peer, grant, effects } = entered(900, 0, [slow]);
+  const toPeer = (all) => all.filter(({ address }) => address === peer.address);
+  for (let next = effects; claimsTo(peer, next) > 0;) next = grant(toPeer(next));
+  assertEquals([claimsTo(peer, solo.log), claimsTo(slow, solo.log)], [900, WINDOW.initial]);
+});
+
+Deno.test("prompt answers double the window, and the late answers to one burst halve it", () => {
+  for (const [delay, size] of [[0, 2 * WINDOW.initial], [INTERVAL / 2, WINDOW.initial / 2]]) {
+    const { solo, peer, grant, effects } = entered(900);
+    peer.answers = false;
+    solo.advance(delay);
+    grant(effects);
+    assertEquals([...solo.state.election.windows.values()].map(({ size }) => size), [size]);
+  }
+});
+
+Deno.test("claims are sent again once a later request is answered, and not before", () => {
+  for (const [answers, isRepeated] of [[true, true], [false, false]]) {
+    const { solo, peer } = entered(10);
+    peer.answers = answers;
+    assertEquals(claimsTo(peer, solo.advance(INTERVAL)) > 0, isRepeated);
+  }
 });
 
 Deno.test("a long election list is not requested again while it may be on its way", () => {

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { addressOf, bootOf, INTERVAL, messages, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 import { dead } from "./rumors.ts";
-import { sendReleases } from "../../src/core/election/releases.ts";
+import { queueRelease } from "../../src/core/election/releases.ts";
 import { noteTerm } from "../../src/core/lease/mod.ts";
 import { isSearchDue } from "../../src/core/election/standing.ts";
 import type { MemberConfig } from "../../src/core/input.ts";
@@ -147,7 +147,7 @@ Deno.test("congestion: a release is repeated once per timeout if the voter is sl
     member.advance(0);
     const released = { election: DEFAULT_ELECTION, term: 1, successor: undefined, unanswered: false };
     noteTerm(member.state.lease, DEFAULT_ELECTION, released.term);
-    sendReleases(member.state.election, member.peer(2), [released]);
+    queueRelease(member.state.election, member.peer(2), released);
     const repeatsIn = (intervals: number): number => {
       const beats = Array.from({ length: intervals }, () => [...member.ping(voter!), ...member.advance(INTERVAL)]);
       return messages(beats.flat(), "release").length;

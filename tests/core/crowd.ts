@@ -38,6 +38,8 @@ export class Crowd {
   delay = 1;
   /** A member's processing time per claim, vote, release and effect, in ms. */
   cost = 0;
+  /** The same for each datagram that it receives. */
+  datagramCost = 0;
   readonly sent = new Map<string, number>();
   /** How often each election got another leader. */
   readonly moves = new Map<string, number>();
@@ -91,6 +93,11 @@ export class Crowd {
     return this.shares.reduce((sum, share) => sum + share, 0);
   }
 
+  /** Whether the default election has a leader. */
+  get hasLeader(): boolean {
+    return this.#running.some((running) => running?.views.termAt("", this.now, EPOCH + this.now) !== undefined);
+  }
+
   crash(index: number): void {
     this.#running[index] = undefined;
   }
@@ -129,6 +136,7 @@ export class Crowd {
     if (running === undefined) return;
     const { state: { context: { config } } } = running;
     running.busyUntil = Math.max(running.busyUntil, this.now) + this.cost * electionsIn(event);
+    if (event.kind === "packet") running.busyUntil += this.datagramCost;
     const relocations = [];
     for (const effect of step(running.state, { ...event, now: this.now, wall: EPOCH + this.now })) {
       running.busyUntil += this.cost;

@@ -204,7 +204,8 @@ Deno.test("a grant for an obsolete term is released", () => {
   solo.advance(2 * TIMEOUT);
   assert(candidacyIn(solo.state.election)?.term !== term, "the member should have given up and announced it");
   solo.introduce(first);
-  const effects = [...solo.ack(first, nonce, voteFor(claimOf(term, sequence))), ...solo.advance(INTERVAL)];
+  for (const { message } of messages(solo.log, "release")) solo.ack(first, message.nonce);
+  const effects = solo.ack(first, nonce, voteFor(claimOf(term, sequence)));
   assert(
     messages(effects, "release").some(({ address, message }) =>
       address === first.address && message.terms[0]!.term >= term

@@ -15,7 +15,8 @@ class Candidate {
     this.voters = voters.map((n) => puppetOf(n, { eligible: false }));
     this.solo = new Solo(this.voters);
     this.solo.advance(0);
-    for (const election of elections) this.solo.input({ kind: "enter", election, byWeight: true, rebalances: false });
+    const events = elections.map((election) => ({ kind: "enter", election, byWeight: true, rebalances: false }));
+    this.solo.input({ kind: "batch", events });
     while (
       this.solo.state.lease.proposer.candidacies.size - Number(this.solo.state.lease.proposer.candidacies.has("")) <
         elections.length && this.solo.now < TIMEOUT

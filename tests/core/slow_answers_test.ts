@@ -1,6 +1,6 @@
 /** Named elections on a slow network, and on machines that can hardly keep up. */
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertLess } from "@std/assert";
 import { Crowd } from "./crowd.ts";
 import { INTERVAL, TIMEOUT } from "./harness.ts";
 
@@ -18,3 +18,26 @@ Deno.test("machines that need longer than a lease for a burst of claims elect al
   crowd.run(20 * TIMEOUT);
   assertEquals(crowd.led, 600);
 });
+
+for (const [size, elections, datagramCost] of [[3, 36, 20], [3, 300, 15], [5, 100, 8]]) {
+  Deno.test(`${size} members with ${elections} elections and little CPU recover from a common pause`, () => {
+    const crowd = new Crowd(elections, size, size, { interval: 200, timeout: 1000 });
+    const sentIn = (ms) => {
+      crowd.sent.clear();
+      crowd.run(ms);
+      return [...crowd.sent.values()].reduce((sum, count) => sum + count);
+    };
+    crowd.run(10_000);
+    Object.assign(crowd, { datagramCost, cost: 0.5 });
+    const calm = sentIn(10_000);
+    crowd.now += 2000;
+    let vacant = 0;
+    for (let ms = 0; ms < 30_000; ms += 100) {
+      crowd.run(100);
+      if (!crowd.hasLeader) vacant += 100;
+    }
+    assertLess(vacant, 5000);
+    assertEquals(crowd.led, elections);
+    assertLess(sentIn(10_000), 1.25 * calm);
+  });
+}

@@ -31,7 +31,7 @@ function testPart(from: number): void {
     const kinds = [
       ...["crash", "close", "pause", "suspend", "wall-step", "clock-rate", "partition", "one-way partition"],
       ...["link", "link heal", "voter rollout", "timeout rollout", "anew", "advance-term"],
-      ...["peers", "update", "failed work", "last-resort", "step-down"],
+      ...["peers", "update", "failed work", "last-resort", "step-down", "cpu-limit"],
     ];
     for (const kind of kinds) assert((totals.faults[kind] ?? 0) > 0, `no ${kind} in ${PART} seeds`);
     assert(totals.elections > PART, `${totals.elections} elections`);

@@ -6,7 +6,7 @@ import { Cluster } from "../core/cluster.ts";
 import { Crowd } from "../core/crowd.ts";
 import { INTERVAL, TIMEOUT } from "../core/harness.ts";
 
-/** The number of candidacies per member that can wait for votes concurrently. */
+/** The fewest elections that a member must win in an interval. */
 const AT_ONCE = 200;
 
 Deno.test("in steady state a thousand elections cost as many messages as one", () => {
@@ -63,17 +63,6 @@ Deno.test("a calm cluster of thirty fills a named election, spreads the news and
   cluster.command(first!, { kind: "resign", election: "job" });
   cluster.run(3 * cluster.delay);
   assertEquals(cluster.leadersOf("job"), [first === 20 ? 21 : 20], "the leader after one and a half round trips");
-});
-
-Deno.test("a member has at most two hundred candidacies waiting", () => {
-  const cluster = new Cluster([{}, {}, {}]);
-  cluster.start();
-  cluster.run(TIMEOUT);
-  for (let index = 0; index < AT_ONCE + 50; index++) {
-    cluster.command(1, { kind: "enter", election: `job-${index}`, byWeight: false, rebalances: true });
-  }
-  assertEquals(cluster.state(1).election.named.candidates, AT_ONCE, "the candidacies of m1 before any answer");
-  cluster.runUntil(() => cluster.shares.get(1) === AT_ONCE + 50, TIMEOUT);
 });
 
 Deno.test("ten thousand elections are led soon, evenly, and again after a crash and a hand-over", () => {

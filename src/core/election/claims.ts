@@ -7,15 +7,38 @@
 import { type Candidacy, requestWith } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { send } from "../membership/sending.ts";
+import { isVoter } from "../membership/state.ts";
 import { DEFAULT_ELECTION } from "../message/message.ts";
 import { CLAIM_BYTES } from "../message/size.ts";
 import { candidacyIn, type ElectionState, namedCandidacies, participationIn, windowTo } from "./state.ts";
-import { type SendWindow, takePage } from "./window.ts";
+import { type SendWindow, takePage, WINDOW } from "./window.ts";
+
+/** Whether this member's requests go to that peer. */
+export function isAsked({ membership, named }: ElectionState, peer: Peer): boolean {
+  return isVoter(membership, peer) || named.learners.includes(peer);
+}
+
+/** Lets future voters catch up, as Raft's learners do, if this member has too many leads to claim at once. */
+export function prepareVoters(self: ElectionState, future: readonly Peer[]): void {
+  const { named, membership, lease: { proposer } } = self;
+  const learners = proposer.candidacies.size > WINDOW.initial
+    ? future.filter((peer) => !isVoter(membership, peer))
+    : [];
+  if (learners.length === named.learners.length && learners.every((peer) => named.learners.includes(peer))) return;
+  forgetClaims(self);
+  named.learners = learners;
+  for (const candidacy of namedCandidacies(self)) for (const peer of learners) reviewOwed(self, peer, candidacy);
+}
+
+/** Whether the votes that the learners still owe can be claimed at once. */
+export function haveCaughtUp({ named: { learners, owed } }: ElectionState): boolean {
+  return learners.every(({ address }) => (owed.get(address)?.size ?? 0) <= WINDOW.initial);
+}
 
 /** Claims the votes of a new candidacy at the end of the step. */
 export function queueClaims(self: ElectionState, candidacy: Candidacy): void {
   self.named.hasStood = true;
-  for (const peer of self.membership.voterPeers.items) owe(self, peer, candidacy);
+  for (const peer of [...self.membership.voterPeers.items, ...self.named.learners]) owe(self, peer, candidacy);
 }
 
 /** Claims nothing more for a candidacy that has ended. */
@@ -27,7 +50,7 @@ export function cancelClaims({ named: { owed }, windows }: ElectionState, candid
 /** Records that a voter's vote has to be claimed. */
 function owe(self: ElectionState, peer: Peer, candidacy: Candidacy): void {
   const { named: { owed }, context: { voters } } = self;
-  if (!voters.kind.hasVotes || !voters.set.isVoter(peer.address)) return;
+  if (!voters.kind.hasVotes || !isAsked(self, peer)) return;
   owed.set(peer.address, (owed.get(peer.address) ?? new Set<Candidacy>()).add(candidacy));
   claimAgain(self, peer, [candidacy]);
 }
@@ -78,9 +101,10 @@ function isInFlight(self: ElectionState, { peer, flights }: SendWindow, { electi
 
 /** Repeats the claims that were refused. They may stay futile, so they get only half of a window in each round. */
 export function repeatClaims(self: ElectionState): void {
-  for (const peer of self.membership.voterPeers.items) {
-    const owed = self.named.owed.get(peer.address);
-    if (peer.alive && owed !== undefined && owed.size > 0) claimAgain(self, peer, owed, windowTo(self, peer).size / 2);
+  if (self.named.owed.size === 0) return;
+  for (const [address, owed] of self.named.owed) {
+    const peer = self.membership.peers.get(address);
+    if (peer?.alive && owed.size > 0) claimAgain(self, peer, owed, windowTo(self, peer).size / 2);
   }
 }
 
@@ -103,10 +127,11 @@ export function sendClaims(self: ElectionState, window: SendWindow, room: number
   }
 }
 
-/** Forgets the claims to members that are no longer voters. Those that live are still sent the releases. */
+/** Forgets the claims to members that are not voters. Those that live are still sent the releases. */
 export function forgetClaims(
   { default: own, named, windows, membership: { voterPeers }, context: { voters } }: ElectionState,
 ): void {
+  named.learners = [];
   for (const address of named.owed.keys()) if (!voters.set.isVoter(address)) named.owed.delete(address);
   for (const { peer, claims } of windows.values()) if (!named.owed.has(peer.address)) claims.clear();
   for (const { claimed } of [own, ...named.participations.values()]) {

@@ -5,9 +5,8 @@
  */
 
 import type { Peer } from "../membership/peer.ts";
-import { isVoter } from "../membership/state.ts";
 import type { Answer, Boot } from "../message/message.ts";
-import { claimAgain, sendClaims } from "./claims.ts";
+import { claimAgain, isAsked, sendClaims } from "./claims.ts";
 import { queueRelease, repeatReleases, sendReleases } from "./releases.ts";
 import { ask } from "./requests.ts";
 import { type ElectionState, isQuorum, windowTo } from "./state.ts";
@@ -25,7 +24,9 @@ const CONGESTED_TURNS = 4;
 /** Returns in how many more named elections this member may stand: as many as it can claim from a quorum at once. */
 export function roomToStand(self: ElectionState): number {
   if (hasUrgentWork(self) && isCongested(self)) return 0;
-  return ofQuorum(self, ({ room, queued }) => room - queued);
+  // Learners would never catch up with a flood of new leads.
+  if (self.named.learners.length > 0 && self.named.open.size > WINDOW.initial) return 0;
+  return ofQuorum(self, ({ spare }) => spare);
 }
 
 /** Whether the default election is vacant, or a renewal is overdue. */
@@ -112,7 +113,7 @@ function refill(self: ElectionState, window: SendWindow, lost: readonly Flight[]
     if (flight.kind === "claims") claimAgain(self, window.peer, flight.candidacies);
     else for (const released of flight.message.terms) queueRelease(self, window.peer, released);
   }
-  if (self.named.open.size > 0 && window.room > window.queued) self.named.isDirty = true;
+  if (self.named.open.size > 0 && window.spare > 0) self.named.isDirty = true;
 }
 
 /** Handles the datagrams that have had no answer, and drops the windows that have served. Call it on every heartbeat. */
@@ -126,7 +127,7 @@ export function reviewWindows(self: ElectionState): void {
     // A new process at that address has promised nothing.
     const isGone = peer.boot !== window.boot || membership.peers.get(peer.address) !== peer;
     // A voter is never given up, because its vote would last as long as its support.
-    const isGivenUp = !isVoter(membership, peer) && (window.isSilent || !peer.alive);
+    const isGivenUp = !isAsked(self, peer) && (window.isSilent || !peer.alive);
     if (isIdle || isGone || isGivenUp) windows.delete(peer);
     else if (expired.length > 0) refill(self, window, expired);
     else repeatReleases(self, window);

@@ -76,6 +76,11 @@ export class SendWindow {
     return this.claims.size + this.releases.size;
   }
 
+  /** The room that is left once those are sent. */
+  get spare(): number {
+    return this.room - this.queued;
+  }
+
   /** Records a datagram that is sent now. */
   add(flight: Flight): void {
     this.flights.push(flight);
@@ -87,7 +92,6 @@ export class SendWindow {
     const { now, config } = this.#membership.context;
     const queueing = now - flight.sentAt - Math.min(this.peer.fastestTrip, FARTHEST * config.timeout);
     this.flights.splice(this.flights.indexOf(flight), 1);
-    this.isSilent = false;
     if (queueing <= QUEUEING * lateAfter(this.#membership)) {
       this.size = Math.min(this.size + countOf(flight), WINDOW.most);
     } else if (flight.sentAt >= this.#shrunkAt) {
@@ -111,6 +115,7 @@ export class SendWindow {
 
   /** Removes and returns the datagrams that are lost, given that the peer has answered one from `sentAt`. */
   takeOvertaken(sentAt: number): Flight[] {
+    this.isSilent = false;
     return this.#takeUntil(sentAt - REORDERING * this.#membership.context.config.interval);
   }
 

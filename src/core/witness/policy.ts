@@ -6,6 +6,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
+import { haveCaughtUp, prepareVoters } from "../election/claims.ts";
 import { holdsLease, leadIn } from "../election/state.ts";
 import { isMeshed } from "../membership/state.ts";
 import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
@@ -32,6 +33,8 @@ const STILL_ASKED = 2;
 const NOTICE_PAUSE = { outages: 1 / 5, timeouts: 3, jitter: 1 / 3, skew: 4 };
 /** Timeouts for which a member must have led before it replaces a voter that only others reach. */
 const STEADY_LEAD = 15;
+/** Timeouts after which better voters are appended although they have not voted for all of this member's leads. */
+const LONGEST_CATCH_UP = 30;
 
 /** Whether the record lists a voter whose end only this member may know. */
 export function owesEnd({ ownEnds, recorded: { record, base } }: WitnessState): boolean {
@@ -179,8 +182,11 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
     const decides = leadIn(self.election) !== undefined || turnAmongPeers(self) === 0;
     const isBetter = !isSameChoice(decides ? choice : { ...current, voters: choice.voters }, current);
     self.betterSince = isBetter && !defersToPeers(self, current) ? self.betterSince ?? now : undefined;
+    const future = self.betterSince === undefined ? [] : choice.voters;
+    prepareVoters(self.election, future.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []));
   }
-  return record.sets.length === 1 && now - (self.betterSince ?? now) >= timeout;
+  const timeouts = haveCaughtUp(self.election) ? 1 : LONGEST_CATCH_UP;
+  return record.sets.length === 1 && now - (self.betterSince ?? now) >= timeouts * timeout;
 }
 
 /**

@@ -159,7 +159,7 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "terms are not released",
-    changes: [{ of: "sendReleases", instead: "() => {}" }],
+    changes: [{ of: "queueRelease", instead: "() => {}" }],
     byTests: "tests/core/support_test.ts",
   },
   {

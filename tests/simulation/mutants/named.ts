@@ -15,12 +15,17 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "claims are repeated while they wait in a voter's queue",
     changes: [{ of: "isInFlight", instead: "() => false" }],
-    byTests: "tests/core/slow_answers_test.ts",
+    byTests: "tests/core/bulk_test.ts",
   },
   {
     bug: "a slow member stands in as many elections at once as a fast one",
-    changes: [{ of: "adjustWindow", instead: "() => {}" }],
+    changes: [{ of: "roomToStand", instead: "() => Infinity" }],
     byTests: "tests/core/slow_answers_test.ts",
+  },
+  {
+    bug: "new voters are recorded before they have caught up",
+    changes: [{ of: "prepareVoters", instead: "() => {}" }],
+    byTests: "tests/promises/pressure_slow_test.ts",
   },
   {
     bug: "a candidate gives up before an answer can arrive",
@@ -54,7 +59,7 @@ export const NAMED: readonly Mutant[] = [
 
   {
     bug: "terms of named elections are never released",
-    changes: [{ of: "sendQueuedReleases", instead: "() => {}" }],
+    changes: [{ of: "sendReleases", instead: "(real, self, window, room) => (real(self, window, 0), room)" }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
   {

@@ -28,7 +28,6 @@ import { isWilling, mayLead } from "../eligibility.ts";
 import { ownRank } from "../named/rank.ts";
 import { isUnfitFor, type KnownLead, type NamedParticipation, type OwnList, type PeerList } from "../named/state.ts";
 import { candidacyIn, type ElectionState, leadIn, windowTo } from "../state.ts";
-import { WINDOW } from "../window.ts";
 
 /** Minimum time between two announcements of changes, as a fraction of the interval. */
 const TOGETHER = 1 / 40;
@@ -119,7 +118,8 @@ export function nextTelling({ named: { list }, context: { config } }: ElectionSt
 export function answerListRequest(self: ElectionState, peer: Peer, known: number): void {
   const { list } = self.named;
   const since = known < list.floor || known > list.version ? 0 : known;
-  const pages = LIMITS.listPages * Math.min(1, windowTo(self, peer).size / WINDOW.initial);
+  // A page counts as one election, because a peer with a stale list makes futile claims, which cost more.
+  const pages = Math.min(LIMITS.listPages, windowTo(self, peer).size);
   for (const message of changesSince(self, since, pages)) send(self.membership, peer, message);
 }
 

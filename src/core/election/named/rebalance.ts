@@ -7,7 +7,7 @@
 
 import { scheduleRebalance } from "../announce/lists.ts";
 import { healthyPeers, isReady } from "../standing.ts";
-import { type ElectionState, namedCandidacies } from "../state.ts";
+import { type ElectionState, namedCandidacies, windowTo } from "../state.ts";
 import { challengeStaleLeads } from "./challenge.ts";
 import { placeShards } from "./placement.ts";
 import { reviewProbation } from "./probation.ts";
@@ -55,8 +55,15 @@ export function considerRebalance(self: ElectionState): void {
     else named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
   }
   const most = Math.min(Math.max(PACE.least, Math.ceil(moves.length * PACE.part)), PACE.most);
-  for (const { participation, successor } of moves.slice(0, most)) move(self, participation, successor);
-  if (moves.length > most) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
+  // A lead is vacant from its release on, so it stays until the successor's window has room for that.
+  const rooms = new Map<Rival, number>();
+  const fitting = moves.filter(({ successor }) => {
+    const room = rooms.get(successor) ?? windowTo(self, successor.peer).spare;
+    rooms.set(successor, room - 1);
+    return room > 0;
+  }).slice(0, most);
+  for (const { participation, successor } of fitting) move(self, participation, successor);
+  if (moves.length > fitting.length) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
 }
 
 /** The successor may be gone by the time the application answers, so the request is repeated later. */

@@ -6,6 +6,7 @@
 
 import type { Ranking } from "../../input.ts";
 import type { Candidacy } from "../../lease/mod.ts";
+import type { Peer } from "../../membership/peer.ts";
 import type { Boot, ElectionList, ElectionName, ListEntry } from "../../message/message.ts";
 import type { Blocked, Participation } from "../participation.ts";
 
@@ -125,6 +126,8 @@ export interface Named {
   claimedAt: number;
   /** The candidacies that each voter has not granted in its current epoch, by voter address. */
   readonly owed: Map<string, Set<Candidacy>>;
+  /** Peers that are about to become voters, and are asked for their votes already. Those count only from then on. */
+  learners: readonly Peer[];
   readonly list: OwnList;
   readonly lists: Map<Boot, PeerList>;
   readonly leads: Map<ElectionName, KnownLead>;
@@ -175,6 +178,7 @@ export function createNamed(): Named {
     hasStood: false,
     claimedAt: -Infinity,
     owed: new Map(),
+    learners: [],
     list: { version: 0, floor: 0, told: 0, toldAt: -Infinity, toldBefore: 0, entries: new Map() },
     lists: new Map(),
     leads: new Map(),
