@@ -7,6 +7,7 @@
 import { resignationFor } from "../support/harness/relocation.ts";
 import { Views } from "../support/harness/views.ts";
 import { keepMessage } from "../support/harness/keep.ts";
+import { electionsIn } from "../support/simulate/world/network.ts";
 import { createMember, type MemberState, step, wakeAt } from "../../src/core/step.ts";
 import type { InputEvent, MemberConfig } from "../../src/core/input.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
@@ -20,15 +21,6 @@ interface Running {
   readonly views: Views;
   readonly inbox: { readonly at: number; readonly event: InputEvent }[];
   busyUntil: number;
-}
-
-/** How many elections an input is about. */
-function electionsIn(event: InputEvent): number {
-  if (event.kind !== "packet") return 0;
-  const { message } = event;
-  if (message.kind === "claims") return message.request.claims.length;
-  if (message.kind === "votes") return message.answer.votes.length;
-  return message.kind === "release" ? message.terms.length : 0;
 }
 
 /** Members on a lossless network. Steps skip the invariant checks, which would visit every election. */
@@ -135,8 +127,8 @@ export class Crowd {
     const running = this.#running[index];
     if (running === undefined) return;
     const { state: { context: { config } } } = running;
-    running.busyUntil = Math.max(running.busyUntil, this.now) + this.cost * electionsIn(event);
-    if (event.kind === "packet") running.busyUntil += this.datagramCost;
+    running.busyUntil = Math.max(running.busyUntil, this.now);
+    if (event.kind === "packet") running.busyUntil += this.datagramCost + this.cost * electionsIn(event.message);
     const relocations = [];
     for (const effect of step(running.state, { ...event, now: this.now, wall: EPOCH + this.now })) {
       running.busyUntil += this.cost;

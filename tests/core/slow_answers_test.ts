@@ -41,3 +41,25 @@ for (const [size, elections, datagramCost] of [[3, 36, 20], [3, 300, 15], [5, 10
     assertLess(sentIn(10_000), 1.25 * calm);
   });
 }
+
+for (const [delay, within] of [[35, 1500], [75, 6000]]) {
+  Deno.test(`a route that has become ${delay} ms long does not count as congested for good`, () => {
+    const crowd = new Crowd(1000, 3, 3, { interval: 200, timeout: 1000 });
+    crowd.run(8000);
+    crowd.delay = delay;
+    crowd.run(8000);
+    crowd.now += 2000;
+    crowd.runUntilLed(1000, within);
+  });
+}
+
+Deno.test("a far successor that the application chose gets more leads than its window holds", () => {
+  const crowd = new Crowd(300, 3, 3, { interval: 200, timeout: 1000 });
+  crowd.delay = 120;
+  crowd.run(20_000);
+  const [first, second, third] = crowd.shares;
+  const events = Array.from({ length: 300 }, (_, n) => ({ kind: "resign", election: `shard-${n}`, to: "m2" }));
+  crowd.command(0, { kind: "batch", events });
+  crowd.run(12_000);
+  assertEquals(crowd.shares, [0, first + second, third]);
+});

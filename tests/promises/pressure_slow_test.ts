@@ -44,7 +44,7 @@ Deno.test("many elections come to rest although two members cannot hear each oth
 });
 
 for (const hasWitness of [true, false]) {
-  for (const delay of [450, 900]) {
+  for (const delay of [400, 450, 900]) {
     Deno.test(`a delay of ${delay} ms is named once as the cause, ${hasWitness ? "with" : "without"} a witness`, async () => {
       await using network = memoryNetwork();
       const warnings = [];
@@ -61,3 +61,13 @@ for (const hasWitness of [true, false]) {
     });
   }
 }
+
+Deno.test("answers that take several timeouts are named as late too", async () => {
+  await using network = memoryNetwork();
+  const warnings = [];
+  network.cluster(3, { logger: collecting(warnings) });
+  await network.advance(10 * TIMEOUT);
+  network.set({ delay: 3 * TIMEOUT });
+  await network.advance(25 * TIMEOUT);
+  assertEquals(warnings.filter((text) => text.includes("too late")).length, 3);
+});

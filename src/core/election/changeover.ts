@@ -17,13 +17,13 @@ import { ping } from "../membership/sending.ts";
 import { isVoter } from "../membership/state.ts";
 import type { Answer, Boot } from "../message/message.ts";
 import { takeHeld } from "./answers.ts";
-import { claimAgain, oweAtOnce, settleClaim } from "./claims.ts";
+import { oweAtOnce, settleClaim } from "./claims.ts";
 import { ask, requestTo } from "./requests.ts";
 import { candidacyIn, type ElectionState, hasNamedCandidacy, namedCandidacies, recordOf } from "./state.ts";
 
 /** Handles the news that a process has begun to vote. If it replaces a voter of named leads, its answer begins the changeover. */
 export function noteVoting(self: ElectionState, peer: Peer): void {
-  claimAgain(self, peer, self.named.owed.get(peer.address) ?? []);
+  oweAtOnce(self, peer, [...self.named.owed.get(peer.address) ?? []]);
   if (hasNamedCandidacy(self) && hasOldPromise(self, peer, peer.boot)) askNow(self, peer);
 }
 

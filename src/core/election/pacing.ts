@@ -53,7 +53,7 @@ function ofQuorum(self: ElectionState, measure: (window: SendWindow) => number):
   const voters = self.membership.voterPeers.items.filter(({ alive }) => alive);
   const values = new Map(voters.map((peer) => [peer, measure(windowTo(self, peer))]));
   const isReached = (value: number): boolean => isQuorum(self, (peer) => (values.get(peer) ?? 0) >= value);
-  return Math.max(0, ...[WINDOW.most, ...values.values()].filter(isReached));
+  return Math.max(0, ...[WINDOW.most, ...new Set(values.values())].filter(isReached));
 }
 
 /** Sends what the windows have room for. `hasAsked` if the caller has just begun a request that claims can be part of. */

@@ -52,7 +52,8 @@ export interface Blocked {
 
 /** Returns the successor `boot`, which a leader has just named. */
 export function newSuccessor({ now, config }: Context, boot: Boot, released: TermId, chosen?: boolean): Successor {
-  return { boot, released, until: now + config.interval, chosen };
+  // The application's choice must outlast a wait for room in the windows.
+  return { boot, released, until: now + (chosen && boot === config.boot ? config.timeout : config.interval), chosen };
 }
 
 /** Creates the state of an election that this member enters. */

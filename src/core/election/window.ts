@@ -16,10 +16,12 @@ import { textBytes } from "../message/size.ts";
 
 /** The sizes of a window, in elections. A datagram counts as `least` or more, so the smallest window holds one. */
 export const WINDOW = { least: 8, initial: 128, most: 512 } as const;
-/** The wait in queues that makes an answer late, as a fraction of the time for a late ack. It backs off before those do. */
-const QUEUEING = 1 / 4;
-/** How many times that wait the smallest window stays closed after a late answer, so that the queues drain. */
+/** A prompt answer waits in queues for `queueing` at most, or takes `trip` in all. Both are parts of a late ack's time. */
+const PROMPT = { queueing: 1 / 4, trip: 1 / 2 };
+/** After a late answer, the smallest window closes for this many times its wait, so that the queues drain. */
 const DRAINING = 2;
+/** The part of that wait that counts as distance from then on, because the route may have changed. */
+const AGEING = 1 / 4;
 /** The longest round trip that may be due to distance alone, in timeouts. */
 const FARTHEST = 1 / 3;
 /** Intervals by which a datagram may overtake another that is not lost. */
@@ -49,6 +51,8 @@ export class SendWindow {
   readonly #membership: Membership;
   #opensAt = -Infinity;
   #shrunkAt = -Infinity;
+  /** The round trip without queues, in ms. */
+  #distance: number;
 
   constructor(membership: Membership, peer: Peer) {
     const { now } = membership.context;
@@ -57,6 +61,7 @@ export class SendWindow {
     this.size = isSlow(membership, peer) ? WINDOW.least : WINDOW.initial;
     this.usedAt = now;
     this.#membership = membership;
+    this.#distance = peer.fastestTrip;
   }
 
   /** How many elections may be sent now. None until half of the window is free, which keeps the datagrams full. */
@@ -90,13 +95,18 @@ export class SendWindow {
   /** Takes the answer to a datagram. */
   acknowledge(flight: Flight): void {
     const { now, config } = this.#membership.context;
-    const queueing = now - flight.sentAt - Math.min(this.peer.fastestTrip, FARTHEST * config.timeout);
+    const [trip, late] = [now - flight.sentAt, lateAfter(this.#membership)];
+    this.#distance = Math.min(this.#distance, trip, FARTHEST * config.timeout);
+    const queueing = trip - this.#distance;
     this.flights.splice(this.flights.indexOf(flight), 1);
-    if (queueing <= QUEUEING * lateAfter(this.#membership)) {
+    if (queueing <= PROMPT.queueing * late || trip <= PROMPT.trip * late) {
       this.size = Math.min(this.size + countOf(flight), WINDOW.most);
     } else if (flight.sentAt >= this.#shrunkAt) {
       // The late answers to one burst count once.
-      if (this.size === WINDOW.least) this.#opensAt = now + DRAINING * queueing;
+      if (this.size === WINDOW.least) {
+        this.#opensAt = now + DRAINING * queueing;
+        this.#distance += AGEING * queueing;
+      }
       this.shrink(this.size / 2);
     }
   }

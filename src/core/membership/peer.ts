@@ -97,7 +97,7 @@ export interface Peer {
   lastPinged: number;
   /** When its latest ack arrived, if that was late. Otherwise -Infinity. */
   lateAckAt: number;
-  /** The shortest round trip to this process so far, in ms. The rest of a longer one is spent in queues. */
+  /** The shortest round trip to this address so far, in ms. The rest of a longer one is spent in queues. */
   fastestTrip: number;
   readonly pings: PendingPings;
   probe: PendingProbe | undefined;

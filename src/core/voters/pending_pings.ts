@@ -19,6 +19,8 @@ interface PendingPing {
 
 /** Marks a free slot. No ping uses this nonce. */
 const FREE = -1;
+/** The longest round trip that can be measured, in timeouts. */
+const LONGEST_TRIP = 8;
 
 /** The latest pings to one peer. Slots are reused, because every heartbeat needs one. */
 export class PendingPings {
@@ -30,17 +32,17 @@ export class PendingPings {
   }
 
   /** Records a ping that is sent now or later, and returns its nonce. That is new, so no earlier ack can match. */
-  add({ now, wall }: Owner, stream: Words): number {
-    const slot = this.#nextSlot();
+  add({ now, wall, config }: Owner, stream: Words): number {
+    const slot = this.#nextSlot(now - LONGEST_TRIP * config.timeout);
     slot.sentAt = now;
     slot.wall = wall;
     return slot.nonce = drawNonce(stream);
   }
 
-  /** At the limit, it reuses the oldest. */
-  #nextSlot(): PendingPing {
-    let slot = this.#slots[0];
-    for (let index = 1; index < this.#slots.length; index++) {
+  /** At the limit, it reuses the oldest. It spares the first slot if that is from after `stale`, to notice very late acks. */
+  #nextSlot(stale: number): PendingPing {
+    let slot: PendingPing | undefined;
+    for (let index = (this.#slots[0]?.sentAt ?? stale) > stale ? 1 : 0; index < this.#slots.length; index++) {
       const other = this.#slots[index]!;
       if (slot === undefined || other.sentAt < slot.sentAt) slot = other;
     }

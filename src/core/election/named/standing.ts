@@ -8,6 +8,7 @@
 import { LIMITS } from "../../../base/limits.ts";
 import { forceEnds, isWithholding, stateIn } from "../../lease/mod.ts";
 import { isMeshed, isTrusted } from "../../membership/state.ts";
+import { DEFAULT_ELECTION } from "../../message/message.ts";
 import { forgetGone, isFarBehind, noteRankChange, updateEntry } from "../announce/lists.ts";
 import { abandon, stand } from "../candidacy.ts";
 import { mayLead } from "../eligibility.ts";
@@ -24,7 +25,7 @@ import {
   reachesQuorum,
   waitOf,
 } from "../standing.ts";
-import { candidacyIn, type ElectionState, isQuorum, namedCandidacies } from "../state.ts";
+import { candidacyIn, type ElectionState, isQuorum } from "../state.ts";
 import { placeShards } from "./placement.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
 import { isInTouch } from "./reach.ts";
@@ -101,7 +102,8 @@ function standWhereDue(self: ElectionState, readySince: number): void {
   const turns = turnsToFill(self);
   const later: NamedParticipation[] = [];
   const handed = [...named.open].filter((each) => isSuccessor(self, each));
-  for (const participation of new Set([...handed, ...named.open])) {
+  for (const participation of [...handed, ...named.open]) {
+    if (!named.open.has(participation)) continue;
     const at = standingAt(self, participation, others, readySince, turns);
     if (now < at) named.dueAt = Math.min(named.dueAt, at);
     else if (participation.rank.before > 0 && !isSuccessor(self, participation)) later.push(participation);
@@ -142,7 +144,9 @@ function standIn(self: ElectionState, participation: NamedParticipation): void {
 /** Abandons the candidacies that have timed out, or are too old to win. */
 function endExhausted(self: ElectionState): void {
   if (self.named.candidates === 0) return;
-  for (const candidacy of namedCandidacies(self)) if (isExhausted(self, candidacy)) abandon(self, candidacy);
+  for (const candidacy of self.lease.proposer.candidacies.values()) {
+    if (isExhausted(self, candidacy) && candidacy.election !== DEFAULT_ELECTION) abandon(self, candidacy);
+  }
 }
 
 function standingAt(

@@ -58,7 +58,7 @@ export function planOf(seed: number): SeedPlan {
 function withHeadroom(plan: SeedPlan): SeedPlan {
   const { seed, elections = [], interval, timeout } = plan;
   if (elections.length < 8 || timeout < 5 * interval) return plan;
-  return { ...plan, headroom: new Random(seed ^ 0xc9f).pick([4, 5, 8]) };
+  return { ...plan, headroom: new Random(seed ^ 0xc9f).pick([3, 4, 5]) };
 }
 
 /** Turns the machines into a pool with a few to spare, and leaves the choice of voters to the members. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Message } from "../../../../src/core/message/message.ts";
 import type { Random } from "./random.ts";
 
 /** A latency distribution. */
@@ -29,6 +30,18 @@ export interface Weather {
 
 /** Datagrams that may queue for a busy receiver. Further ones are lost. */
 const QUEUE = 1000;
+
+/** Returns the service times that a datagram takes. Each claim, vote and release adds to them. */
+export function workOf(message: Message): number {
+  return 1 + Math.max(0, electionsIn(message) - 1) / 2;
+}
+
+/** Returns the number of claims, votes or releases in a datagram that carries nothing else. */
+export function electionsIn(message: Message): number {
+  if (message.kind === "claims") return message.request.claims.length;
+  if (message.kind === "votes") return message.answer.votes.length;
+  return message.kind === "release" ? message.terms.length : 0;
+}
 
 /** Network counters. */
 export interface NetworkCounts {
@@ -71,8 +84,8 @@ export class Network {
     this.#cuts = new Uint16Array(size * size);
   }
 
-  /** Returns how many copies of a datagram arrive (0 if it is lost) and fills {@linkcode Network.delays}. */
-  route(from: number, to: number): number {
+  /** Returns how many copies of a datagram arrive (0 if it is lost) and fills {@linkcode Network.delays}. It takes `work` service times. */
+  route(from: number, to: number, work = 1): number {
     const link = this.#link(from, to);
     const { loss, duplication, delay, serviceTime } = this.#weatherOf(link);
     const random = this.#random;
@@ -81,7 +94,7 @@ export class Network {
       this.counts.blocked++;
       return 0;
     }
-    const wait = serviceTime === undefined ? 0 : this.#enqueue(to, serviceTime);
+    const wait = serviceTime === undefined ? 0 : this.#enqueue(to, serviceTime, work);
     if (wait === undefined || (loss > 0 && random.chance(loss))) {
       this.counts.lost++;
       return 0;
@@ -174,9 +187,9 @@ export class Network {
   }
 
   /** Returns the ms until a receiver has processed one more datagram, or undefined if its queue is full. */
-  #enqueue(to: number, serviceTime: number): number | undefined {
+  #enqueue(to: number, serviceTime: number, work: number): number | undefined {
     const now = this.#clock();
-    const wait = Math.max(0, this.#busyUntil[to]! - now) + serviceTime;
+    const wait = Math.max(0, this.#busyUntil[to]! - now) + work * serviceTime;
     if (wait > QUEUE * serviceTime) return undefined;
     this.#busyUntil[to] = now + wait;
     return wait;

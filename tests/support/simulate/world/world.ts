@@ -19,7 +19,7 @@ import { quorumOf } from "../../../../src/core/voters/voter_set.ts";
 import { Judge } from "../checkers/judge.ts";
 import { HostProofs } from "./host_proofs.ts";
 import { Machine, type Outgoing, type Packet } from "./machine.ts";
-import { Network } from "./network.ts";
+import { Network, workOf } from "./network.ts";
 import { Random } from "./random.ts";
 import { Register } from "./register.ts";
 import type { Carry, Spectator } from "./spectator.ts";
@@ -365,7 +365,7 @@ export class World<MemberState> {
     const packet = this.carry(sent);
     if (packet === undefined) throw new Failure(this.now, "wire", `cannot be sent: ${JSON.stringify(sent)}`);
     const { network } = this;
-    const copies = network.route(machine.index, receiver.index);
+    const copies = network.route(machine.index, receiver.index, workOf(message));
     if (this.spectator.verbose === true) {
       const delays = [...network.delays.subarray(0, copies)];
       const fate = copies === 0 ? "lost" : delays.map((delay) => `${delay.toFixed(1)} ms`).join(" and ");
