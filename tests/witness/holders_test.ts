@@ -1,7 +1,7 @@
 /** A member keeps its named elections and shards when the default election's leader cannot tend the voters for it. */
 
 import { assert, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
-import { fleet, TIMEOUT } from "./fleet.ts";
+import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
 /** Longer than a closing voter stays, and than the leases that it has granted. */
 const ENDING = 5 * TIMEOUT;
@@ -154,4 +154,19 @@ Deno.test("a member that does not vote closes within an interval while the voter
   const from = scene.network.now;
   await scene.close([idle]);
   assertLess(scene.network.now - from, TIMEOUT / 5);
+});
+
+Deno.test("a lone leader stays if two newcomers close while the write that chooses them is held up", async () => {
+  await using scene = await settled(1);
+  const swap = scene.witness.swap.bind(scene.witness);
+  let landing;
+  scene.witness.swap = async (key, ...rest) => {
+    if (key === CLUSTER) await (landing ??= scene.network.sleep(1.5 * TIMEOUT));
+    return swap(key, ...rest);
+  };
+  const newcomers = scene.add(2);
+  await scene.until(() => landing !== undefined);
+  await scene.close(newcomers);
+  await scene.run(5 * TIMEOUT);
+  assertEquals([scene.vacancy(), await scene.sizes()], [0, [1]]);
 });

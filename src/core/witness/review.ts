@@ -31,6 +31,8 @@ import { statusOf, type WitnessState } from "./state.ts";
 
 /** Intervals in which a closing member hears of others that close at the same moment. */
 const CROSSING = 1 / 8;
+/** Timeouts for which a write may wait for a blocked main thread, and then for the start of the witness's thread. */
+const LATE_WRITE = 2;
 
 /**
  * Catches up with the voters after an adoption or a new boot. Returns whether there was one.
@@ -145,7 +147,14 @@ export function isVoteNeeded(self: WitnessState): boolean {
 export function mayBeChosenUntil(self: WitnessState, since: number): number {
   const { membership, election, recorded: { record }, context: { config: { interval, timeout } } } = self;
   if (record === undefined || ![...membership.byBoot.keys()].some((boot) => isHolder(election, boot))) return since;
+  if (wasAboutToVote(self, since)) return since + LATE_WRITE * timeout;
   return since + (currentOf(record).voters.some((voter) => isGoing(self, voter)) ? timeout : CROSSING * interval);
+}
+
+/** Whether a lone voter had known this member for long enough to choose it. It has no majority without those it adds. */
+function wasAboutToVote(self: WitnessState, since: number): boolean {
+  const { currentSince, recorded: { record }, context: { voters, config: { timeout } } } = self;
+  return voters.role === "none" && currentOf(record!).voters.length === 1 && since - currentSince >= timeout;
 }
 
 /** Whether the record lists this ended member as a live voter, or a write of its own whose outcome is unknown may. */
