@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+import { bearableLag } from "../../src/worker/witness_thread/bearable_lag.ts";
 import { WitnessRoute } from "../../src/worker/witness_thread/route.ts";
 
 const READ = { type: "witness", ticket: { isWrite: false } };
@@ -91,5 +92,13 @@ Deno.test("a thread that cannot run is tried once a minute, with one warning", a
     await expect(59_000, said);
     assertEquals(route.waitsFor(), "application");
     await expect(2000, "join");
+  }
+});
+
+Deno.test("a long outage does not let an admission lag for longer", () => {
+  for (const shortOutage of [15_000, 300_000]) {
+    const witness = { config: { shortOutage }, recorded: {} };
+    const at = (now) => ({ witness, lease: { startedAt: 0 }, context: { now, config: { timeout: 1000 } } });
+    assertEquals([0, 15_000].map((now) => bearableLag(at(now), NONCE)), [5000, 500]);
   }
 });

@@ -11,6 +11,8 @@ import type { RelayCall } from "../../ipc/protocol.ts";
 
 /** A thread takes about this many ms to start. */
 const LEAST_LAG = 300;
+/** The ms after a member's start in which its application may still be loading. */
+const LOADING_TIME = 15_000;
 
 /** Returns the ms of lag that a call may suffer. The member has a witness. */
 export function bearableLag(member: MemberState, call: RelayCall): number {
@@ -22,7 +24,8 @@ export function bearableLag(member: MemberState, call: RelayCall): number {
   // A late write could choose voters that have left meanwhile.
   if (call.type === "witness" && call.swap !== undefined && membership.byBoot.size > 0) return urgent;
   // An application that is still loading its modules blocks once.
-  if (now - lease.startedAt < shortOutage) return 2 * period;
+  const loadingTime = Math.min(shortOutage, LOADING_TIME);
+  if (now - lease.startedAt < loadingTime) return 2 * loadingTime / LIMITS.readsPerOutage;
   // An admission may be the beginning of a deploy.
   return call.type === "nonce" ? urgent : period;
 }
