@@ -4,6 +4,7 @@
  * @module
  */
 
+import process from "node:process";
 import { builtin, IS_WINDOWS } from "./builtin.ts";
 import { codeOf } from "./error_code.ts";
 
@@ -47,6 +48,12 @@ export function missingNodeFlag(error: unknown): string | undefined {
   // A socket's error has the refusal as its `errno`.
   const { errno, permission = errno?.permission } = Object(error);
   return isDeniedByNode(error) ? NODE_FLAGS[permission] : undefined;
+}
+
+/** Returns the bytes between this process's size and its memory limit, or Infinity if there is none or it is withheld. */
+export function memoryBelowLimit(): number {
+  const find = (): number => (process.constrainedMemory() || Infinity) - process.memoryUsage().rss;
+  return optional({ name: "sys", kind: "systemMemoryInfo" }, find) ?? Infinity;
 }
 
 /** Returns this machine's host name, or "" if it is withheld. */

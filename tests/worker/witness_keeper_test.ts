@@ -36,5 +36,6 @@ Deno.test("free memory is what the tightest control group leaves, with its page 
   };
   assertEquals(free("0::/pod/app\n", second), 310);
   assertEquals(free("4:memory:/docker/unseen\n0::/\n", first), 105);
-  assertEquals(free("", {}), Infinity);
+  assertEquals(free("0::/\n", {}), Infinity);
+  assertEquals(freeMemory(() => "", () => 7), 7, "the runtime is asked if the files are withheld");
 });

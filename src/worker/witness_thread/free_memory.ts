@@ -6,7 +6,7 @@
  */
 
 import { builtin } from "../../base/builtin.ts";
-import { optional } from "../../base/permission.ts";
+import { memoryBelowLimit, optional } from "../../base/permission.ts";
 
 /** The two versions of Linux's control groups. */
 const CGROUPS = [
@@ -27,8 +27,13 @@ const CGROUPS = [
 ];
 
 /** Returns bytes, or Infinity if no limit is known. `read` returns "" for a missing file. */
-export function freeMemory(read: (path: string) => string = readIfAllowed): number {
+export function freeMemory(
+  read: (path: string) => string = readIfAllowed,
+  estimate: () => number = memoryBelowLimit,
+): number {
   const groups = read("/proc/self/cgroup");
+  // Deno shows these files only with --allow-all.
+  if (groups === "") return estimate();
   let least = Infinity;
   for (const { line, root, limit, usage, cache } of CGROUPS) {
     // The limit may be a parent's, and a container may see its own group as the root.
