@@ -94,7 +94,7 @@ export const LIMITS = {
   requestParts: 31,
   /** Commands about named elections in one step of the core. */
   batchedCommands: 200,
-  /** Work on more elections than this is paced. Heartbeats would otherwise wait behind it until the leases expire. */
+  /** Passes over more vacancies than this take so much CPU that they are paced, as are longer election lists. */
   unpacedElections: 1000,
   /** Leases: the default election's, and one for each of 64 sets of voters in named elections. */
   leases: 65,

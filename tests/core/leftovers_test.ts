@@ -49,7 +49,8 @@ Deno.test("a reused probe keeps no earlier state", () => {
 
 Deno.test("an ack answers a ping once, and not later than a timeout", () => {
   const { solo: { state: { membership } }, peer } = pair();
-  const sentAgo = (ms: number) => peer.pings.add({ now: membership.context.now - ms }, membership.nonces.configured);
+  const sentAgo = (ms: number) =>
+    peer.pings.add({ ...membership.context, now: membership.context.now - ms }, membership.nonces.configured);
   const [fresh, old, tooOld] = [0, TIMEOUT, TIMEOUT + 1].map(sentAgo);
   assertEquals([fresh, fresh, old, tooOld].map((nonce) => matchAck(membership, peer, nonce)), [
     true,

@@ -53,7 +53,7 @@ export interface Blocked {
 /** Returns the successor `boot`, which a leader has just named. */
 export function newSuccessor({ now, config }: Context, boot: Boot, released: TermId, chosen?: boolean): Successor {
   // The application's choice must outlast a wait for room in the windows.
-  return { boot, released, until: now + (chosen && boot === config.boot ? config.timeout : config.interval), chosen };
+  return { boot, released, until: now + (chosen ? config.timeout : config.interval), chosen };
 }
 
 /** Creates the state of an election that this member enters. */

@@ -17,11 +17,11 @@ import { textBytes } from "../message/size.ts";
 /** The sizes of a window, in elections. A datagram counts as `least` or more, so the smallest window holds one. */
 export const WINDOW = { least: 8, initial: 128, most: 512 } as const;
 /** A prompt answer waits in queues for `queueing` at most, or takes `trip` in all. Both are parts of a late ack's time. */
-const PROMPT = { queueing: 1 / 4, trip: 1 / 2 };
+const PROMPT = { queueing: 1 / 4, trip: 2 / 5 };
 /** After a late answer, the smallest window closes for this many times its wait, so that the queues drain. */
 const DRAINING = 2;
 /** The part of that wait that counts as distance from then on, because the route may have changed. */
-const AGEING = 1 / 4;
+const AGEING = 1 / 8;
 /** The longest round trip that may be due to distance alone, in timeouts. */
 const FARTHEST = 1 / 3;
 /** Intervals by which a datagram may overtake another that is not lost. */

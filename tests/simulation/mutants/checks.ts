@@ -23,6 +23,18 @@ export const CHECKS: readonly Mutant[] = [
     search: { from: FIRST_SEED_WITH_DISKS },
   },
   {
+    bug: "claims and releases are repeated without waiting for answers",
+    changes: [
+      { of: "roomToStand", instead: "() => Infinity" },
+      {
+        of: "sendQueued",
+        instead:
+          "(real, self, hasAsked) => (real(self, hasAsked), self.windows.forEach((each) => (each.widen(), each.flights.splice(0))))",
+      },
+    ],
+    search: { only: "seeds", check: "congestion" },
+  },
+  {
     bug: "every set gets the wrong outage",
     changes: [{ of: "isSettled", instead: "(real, ...args) => !real(...args)" }],
     search: { from: FIRST_SEED_WITH_HOSTS, check: "recovery" },
