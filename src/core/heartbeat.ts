@@ -63,11 +63,11 @@ export function heartbeat(self: MemberState): void {
   const voters = stands(self) || isAboutToStand(election) || seeksQuorum(election);
   findTurns(membership, {
     voters,
+    learners: election.named.learners,
     absent: votes(membership) && isQuarantined(self.lease),
     fullPace: !follows(self) || isListNews(election),
     isClose: (peer) => isClose(self, peer),
   });
-  for (const peer of election.named.learners) if (peer.alive) membership.turns.add(peer);
   round(self, true);
   pullIfDue(membership);
 }

@@ -297,6 +297,7 @@ export class Loop {
     this.#counters.workerLateness.add(lateness);
     const now = this.#clock.now();
     const wall = this.#clock.wall();
+    this.#warnings.starvation.noteTimer(lateness, now);
     this.#step({ kind: "tick", now, wall });
     if (this.#over) return;
     const stalled = this.#stalls?.look();

@@ -13,7 +13,7 @@ import { type ElectionState, isQuorum, windowTo } from "./state.ts";
 import { type Flight, type SendWindow, WINDOW } from "./window.ts";
 
 /** Timeouts after which the size of an unused window is out of date. */
-const IDLE = 5;
+const UNUSED_FOR = 5;
 /** The longest that named elections wait for the default one, in timeouts. Its candidates may be unable to win. */
 const DEFAULT_FIRST = 5;
 /** The rest of a lease, in timeouts, below which its renewal is overdue. */
@@ -123,7 +123,7 @@ export function reviewWindows(self: ElectionState): void {
   for (const [peer, window] of windows) {
     const expired = window.takeExpired();
     const isIdle = window.queued + window.flights.length + expired.length === 0 &&
-      now >= window.usedAt + IDLE * config.timeout;
+      now >= window.usedAt + UNUSED_FOR * config.timeout;
     // A new process at that address has promised nothing.
     const isGone = peer.boot !== window.boot || membership.peers.get(peer.address) !== peer;
     // A voter is never given up, because its vote would last as long as its support.

@@ -17,7 +17,7 @@ import { textBytes } from "../message/size.ts";
 /** The sizes of a window, in elections. A datagram counts as `least` or more, so the smallest window holds one. */
 export const WINDOW = { least: 8, initial: 128, most: 512 } as const;
 /** A prompt answer waits in queues for `queueing` at most, or takes `trip` in all. Both are parts of a late ack's time. */
-const PROMPT = { queueing: 1 / 4, trip: 2 / 5 };
+const PROMPT_ANSWER = { queueing: 1 / 4, trip: 2 / 5 };
 /** After a late answer, the smallest window closes for this many times its wait, so that the queues drain. */
 const DRAINING = 2;
 /** The part of that wait that counts as distance from then on, because the route may have changed. */
@@ -99,7 +99,7 @@ export class SendWindow {
     this.#distance = Math.min(this.#distance, trip, FARTHEST * config.timeout);
     const queueing = trip - this.#distance;
     this.flights.splice(this.flights.indexOf(flight), 1);
-    if (queueing <= PROMPT.queueing * late || trip <= PROMPT.trip * late) {
+    if (queueing <= PROMPT_ANSWER.queueing * late || trip <= PROMPT_ANSWER.trip * late) {
       this.size = Math.min(this.size + countOf(flight), WINDOW.most);
     } else if (flight.sentAt >= this.#shrunkAt) {
       // The late answers to one burst count once.

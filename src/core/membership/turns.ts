@@ -20,6 +20,8 @@ const SEARCHERS = 2;
 export interface Wanted {
   /** Whether to ping all voters, to request votes or check reachability. */
   readonly voters: boolean;
+  /** Future voters, whose support must not expire. */
+  readonly learners: readonly Peer[];
   /** Whether this member is waiting for absent voters and pings them as often as live ones. */
   readonly absent: boolean;
   /** Whether to keep the full pace even if the membership is calm. */
@@ -52,6 +54,7 @@ export function findTurns(self: Membership, wanted: Wanted): void {
     const peer = voterPeers.items[index]!;
     if (peer.alive ? wanted.voters : looks && isDue(self, peer, wanted)) turns.add(peer);
   }
+  for (const peer of wanted.learners) if (peer.alive) turns.add(peer);
   if (self.lookups.size === 0) return;
   let { lookups } = budget;
   for (const peer of self.lookups) {

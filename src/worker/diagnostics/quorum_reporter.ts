@@ -47,7 +47,7 @@ export class QuorumReporter {
   }
 
   #reportOf(
-    { isQuorum, isLate, needed, size, voters, candidates, witness }: QuorumStatus,
+    { isQuorum, isLate, needed, size, voters, candidates }: QuorumStatus,
     now: number,
     timeOf: (at: number) => number,
   ): QuorumReport {
@@ -61,11 +61,9 @@ export class QuorumReporter {
       until: null,
       reason: null,
     }));
-    // Voters that answer very late look silent, which causes these two waits.
-    const hasOtherCause = candidates === 0 || ![undefined, "notice", "unreachable"].includes(witness?.wait?.reason);
     return {
       isQuorum,
-      isLate: isLate && !hasOtherCause,
+      isLate,
       needed: Number.isFinite(needed) ? needed : null,
       size: Number.isFinite(size) ? size : null,
       reachable: infos.filter(({ state }) => state === "votes" || state === "quarantined").length,

@@ -11,7 +11,7 @@ import { listsTooFew, type QuorumReport, reasonOf } from "../../ipc/quorum.ts";
 /** Timeouts without a quorum before the first warning, since members start at different times. */
 const QUIET_TIMEOUTS = 2;
 /** How many times as long a leader must last to end a trouble with late answers. */
-const STEADY = 5;
+const LASTING_LEAD = 5;
 
 /** Watches a member's default election. Times are monotonic ms. */
 export class QuorumWatch {
@@ -38,7 +38,9 @@ export class QuorumWatch {
     this.#vacantSince = hasLeader || (wait?.reason === "unreachable" && !isLate) ? undefined : this.#vacantSince ?? now;
     if (isLate) this.#lateAt = now;
     // Under late answers, leaders come and go.
-    if (hasLeader && !isBlocked && this.#topic === "late" && now - this.#lateAt < STEADY * this.#quietTime) return;
+    if (hasLeader && !isBlocked && this.#topic === "late" && now - this.#lateAt < LASTING_LEAD * this.#quietTime) {
+      return;
+    }
     if (hasLeader && !isBlocked) return this.#trouble.recover(now, "This member has a quorum and knows the leader");
     const [blockedSince, vacantSince] = [this.#blockedSince ?? now, this.#vacantSince ?? now];
     const isError = now - vacantSince >= Math.max(LASTING, 2 * this.#quietTime);

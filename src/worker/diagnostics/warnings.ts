@@ -17,6 +17,7 @@ import { mismatchText, noticeText, type OwnSettings, refusalText } from "./misma
 import { QuorumWatch } from "./quorum_watch.ts";
 import { RecentProblems } from "./recent_problems.ts";
 import { QuorumReporter } from "./quorum_reporter.ts";
+import { Starvation } from "./starvation.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 import type { Line, Log } from "../../base/log/events.ts";
 
@@ -27,6 +28,7 @@ export type WarningReport =
 
 /** Emits a member's warnings, and limits their repetition. Times are monotonic ms. */
 export class Warnings {
+  readonly starvation: Starvation = new Starvation();
   readonly #own: OwnSettings;
   readonly #problems: RecentProblems;
   readonly #quorum: QuorumWatch;
@@ -84,11 +86,13 @@ export class Warnings {
 
   /** Checks whether enough voters respond. Call it on every tick. `error` says why the witness fails, if it does. */
   quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): void {
-    const quorum = this.#reporter.look(quorumStatus, now, wall, error);
+    const isStarved = this.starvation.isStarved(now);
+    const isLate = isLatenessToBlame(quorumStatus, isStarved, error);
+    const quorum = this.#reporter.look({ ...quorumStatus, isLate }, now, wall, error);
     this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
     // A member that is short of CPU hears the store late too.
-    if (isAway && (error !== undefined || !quorum.isLate)) {
+    if (isAway && (error !== undefined || !isStarved)) {
       const text = isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!);
       // A block must not hide a store that fails at the same time.
       const topic = `${isSilent} ${error === BLOCKED_REASON}`;
@@ -119,4 +123,12 @@ export class Warnings {
       `Peers reported that this member ${left ? "has left" : "is dead"}; it has refuted the report`,
     );
   }
+}
+
+/** Whether late answers explain why nobody leads. Voters that answer very late look silent, and so does the store. */
+function isLatenessToBlame(status: QuorumStatus, isStarved: boolean, error: string | undefined): boolean {
+  if (status.hasLeader || status.candidates === 0) return false;
+  const reason = status.witness?.wait?.reason;
+  if (reason === "unwritten" || reason === "unconfirmed") return isStarved && error === undefined;
+  return (status.isLate || isStarved) && (reason === undefined || reason === "notice" || reason === "unreachable");
 }

@@ -117,7 +117,7 @@ export const LEASES: readonly Mutant[] = [
         instead:
           "(real, self, from, answer) => { const { set, own } = self.context.voters; return real(self, set.isVoter(from.address) ? from : { ...from, address: [...set.addresses].find((each) => each !== own) }, answer); }",
       },
-      { of: "round", in: "core/heartbeat", without: ["isVoter"] },
+      { of: "round", in: "core/heartbeat", without: ["isAsked"] },
       { of: "mayVote", instead: "() => true" },
     ],
   },

@@ -5,6 +5,7 @@
  */
 
 import type { Message } from "../../../../src/core/message/message.ts";
+import { electionsIn } from "../../harness/elections_in.ts";
 import type { Random } from "./random.ts";
 
 /** A latency distribution. */
@@ -34,13 +35,6 @@ const QUEUE = 1000;
 /** Returns the service times that a datagram takes. Each claim, vote and release adds to them. */
 export function workOf(message: Message): number {
   return 1 + Math.max(0, electionsIn(message) - 1) / 2;
-}
-
-/** Returns the number of claims, votes or releases in a datagram that carries nothing else. */
-export function electionsIn(message: Message): number {
-  if (message.kind === "claims") return message.request.claims.length;
-  if (message.kind === "votes") return message.answer.votes.length;
-  return message.kind === "release" ? message.terms.length : 0;
 }
 
 /** Network counters. */

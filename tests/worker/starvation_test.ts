@@ -1,0 +1,28 @@
+import { assertEquals } from "@std/assert";
+import { Warnings } from "../../src/worker/diagnostics/warnings.ts";
+
+const STATUS = {
+  isQuorum: false,
+  isLate: false,
+  hasLeader: false,
+  needed: 2,
+  size: 3,
+  voters: [],
+  candidates: 1,
+  witness: { isAway: true, isSilent: true, wait: { reason: "unreachable", addresses: ["10.0.0.2:7000"] } },
+};
+
+/** Returns whom a member blames that hears neither its peers nor its store. */
+function blamed(lateTimers, error) {
+  const texts = [];
+  const warnings = new Warnings({ timeout: 1000 }, 0, ({ line }) => line && texts.push(line[2]));
+  for (let count = 0; count < lateTimers; count++) warnings.starvation.noteTimer(700, 0);
+  for (const now of [0, 3000, 6000]) warnings.quorumStatus(STATUS, now, now, error);
+  return texts.map((text) => text.match(/use the witness|UDP ports|short of CPU/u)[0]);
+}
+
+Deno.test("a member whose timers keep firing late blames the CPU, and the store only for an error", () => {
+  assertEquals(blamed(3), ["short of CPU"]);
+  assertEquals(blamed(3, "wrong password"), ["use the witness", "short of CPU"]);
+  assertEquals(blamed(1), ["use the witness", "UDP ports"]);
+});
