@@ -19,8 +19,8 @@ export class WitnessLink {
   readonly #keyring: Keyring;
   /** The last record that was read, with its exact text. */
   #last: { readonly record: WitnessRecord; readonly text: string } | undefined;
-  /** The text that the newest write replaces. */
-  #expected: string | undefined;
+  /** The text that the newest writes replace, and when the first was sent. An earlier write may rightly answer with it. */
+  #write: { readonly firstAt: number; readonly expected: string | undefined } | undefined;
   #hasAnswered = false;
   readonly #onLost: () => void;
   /** The record of the latest answer if it has voters, and when its request was sent. Answers can overtake each other. */
@@ -73,7 +73,9 @@ export class WitnessLink {
     const textOf = (record: WitnessRecord): string =>
       isSameRecord(record, this.#last?.record) ? this.#last!.text : formatRecord({ record, key });
     const expected = swap.base === null ? undefined : textOf(swap.base);
-    this.#expected = expected;
+    if (this.#write === undefined || this.#write.expected !== expected) {
+      this.#write = { firstAt: ticket.sentAt.now, expected };
+    }
     const next = formatRecord({ record: swap.next, key: this.#keyring.keyFor(swap.base, swap.next) });
     return { ticket, swap: { expected, next } };
   }
@@ -95,7 +97,8 @@ export class WitnessLink {
       error = (flaw as Error).message;
     }
     this.#hasAnswered ||= error === undefined;
-    if (ticket.isWrite) this.#writeError = error ?? (text === this.#expected ? UNCHANGED : undefined);
+    const isUnchanged = text === this.#write?.expected && ticket.sentAt.now >= (this.#write?.firstAt ?? Infinity);
+    if (ticket.isWrite) this.#writeError = error ?? (isUnchanged ? UNCHANGED : undefined);
     if (!ticket.isWrite || error === undefined) this.#readError = error;
     if (record !== undefined) this.#follow(record, ticket);
     run({ kind: "witness", ticket, record, isSplit });
