@@ -104,7 +104,9 @@ export function repeatClaims(self: ElectionState): void {
   if (self.named.owed.size === 0) return;
   for (const [address, owed] of self.named.owed) {
     const peer = self.membership.peers.get(address);
-    if (peer?.alive && owed.size > 0) claimAgain(self, peer, owed, windowTo(self, peer).size / 2);
+    if (peer?.alive && owed.size > 0 && isAsked(self, peer)) {
+      claimAgain(self, peer, owed, windowTo(self, peer).size / 2);
+    }
   }
 }
 

@@ -6,7 +6,7 @@
 
 import type { Peer } from "../membership/peer.ts";
 import type { Answer, Boot } from "../message/message.ts";
-import { claimAgain, isAsked, sendClaims } from "./claims.ts";
+import { claimAgain, haveCaughtUp, isAsked, sendClaims } from "./claims.ts";
 import { queueRelease, repeatReleases, sendReleases } from "./releases.ts";
 import { ask } from "./requests.ts";
 import { type ElectionState, isQuorum, windowTo } from "./state.ts";
@@ -24,8 +24,9 @@ const CONGESTED_TURNS = 4;
 /** Returns in how many more named elections this member may stand: as many as it can claim from a quorum at once. */
 export function roomToStand(self: ElectionState): number {
   if (hasUrgentWork(self) && isCongested(self)) return 0;
-  // Learners would never catch up with a flood of new leads.
-  if (self.named.learners.length > 0 && self.named.open.size > WINDOW.initial) return 0;
+  // No window slows a lone voter, so its learners would never catch up with a flood of new leads.
+  const isLone = self.membership.voterPeers.size === 0;
+  if (isLone && self.named.open.size > WINDOW.initial && !haveCaughtUp(self)) return 0;
   return ofQuorum(self, ({ spare }) => spare);
 }
 

@@ -27,13 +27,14 @@ export function ask(self: ElectionState, all: boolean): boolean {
   return self.context.voters.kind.hasVotes;
 }
 
-/** The longest lease in ms that all live voters grant. */
+/** The longest lease in ms that all live voters and learners grant. */
 function grantedLease(self: ElectionState): number {
   const { items } = self.membership.voterPeers;
   let lease = self.context.config.timeout;
   for (let index = 0; index < items.length; index++) {
     if (items[index]!.alive) lease = Math.min(lease, recordOf(self, items[index]!).longestLease);
   }
+  for (const peer of self.named.learners) lease = Math.min(lease, recordOf(self, peer).longestLease);
   return lease;
 }
 

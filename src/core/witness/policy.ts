@@ -35,6 +35,8 @@ const NOTICE_PAUSE = { outages: 1 / 5, timeouts: 3, jitter: 1 / 3, skew: 4 };
 const STEADY_LEAD = 15;
 /** Timeouts after which better voters are appended although they have not voted for all of this member's leads. */
 const LONGEST_CATCH_UP = 30;
+/** Timeouts for which learners go on after this member has ceased to tend the record. The next one likely chooses them. */
+const STALE_CHOICE = 5;
 
 /** Whether the record lists a voter whose end only this member may know. */
 export function owesEnd({ ownEnds, recorded: { record, base } }: WitnessState): boolean {
@@ -105,6 +107,7 @@ function chooseStart(self: WitnessState): Draft | undefined {
 
 function chooseChange(self: WitnessState, record: WitnessRecord): Change | undefined {
   const { recorded, election, context: { now, config } } = self;
+  forgetStaleChoice(self);
   const isLed = election.leader !== undefined;
   const leads = leadIn(election) !== undefined;
   const rescues = (isLosingQuorum(self) || isOutstayingVoters(self)) && !hearsRival(self);
@@ -168,6 +171,13 @@ function hasQuorumNearby(self: WitnessState): boolean {
     if (now - status.heardAt < config.timeout && reachesPeer(self, peer)) return true;
   }
   return false;
+}
+
+function forgetStaleChoice(self: WitnessState): void {
+  const { now, config } = self.context;
+  if (self.betterSince === undefined || now < self.choosesAt + STALE_CHOICE * config.timeout) return;
+  self.betterSince = undefined;
+  prepareVoters(self.election, []);
 }
 
 /** Whether the quorum is lost, a voter is leaving, or better voters have been at hand for a timeout. */
