@@ -8,7 +8,7 @@ import type { Outcome } from "../run_seed.ts";
 import { Random } from "../world/random.ts";
 import type { Spectator } from "../world/spectator.ts";
 import { checkAccounts } from "./accounts.ts";
-import { withEntropyOf } from "./entropy.ts";
+import { withEntropyOf } from "../../harness/entropy.ts";
 import { Faults } from "./faults.ts";
 import { History } from "./history.ts";
 import { Members } from "./members.ts";

@@ -4,10 +4,8 @@
  * @module
  */
 
-import type { Random } from "../world/random.ts";
-
 /** Replaces `crypto.getRandomValues` during `act`, so only one call may be in progress in a thread. */
-export async function withEntropyOf<Result>(random: Random, act: () => Promise<Result>): Promise<Result> {
+export async function withEntropyOf<Result>(random: { bits(): number }, act: () => Promise<Result>): Promise<Result> {
   const fill = (array: ArrayBufferView): ArrayBufferView => {
     const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
     bytes.set(bytes.map(() => random.bits()));
