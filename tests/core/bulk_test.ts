@@ -45,6 +45,7 @@ function claimsTo({ address }, effects) {
 Deno.test("a voter that leaves its claims unanswered gets one window of them, and delays no other", () => {
   const slow = puppetOf(3, { eligible: false });
   const { solo, peer, grant, effects } = entered(900, 0, [slow]);
+  assertEquals(solo.state.election.named.candidates, WINDOW.initial);
   const toPeer = (all) => all.filter(({ address }) => address === peer.address);
   for (let next = effects; claimsTo(peer, next) > 0;) next = grant(toPeer(next));
   assertEquals([claimsTo(peer, solo.log), claimsTo(slow, solo.log)], [900, WINDOW.initial]);

@@ -38,3 +38,16 @@ Deno.test("a lead that was won out of turn moves to the member that ranks first"
   cluster.run(3 * TIMEOUT);
   assertEquals(cluster.leadersOf("job"), [1]);
 });
+
+Deno.test("the backoff after lost claims ends once the heartbeats are steady", () => {
+  for (const timeouts of [20, 30, 40]) {
+    const cluster = started();
+    let isClaim = false;
+    cluster.onSend = (_from, _to, { kind }) => isClaim = kind === "claims";
+    cluster.passes = () => !isClaim;
+    cluster.command(1, ENTER);
+    cluster.run(timeouts * TIMEOUT);
+    cluster.passes = () => true;
+    cluster.runUntil(() => cluster.leadersOf("job").length === 1, 3 * TIMEOUT);
+  }
+});

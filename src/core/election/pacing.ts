@@ -61,7 +61,7 @@ function ofQuorum(self: ElectionState, measure: (window: SendWindow) => number):
 export function sendQueued(self: ElectionState, hasAsked = false): void {
   const { named, windows, context: { now } } = self;
   // A request also gives new candidacies this member's own vote.
-  if (!hasAsked && (named.hasStood || (windows.size > 0 && [...windows.values()].some(mayClaim)))) {
+  if (!hasAsked && (named.hasStood || (windows.size > 0 && [...windows.values()].some(hasClaimsToSend)))) {
     named.claimedAt = now;
     hasAsked = ask(self, false);
   }
@@ -74,7 +74,7 @@ export function sendQueued(self: ElectionState, hasAsked = false): void {
   }
 }
 
-function mayClaim(window: SendWindow): boolean {
+function hasClaimsToSend(window: SendWindow): boolean {
   return window.claims.size > 0 && isReachable(window) && window.room > window.releases.size;
 }
 

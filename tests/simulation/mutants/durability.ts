@@ -32,7 +32,7 @@ export const DURABILITY: readonly Mutant[] = [
   },
   {
     bug: "a restarted voter gets only one batch of claims in each round",
-    changes: [{ of: "completeAnswer", without: ["askNow"] }],
+    changes: [{ of: "hasClaimsToSend", instead: "() => false" }],
     byTests: "tests/sweeps/changeover_test.ts",
   },
 ];

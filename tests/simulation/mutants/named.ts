@@ -20,7 +20,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a slow member stands in as many elections at once as a fast one",
     changes: [{ of: "roomToStand", instead: "() => Infinity" }],
-    byTests: "tests/core/slow_answers_test.ts",
+    byTests: "tests/core/bulk_test.ts",
   },
   {
     bug: "new voters are recorded before they have caught up",
@@ -108,7 +108,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a backoff outlives the packet loss that caused it",
     changes: [{ of: "reviewBackoffs", instead: "() => {}" }],
-    byTests: "tests/promises/liveness_slow_test.ts",
+    byTests: "tests/core/named_standing_test.ts",
   },
   {
     bug: "every candidate keeps its share of a split vote",

@@ -92,8 +92,12 @@ export function seeksQuorum(self: ElectionState): boolean {
 function standWhereDue(self: ElectionState, readySince: number): void {
   const { named, context: { now, config } } = self;
   let room = roomToStand(self);
-  // An answer that makes room brings the next pass forward.
-  if (room === 0) return void (named.dueAt = Math.min(named.dueAt, now + config.interval));
+  if (room === 0) {
+    // In a large cluster, a successor learns only here that the voters leave its windows unanswered.
+    if (!reachesQuorum(self)) named.reach.missedSince ??= now;
+    // An answer that makes room brings the next pass forward.
+    return void (named.dueAt = Math.min(named.dueAt, now + config.interval));
+  }
   named.restsUntil = now + (named.open.size - LIMITS.unpacedElections) * REST_PER_VACANCY * config.interval;
   const others = rankedRivals(self);
   placeShards(self, others);
