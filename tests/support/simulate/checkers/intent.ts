@@ -53,6 +53,12 @@ export class Intent {
     if (stance !== undefined) stance.since = Math.max(stance.since, time);
   }
 
+  /** Records that it stands aside from an election until `time` at most. */
+  pardon(election: ElectionName, time: number): void {
+    const stance = this.stances.get(election);
+    if (stance !== undefined) stance.since = Math.min(stance.since, time);
+  }
+
   /** Records an input at the time when the member processes it. */
   take(event: InputEvent, time: number): void {
     switch (event.kind) {

@@ -344,6 +344,10 @@ export class World<MemberState> {
       if (text !== undefined) this.spectator.line(this.now, machine.plan.name, text);
     }
     if (effect.kind === "witness") return this.#ask(machine, effect);
+    if (effect.kind === "pardon") {
+      const rest = slowly(this.plan, RETIREMENT * this.plan.timeout);
+      machine.intent.pardon(effect.election ?? DEFAULT_ELECTION, this.now + rest);
+    }
     machine.show(effect);
     this.judge.effect(machine, effect, this.now);
     if (effect.kind === "closed") this.#stop(machine);
