@@ -92,8 +92,8 @@ export const LIMITS = {
   stateFileBytes: 67_108_864,
   /** Parts of one request. A voter tracks them as the bits of an integer. */
   requestParts: 31,
-  /** Commands about named elections in one step of the core. */
-  batchedCommands: 200,
+  /** Commands about named elections, or candidacies of a lone voter, in one step of the core. */
+  electionsPerStep: 200,
   /** Passes over more vacancies than this take so much CPU that they are paced, as are longer election lists. */
   unpacedElections: 1000,
   /** Leases: the default election's, and one for each of 64 sets of voters in named elections. */

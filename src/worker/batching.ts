@@ -44,7 +44,8 @@ function inBatches(handler: Handler): (command: LoopCommand) => void {
     if (!isBatchable(command)) return last === undefined ? handler(command) : void waiting.push(command);
     if (last === undefined) builtin("node:timers").setImmediate(next);
     if (
-      last?.type === "batch" && last.commands[0]!.type === command.type && last.commands.length < LIMITS.batchedCommands
+      last?.type === "batch" && last.commands[0]!.type === command.type &&
+      last.commands.length < LIMITS.electionsPerStep
     ) {
       last.commands.push(command);
     } else waiting.push({ type: "batch", commands: [command] });

@@ -4,9 +4,10 @@
  * @module
  */
 
+import { LIMITS } from "../../base/limits.ts";
 import type { Peer } from "../membership/peer.ts";
 import type { Answer, Boot } from "../message/message.ts";
-import { claimAgain, haveCaughtUp, isAsked, sendClaims } from "./claims.ts";
+import { claimAgain, isAsked, sendClaims } from "./claims.ts";
 import { queueRelease, repeatReleases, sendReleases } from "./releases.ts";
 import { ask } from "./requests.ts";
 import { type ElectionState, isQuorum, windowTo } from "./state.ts";
@@ -16,6 +17,8 @@ import { type Flight, type SendWindow, WINDOW } from "./window.ts";
 const UNUSED_FOR = 5;
 /** The longest that named elections wait for the default one, in timeouts. Its candidates may be unable to win. */
 const DEFAULT_FIRST = 5;
+/** The longest that thousands of vacancies wait for new voters, in timeouts. The store may be away. */
+const VOTERS_FIRST = 10;
 /** The rest of a lease, in timeouts, below which its renewal is overdue. */
 const LOW_LEASE = 0.4;
 /** The further turns for which lower ranks wait under congestion, because a closed window delays the top rank. */
@@ -24,10 +27,15 @@ const CONGESTED_TURNS = 4;
 /** Returns in how many more named elections this member may stand: as many as it can claim from a quorum at once. */
 export function roomToStand(self: ElectionState): number {
   if (hasUrgentWork(self) && isCongested(self)) return 0;
-  // No window slows a lone voter, so its learners would never catch up with a flood of new leads.
-  const isLone = self.membership.voterPeers.size === 0;
-  if (isLone && self.named.open.size > WINDOW.initial && !haveCaughtUp(self)) return 0;
+  if (self.named.open.size > LIMITS.unpacedElections && expectsVoters(self)) return 0;
   return ofQuorum(self, ({ spare }) => spare);
+}
+
+/** Whether newcomers are about to be recorded as voters. All leads that begin before that must be counted again. */
+function expectsVoters({ membership, context: { now, config, voters } }: ElectionState): boolean {
+  const staying = [...membership.byBoot.values()].filter(({ eligible }) => eligible);
+  return voters.kind.votesByProcess && voters.set.current.size < Math.min(LIMITS.fewVoters, staying.length + 1) &&
+    staying.some(({ aliveSince }) => now < aliveSince + VOTERS_FIRST * config.timeout);
 }
 
 /** Whether the default election is vacant, or a renewal is overdue. */
@@ -49,12 +57,12 @@ function batchSize(self: ElectionState): number {
   return Math.max(WINDOW.least, ofQuorum(self, ({ size }) => size));
 }
 
-/** Returns the highest value that the windows of a quorum reach, or 0. */
+/** Returns the highest value that the windows of a quorum reach, or 0. A lone voter has only the limit of a step. */
 function ofQuorum(self: ElectionState, measure: (window: SendWindow) => number): number {
   const voters = self.membership.voterPeers.items.filter(({ alive }) => alive);
   const values = new Map(voters.map((peer) => [peer, measure(windowTo(self, peer))]));
   const isReached = (value: number): boolean => isQuorum(self, (peer) => (values.get(peer) ?? 0) >= value);
-  return Math.max(0, ...[WINDOW.most, ...new Set(values.values())].filter(isReached));
+  return Math.max(0, ...[LIMITS.electionsPerStep, ...new Set(values.values())].filter(isReached));
 }
 
 /** Sends what the windows have room for. `hasAsked` if the caller has just begun a request that claims can be part of. */

@@ -180,8 +180,8 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
   list.known = through;
   list.key = key;
   self.named.isDirty = true;
-  self.named.listChanges += 1;
   if (since === 0) {
+    self.named.listChanges += 1;
     list.isAside = false;
     reviewTargets(self);
     for (const { election } of [...list.entries.values()]) clear(self, list, election);
@@ -195,6 +195,7 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
     takeEntry(self, list, entry);
   }
   if (!changesRanks) return;
+  self.named.listChanges += 1;
   scheduleRebalance(self);
   reviewTargets(self);
 }

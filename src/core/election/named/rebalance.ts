@@ -6,6 +6,7 @@
  */
 
 import { scheduleRebalance } from "../announce/lists.ts";
+import { haveCaughtUp } from "../claims.ts";
 import { healthyPeers, isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies, windowTo } from "../state.ts";
 import { challengeStaleLeads } from "./challenge.ts";
@@ -31,7 +32,8 @@ export function considerRebalance(self: ElectionState): void {
   reviewReach(self);
   challengeStaleLeads(self);
   reviewProbation(self);
-  if (now < named.rebalanceAt) return;
+  // Learners need their windows to catch up.
+  if (now < named.rebalanceAt || !haveCaughtUp(self)) return;
   named.rebalanceAt = Infinity;
   // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
   if (self.membership.suspects.size > 0) scheduleRebalance(self);

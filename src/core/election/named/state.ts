@@ -147,7 +147,7 @@ export interface Named {
   readySince: number | undefined;
   /** For how long it has been unable to stand in the open elections. */
   readonly blocked: Blocked;
-  /** Counts changes to the peers' election lists. */
+  /** Counts the changes that can alter ranks. */
   listChanges: number;
   /** The value of `membership.changes` at the last review. */
   seenChanges: number;
