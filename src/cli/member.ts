@@ -52,6 +52,7 @@ const READ_HERE: Readonly<Record<Indirect | "peers" | "secret" | "witness", true
   port: true,
   discovery: true,
   lease: true,
+  formerLock: true,
   check: true,
   checkInterval: true,
   checkTimeout: true,

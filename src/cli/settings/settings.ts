@@ -45,6 +45,7 @@ export type Indirect =
   | "port"
   | "discovery"
   | "lease"
+  | "formerLock"
   | "witnessDirectory"
   | "witnessProofs"
   | "witnessSchema"
@@ -227,6 +228,12 @@ export const MEMBER_SETTINGS = [
     choices: ["api", "endpoints", "dns"],
   },
   { name: "lease", value: "<name>", help: "in a pod: the Lease on which the API server mints the tokens" },
+  {
+    name: "formerLock",
+    value: "<lock>",
+    help:
+      "in a pod: lease/NAME or endpoints/NAME, the lock of the pods that are being replaced; add :30s for its duration",
+  },
 ] as const satisfies readonly Setting<Spoken | Indirect>[];
 
 /** Compile-time check that every option has a setting. */
@@ -266,7 +273,12 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
     parse: parseNames,
   },
   { name: "ui", value: "[boolean]", help: "serves a status page at /ui/", parse: parseBoolean },
-  { name: "ttl", value: "<duration>", help: "sets timeout, and interval to a fifth of it", parse: parseDuration },
+  {
+    name: "ttl",
+    value: "<duration>",
+    help: "sets timeout, and interval to a fifth of it; with --former-lock, that lock's duration instead",
+    parse: parseDuration,
+  },
   { name: "electionNamespace", value: "<name>", help: "ignored; accepted for compatibility with leader-elector" },
   {
     name: "useClusterCredentials",

@@ -1,0 +1,66 @@
+/**
+ * Reads `formerLock`, as people type it in the option, in `DEMOCRACY_FORMER_LOCK` or after `--former-lock`.
+ *
+ * @module
+ */
+
+import { millisecondsIn } from "../../base/duration_text.ts";
+import { describe } from "../../base/errors.ts";
+import { cleaned } from "../../base/typed_text.ts";
+import { isName } from "../environment.ts";
+
+/** The lock by which the pods of an earlier release elect. */
+export interface LockChoice {
+  readonly kind: "lease" | "endpoints";
+  readonly name: string;
+  /** How long those pods wait before they take a lock that is not renewed, in ms. */
+  readonly duration: number;
+}
+
+/** The defaults of client-go's users and of leader-elector, in ms. */
+const LOCK_DURATIONS = { lease: 15_000, endpoints: 10_000 };
+const LOCK_BOUNDS = { min: 1000, max: 3_600_000 };
+/** The kinds also have the other spellings that kubectl takes and prints. */
+const LOCK_TEXT = /^(?:(leases?(?:\.coordination\.k8s\.io)?)|endpoints|ep)\/([^:]*)(?::(.*))?$/iu;
+
+/** Parses `KIND/NAME[:DURATION]`. Throws a TypeError or RangeError that begins with `label`. */
+export function formerLockIn(text: unknown, label: string, defaultDuration?: number): LockChoice {
+  const [, lease, name, typed] = (typeof text === "string" && LOCK_TEXT.exec(cleaned(text))) || [];
+  if (!isName(name)) {
+    throw new TypeError(
+      `${label} must be lease/NAME or endpoints/NAME, with the name of a lock in the pods' namespace, got ${
+        describe(text)
+      }`,
+    );
+  }
+  const kind = lease === undefined ? "endpoints" : "lease";
+  const duration = typed === undefined ? defaultDuration ?? LOCK_DURATIONS[kind] : millisecondsIn(typed);
+  if (duration === undefined || duration < LOCK_BOUNDS.min || duration > LOCK_BOUNDS.max) {
+    throw new RangeError(
+      `${label} must have a duration from 1s to 1h, as in ${kind}/${name}:30s, got ${describe(typed ?? duration)}`,
+    );
+  }
+  return { kind, name, duration: Math.floor(duration) };
+}
+
+/** The names of the Leases that members use for themselves. */
+export interface OwnLeases {
+  readonly witness?: string;
+  readonly jobs?: string;
+  readonly tokens?: string;
+}
+
+/** Throws a TypeError if the lock is one of those Leases. The old pods would overwrite it. */
+export function refuseOwnLease({ kind, name }: LockChoice, { witness, jobs, tokens }: OwnLeases): void {
+  const uses = [
+    [witness, "records the voters", "--witness kubernetes:NAME or DEMOCRACY_WITNESS=kubernetes:NAME"],
+    [jobs, "records the jobs", "DEMOCRACY_JOBS_LEASE=NAME, or --jobs-lease NAME for the manifests"],
+    [tokens, "mints the tokens", "--lease NAME or DEMOCRACY_LEASE=NAME"],
+  ];
+  for (const [own, use, setting] of uses) {
+    if (kind !== "lease" || own !== name) continue;
+    throw new TypeError(
+      `The former lock "${name}" cannot also be the Lease that ${use}: choose another with ${setting}`,
+    );
+  }
+}
