@@ -39,6 +39,8 @@ export interface StoreUser {
   warn(message: string): void;
   /** Told now and then why the store refuses the login or a right. */
   onDenial?(reason: string): void;
+  /** Whether discovery lists an address at which no member answers. */
+  hasSilentPeers?(): boolean;
 }
 
 /** What a call is for, the most urgent first. A newcomer's admission counts as a lease. */

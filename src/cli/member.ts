@@ -128,8 +128,8 @@ function isComplete(options: object): options is Options {
 }
 
 /** Derives timings from `ttl`, the leader-elector sidecar's name for the lease duration. */
-function readPace({ interval, timeout, ttl }: Values): Values {
-  if (typeof ttl !== "number") return {};
+function readPace({ interval, timeout, ttl, formerLock }: Values): Values {
+  if (typeof ttl !== "number" || formerLock !== undefined) return {};
   return { timeout: timeout ?? ttl, interval: interval ?? Math.max(10, Math.floor(ttl / 5)) };
 }
 

@@ -113,6 +113,8 @@ export type InputEvent =
     readonly record: WitnessRecord | null | undefined;
     /** Whether it has failed because other members use another record of this cluster. */
     readonly isSplit?: boolean;
+    /** Whether it has failed because an old pod holds the former lock, so that no member has a lease. */
+    readonly isLockedOut?: boolean;
   }
   /** A voter or a peer waits for this member's nonce, and answers nothing else until it has found that. */
   | { readonly kind: "asked" }

@@ -25,6 +25,7 @@ import { nextDue, review, reviewCandidacy } from "./election/review.ts";
 import { postpone } from "./election/standing.ts";
 import { leadIn } from "./election/state.ts";
 import { obstacleTo as findObstacle } from "./election/succession.ts";
+import { noteLockedOut } from "./election/witness_news.ts";
 import { fact } from "./fact.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
 import type { ElectionEvent, Input, Instant, List } from "./input.ts";
@@ -183,12 +184,13 @@ function hearList({ membership, context: { voters } }: MemberState, list: List):
 
 function hearWitness(
   self: MemberState,
-  { ticket, record, isSplit = false }: Extract<Input, { kind: "witness" }>,
+  { ticket, record, isSplit = false, isLockedOut }: Extract<Input, { kind: "witness" }>,
 ): void {
   const { recorded, recorded: { base } } = self.witness!;
   if (record !== undefined) takeFromWitness(recorded, record, fact(ticket));
   takeAnswer(self.witness!, ticket, record, base);
   if (isSplit || record !== undefined) setSplit(self.election, isSplit);
+  if (isLockedOut) noteLockedOut(self.election.witnessNews, ticket.sentAt.now);
   if (applyRecord(self.witness!, true)) self.nextHeartbeat = self.context.now;
   reviewLeases(self.lease);
 }

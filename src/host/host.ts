@@ -61,6 +61,7 @@ export interface HostHandlers {
   onReport(report: News): void;
   /** Called at most once, if the loop ends without being closed. No other handler is called afterwards. */
   onDeath(error: Error): void;
+  readonly hasSilentPeers?: StoreUser["hasSilentPeers"];
   /** The loop prepares its leave only if this is given. */
   readonly onLeave?: LeaveListener;
 }
@@ -118,6 +119,7 @@ export class Host {
       timeout: settings.timeout,
       signal: this.#ended.signal,
       warn: (text) => log("warn", "configuration", text),
+      hasSilentPeers: handlers.hasSilentPeers,
       onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
     };
     this.#relay = witness && new WitnessRelay(witness, settings, this.clock, this.user);

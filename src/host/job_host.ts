@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from "../base/clock.ts";
+import { lockTermsOf } from "../options/former_lock.ts";
 import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
 import { decodeValue, encodeValue } from "../wire/value.ts";
@@ -26,6 +27,8 @@ export interface JobHost {
   readonly roster: Pick<Roster, "has" | "size">;
   /** Whether a test decides its elections. Its leases last until the test ends them. */
   readonly isFake: boolean;
+  /** Whether a run may rest on a lease in its record. A former lock covers only the elections' leases. */
+  readonly hasRecordLeases: boolean;
   readonly clock: Clock;
   /** The default store for job records. */
   readonly store: Witness | undefined;
@@ -79,11 +82,13 @@ export function hostJobs(
   const { settings, waits, over, host, named, roster } = member;
   const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
   const isFake = platform?.jobs !== undefined;
+  const hasRecordLeases = lockTermsOf(witness) === undefined;
   const value: JobHost = {
     settings,
     settle: waits.settle,
     roster,
     isFake,
+    hasRecordLeases,
     clock,
     store,
     user: host.user,
@@ -96,7 +101,7 @@ export function hostJobs(
     isUnnamed: cluster === undefined && !isFake,
     isLeaving: () => member.isLeaving(),
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
-    mayBypass: () => fencing === undefined && !isFake && member.mayLead(),
+    mayBypass: () => hasRecordLeases && fencing === undefined && !isFake && member.mayLead(),
     whyNobody: () => member.quorum().why,
     enter(election, given, target): NamedHandle {
       // A fake's hand-overs take real time.

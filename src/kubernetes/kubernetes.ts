@@ -67,6 +67,15 @@ export interface KubernetesOptions extends ApiOptions {
    */
   readonly witness?: boolean | { readonly name: string };
   /**
+   * The lock of the pods that a rollout replaces: `lease/NAME` for client-go, or `endpoints/NAME` for leader-elector. The
+   * members hold it together, so that none leads beside an old pod. It needs `witness`, and `get`, `create` and `update` on
+   * the lock. If the old pods wait for another time than 15 s for a Lease or 10 s for Endpoints, add that, as in
+   * `lease/NAME:30s`. That time limits `outage`. For a lock in another namespace, write `KIND/NAMESPACE/NAME`.
+   *
+   * @default `DEMOCRACY_FORMER_LOCK`, or none
+   */
+  readonly formerLock?: string;
+  /**
    * The number of replicas, for fixed voters. With `"api"` or `"endpoints"` discovery, the Service's `democracy.polis/cluster-size` label
    * takes precedence. Without a size, no leader is elected unless `quorum` is `"none"`.
    *
@@ -146,6 +155,7 @@ const KUBERNETES_OPTIONS = [
   "port",
   "discovery",
   "witness",
+  "formerLock",
   "clusterSize",
   "voters",
   "lease",
@@ -166,8 +176,9 @@ const ANY = 1;
  * - `CLUSTER_SIZE`, `DEMOCRACY_SERVICE`, `DEMOCRACY_CLUSTER`, `DEMOCRACY_VOTERS`, `DEMOCRACY_PORT`,
  *   `DEMOCRACY_DISCOVERY`, `DEMOCRACY_LEASE` and `DEMOCRACY_WEIGHT`.
  * - `DEMOCRACY_WITNESS`, and with a witness `DEMOCRACY_OUTAGE`, `DEMOCRACY_ADAPTIVE_OUTAGE`, `DEMOCRACY_PATIENT`,
- *   `DEMOCRACY_JOBS_LEASE`, `POD_UID` and `NODE_NAME`. The last two come from the downward API. The UID lets a restarted
- *   container prove that its predecessor has ended, and the voters are spread over the nodes.
+ *   `DEMOCRACY_FORMER_LOCK`, `DEMOCRACY_JOBS_LEASE`, `POD_UID` and `NODE_NAME`. The last two come from the downward
+ *   API. The UID lets a restarted container prove that its predecessor has ended, and the voters are spread over the
+ *   nodes.
  * - `DEMOCRACY_INTERVAL` and `DEMOCRACY_TIMEOUT`, in ms or as `500ms`, `10s` or `1m30s`.
  * - `DEMOCRACY_SECRET` or `DEMOCRACY_SECRET_FILE`, with one secret per line. The first encrypts, and all can decrypt.
  *   The member follows changes to the file until it closes, unless you override `secret`.
@@ -199,7 +210,9 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   const lease = options.lease ?? textOf(variables, "DEMOCRACY_LEASE");
   const service = readService(options, variables);
   const topology = { pod, service, port };
-  const recorded = podWitness(options, variables, { name: service, namespace: pod.namespace, ...apiOf(options) });
+  const api = { namespace: pod.namespace, ...apiOf(options) };
+  const tokens = lease ? { fencing: kubernetesLease({ name: lease, ...api }) } : {};
+  const recorded = podWitness({ ...options, ...tokens }, variables, { name: service, ...api });
   const electorate = recorded === undefined
     ? fixedVotersOf(options, variables, topology)
     : { ...recorded, ...electorateOf(options, variables, { ...topology, voters: undefined, size: ANY }) };
@@ -211,7 +224,7 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
     ...weightOf(variables, pod),
     ...electorate,
     ...secret,
-    ...(lease ? { fencing: kubernetesLease({ name: lease, namespace: pod.namespace, ...apiOf(options) }) } : {}),
+    ...tokens,
   };
 }
 

@@ -82,6 +82,11 @@ export function kubernetesLease(options: KubernetesLeaseOptions): Fencing {
   return new LeaseFencing(options);
 }
 
+/** Returns the name of the default election's Lease, if {@linkcode kubernetesLease} has made this value. */
+export function tokensLeaseOf(fencing: unknown): string | undefined {
+  return fencing instanceof LeaseFencing ? fencing.name : undefined;
+}
+
 /** The previous leadership as recorded in the Lease. */
 interface Record {
   readonly holder: string | undefined;
@@ -92,7 +97,7 @@ interface Record {
 
 class LeaseFencing implements Fencing {
   readonly mintTimeout: number;
-  readonly #name: string;
+  readonly name: string;
   readonly #namespace: string | undefined;
   readonly #patience: number;
   readonly #client: ApiClient;
@@ -107,7 +112,7 @@ class LeaseFencing implements Fencing {
         throw new TypeError(`Unknown option ${describe(name)}; expected one of ${LEASE_OPTIONS.join(", ")}`);
       }
     }
-    this.#name = checkName("name", options.name);
+    this.name = checkName("name", options.name);
     this.#namespace = options.namespace === undefined ? undefined : checkName("namespace", options.namespace);
     const { patience = MINTING_TIME } = options;
     if (typeof patience !== "number" || !(patience >= 100 && patience <= 3_600_000)) {
@@ -140,7 +145,7 @@ class LeaseFencing implements Fencing {
       } catch (error) {
         signal.throwIfAborted();
         if (!mayPass(error, performance.now() - started)) {
-          throw explain(error, leaseNameOf(this.#name, request.election));
+          throw explain(error, leaseNameOf(this.name, request.election));
         }
         contested ||= isConflict(error);
         const wait = isConflict(error) ? 10 * Math.random() : backoff.next();
@@ -156,11 +161,11 @@ class LeaseFencing implements Fencing {
 
   async #attempt(request: MintRequest, contested: boolean, limit: AbortSignal): Promise<number> {
     const { id, term, election, signal } = request;
-    const name = leaseNameOf(this.#name, election);
+    const name = leaseNameOf(this.name, election);
     const namespace = this.#namespace ?? await this.#client.namespace();
     const object = new LeaseObject(this.#client, namespace, name);
     if (isJobElection(election)) {
-      this.#jobs ??= new JobTokens(this.#client, namespace, jobsLeaseIn(this.#variables) ?? jobsLeaseOf(this.#name));
+      this.#jobs ??= new JobTokens(this.#client, namespace, jobsLeaseIn(this.#variables) ?? jobsLeaseOf(this.name));
       const token = await this.#mintForJob(this.#jobs, object, request, limit);
       if (token !== undefined) return token;
     }
@@ -190,7 +195,7 @@ class LeaseFencing implements Fencing {
     { term, election, signal }: MintRequest,
     limit: AbortSignal,
   ): Promise<number | undefined> {
-    const name = leaseNameOf(this.#name, election);
+    const name = leaseNameOf(this.name, election);
     for (let contested = false;; contested = true) {
       const before = await jobs.read(`tokens/${name}`, own, limit);
       if (before === undefined) return undefined;

@@ -6,7 +6,7 @@
 
 import type { ApiClient } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
-import { at, isObject, type JsonObject } from "./json.ts";
+import { type JsonObject, objectAt } from "./json.ts";
 
 /** The fields of a Lease to set. All others stay as they are. */
 export interface LeaseChange {
@@ -60,11 +60,6 @@ export class LeaseObject {
   }
 }
 
-function objectAt(value: unknown, name: string): JsonObject {
-  const found = at(value, name);
-  return isObject(found) ? found : {};
-}
-
 /**
  * Whether the Lease changed between the read and the write. If it was created meanwhile, the server takes the write for
  * an update that lacks its resource version.
@@ -73,8 +68,9 @@ export function isConflict(error: unknown): boolean {
   return hasStatus(error, 409) || (hasStatus(error, 422) && error.message.includes("metadata.resourceVersion"));
 }
 
-/** Says how to grant the rights on a Lease. */
-export function remedyFor(name: string): string {
-  return `bind the pods' service account to a Role with the rule { apiGroups: ["coordination.k8s.io"], ` +
-    `resources: ["leases"], resourceNames: ["${name}"], verbs: ["get", "create", "update"] }, as "democracy manifests" does`;
+/** Says how to grant the rights on one object. */
+export function remedyFor(name: string, resource: "leases" | "endpoints" = "leases"): string {
+  const group = resource === "leases" ? "coordination.k8s.io" : "";
+  return `bind the pods' service account to a Role with the rule { apiGroups: ["${group}"], ` +
+    `resources: ["${resource}"], resourceNames: ["${name}"], verbs: ["get", "create", "update"] }, as "democracy manifests" does`;
 }

@@ -10,7 +10,11 @@ import { booleanIn } from "../base/typed_text.ts";
 import { checkName, durationOf, type Environment, textOf } from "./environment.ts";
 import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";
 import { isObject } from "./json.ts";
-import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
+import { formerLockIn, type LockChoice, refuseOwnLease } from "./former_lock/choice.ts";
+import { tokensLeaseOf } from "./lease.ts";
+import type { LeaseWitnessOptions } from "./lease_witness.ts";
+import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
+import { withFormerLock } from "../options/former_lock.ts";
 import { witnessIn } from "./witness_choice.ts";
 import { withThread } from "../host/seams.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
@@ -18,7 +22,9 @@ import { threadEntry } from "./thread_entry.ts";
 import { serverOf } from "./api_client.ts";
 
 /** The options of `kubernetes()` that choose a witness or conflict with one. */
-type Given = { readonly [Name in "witness" | "clusterSize" | "voters" | "quorum"]?: unknown };
+type Given = {
+  readonly [Name in "witness" | "formerLock" | "fencing" | "clusterSize" | "voters" | "quorum"]?: unknown;
+};
 
 /** A UUID, or the hash that a static pod has instead. */
 const UID = /^[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/u;
@@ -33,7 +39,11 @@ export function podWitness(
   lease: Omit<LeaseWitnessOptions, "jobs">,
 ): Pick<WitnessOptions, "witness" | "outage" | "adaptiveOutage" | "patient"> | undefined {
   const choice = given.witness ?? witnessIn(textOf(variables, "DEMOCRACY_WITNESS") ?? "false", "DEMOCRACY_WITNESS");
-  if (choice === false) return undefined;
+  const formerLock = readFormerLock(given, variables);
+  if (choice === false) {
+    if (formerLock === undefined) return undefined;
+    throw new TypeError('Cannot join: a former lock needs "witness": true, --witness or DEMOCRACY_WITNESS=kubernetes');
+  }
   if (choice !== true && !(isObject(choice) && Object.keys(choice).join() === "name")) {
     // The value may be a connection string with a password.
     throw new TypeError('"witness" must be true, false, or the name of a Lease as in { name: "app-voters" }');
@@ -48,15 +58,28 @@ export function podWitness(
   const adaptiveOutage = booleanOf(variables, "DEMOCRACY_ADAPTIVE_OUTAGE");
   const patient = booleanOf(variables, "DEMOCRACY_PATIENT");
   const machine = textOf(variables, "NODE_NAME");
-  const options = { ...lease, name, jobs, place: uidOf(variables), machine };
+  const options = { ...lease, name, jobs, formerLock, place: uidOf(variables), machine };
   // The environment cannot always be copied to a thread.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
-  return {
-    witness: withThread(new LeaseWitness(options), new WitnessThread<LeaseWitnessOptions>(threadEntry, plain)),
+  const member = {
+    witness: withThread(openWitness(options), new WitnessThread<PodWitnessOptions>(threadEntry, plain)),
     ...(outage === undefined ? {} : { outage }),
     ...(adaptiveOutage === undefined ? {} : { adaptiveOutage }),
     ...(patient === undefined ? {} : { patient }),
   };
+  if (formerLock === undefined) return member;
+  const checkLeases = (fencing: unknown): void => {
+    if ((formerLock.namespace ?? lease.namespace) !== lease.namespace) return;
+    refuseOwnLease(formerLock, { witness: name, jobs, tokens: tokensLeaseOf(fencing) });
+  };
+  checkLeases(given.fencing);
+  return withFormerLock(member, { duration: formerLock.duration, checkFencing: checkLeases });
+}
+
+function readFormerLock({ formerLock }: Given, variables: Environment): LockChoice | undefined {
+  if (formerLock !== undefined) return formerLockIn(formerLock, '"formerLock"');
+  const text = textOf(variables, "DEMOCRACY_FORMER_LOCK");
+  return text === undefined ? undefined : formerLockIn(text, "DEMOCRACY_FORMER_LOCK");
 }
 
 function refuseSize({ clusterSize, voters, quorum }: Given, variables: Environment): void {

@@ -5,6 +5,6 @@
  */
 
 import { serveWitness } from "../host/witness_thread/serve.ts";
-import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
+import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 
-serveWitness<LeaseWitnessOptions>(({ store }) => new LeaseWitness(store));
+serveWitness<PodWitnessOptions>(({ store }) => openWitness(store));

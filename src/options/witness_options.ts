@@ -9,6 +9,7 @@ import type { WitnessConfig } from "../core/input.ts";
 import { StaticPeers } from "../discovery/static_peers.ts";
 import type { Witness } from "../host/witness.ts";
 import { JOIN } from "../base/checks.ts";
+import { checkFormerLock, outageCapOf } from "./former_lock.ts";
 
 /** What the worker needs to know about the witness. */
 export interface WitnessSettings extends WitnessConfig {
@@ -34,6 +35,7 @@ const SHORT_OUTAGE_TIMEOUTS = 6;
 /** Returns the witness, if there is one. Throws if an option does not go with that. */
 export function readWitness(given: Given): Witness | undefined {
   const { witness } = given;
+  checkFormerLock(given);
   if (witness === undefined) {
     const stray = ["outage", "adaptiveOutage", "patient"].find((name) => given[name] !== undefined);
     if (stray === undefined) return undefined;
@@ -68,8 +70,9 @@ export function readWitnessSettings(
   const rules = { min: BOUNDS.minTimeoutsPerOutage * timeout, max: BOUNDS.maxOutage, unit: "ms" };
   const outage = given.outage === undefined ? undefined : JOIN.number("outage", given.outage, rules);
   const isAdaptive = JOIN.boolean("adaptiveOutage", given.adaptiveOutage ?? adaptiveOutage === true);
-  const long = outage ?? Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout);
-  const short = outage ?? Math.max(DEFAULTS.shortOutage, SHORT_OUTAGE_TIMEOUTS * timeout);
+  const cap = outageCapOf(given.witness, timeout);
+  const long = Math.min(cap, outage ?? Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout));
+  const short = Math.min(cap, outage ?? Math.max(DEFAULTS.shortOutage, SHORT_OUTAGE_TIMEOUTS * timeout));
   const named = isAdaptive ? machine : undefined;
   return {
     // Each lost record costs the longest outage that a member may grant. The option `patient` has no say in this, because

@@ -85,7 +85,7 @@ export class WitnessLink {
    * counts as an outage, so that one wrong write does not end all members at once.
    */
   take(
-    { ticket, text, error, isSplit }: WitnessResult,
+    { ticket, text, error, isSplit, isLockedOut }: WitnessResult,
     run: (event: InputEvent) => void,
     fail: (error: unknown) => void,
   ): void {
@@ -101,7 +101,7 @@ export class WitnessLink {
     if (ticket.isWrite) this.#writeError = error ?? (isUnchanged ? UNCHANGED : undefined);
     if (!ticket.isWrite || error === undefined) this.#readError = error;
     if (record !== undefined) this.#follow(record, ticket);
-    run({ kind: "witness", ticket, record, isSplit });
+    run({ kind: "witness", ticket, record, isSplit, isLockedOut });
   }
 
   /** A renewal continues the versions of the lineage before it, and is no loss. */

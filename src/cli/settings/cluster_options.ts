@@ -6,6 +6,7 @@
 
 import { DEFAULTS } from "../../base/limits.ts";
 import type { Discovery } from "../../discovery/discovery.ts";
+import { formatFormerLock, formerLockIn } from "../../kubernetes/former_lock/choice.ts";
 import type { LeaseChoice } from "../../kubernetes/witness_choice.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { type Environment, type Values, withoutSecrets } from "./settings.ts";
@@ -24,6 +25,9 @@ export async function readClusterOptions(
   }
   if (witnessProofs !== undefined && (!isStore(witness) || witness.kind === "local")) {
     throw new UsageError("--witness-proofs needs --witness with the URL of a store");
+  }
+  if (values.formerLock !== undefined && (!witness || isStore(witness))) {
+    throw new UsageError("--former-lock needs --witness kubernetes or --witness kubernetes:NAME");
   }
   const hasTable = [witness, values.store].some((choice) =>
     isStore(choice) && choice.kind !== "local" && STORE_KINDS[choice.kind].readTable !== undefined
@@ -81,6 +85,13 @@ export function isPodsVoters({ service, voters }: Values): boolean {
   return service !== undefined && Array.isArray(voters) && voters.length === 1 && /^\d+$/u.test(String(voters[0]));
 }
 
+/** Completes `formerLock` with what leader-elector's flags say of that lock. */
+function formerLockOf({ formerLock, ttl, electionNamespace }: Values): string | undefined {
+  if (formerLock === undefined) return undefined;
+  const defaults = { duration: ttl as number | undefined, namespace: electionNamespace as string | undefined };
+  return formatFormerLock(formerLockIn(formerLock, "--former-lock", defaults));
+}
+
 /** Reads the pod's options. Explicit settings override its environment. */
 async function readPod(values: Values, environment: Environment): Promise<Values> {
   const { kubernetes, kubernetesLease } = await import("../../kubernetes/mod.ts");
@@ -101,6 +112,8 @@ async function readPod(values: Values, environment: Environment): Promise<Values
   // The settings already include the secret, and a flag may override its variable.
   const variables: Record<string, string | undefined> = { ...withoutSecrets(environment) };
   for (const [name, value] of Object.entries(set)) if (value !== undefined) variables[name] = String(value);
+  // A command that does not join has no such setting, and must not renew the lock.
+  variables.DEMOCRACY_FORMER_LOCK = formerLockOf(values);
   const pod = service === undefined
     ? {}
     : kubernetes({ environment: variables, witness, ...(quorum === "none" ? { quorum } : {}) });

@@ -279,7 +279,7 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
     help: "sets timeout, and interval to a fifth of it; with --former-lock, that lock's duration instead",
     parse: parseDuration,
   },
-  { name: "electionNamespace", value: "<name>", help: "ignored; accepted for compatibility with leader-elector" },
+  { name: "electionNamespace", value: "<name>", help: "the namespace of --former-lock, as in leader-elector" },
   {
     name: "useClusterCredentials",
     value: "[boolean]",

@@ -14,6 +14,8 @@ export interface WitnessNews {
   reportedAt: Instant | undefined;
   /** Whether a member that hears a quorum has written the record since this one last heard a quorum. */
   isCutOff: boolean;
+  /** When it last asked while an old pod held the former lock, in monotonic ms. */
+  lockedOutAt?: number;
 }
 
 /** Takes a peer's word that the witness confirmed the record `age` ms ago. */
@@ -24,6 +26,11 @@ export function noteReport(self: WitnessNews, age: number, at: Instant): void {
 /** Returns the ms since the witness last confirmed the record, to this member or a peer. */
 export function reportedAge({ reportedAt }: WitnessNews, context: Context): number {
   return Math.min(ageOf(context.voters.recorded?.confirmedAt, context), ageOf(reportedAt, context));
+}
+
+/** Records that a request which was sent then has found an old pod in the former lock. */
+export function noteLockedOut(self: WitnessNews, sentAt: number): void {
+  self.lockedOutAt = sentAt;
 }
 
 /** Records whether the voters run beyond this member's reach. */

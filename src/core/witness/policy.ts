@@ -57,6 +57,8 @@ function hearsRival(self: WitnessState): boolean {
 /** Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. */
 export function unheard(self: WitnessState): string[] {
   const { membership, context: { voters: { discovered = new Set<string>() } } } = self;
+  // No member had a lease just before the record was found missing, so the silent ones are old pods.
+  if (self.recorded.baseAt - (self.election.witnessNews.lockedOutAt ?? -Infinity) < self.config.outage) return [];
   return [...discovered].filter((address) => {
     const peer = membership.peers.get(address)!;
     // Gossip does not say whether a member has a record. In a large cluster those that met it would have that record.

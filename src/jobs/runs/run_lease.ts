@@ -190,9 +190,10 @@ export class RunLease {
     return Math.max(0, leaseLength(ms, this.#job.host.settings.drift) - ageOf(sentAt, this.#moment()));
   }
 
-  /** Returns the ms until the election's lease runs low. */
+  /** Returns the ms until the election's lease runs low. If nothing can take its place, it serves to its end. */
   #untilLow(): number {
-    const { interval, timeout, drift } = this.#job.host.settings;
+    const { hasRecordLeases, settings: { interval, timeout, drift } } = this.#job.host;
+    if (!hasRecordLeases) return this.#leftOfElection();
     return this.#leftOfElection() - LOW_PART * (leaseLength(timeout, drift) - RENEWAL_LAG * interval);
   }
 
@@ -210,6 +211,7 @@ export class RunLease {
 
   /** Returns the lease for the next write. A run whose lead is healthy again needs none, and is replaced sooner without. */
   #nextLease(ms: number, renewals: number): RecordLease | undefined {
+    if (!this.#job.host.hasRecordLeases) return undefined;
     if (this.#leftOfElection() <= 0) return { duration: ms, renewals };
     if (this.#isLeadHealthy() && this.#job.host.clock.now() >= this.#promisedUntil) return undefined;
     return { duration: NO_END, renewals, leaderWaits: ms };
@@ -252,6 +254,7 @@ export class RunLease {
       const limit = this.#needsWinner ? 'See "stallTimeout"' : '"stallTimeout" does not cover a run without a lead';
       return `The job's lease has ended while the main thread was blocked, or the process was paused. ${limit}`;
     }
+    if (!this.#job.host.hasRecordLeases) return "This member has lost the job's lead, which a former lock requires";
     const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();
     const store = isRecent ? trouble.what : this.#writing === undefined ? undefined : "did not answer in time";
     return store === undefined

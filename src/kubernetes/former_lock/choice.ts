@@ -13,6 +13,8 @@ import { isName } from "../environment.ts";
 export interface LockChoice {
   readonly kind: "lease" | "endpoints";
   readonly name: string;
+  /** Absent for the pods' own. */
+  readonly namespace?: string;
   /** How long those pods wait before they take a lock that is not renewed, in ms. */
   readonly duration: number;
 }
@@ -21,26 +23,28 @@ export interface LockChoice {
 const LOCK_DURATIONS = { lease: 15_000, endpoints: 10_000 };
 const LOCK_BOUNDS = { min: 1000, max: 3_600_000 };
 /** The kinds also have the other spellings that kubectl takes and prints. */
-const LOCK_TEXT = /^(?:(leases?(?:\.coordination\.k8s\.io)?)|endpoints|ep)\/([^:]*)(?::(.*))?$/iu;
+const LOCK_TEXT = /^(?:(leases?(?:\.coordination\.k8s\.io)?)|endpoints|ep)\/(?:([^:/]*)\/)?([^:]*)(?::(.*))?$/iu;
 
-/** Parses `KIND/NAME[:DURATION]`. Throws a TypeError or RangeError that begins with `label`. */
-export function formerLockIn(text: unknown, label: string, defaultDuration?: number): LockChoice {
-  const [, lease, name, typed] = (typeof text === "string" && LOCK_TEXT.exec(cleaned(text))) || [];
-  if (!isName(name)) {
-    throw new TypeError(
-      `${label} must be lease/NAME or endpoints/NAME, with the name of a lock in the pods' namespace, got ${
-        describe(text)
-      }`,
-    );
+/** Parses `KIND/[NAMESPACE/]NAME[:DURATION]`. Throws a TypeError or RangeError that begins with `label`. */
+export function formerLockIn(text: unknown, label: string, defaults: Partial<LockChoice> = {}): LockChoice {
+  const parts = typeof text === "string" ? LOCK_TEXT.exec(cleaned(text)) : null;
+  const [, lease, namespace = defaults.namespace, name, typed] = parts ?? [];
+  if (!isName(name) || (namespace !== undefined && !isName(namespace))) {
+    throw new TypeError(`${label} must be lease/NAME, endpoints/NAME or KIND/NAMESPACE/NAME, got ${describe(text)}`);
   }
   const kind = lease === undefined ? "endpoints" : "lease";
-  const duration = typed === undefined ? defaultDuration ?? LOCK_DURATIONS[kind] : millisecondsIn(typed);
+  const duration = typed === undefined ? defaults.duration ?? LOCK_DURATIONS[kind] : millisecondsIn(typed);
   if (duration === undefined || duration < LOCK_BOUNDS.min || duration > LOCK_BOUNDS.max) {
     throw new RangeError(
       `${label} must have a duration from 1s to 1h, as in ${kind}/${name}:30s, got ${describe(typed ?? duration)}`,
     );
   }
-  return { kind, name, duration: Math.floor(duration) };
+  return { kind, name, ...namespace !== undefined && { namespace }, duration: Math.round(duration) };
+}
+
+/** Returns the text from which {@linkcode formerLockIn} reads this choice. */
+export function formatFormerLock({ kind, namespace, name, duration }: LockChoice): string {
+  return `${kind}/${namespace === undefined ? "" : `${namespace}/`}${name}:${duration / 1000}s`;
 }
 
 /** The names of the Leases that members use for themselves. */

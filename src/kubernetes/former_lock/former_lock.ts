@@ -1,0 +1,156 @@
+/**
+ * Holds the lock of the pods that a rollout replaces, in the name of all members.
+ *
+ * A lease ends within one `outage` of the sending of a call that the witness has answered. Here, each such call first
+ * renews the lock, and `outage` is at most the time that an old pod waits after it sees a renewal. So every lease lies
+ * within the members' hold. Nobody releases the lock, because a member cannot know that it is the last.
+ *
+ * @module
+ */
+
+import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
+import { describe, WitnessError } from "../../base/errors.ts";
+import { termsOf } from "../../base/store_calls.ts";
+import { asLockedOut } from "../../host/seams.ts";
+import type { Witness } from "../../host/witness.ts";
+import type { ApiClient } from "../api_client.ts";
+import type { LockChoice } from "./choice.ts";
+import { type Lock, LockObject } from "./lock_object.ts";
+
+/** The witness's Lease, and the lock that guards it. */
+export interface FormerLockOptions {
+  readonly name: string;
+  readonly namespace: string;
+  readonly formerLock: LockChoice;
+}
+
+/** What a member has seen of an old pod's hold. */
+interface OldHold {
+  readonly holder: string;
+  readonly seconds: number;
+  /** The lock's latest fields, and when they were first seen, in monotonic ms. */
+  readonly text: string;
+  readonly since: number;
+}
+
+const RENEWAL_ATTEMPTS = 4;
+
+/** A witness that answers only while the members hold the former lock. */
+export class FormerLock implements Pick<Witness, "read" | "swap"> {
+  readonly #witness: Witness;
+  readonly #clock: Pick<Clock, "now">;
+  readonly #lock: LockObject;
+  readonly #witnessLease: LockObject;
+  readonly #duration: number;
+  /** The holder that stands for all members. */
+  readonly #members: string;
+  /** The last version that the members held. It saves the next renewal a read. */
+  #held: Lock | undefined;
+  #old: OldHold | undefined;
+  #hasRights = false;
+
+  constructor(
+    witness: Witness,
+    client: Pick<ApiClient, "request">,
+    { name, namespace, formerLock }: FormerLockOptions,
+    clock: Pick<Clock, "now"> = SYSTEM_CLOCK,
+  ) {
+    this.#witness = witness;
+    this.#clock = clock;
+    this.#lock = new LockObject(client, formerLock.kind, formerLock.namespace ?? namespace, formerLock.name);
+    this.#witnessLease = new LockObject(client, "lease", namespace, name);
+    this.#duration = formerLock.duration;
+    this.#members = `democracy/${namespace}/${name}`;
+  }
+
+  async read(key: string, signal: AbortSignal): Promise<string | undefined> {
+    await this.#hold(key, signal);
+    return await this.#witness.read(key, signal);
+  }
+
+  async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
+    await this.#hold(key, signal);
+    return await this.#witness.swap(key, expected, next, signal);
+  }
+
+  /** Resolves once any member has renewed the lock after this call began. */
+  async #hold(key: string, signal: AbortSignal): Promise<void> {
+    if (this.#held !== undefined && await this.#renew(this.#held, signal)) return;
+    let first: Lock | undefined;
+    for (let attempt = 0; attempt < RENEWAL_ATTEMPTS; attempt++) {
+      const lock = await this.#lock.read(signal);
+      first ??= lock;
+      if (lock.holder !== this.#members) await this.#checkFree(lock, key, signal);
+      else if (fieldsOf(lock) !== fieldsOf(first)) return this.#noteHeld(lock);
+      if (await this.#renew(lock, signal)) return;
+    }
+    throw new Error(`Others changed ${this.#lock.title} during each of ${RENEWAL_ATTEMPTS} attempts to renew it`);
+  }
+
+  async #renew(before: Lock, signal: AbortSignal): Promise<boolean> {
+    // Another member may count on a longer duration.
+    const shown = before.holder === this.#members ? before.seconds ?? 0 : 0;
+    const seconds = Math.max(shown, Math.ceil(this.#duration / 1000));
+    const lock = await this.#lock.renew(before, this.#members, seconds, signal);
+    if (lock !== undefined) this.#noteHeld(lock);
+    return lock !== undefined;
+  }
+
+  #noteHeld(lock: Lock): void {
+    this.#held = lock;
+    this.#old = undefined;
+  }
+
+  /** Throws unless the members may take this version of the lock. */
+  async #checkFree(lock: Lock, key: string, signal: AbortSignal): Promise<void> {
+    const old = this.#observe(lock);
+    await this.#checkRights(key, signal);
+    const { title } = this.#lock;
+    if (old === undefined) {
+      const isUnknown = lock.record === undefined && this.#held === undefined;
+      if (!isUnknown || !termsOf(signal)?.user?.hasSilentPeers?.()) return;
+      throw new WitnessError(
+        `The former lock ${title} does not exist, and the Service lists pods that may hold another. Correct its name, ` +
+          "write KIND/NAMESPACE/NAME if it is in another namespace, or remove the setting",
+      );
+    }
+    if (this.#clock.now() - old.since >= Math.max(this.#duration, old.seconds * 1000)) return;
+    if (old.seconds < Math.floor(this.#duration / 1000)) {
+      throw new WitnessError(
+        `The old pods wait only ${old.seconds} s for the former lock ${title}, and not ${this.#duration / 1000} s. ` +
+          `Write ":${old.seconds}s" after its name`,
+      );
+    }
+    // The holder of a deleted lock does not know of that yet.
+    if (lock.holder === "" && lock.record !== undefined) return;
+    throw asLockedOut(
+      new Error(
+        `${describe(old.holder)} holds the former lock ${title}, which is normal until the old pods have ended`,
+      ),
+    );
+  }
+
+  /** Returns the latest hold of an old pod, unless the members have held the lock since. */
+  #observe(lock: Lock): OldHold | undefined {
+    const { holder, seconds = this.#duration / 1000 } = lock.holder === "" ? this.#old ?? lock : lock;
+    if (holder === "") return undefined;
+    this.#held = undefined;
+    const text = fieldsOf(lock);
+    if (text !== this.#old?.text) this.#old = { holder, seconds, text, since: this.#clock.now() };
+    return this.#old;
+  }
+
+  /** A member that could never lead must neither be ready, nor take the lock from the old pods. */
+  async #checkRights(key: string, signal: AbortSignal): Promise<void> {
+    if (this.#hasRights) return;
+    await this.#witness.read(key, signal);
+    await this.#witnessLease.checkRights(signal);
+    await this.#lock.checkRights(signal);
+    this.#hasRights = true;
+  }
+}
+
+/** Unlike the resource version, this stays the same when a label or an address changes. */
+function fieldsOf({ record }: Lock): string {
+  return JSON.stringify(record ?? null);
+}

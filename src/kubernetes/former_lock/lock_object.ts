@@ -1,0 +1,128 @@
+/**
+ * Reads and writes client-go's lock: the `spec` of a Lease, or the same fields in an annotation of an Endpoints object.
+ *
+ * @module
+ */
+
+import { PermissionError, WitnessError } from "../../base/errors.ts";
+import type { ApiClient, ApiRequest } from "../api_client.ts";
+import { hasStatus } from "../api_error.ts";
+import { type JsonObject, numberAt, objectAt, parseObject, textAt } from "../json.ts";
+import { isConflict, remedyFor } from "../lease_object.ts";
+import type { LockChoice } from "./choice.ts";
+
+/** One version of a lock. */
+export interface Lock {
+  /** Undefined if it does not exist. */
+  readonly object: JsonObject | undefined;
+  /** The lock's fields, if it has any. */
+  readonly record: JsonObject | undefined;
+  /** Empty if nobody holds it. */
+  readonly holder: string;
+  /** The duration that its holder shows, in whole seconds. */
+  readonly seconds: number | undefined;
+}
+
+const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
+const LOCK_KINDS = {
+  lease: { kind: "Lease", root: "apis", apiVersion: "coordination.k8s.io/v1", resource: "leases" },
+  endpoints: { kind: "Endpoints", root: "api", apiVersion: "v1", resource: "endpoints" },
+} as const;
+/** No object has this resource version. Without one, a PUT would overwrite Endpoints that were created meanwhile. */
+const NO_VERSION = "1";
+
+/** One lock on the API server. */
+export class LockObject {
+  /** Names the object in messages. */
+  readonly title: string;
+  readonly #client: Pick<ApiClient, "request">;
+  readonly #kind: LockChoice["kind"];
+  readonly #name: string;
+  readonly #path: string;
+
+  constructor(client: Pick<ApiClient, "request">, kind: LockChoice["kind"], namespace: string, name: string) {
+    const { root, apiVersion, resource } = LOCK_KINDS[kind];
+    this.title = `${kind}/${name} in namespace "${namespace}"`;
+    this.#client = client;
+    this.#kind = kind;
+    this.#name = name;
+    this.#path = `/${root}/${apiVersion}/namespaces/${namespace}/${resource}/${name}`;
+  }
+
+  async read(signal: AbortSignal): Promise<Lock> {
+    try {
+      return this.#lockIn(await this.#request({ signal }));
+    } catch (error) {
+      if (hasStatus(error, 404) && error.reason === "NotFound") return this.#lockIn(undefined);
+      throw error;
+    }
+  }
+
+  /** Writes `holder` into the lock. Returns the result, or undefined if the object is no longer `before`. */
+  async renew(before: Lock, holder: string, seconds: number, signal: AbortSignal): Promise<Lock | undefined> {
+    const isLease = this.#kind === "lease";
+    const renewTime = new Date().toISOString().replace("Z", "000Z");
+    // client-go compares times in whole seconds, so each renewal also changes this 32-bit counter.
+    const counter = isLease ? "leaseTransitions" : "leaderTransitions";
+    const record = {
+      ...before.record,
+      holderIdentity: holder,
+      leaseDurationSeconds: seconds,
+      ...before.holder !== holder && { acquireTime: renewTime },
+      renewTime,
+      [counter]: ((numberAt(before.record, counter) ?? 0) + 1) % 2 ** 31,
+    };
+    const object = before.object ?? this.#newObject();
+    const metadata = objectAt(object, "metadata");
+    const annotations = { ...objectAt(metadata, "annotations"), [LEADER_ANNOTATION]: JSON.stringify(record) };
+    const body = isLease ? { ...object, spec: record } : { ...object, metadata: { ...metadata, annotations } };
+    const written = await this.#put({ body, signal });
+    return written && this.#lockIn(written);
+  }
+
+  /** Throws unless this pod may read and write the object. The server checks the rights before it finds a conflict. */
+  async checkRights(signal: AbortSignal): Promise<void> {
+    const { object: body = this.#newObject() } = await this.read(signal);
+    await this.#put({ body, query: { dryRun: "All" }, signal });
+  }
+
+  #newObject(): JsonObject {
+    const { apiVersion, kind } = LOCK_KINDS[this.#kind];
+    return { apiVersion, kind, metadata: { name: this.#name, resourceVersion: NO_VERSION } };
+  }
+
+  #lockIn(object: JsonObject | undefined): Lock {
+    const record = object && (this.#kind === "lease" ? objectAt(object, "spec") : this.#annotatedIn(object));
+    const holder = textAt(record, "holderIdentity") ?? "";
+    return { object, record, holder, seconds: numberAt(record, "leaseDurationSeconds") };
+  }
+
+  #annotatedIn(object: JsonObject): JsonObject | undefined {
+    const text = textAt(object, "metadata", "annotations", LEADER_ANNOTATION);
+    if (text === undefined) return undefined;
+    const record = parseObject(text);
+    if (record !== undefined) return record;
+    throw new WitnessError(`The annotation ${LEADER_ANNOTATION} of ${this.title} is not a JSON object`);
+  }
+
+  async #put(request: Omit<ApiRequest, "path">): Promise<JsonObject | undefined> {
+    try {
+      return await this.#request({ method: "PUT", ...request });
+    } catch (error) {
+      if (isConflict(error)) return undefined;
+      throw error;
+    }
+  }
+
+  async #request(request: Omit<ApiRequest, "path">): Promise<JsonObject> {
+    try {
+      return await this.#client.request({ path: this.#path, ...request });
+    } catch (cause) {
+      if (!hasStatus(cause, 403)) throw cause;
+      const remedy = remedyFor(this.#name, LOCK_KINDS[this.#kind].resource);
+      throw new PermissionError(`The API server forbids the use of ${this.title}; ${remedy} (${cause.message})`, {
+        cause,
+      });
+    }
+  }
+}

@@ -1,0 +1,24 @@
+/**
+ * Builds a pod's witness, in the same way for the application's thread and for the witness's own.
+ *
+ * @module
+ */
+
+import type { Witness } from "../host/witness.ts";
+import { ApiClient } from "./api_client.ts";
+import type { LockChoice } from "./former_lock/choice.ts";
+import { FormerLock } from "./former_lock/former_lock.ts";
+import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
+
+/** Plain data that describes the witness. */
+export interface PodWitnessOptions extends LeaseWitnessOptions {
+  readonly formerLock?: LockChoice;
+}
+
+/** Returns the Lease, behind the former lock if there is one. */
+export function openWitness({ formerLock, ...options }: PodWitnessOptions): Witness {
+  const witness = new LeaseWitness(options);
+  if (formerLock === undefined) return witness;
+  const lock = new FormerLock(witness, new ApiClient(options), { formerLock, ...options });
+  return { ...witness, read: lock.read.bind(lock), swap: lock.swap.bind(lock) };
+}
