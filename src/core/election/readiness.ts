@@ -42,9 +42,9 @@ const MOST_TIMEOUTS_UNCOUNTED = 60;
  */
 function isJoined(self: ElectionState): boolean {
   const { leader, lease, membership, context: { config, now, voters } } = self;
-  if (voters.proposal.size === Infinity) return false;
   // Otherwise the rollout would never end the pod that holds the former lock.
   if (self.witnessNews.lockedOutAt !== undefined) return true;
+  if (voters.proposal.size === Infinity) return false;
   if (!voters.kind.hasVotes) return true;
   // Without a list, members need not reach each other. This one will take over through the witness.
   if (self.witnessNews.isCutOff && voters.discovered?.size === 0) return true;

@@ -1,0 +1,37 @@
+import { assertEquals, assertRejects } from "@std/assert";
+import { PermissionError } from "../../../src/base/errors.ts";
+import { ApiClient } from "../../../src/kubernetes/api_client.ts";
+import { LockObject } from "../../../src/kubernetes/former_lock/lock_object.ts";
+import { makePodAccess, planeTest } from "./plane.ts";
+
+const { signal } = new AbortController();
+const LOCKS = { apiGroups: ["", "coordination.k8s.io"], resources: ["leases", "endpoints"] };
+
+planeTest(
+  "a former lock of either kind is written only by compare-and-swap, with rights on its name",
+  async (plane) => {
+    const mount = await makePodAccess(plane, "former", [
+      { ...LOCKS, resourceNames: ["old"], verbs: ["get", "create", "update"] },
+      { ...LOCKS, resourceNames: ["missing"], verbs: ["get", "update"] },
+    ]);
+    try {
+      const client = new ApiClient({ server: plane.url, serviceAccount: mount.folder });
+      for (const kind of ["lease", "endpoints"]) {
+        const lock = new LockObject(client, kind, "former", "old");
+        await lock.checkRights(signal);
+        const missing = await lock.read(signal);
+        assertEquals(missing.object, undefined);
+        const first = await lock.renew(missing, "a", 15, signal);
+        assertEquals(await lock.renew(missing, "b", 15, signal), undefined);
+        assertEquals((await lock.renew(first, "a", 15, signal)).holder, "a");
+        assertEquals(await lock.renew(first, "b", 15, signal), undefined);
+        await assertRejects(
+          () => new LockObject(client, kind, "former", "missing").checkRights(signal),
+          PermissionError,
+        );
+      }
+    } finally {
+      await mount.remove();
+    }
+  },
+);
