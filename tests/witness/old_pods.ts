@@ -1,10 +1,10 @@
 /** Members beside old pods that follow client-go's rules, in virtual time. */
 
-import { ApiError } from "../../../src/kubernetes/api_error.ts";
-import { formerLockIn } from "../../../src/kubernetes/former_lock/choice.ts";
-import { FormerLock } from "../../../src/kubernetes/former_lock/former_lock.ts";
-import { withFormerLock } from "../../../src/options/former_lock.ts";
-import { fleet } from "../../witness/fleet.ts";
+import { ApiError } from "../../src/kubernetes/api_error.ts";
+import { formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
+import { FormerLock } from "../../src/kubernetes/former_lock/former_lock.ts";
+import { withFormerLock } from "../../src/options/former_lock.ts";
+import { fleet } from "./fleet.ts";
 
 const ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 

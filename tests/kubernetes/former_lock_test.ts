@@ -1,14 +1,14 @@
 import { assertEquals, assertGreaterOrEqual, assertRejects, assertThrows } from "@std/assert";
-import { Democracy } from "../../../mod.ts";
-import { startMember } from "../../../src/cli/member.ts";
-import { readClusterOptions } from "../../../src/cli/settings/cluster_options.ts";
-import { UsageError } from "../../../src/cli/usage_error.ts";
-import { formatFormerLock, formerLockIn } from "../../../src/kubernetes/former_lock/choice.ts";
-import { kubernetes, kubernetesLease } from "../../../src/kubernetes/mod.ts";
-import { lockTermsOf } from "../../../src/options/former_lock.ts";
-import { resolveOptions } from "../../../src/options/options.ts";
-import { runBlocked } from "../../support/harness/blocked.ts";
-import { FakeApiServer } from "../fake/api_server.ts";
+import { Democracy } from "../../mod.ts";
+import { startMember } from "../../src/cli/member.ts";
+import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
+import { UsageError } from "../../src/cli/usage_error.ts";
+import { formatFormerLock, formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
+import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";
+import { lockTermsOf } from "../../src/options/former_lock.ts";
+import { resolveOptions } from "../../src/options/options.ts";
+import { runBlocked } from "../support/harness/blocked.ts";
+import { FakeApiServer } from "./fake/api_server.ts";
 
 const POD = {
   POD_NAME: "app-0",

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreaterOrEqual, assertLessOrEqual, assertStringIncludes } from "@std/assert";
-import { runOnce } from "../../../src/jobs/mod.ts";
-import { moving } from "./scene.ts";
+import { runOnce } from "../../src/jobs/mod.ts";
+import { moving } from "./old_pods.ts";
 
 const { signal } = new AbortController();
 
