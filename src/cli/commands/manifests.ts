@@ -11,15 +11,18 @@ import { codeOf } from "../../base/error_code.ts";
 import { describe } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import {
+  isElsewhere,
   type ManifestOptions,
   NETWORK_POLICIES,
   UPDATE_STRATEGIES,
   usesApi,
 } from "../../kubernetes/manifests/manifest_options.ts";
 import { kustomization, localLease, nameReferences } from "../../kubernetes/manifests/kustomization.ts";
+import { formerLockIn, type LockChoice, refuseOwnLease } from "../../kubernetes/former_lock/choice.ts";
 import { jobsLeaseOf } from "../../kubernetes/jobs_lease.ts";
 import { LONGEST_NAME } from "../../kubernetes/limits.ts";
 import { ALL_VOTE, CHOSEN } from "../../options/chosen_voters.ts";
+import { probeOf } from "../check/probe.ts";
 import { flagOf, type Values } from "../settings/settings.ts";
 import { complain, say } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
@@ -64,6 +67,8 @@ export async function printManifests(values: Values): Promise<number> {
   if (typeof output === "string") await writeKustomization(options, output);
   else say(...(await manifestYaml(options)).trimEnd().split("\n"));
   for (const advice of adviceOn(options)) complain(advice);
+  // No error, because a file or a variable may hold the check of another command.
+  if (values.check !== options.check) complain("--check has no effect without --sidecar or --exec");
   return 0;
 }
 
@@ -130,10 +135,11 @@ export function manifestOptions(values: Values): ManifestOptions {
   const usual = values.witness ? "deployment" : "statefulset";
   const workload = choice("workload", values.workload ?? usual, ["statefulset", "deployment"]);
   const replicas = wholeNumber("replicas", values.replicas ?? 3, MOST_REPLICAS);
-  const options: Omit<ManifestOptions, "jobsLease"> = {
+  const options: Omit<ManifestOptions, "jobsLease" | "formerLock"> = {
     name,
     image,
     sidecar,
+    check: checkOf(values),
     namespace: namespace === undefined ? undefined : named("namespace", namespace, NAMESPACE),
     replicas,
     voters: values.witness ? undefined : votersOf(values.voters, replicas, workload),
@@ -152,13 +158,45 @@ export function manifestOptions(values: Values): ManifestOptions {
     probePath: path("probePath", values.probePath ?? "/healthz"),
     readyPath: path("readyPath", values.readyPath ?? "/readyz"),
   };
-  return { ...options, jobsLease: jobsLeaseFor(values.jobsLease, options) };
+  const jobsLease = jobsLeaseFor(values.jobsLease, options);
+  return { ...options, jobsLease, formerLock: formerLockFor(values, { ...options, jobsLease }) };
+}
+
+/** Validates `--check` as the pods will. */
+function checkOf({ check, sidecar, exec }: Values): string | undefined {
+  if (typeof check !== "string") return undefined;
+  if (sidecar === undefined && exec !== true) return undefined;
+  probeOf(check, {});
+  return check;
+}
+
+/** Validates `--former-lock`. */
+function formerLockFor(values: Values, options: Omit<ManifestOptions, "formerLock">): LockChoice | undefined {
+  if (values.formerLock === undefined) return undefined;
+  const { namespace, witness, jobsLease, lease, timeout = DEFAULTS.timeout } = options;
+  let lock: LockChoice;
+  try {
+    lock = formerLockIn(values.formerLock, "--former-lock");
+    if (!isElsewhere(lock, options)) refuseOwnLease(lock, { witness, jobs: jobsLease, tokens: lease });
+  } catch (cause) {
+    throw new UsageError((cause as Error).message, { cause });
+  }
+  if (lock.namespace !== undefined && namespace === undefined) {
+    throw new UsageError(
+      "--former-lock with a namespace needs --namespace, because its RoleBinding must name the pods' own",
+    );
+  }
+  const most = Math.floor(lock.duration / BOUNDS.minTimeoutsPerOutage);
+  if (timeout <= most) return lock;
+  throw new UsageError(
+    `--timeout must be at most ${most} ms, a third of the former lock's duration, got ${timeout} ms`,
+  );
 }
 
 /** Validates `--jobs-lease`. */
 function jobsLeaseFor(
   given: unknown,
-  { name, witness, lease }: Omit<ManifestOptions, "jobsLease">,
+  { name, witness, lease }: Pick<ManifestOptions, "name" | "witness" | "lease">,
 ): string | undefined {
   if (!given && witness === undefined) {
     if (lease === undefined || given === false) return undefined;
@@ -178,7 +216,7 @@ function witnessOf(
 ): Pick<ManifestOptions, "witness" | "outage" | "patient" | "maxReplicas" | "exec"> {
   const { witness, outage, maxReplicas, exec } = values;
   if (!witness) {
-    const stray = ["outage", "patient", "maxReplicas", "exec"].find((each) =>
+    const stray = ["outage", "patient", "maxReplicas", "exec", "formerLock"].find((each) =>
       values[each] !== undefined && values[each] !== false
     );
     if (stray !== undefined) throw new UsageError(`${flagOf(stray)} needs --witness`);

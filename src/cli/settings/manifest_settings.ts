@@ -7,7 +7,7 @@
 import { NETWORK_POLICIES, UPDATE_STRATEGIES } from "../../kubernetes/manifests/manifest_options.ts";
 import { EVENT_FORMATS, MANIFEST_FORMATS, type Setting } from "./setting.ts";
 import { PACE_SETTINGS, witnessSettings } from "./shared_settings.ts";
-import { parseBoolean, parseLease, parseNumber, parsePath } from "./values.ts";
+import { parseBoolean, parseCheck, parseLease, parseNumber, parsePath } from "./values.ts";
 
 /** Settings of `democracy manifests`. */
 export const MANIFEST_SETTINGS: readonly Setting[] = [
@@ -30,6 +30,17 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     value: "[boolean]",
     help: 'with --witness: the image runs "democracy exec", which answers no probes',
     parse: parseBoolean,
+  },
+  {
+    name: "check",
+    value: "<command|url>",
+    help: "with --sidecar or --exec: lead only while this shell command or GET request succeeds",
+    parse: parseCheck,
+  },
+  {
+    name: "formerLock",
+    value: "<lock>",
+    help: "with --witness: lease/NAME or endpoints/NAME, the lock of the pods to replace; add :30s for its duration",
   },
   { name: "replicas", value: "<number>", help: "number of pods; default 3", parse: parseNumber },
   {

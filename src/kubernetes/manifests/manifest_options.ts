@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { LockChoice } from "../former_lock/choice.ts";
+
 /** The kinds of NetworkPolicy, named after the policies that the namespace already has. */
 export const NETWORK_POLICIES = ["none", "open-namespace", "default-deny-ingress", "default-deny-all"] as const;
 
@@ -22,10 +24,14 @@ export interface ManifestOptions {
   readonly sidecar: string | undefined;
   /** Whether the image runs `democracy exec`. */
   readonly exec: boolean;
+  /** The command or URL that must succeed for the sidecar or `democracy exec` to lead. */
+  readonly check: string | undefined;
   /** The name of the Lease that records the voters. Undefined means fixed voters. */
   readonly witness: string | undefined;
   /** The name of the Lease that records the jobs and mints their tokens. It is always set beside a witness. */
   readonly jobsLease: string | undefined;
+  /** The lock of the pods that these replace. */
+  readonly formerLock: LockChoice | undefined;
   /** The witness's outage in ms. Undefined uses the library default. */
   readonly outage: number | undefined;
   /** Whether the pods wait one outage whenever they find no record. */
@@ -65,6 +71,11 @@ export interface ManifestOptions {
 /** Returns the kind of the workload's object. */
 export function kindOf({ workload }: ManifestOptions): string {
   return workload === "deployment" ? "Deployment" : "StatefulSet";
+}
+
+/** Whether the lock may be outside the pods' namespace, where their Role does not reach. */
+export function isElsewhere(lock: LockChoice, { namespace }: Pick<ManifestOptions, "namespace">): boolean {
+  return lock.namespace !== undefined && lock.namespace !== namespace;
 }
 
 /** Whether the pods talk to the API server. */

@@ -17,7 +17,7 @@ import { RoleBinding } from "kubernetes-models/rbac.authorization.k8s.io/v1/Role
 import { Service } from "kubernetes-models/v1/Service";
 import { ServiceAccount } from "kubernetes-models/v1/ServiceAccount";
 import { CLUSTER_SIZE } from "../labels.ts";
-import { kindOf, type ManifestOptions } from "./manifest_options.ts";
+import { isElsewhere, kindOf, type ManifestOptions } from "./manifest_options.ts";
 import { isToldByService, podTemplate } from "./pod_template.ts";
 
 /** A Kubernetes object that can validate itself. */
@@ -36,6 +36,12 @@ interface Rule {
   readonly verbs: string[];
 }
 
+const API_RESOURCES = {
+  lease: { apiGroups: ["coordination.k8s.io"], resources: ["leases"] },
+  endpoints: { apiGroups: [""], resources: ["endpoints"] },
+};
+const READ_AND_WRITE = ["get", "create", "update"];
+
 /** With a witness, the pods that a rollout adds or a drain evicts at once. It is rounded up, so it is at least one. */
 const AT_ONCE = "25%";
 /** The autoscaler's target, in percent of the requested CPU. */
@@ -47,6 +53,7 @@ export function manifests(options: ManifestOptions): readonly Manifest[] {
   const objects: readonly Manifest[] = [
     new ServiceAccount({ metadata: metadataOf(options), automountServiceAccountToken: rules.length > 0 }),
     ...(rules.length === 0 ? [] : roleAndBinding(options, rules)),
+    ...formerLockRights(options),
     ...(options.lease === undefined ? [] : [lease(options, options.lease)]),
     headlessService(options),
     workload(options),
@@ -86,25 +93,39 @@ function rulesFor({ discovery, lease, witness, jobsLease, name }: ManifestOption
     rules.push({ apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: follow });
   }
   if (discovery === "endpoints") {
-    rules.push({ apiGroups: [""], resources: ["endpoints"], resourceNames: [name], verbs: follow });
+    rules.push({ ...API_RESOURCES.endpoints, resourceNames: [name], verbs: follow });
   }
   const resourceNames = [...new Set([lease, witness, jobsLease])].filter((each) => each !== undefined);
   if (resourceNames.length > 0) {
-    const leases = { apiGroups: ["coordination.k8s.io"], resources: ["leases"] };
-    rules.push({ ...leases, resourceNames, verbs: ["get", "create", "update"] });
+    rules.push({ ...API_RESOURCES.lease, resourceNames, verbs: READ_AND_WRITE });
   }
   return rules;
 }
 
-function roleAndBinding(options: ManifestOptions, rules: readonly Rule[]): readonly Manifest[] {
+/** The lock has a Role of its own, because it can be in another namespace. */
+function formerLockRights(options: ManifestOptions): readonly Manifest[] {
+  const { formerLock: lock, name, namespace } = options;
+  if (lock === undefined) return [];
+  const metadata = isElsewhere(lock, options)
+    ? { ...metadataOf(options, `${name}.${namespace}.former-lock`), namespace: lock.namespace }
+    : metadataOf(options, `${name}.former-lock`);
+  const rule = { ...API_RESOURCES[lock.kind], resourceNames: [lock.name], verbs: READ_AND_WRITE };
+  return roleAndBinding(options, [rule], metadata);
+}
+
+function roleAndBinding(
+  options: ManifestOptions,
+  rules: readonly Rule[],
+  metadata = metadataOf(options),
+): readonly Manifest[] {
   const { name, namespace } = options;
   // The namespace defaults to that of the RoleBinding.
   const account = { kind: "ServiceAccount", name, ...(namespace === undefined ? {} : { namespace }) };
   return [
-    new Role({ metadata: metadataOf(options), rules: [...rules] }),
+    new Role({ metadata, rules: [...rules] }),
     new RoleBinding({
-      metadata: metadataOf(options),
-      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name },
+      metadata,
+      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: metadata.name },
       subjects: [account],
     }),
   ];

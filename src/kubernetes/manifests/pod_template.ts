@@ -10,6 +10,7 @@ import type { IIoK8sApiCoreV1PodSpec as PodSpec } from "kubernetes-models/v1/Pod
 import type { IIoK8sApiCoreV1PodTemplateSpec as PodTemplate } from "kubernetes-models/v1/PodTemplateSpec";
 import { DEFAULTS } from "../../base/limits.ts";
 import { ALL_VOTE } from "../../options/chosen_voters.ts";
+import { formatFormerLock } from "../former_lock/choice.ts";
 import { type ManifestOptions, usesApi } from "./manifest_options.ts";
 
 /** The seconds of the grace period that a running job may take by default, and five to spare. */
@@ -159,6 +160,8 @@ function variables(options: ManifestOptions): Variable[] {
     // Without a name, the Lease follows the Service when kustomize renames that.
     ["DEMOCRACY_WITNESS", witness && (witness === name ? "kubernetes" : `kubernetes:${witness}`)],
     ["DEMOCRACY_JOBS_LEASE", options.jobsLease],
+    ["DEMOCRACY_FORMER_LOCK", options.formerLock && formatFormerLock(options.formerLock)],
+    ["DEMOCRACY_CHECK", options.check],
     ["DEMOCRACY_OUTAGE", outage],
     ["DEMOCRACY_PATIENT", options.patient ? "true" : undefined],
     ["DEMOCRACY_VOTERS", voters],

@@ -1,0 +1,22 @@
+import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { manifestOptions } from "../../src/cli/commands/manifests.ts";
+import { UsageError } from "../../src/cli/usage_error.ts";
+import { runCli } from "../support/harness/command.ts";
+import { FINE, objectsOf, workloadOf } from "./manifest_objects.ts";
+
+const check = "http://127.0.0.1:8080/healthz";
+
+Deno.test("--check goes to the container that runs the sidecar or exec, unless that would refuse it", async () => {
+  for (const values of [{ sidecar: "democracy:1" }, { witness: true, exec: true }]) {
+    const { initContainers, containers } = workloadOf(await objectsOf({ ...values, check })).spec.template.spec;
+    const [member] = initContainers ?? containers;
+    assertEquals(member?.env.find(({ name }) => name === "DEMOCRACY_CHECK")?.value, check);
+    assertThrows(() => manifestOptions({ ...FINE, ...values, check: "tcp://127.0.0.1:8080" }), UsageError, "http:");
+  }
+});
+
+Deno.test("--check is left out, with a warning, if the application runs the member itself", async () => {
+  const { code, stdout, stderr } = await runCli(["manifests", "--name", "app", "--image", "app:1", "--check", check]);
+  assertEquals([code, stdout.includes(check)], [0, false]);
+  assertStringIncludes(stderr, "--check has no effect without --sidecar or --exec");
+});

@@ -1,0 +1,44 @@
+import { assertEquals, assertThrows } from "@std/assert";
+import { manifestOptions } from "../../src/cli/commands/manifests.ts";
+import { UsageError } from "../../src/cli/usage_error.ts";
+import { FINE, objectsOf, workloadOf } from "./manifest_objects.ts";
+
+Deno.test("--former-lock names the lock to the pods, and grants them that one object", async () => {
+  const cases = [
+    ["lease/old", "lease/old:15s", "coordination.k8s.io", "leases"],
+    ["endpoints/old:1m", "endpoints/old:60s", "", "endpoints"],
+  ];
+  for (const [formerLock, variable, group, resource] of cases) {
+    const objects = await objectsOf({ witness: true, formerLock });
+    const [{ env }] = workloadOf(objects).spec.template.spec.containers;
+    assertEquals(env.find(({ name }) => name === "DEMOCRACY_FORMER_LOCK")?.value, variable);
+    assertEquals(objects.Role?.rules, [
+      { apiGroups: [group], resources: [resource], resourceNames: ["old"], verbs: ["get", "create", "update"] },
+    ]);
+  }
+});
+
+Deno.test("a former lock in another namespace gets its Role there, and may have the witness's name", async () => {
+  const { Role, RoleBinding } = Object(
+    await objectsOf({ witness: true, namespace: "shop", formerLock: "lease/locks/app" }),
+  );
+  assertEquals([Role.metadata.namespace, RoleBinding.metadata.namespace], ["locks", "locks"]);
+  assertEquals(RoleBinding.roleRef.name, Role.metadata.name);
+  assertEquals(RoleBinding.subjects, [{ kind: "ServiceAccount", name: "app", namespace: "shop" }]);
+});
+
+Deno.test("--former-lock is refused where the pods could not hold it", () => {
+  const cases = [
+    [{ formerLock: "old" }, "--former-lock must be lease/NAME"],
+    [{ formerLock: "lease/old", witness: false }, "--former-lock needs --witness"],
+    [{ formerLock: "lease/app" }, "--witness kubernetes:NAME"],
+    [{ formerLock: "lease/shop/app", namespace: "shop" }, "--witness kubernetes:NAME"],
+    [{ formerLock: "lease/app.jobs" }, "--jobs-lease NAME"],
+    [{ formerLock: "lease/old", lease: "old" }, "--lease NAME"],
+    [{ formerLock: "lease/locks/old" }, "needs --namespace"],
+    [{ formerLock: "lease/old", timeout: 5001 }, "--timeout must be at most 5000 ms"],
+  ] as const;
+  for (const [values, message] of cases) {
+    assertThrows(() => manifestOptions({ ...FINE, witness: true, ...values }), UsageError, message);
+  }
+});
