@@ -11,7 +11,7 @@ import type { Effort } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 import { entriesFor, peerPackages, wantProgram } from "../peers/installs.ts";
 import { Rival } from "../peers/rival.ts";
-import { Interruption } from "../recovery/interruption.ts";
+import { Interruption } from "../../../tests/support/harness/interruption.ts";
 import { UnavailableError } from "../unavailable.ts";
 import { Quota } from "./quota.ts";
 

@@ -12,7 +12,7 @@ import { readWanted } from "../../../tests/support/harness/wanted.ts";
 import { entriesFor, peerPackages } from "../peers/installs.ts";
 import { parseRecoveryArguments, RECOVERY_USAGE, type RecoveryArguments, turnsOf } from "./arguments.ts";
 import { reasonAgainstContainers } from "./container.ts";
-import { Interruption } from "./interruption.ts";
+import { Interruption } from "../../../tests/support/harness/interruption.ts";
 import { play, type Turn } from "./play.ts";
 import { cellOf, failureOf, nameOf, type Result, tableOf } from "./report.ts";
 

@@ -26,6 +26,7 @@ export class ControlPlane {
   readonly #binaries: Binaries;
   readonly #etcdPort: number;
   readonly #etcd: Daemon;
+  #flags: readonly string[] = [];
   #apiserver: Daemon | undefined;
 
   private constructor(folder: string, binaries: Binaries, ports: readonly number[], certificates: Certificates) {
@@ -39,10 +40,14 @@ export class ControlPlane {
     this.#etcd = new Daemon(folder, "etcd", [binaries.etcd, ...etcdFlags(folder, this.#store, peer)]);
   }
 
-  /** Starts etcd and kube-apiserver on free ports and waits until they respond. Throws with their log on failure. */
-  static async start(binaries: Binaries): Promise<ControlPlane> {
+  /**
+   * Starts etcd and kube-apiserver on free ports and waits until they respond. Throws with their log on failure. The API
+   * server also gets `flags`.
+   */
+  static async start(binaries: Binaries, flags: readonly string[] = []): Promise<ControlPlane> {
     const folder = await Deno.makeTempDir({ prefix: "democracy_control_plane_" });
     const plane = new ControlPlane(folder, binaries, freePorts(3), await makeCertificates(folder));
+    plane.#flags = flags;
     try {
       await plane.startApiServer();
       return plane;
@@ -75,6 +80,7 @@ export class ControlPlane {
       // Disable its identity Lease too, so that every write comes from the code under test.
       "--feature-gates=APIServerIdentity=false",
       "--authorization-mode=RBAC",
+      ...this.#flags,
     ]);
     await this.#apiserver.until("it is ready", () => this.admin.isReady(), START_TIMEOUT);
   }
