@@ -13,6 +13,7 @@ import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./ben
 import { FENCE } from "./bench/latency/fence.ts";
 import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
 import { benchFootprint } from "./bench/cost/footprint.ts";
+import { benchKubernetes } from "./bench/kubernetes/kubernetes.ts";
 import { LONE } from "./bench/latency/lone.ts";
 import { median, percentile } from "../tests/support/harness/statistics.ts";
 import { benchPeers } from "./bench/peers/peers.ts";
@@ -38,6 +39,7 @@ const USAGE = `Usage: deno task bench [--quick] [--smoke] [--only NAME]... [--js
        deno task bench --peers [--help]
        deno task bench --recovery [--help]
        deno task bench --schedules [--help]
+       deno task bench --kubernetes [--help]
        deno task bench --footprint [--help]
        deno task bench --elections [--quick] [--smoke]
 
@@ -127,6 +129,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (args.includes("--peers")) return await benchPeers(args.filter((each) => each !== "--peers"));
   if (args.includes("--recovery")) return await benchRecovery(args);
   if (args.includes("--schedules")) return await benchSchedules(args);
+  if (args.includes("--kubernetes")) return await benchKubernetes(args);
   const wanted = readWanted(parseArguments, args, USAGE);
   if (typeof wanted === "number") return wanted;
   return await measure(wanted) ? 0 : 1;

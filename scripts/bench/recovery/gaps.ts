@@ -31,7 +31,8 @@ export function leadsOf({ answers }: Pick<Lifetime, "answers">): Period[] {
   return periods;
 }
 
-function uncovered(periods: readonly Period[], watched: Period): number {
+/** Returns how many ms of the watched time lie in none of the periods. */
+export function uncovered(periods: readonly Period[], watched: Period): number {
   const changes = periods.map(({ from, to }) => [{ at: from, leads: true }, { at: to, leads: false }]);
   return coverage(changes, watched.from, watched.to).leaderless;
 }

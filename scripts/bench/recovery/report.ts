@@ -31,7 +31,8 @@ function boundCell({ bounds: { postgres, redis } }: Scene): string {
   return `${postgres ?? "-"} / ${redis ?? "-"}`;
 }
 
-function markdown(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
+/** Returns the lines of a Markdown table. */
+export function markdown(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
   const widths = head.map((name, column) => Math.max(name.length, ...rows.map((row) => row[column]?.length ?? 0)));
   const rule = widths.map((width) => "-".repeat(width));
   return [head, rule, ...rows].map((row) =>

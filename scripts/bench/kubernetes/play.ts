@@ -1,0 +1,94 @@
+/**
+ * `play.ts PROGRAMS ARGUMENT...`: plays the scenes in a sandbox, and prints their tables.
+ *
+ * @module
+ */
+
+import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { ControlPlane } from "../../../tests/support/kubernetes/control_plane.ts";
+import { Fleet } from "../../../tests/support/kubernetes/pods/fleet.ts";
+import { overlaps } from "../../../tests/support/kubernetes/pods/pod.ts";
+import type { Programs } from "../../../tests/support/kubernetes/pods/programs.ts";
+import { clientGoPods, democracyPods } from "../../../tests/support/kubernetes/pods/templates.ts";
+import { markdown } from "../recovery/report.ts";
+import { parseKubernetesArguments } from "./arguments.ts";
+import { AuditLog } from "./audit_log.ts";
+import { FAULTS } from "./faults.ts";
+import { LOAD } from "./load.ts";
+import { type Scene, settle } from "./scene.ts";
+
+/** A scene at one size. */
+interface Turn {
+  readonly scene: Scene;
+  readonly size: number;
+  /** The figures of each system, or undefined where it failed. */
+  results: readonly (readonly string[] | undefined)[];
+}
+
+const SYSTEMS = ["democracy", "client-go"] as const;
+/** The time between the first turns, in ms. It also keeps their faults apart. */
+const STAGGER = 4000;
+
+const programs: Programs = JSON.parse(Deno.args[0]!);
+const { effort, scenes, sizes, jobs } = parseKubernetesArguments(Deno.args.slice(1));
+const logs = `${effort.out}/bench_kubernetes`;
+const audit = new AuditLog();
+const plane = await ControlPlane.start(programs, audit.flags);
+
+async function play({ scene, size }: Turn, system: typeof SYSTEMS[number]): Promise<readonly string[] | undefined> {
+  const name = `${scene.name}-${size}-${system}`;
+  await using fleet = await Fleet.create(plane);
+  try {
+    const template = system === "client-go"
+      ? await clientGoPods(fleet, "leases")
+      : await democracyPods(fleet, programs, {}, { APPLICATION: scene.application ?? "" });
+    const stage = { fleet, template, size, effort, audit };
+    await (scene.prepare ?? settle)(stage);
+    const figures = await scene.measure(stage);
+    const leads = fleet.spansOf(template).filter(({ what }) => what === "lead");
+    const [overlap] = overlaps(leads, leads);
+    if (overlap !== undefined) throw new Error(`Two leaders: ${overlap}`);
+    console.log(`${name}: ${figures.join(", ")}`);
+    return figures;
+  } catch (error) {
+    console.log(`${name}: FAILED: ${error}`);
+    return undefined;
+  } finally {
+    await Deno.writeTextFile(`${logs}/${name}.log`, fleet.log.join("\n"));
+  }
+}
+
+async function playAll(turns: readonly Turn[]): Promise<void> {
+  // The last scenes take longest.
+  const waiting = turns.toReversed().values();
+  await Promise.all(Array.from({ length: Math.min(jobs, turns.length) }, async (_, lane) => {
+    await sleep(lane * effort.ms(STAGGER));
+    for (const turn of waiting) {
+      const systems = turn.scene.application === undefined ? SYSTEMS : SYSTEMS.slice(0, 1);
+      turn.results = await Promise.all(systems.map((system) => play(turn, system)));
+    }
+  }));
+}
+
+function printTable(title: string, group: readonly Scene[], turns: readonly Turn[]): void {
+  const cellOf = (scene: Scene, size: number, row: number): string => {
+    const turn = turns.find((each) => each.scene === scene && each.size === size);
+    return turn?.results.map((figures) => figures?.[row] ?? "failed").join(" / ") ?? "-";
+  };
+  const rows = group.filter((scene) => scenes.includes(scene)).flatMap((scene) =>
+    scene.rows.map((name, row) => [name, ...sizes.map((size) => cellOf(scene, size, row))])
+  );
+  const head = [title, ...sizes.map((size) => size === 1 ? "1 pod" : `${size} pods`)];
+  if (rows.length > 0) console.log(`\n${markdown(head, rows).join("\n")}`);
+}
+
+const turns = scenes.flatMap((scene) =>
+  sizes.filter((size) => size >= (scene.least ?? 1)).map((size): Turn => ({ scene, size, results: [] }))
+);
+await Deno.mkdir(logs, { recursive: true });
+await playAll(turns);
+printTable("In a minute", LOAD, turns);
+printTable("Seconds without a leader", FAULTS, turns);
+console.log(`\nEach cell is Democracy / client-go, on kube-apiserver ${await plane.admin.version()}.`);
+console.log(`${navigator.hardwareConcurrency} cores, load average ${Deno.loadavg()[1]?.toFixed(1)}`);
+Deno.exit(turns.some(({ results }) => results.includes(undefined)) ? 1 : 0);
