@@ -40,7 +40,7 @@ async function play({ scene, size }: Turn, system: typeof SYSTEMS[number]): Prom
   await using fleet = await Fleet.create(plane);
   try {
     const template = system === "client-go"
-      ? await clientGoPods(fleet, "leases")
+      ? await clientGoPods(fleet, "leases", { releaseOnCancel: true })
       : await democracyPods(fleet, programs, {}, { APPLICATION: scene.application ?? "" });
     const stage = { fleet, template, size, effort, audit };
     await (scene.prepare ?? settle)(stage);

@@ -27,10 +27,11 @@ const STAGGER = 2000;
 const programs: Programs = JSON.parse(Deno.args[0]!);
 const plane = await ControlPlane.start(programs);
 
-async function outcomeOf({ resource, planted = "", settings, play }: Scene, index: number): Promise<Outcome> {
+async function outcomeOf(scene: Scene, index: number): Promise<Outcome> {
+  const { resource, planted = "", settings, play } = scene;
   await sleep(index * STAGGER);
   await using fleet = await Fleet.create(plane);
-  const old = await clientGoPods(fleet, resource);
+  const old = await clientGoPods(fleet, resource, scene);
   const ours = await democracyPods(fleet, programs, { ...settings, formerLock: `${resource}/${LOCK}` }, {
     APPLICATION: import.meta.resolve("./application.mjs"),
     PLANTED: planted,

@@ -21,6 +21,8 @@ export interface Stage {
 export interface Scene {
   readonly name: string;
   readonly resource: LockResource;
+  /** Not for cuts: client-go works on while it tries to release, and can then outlast its own lock. */
+  readonly releaseOnCancel?: boolean;
   /** A fault in application.mjs, which must cause an overlap. */
   readonly planted?: string;
   /** Settings of the manifests. */
@@ -104,7 +106,12 @@ export const SCENES: readonly Scene[] = [
     { name: `${resource}: each side is cut off`, resource, settings: LONG_OUTAGE, play: cuts },
     { name: `${resource}: each side is killed`, resource, play: kills },
     { name: `${resource}: one pod moves in and back`, resource, play: (stage) => inAndBack(stage, 1) },
-    { name: `${resource}: three pods move in and back`, resource, play: (stage) => inAndBack(stage, 3) },
+    {
+      name: `${resource}: three pods move in and back`,
+      resource,
+      releaseOnCancel: true,
+      play: (stage) => inAndBack(stage, 3),
+    },
   ]),
   ...["the long outage is kept", "the lock is taken only once"].map((planted): Scene => ({
     name: `an overlap is found if ${planted}`,

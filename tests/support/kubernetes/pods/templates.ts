@@ -66,7 +66,7 @@ export async function democracyPods(
 }
 
 /** Pods that elect with client-go. */
-export async function clientGoPods(site: Site, resource: LockResource): Promise<Template> {
+export async function clientGoPods(site: Site, resource: LockResource, { releaseOnCancel = false }): Promise<Template> {
   const name = "client-go";
   const rule = { apiGroups: ["", "coordination.k8s.io"], resources: [resource], verbs: ["get", "create", "update"] };
   await grant(site, { kind: "Role", metadata: { name }, rules: [rule] });
@@ -76,5 +76,8 @@ export async function clientGoPods(site: Site, resource: LockResource): Promise<
     roleRef: { kind: "Role", name },
     subjects: [{ kind: "ServiceAccount", name }],
   });
-  return await templateOf(site, name, [electorOf(resource)], { LOCK: `${resource}/${LOCK}` });
+  return await templateOf(site, name, [electorOf(resource)], {
+    LOCK: `${resource}/${LOCK}`,
+    RELEASE_ON_CANCEL: String(releaseOnCancel),
+  });
 }

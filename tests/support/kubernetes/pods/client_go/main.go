@@ -20,7 +20,7 @@ import (
 
 // The settings of Kubernetes' own controllers, and those of leader-elector.
 var settings = map[string]leaderelection.LeaderElectionConfig{
-	"leases":    {LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second, ReleaseOnCancel: true},
+	"leases":    {LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second},
 	"endpoints": {LeaseDuration: 10 * time.Second, RenewDeadline: 5 * time.Second, RetryPeriod: 2500 * time.Millisecond},
 }
 
@@ -45,6 +45,7 @@ func main() {
 		panic(err)
 	}
 	election.Lock = lock
+	election.ReleaseOnCancel = os.Getenv("RELEASE_ON_CANCEL") == "true"
 	election.Callbacks = leaderelection.LeaderCallbacks{
 		OnStartedLeading: func(context.Context) { say("begins lead") },
 		OnStoppedLeading: func() { say("ends lead") },
