@@ -18,14 +18,14 @@ const JOBS = 18;
 export const KUBERNETES_USAGE =
   `Usage: deno task bench --kubernetes [--smoke] [--scene NAME]... [--pods N]... [--jobs N]
 
-Prints the load on a real API server and the seconds without a leader, beside client-go, in about 15 minutes.
+Prints the load on a real API server and the seconds without a leader, beside client-go, in about 12 minutes.
 Needs Linux, root, iproute2, nftables, util-linux, Go and Node, and is skipped without them.
 Exits with 1 if a scene does not finish, or has two leaders at once. The pods' logs go to tmp/bench_kubernetes.
 
   --smoke       ${SMOKE_HELP}
   --scene NAME  only this scene; repeatable
   --pods N      only fleets of this size: ${SIZES.join(", ")}; repeatable
-  --jobs N      fleets of each system that run at once (${JOBS}, which take about 6 GB)
+  --jobs N      fleets of each system that run at once (${JOBS}, which take about 5 GB)
 
 Scenes:
 ${SCENES.map(({ name, rows }) => `  ${name.padEnd(14)}${rows.join("; ")}`).join("\n")}`;
