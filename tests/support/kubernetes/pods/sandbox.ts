@@ -28,7 +28,7 @@ export async function runInSandbox(module: string, args: readonly string[]): Pro
   await mustRun(Deno.execPath(), ["cache", NPM_IMPORTS, module]);
   using interruption = new Interruption();
   const folder = await Deno.makeTempDir({ prefix: "democracy_sandbox_" });
-  const command = ["sh", "-c", SET_UP, "sh", Deno.execPath(), "run", "-A", NPM_IMPORTS, module, ...args];
+  const command = ["sh", "-c", SET_UP, "sh", Deno.execPath(), "run", "-A", "--quiet", NPM_IMPORTS, module, ...args];
   const sandbox = follow("unshare", [...NAMESPACES, ...command], { env: { TMPDIR: folder } }, print);
   interruption.signal.addEventListener("abort", () => sandbox.kill());
   const { code } = await sandbox.ended;
