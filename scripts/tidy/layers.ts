@@ -81,6 +81,7 @@ const ROOM =
 
 /** The other areas that each area may import. `tests/scripts/` needs no entry. */
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
+  "scripts/bench": ["tests/support/kubernetes"],
   "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
   "tests/fence": ["tests/nestjs", "tests/recipes", "tests/stores"],
   "tests/jobs": ["tests/witness"],

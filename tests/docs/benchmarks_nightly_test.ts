@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { cpSync, rmSync } from "node:fs";
 import { parseArguments, sectionsOf } from "../../scripts/bench.ts";
+import { parseKubernetesArguments } from "../../scripts/bench/kubernetes/arguments.ts";
 import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { labelOf } from "../../scripts/bench/peers/contender.ts";
 import type { Row } from "../../scripts/bench/peers/outcome.ts";
@@ -77,9 +78,18 @@ function checkSchedules({ args, output }: Run): void {
   }
 }
 
+function checkKubernetes({ args, output }: Run): void {
+  if (output.includes("kubernetes: skipped: ")) return;
+  for (const title of parseKubernetesArguments(args).scenes.flatMap(({ rows }) => rows)) {
+    const row = output.split("\n").find((line) => line.startsWith(`| ${title} `)) ?? "";
+    assertMatch(row, /\| \d/u, `the table should have a figure for "${title}"`);
+  }
+}
+
 /** The first flag that a command has selects its check. */
 const CHECKS = Object.entries({
   "--footprint": checkFootprint,
+  "--kubernetes": checkKubernetes,
   "--peers": checkPeers,
   "--recovery": checkRecovery,
   "--schedules": checkSchedules,

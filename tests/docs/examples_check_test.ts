@@ -8,6 +8,7 @@ import { parseArguments as parseBench } from "../../scripts/bench.ts";
 import { parseFootprintArguments } from "../../scripts/bench/cost/footprint.ts";
 import { parsePeersArguments } from "../../scripts/bench/peers/arguments.ts";
 import { parseRecoveryArguments } from "../../scripts/bench/recovery/arguments.ts";
+import { parseKubernetesArguments } from "../../scripts/bench/kubernetes/arguments.ts";
 import { parseSchedulesArguments } from "../../scripts/bench/schedules/arguments.ts";
 import { parseArguments as parseDemo } from "../../scripts/demo.ts";
 import { capture, ROOT } from "../support/harness/process.ts";
@@ -71,6 +72,7 @@ const PARSERS: Readonly<Record<string, (args: string[]) => unknown>> = {
   bench(args) {
     if (args.includes("--footprint")) return parseFootprintArguments(args);
     if (args.includes("--recovery")) return parseRecoveryArguments(args.filter((arg) => arg !== "--recovery"));
+    if (args.includes("--kubernetes")) return parseKubernetesArguments(args.filter((arg) => arg !== "--kubernetes"));
     if (args.includes("--schedules")) return parseSchedulesArguments(args);
     const rest = args.filter((arg) => arg !== "--peers");
     return args.includes("--peers") ? parsePeersArguments(rest) : parseBench(rest);
