@@ -14,7 +14,7 @@ import { kindOfUrl, STORE_KINDS, storeUrlIn } from "./connection/kinds.ts";
 import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
-import { LIMITS } from "../base/limits.ts";
+import { shareBeside } from "./connection/shares.ts";
 import { withThread } from "../host/seams.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
@@ -73,10 +73,8 @@ function urlWitness(
   const url = storeUrlIn(text, `The URL for ${kind}()`);
   const connect = options.driver === undefined ? undefined : throughDriver(kind, options.driver);
   const thread = new WitnessThread<ThreadStore>(threadEntry, { url, schema: options.schema, table: options.table });
-  const connection = new StoreConnection(url, async () => (connect ?? await loadDriver(kind))(url, options), {
-    mostConnections: () => LIMITS.storeConnections - (thread.isRunning ? 1 : 0),
-    onConnections: (count) => thread.noteConnections(count),
-  });
+  const load = async (): Promise<Connector> => (connect ?? await loadDriver(kind))(url, options);
+  const connection = new StoreConnection(url, load, shareBeside(thread));
   const witness = withProofs(connection, options, false);
   // An imported package cannot pass to another thread.
   return connect === undefined ? withThread(witness, thread) : witness;

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { LIMITS } from "../base/limits.ts";
 import { serveWitness } from "../host/witness_thread/serve.ts";
 import { loadDriver } from "./connection/drivers.ts";
+import { shareOfThread } from "./connection/shares.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 import type { TableOptions } from "./connection/table_options.ts";
@@ -18,6 +18,5 @@ export type ThreadStore = { readonly directory: string | undefined } | ({ readon
 serveWitness<ThreadStore>(async ({ store, taken }) => {
   if (!("url" in store)) return folderWitness(store.directory);
   const connect = await loadDriver(store.url.kind);
-  const mostConnections = (): number => Math.min(1, LIMITS.storeConnections - Atomics.load(taken, 0));
-  return new StoreConnection(store.url, () => connect(store.url, store), { mostConnections });
+  return new StoreConnection(store.url, () => connect(store.url, store), shareOfThread(taken));
 });

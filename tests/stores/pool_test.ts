@@ -11,6 +11,7 @@ import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { QUEUE_LENGTH } from "../../src/witness/connection/call_queue.ts";
 import { LockedError } from "../../src/witness/connection/link.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
+import { quiet } from "../support/harness/members.ts";
 
 const hang = () => new Promise(() => {});
 const refuse = (message) => () => Promise.reject(new Error(message));
@@ -26,7 +27,7 @@ class Scene {
   most = 0;
   share = 4;
   connect = (_owner) => this.wait(5);
-  serve = (_key, _owner) => this.wait(5);
+  serve = (_key, _owner, _action) => this.wait(5);
 
   constructor(readonly clock = new VirtualClock(1), records = { read: () => "text", swap: () => true }) {
     const open = async (owner) => {
@@ -36,12 +37,13 @@ class Scene {
       await this.connect(owner);
       const call = (name) => async (key, ...rest) => {
         this.sent.push(key);
-        await this.serve(key, owner);
+        await this.serve(key, owner, name);
         return records[name](key, ...rest);
       };
       return { read: call("read"), swap: call("swap") };
     };
-    this.store = new StoreConnection({ kind: "redis" }, () => ({ open }), { clock, mostConnections: () => this.share });
+    const connector = { open, retryAfter: (error) => error.retryAfter ?? 0 };
+    this.store = new StoreConnection({ kind: "redis" }, () => connector, { clock, mostConnections: () => this.share });
   }
 
   static async joined(clock?) {
@@ -268,3 +270,62 @@ Deno.test("pool: a wrapped store that keeps only jobs logs a refusal as an error
   await Promise.all([member.close(), network.advance(3000)]);
   assertEquals(scene.open.size, 0);
 });
+
+/** What a fault does to the calls of jobs. */
+const JOB_FAULTS = {
+  "refused calls": refuse("NOPERM"),
+  "refused writes": (action) => action === "swap" && refuse("OOM")(),
+  "a locked table": () => Promise.reject(new LockedError()),
+};
+
+for (const [name, fault] of Object.entries(JOB_FAULTS)) {
+  Deno.test(`pool: under ${name}, 100 jobs make few calls, hold up no other, and are soon back`, async () => {
+    const network = memoryNetwork();
+    const [scene, ran] = [sceneIn(network), new Set()];
+    const [member] = network.cluster(1, { cluster: "shop", witness: scene.store, logger: quiet });
+    let [calls, ticks] = [0, 0];
+    for (let n = 0; n < 100; n++) schedule(member, `bad${n}`, "*/5 * * * * *", () => ran.add(n));
+    schedule(member, "tick", "* * * * * *", () => ticks++);
+    await network.advance(5500);
+    scene.serve = (key, _, action) => scene.wait(1).then(() => key.includes("bad") && (calls++, fault(action)));
+    await network.advance(10_000);
+    calls = ticks = 0;
+    await network.advance(20_000);
+    assertLessOrEqual(calls / 20, 8);
+    assertEquals(ticks, 20);
+    ran.clear();
+    scene.serve = () => scene.wait(1);
+    await network.advance(12_000);
+    assertEquals(ran.size, 100);
+    await Promise.all([member.close(), network.advance(20_000)]);
+  });
+}
+
+const shed = (retryAfter) => Promise.reject(Object.assign(new Error("busy"), { retryAfter }));
+
+Deno.test("pool: a server gets the pause that it asks for, up to a limit, and keeps its connection", async () => {
+  for (const [key, asked, granted] of [["job", 5000, 5000], ["job", 1e6, 30_000], ["voters", 1e6, 8000]]) {
+    await using scene = await Scene.joined();
+    scene.serve = () => scene.wait(5).then(() => shed(asked));
+    for (let ms = 0; ms < 3 * granted; ms += 500) {
+      scene.read(key);
+      await scene.pass(500);
+    }
+    assertEquals([scene.sent.length, scene.opened], [3, 1]);
+  }
+});
+
+for (const [name, fault] of [["the longest pause", () => shed(1e6)], ["a silent connection", hang]]) {
+  Deno.test(`pool: a lone leader outlasts ${name}`, async () => {
+    const network = memoryNetwork();
+    const scene = sceneIn(network);
+    const [member] = network.cluster(1, { cluster: "shop", witness: scene.store, logger: quiet });
+    await network.advance(5000);
+    let [calls, losses] = [0, 0];
+    member.on("resigned", () => losses++);
+    scene.serve = () => calls++ === 0 ? fault() : scene.wait(5);
+    await network.advance(30_000);
+    assertEquals([member.isLeader(), losses], [true, 0]);
+    await Promise.all([member.close(), network.advance(20_000)]);
+  });
+}

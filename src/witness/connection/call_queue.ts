@@ -5,7 +5,7 @@
  */
 
 import type { Priority } from "../../base/store_calls.ts";
-import type { Link } from "./link.ts";
+import type { PoolLink } from "./link.ts";
 
 /** The most calls that wait. A job has about two at a time. */
 export const QUEUE_LENGTH = 65_536;
@@ -25,8 +25,13 @@ export interface Call {
   /** Whether its caller has had an error, as after an abort. */
   isRejected: boolean;
   /** Sends it, and gives its caller the answer. */
-  run(link: Link): Promise<void>;
+  run(link: PoolLink): Promise<void>;
   reject(error: unknown): void;
+}
+
+/** Whether a lease depends on the call. */
+export function isUrgent({ lane }: Call): boolean {
+  return lane === "voters" || lane === "lease";
 }
 
 /** Calls leave by their lane, and within a lane in order. */

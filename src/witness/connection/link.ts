@@ -13,10 +13,14 @@ import type { Witness } from "../../host/witness.ts";
 import type { TableOptions } from "./table_options.ts";
 import type { StoreUrl } from "./store_url.ts";
 
-/** The calls on one connection. None writes after its signal has aborted, or rejects while the server works on it. */
-export interface Link extends Pick<Witness, "read" | "swap"> {
+/** What the pool knows of an open connection. */
+export interface PoolLink {
   /** How many calls it takes together, if more than one. */
   readonly batchSize?: number;
+}
+
+/** The calls on one connection. None writes after its signal has aborted, or rejects while the server works on it. */
+export interface Link extends PoolLink, Pick<Witness, "read" | "swap"> {
   /** Whether the witness has yet to create its table, which its first read does. */
   lacksTable?(signal: AbortSignal): Promise<boolean>;
 }
@@ -37,8 +41,10 @@ export interface Owner {
 }
 
 /** Opens the connections of one store object. */
-export interface Connector {
-  open(owner: Owner): Link | Promise<Link>;
+export interface Connector<Opened = Link> {
+  open(owner: Owner): Opened | Promise<Opened>;
+  /** Returns the ms for which the server has asked to be left alone with this error, or 0. */
+  retryAfter?(error: unknown): number;
   /** Returns a warning for the start of a member, if there is one. */
   advice?(): string | undefined | Promise<string | undefined>;
 }

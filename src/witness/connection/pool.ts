@@ -10,8 +10,9 @@
 import { Backoff } from "../../base/backoff.ts";
 import type { Clock } from "../../base/clock.ts";
 import { noAnswer } from "../../base/store_calls.ts";
-import { type Call, CallQueue, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
-import { CONNECTING_TIME, type Connector, ignore, type Link, LockedError } from "./link.ts";
+import { type Call, CallQueue, isUrgent, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
+import { CONNECTING_TIME, type Connector, ignore, LockedError, type PoolLink } from "./link.ts";
+import { Restraint } from "./restraint.ts";
 import { untraced } from "../../base/tracing.ts";
 
 const OVERDUE_AFTER = 750;
@@ -28,6 +29,8 @@ const LOCKED_PAUSE = { first: 10, longest: 1000 };
 const IDLE_TIME = { last: 60_000, others: 5000, memberless: 500 };
 /** Any error may mean a replica, so it closes its connection. Not before this age, or each bad record would cost a login. */
 const LEAST_AGE = 2000;
+/** Calls fail during a server's pause, but wait in its last ms. That exceeds a voter's retry, so one is sent at its end. */
+const PAUSE_WAIT = 3000;
 
 /** What the pool needs to know of the members. */
 export interface PoolUsers {
@@ -46,7 +49,7 @@ interface Connection {
   readonly closing: AbortController;
   readonly openedAt: number;
   /** Undefined while it connects. */
-  link?: Link;
+  link?: PoolLink;
   /** Empty while it connects or is idle. */
   calls: readonly Call[];
   /** When it last got or finished a call, in the pool's time. */
@@ -58,11 +61,12 @@ interface Connection {
 
 /** Runs calls on a bounded number of connections. The clock's timers must not keep the process alive. */
 export class Pool {
-  readonly #connector: Connector;
+  readonly #connector: Connector<PoolLink>;
   readonly #users: PoolUsers;
   readonly #clock: Clock;
   readonly #backoff: Backoff;
   readonly #queue = new CallQueue();
+  readonly #restraint = new Restraint();
   /** The keys whose calls share one connection, each with the action whose success ends that. */
   readonly #blocked = new Map<string, Call["action"]>();
   #connections: Connection[] = [];
@@ -78,7 +82,7 @@ export class Pool {
   #failure: unknown;
   #silentAt = Infinity;
 
-  constructor(connector: Connector, users: PoolUsers, clock: Clock) {
+  constructor(connector: Connector<PoolLink>, users: PoolUsers, clock: Clock) {
     this.#connector = connector;
     this.#users = users;
     this.#clock = clock;
@@ -88,8 +92,7 @@ export class Pool {
   /** Settles the call. It waits only for as long as the store answers others. */
   add(call: Call): void {
     if (call.isRejected) return;
-    const isUrgent = call.lockedAt === undefined && (call.lane === "voters" || call.lane === "lease");
-    if (!isUrgent && this.#blocked.has(call.key)) call.lane = "blocked";
+    if ((call.lockedAt !== undefined || !isUrgent(call)) && this.#blocked.has(call.key)) call.lane = "blocked";
     this.#queue.add(call, this.#time);
     this.#dispatch();
   }
@@ -111,6 +114,11 @@ export class Pool {
   }
 
   #dispatch(): void {
+    for (const lane of this.#queue.lanes()) {
+      const { until, error } = this.#restraint.pauseOf(lane);
+      if (until - this.#clock.now() <= PAUSE_WAIT) continue;
+      for (const call of this.#queue.take(lane, Infinity)) call.reject(error);
+    }
     for (const connection of this.#connections) {
       const lane = isIdle(connection) ? this.#nextLane() : undefined;
       if (lane === undefined) continue;
@@ -126,7 +134,7 @@ export class Pool {
 
   #nextLane(): Lane | undefined {
     const running = this.#connections.flatMap(({ calls: [first] }) => first?.lane ?? []);
-    return this.#queue.lanes().find((lane) =>
+    return this.#queue.lanes().filter((lane) => this.#restraint.pauseOf(lane).until <= this.#clock.now()).find((lane) =>
       lane === "voters" || (running.length < this.#usual() && !(lane === "blocked" && running.includes(lane)))
     );
   }
@@ -156,7 +164,8 @@ export class Pool {
   #grow(): void {
     const [lane, now, all] = [this.#nextLane(), this.#clock.now(), this.#connections];
     if (lane === undefined || now < this.#opensAt) return;
-    if (all.length > 0 && this.#time - this.#queue.oldest(lane) < GROW_AFTER) return;
+    const waited = Math.min(this.#time - this.#queue.oldest(lane), now - this.#restraint.pauseOf(lane).until);
+    if (all.length > 0 && waited < GROW_AFTER) return;
     const overdue = this.#waitingFor(OVERDUE_AFTER);
     const extra = lane === "voters" && overdue.length === all.length ? 1 : 0;
     if (all.length >= Math.min(this.#usual() + extra, this.#users.mostConnections())) return;
@@ -206,12 +215,16 @@ export class Pool {
     connection.calls = calls;
     connection.cancelTimer();
     await Promise.all(calls.map(async (call) => {
+      const refusal = this.#restraint.holdBack(call, this.#clock.now());
+      if (refusal !== undefined) return this.#fail(call, refusal.error);
       try {
         await call.run(connection.link!);
         this.#noteAnswer(call);
       } catch (error) {
         if (connection.closing.signal.aborted) return call.reject(error);
-        if (!(error instanceof LockedError)) {
+        const pause = this.#connector.retryAfter?.(error) ?? 0;
+        if (pause > 0) this.#restraint.pause(call.lane, pause, error, this.#clock.now());
+        else if (!(error instanceof LockedError)) {
           connection.retiresAt = Math.min(connection.retiresAt, connection.openedAt + LEAST_AGE);
         }
         this.#noteFailure(call, error, sentAt);
@@ -221,14 +234,15 @@ export class Pool {
     this.#release(connection);
   }
 
-  #noteAnswer({ action, key, lane }: Call): void {
+  #noteAnswer(call: Call): void {
+    const { action, key, lane } = call;
+    this.#restraint.noteAnswer(call, this.#clock.now());
     this.#failure = undefined;
     this.#silentAt = Infinity;
     if (lane !== "voters") this.#servedAt = this.#time;
     if (this.#blocked.get(key) === action) this.#blocked.delete(key);
   }
 
-  /** A call that has met a lock waits without a connection, and tries again. */
   #noteFailure(call: Call, error: unknown, sentAt: number): void {
     if (call.isRejected) return;
     this.#failure = error;
@@ -236,10 +250,17 @@ export class Pool {
     const isLate = this.#time - sentAt >= OVERDUE_AFTER;
     if (isLate) this.#blocked.set(call.key, call.action);
     if (call.lane === "voters" || (call.lane === "job" && this.#servedAt === -Infinity)) this.#users.onFailure(error);
+    this.#restraint.noteFailure(call, error, this.#clock.now());
+    if (isLate && call.lane === "voters") call.reject(error);
+    else this.#fail(call, error);
+  }
+
+  /** A call that has met a lock waits without a connection, and tries again. */
+  #fail(call: Call, error: unknown): void {
     const now = this.#clock.now();
     const waited = error instanceof LockedError ? now - (call.lockedAt ??= now) : Infinity;
     // The caller should hear of the lock before a deadline of its own.
-    if (waited >= this.#users.patience() / 2 || (isLate && call.lane === "voters")) return call.reject(error);
+    if (waited >= this.#users.patience() / 2) return call.reject(error);
     const pause = Math.min(LOCKED_PAUSE.first + waited, LOCKED_PAUSE.longest);
     this.#clock.after(pause * (1 + this.#clock.jitter()) / 2, () => this.add(call));
   }

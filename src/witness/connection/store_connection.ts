@@ -1,80 +1,52 @@
 /**
- * The witness of every store, for a URL and for the application's client alike. It stands between the members and the pool.
+ * The witness of every store, for a URL and for the application's client alike.
  *
  * @module
  */
 
-import { clearInterval, setInterval } from "node:timers";
-import { onAbort } from "../../base/abort.ts";
-import type { Clock } from "../../base/clock.ts";
-import { LIMITS } from "../../base/limits.ts";
-import { WarningLimit } from "../../base/rate_limit.ts";
-import { describeFailure, type StoreUser, termsOf } from "../../base/store_calls.ts";
 import { sleep } from "../../base/waits.ts";
 import { withAttach } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { warnOfKillTimeout } from "../pm2.ts";
-import type { Call } from "./call_queue.ts";
 import { isDeniedBy, storeFailure, withoutLogin } from "./failures.ts";
 import { STORE_KINDS } from "./kinds.ts";
-import { CLOSING_TIME, type Connector, ignore, type Link, UNHELD_CLOCK } from "./link.ts";
-import { Pool } from "./pool.ts";
+import { CLOSING_TIME, type Connector, type Link } from "./link.ts";
+import { type ConnectionOptions, PooledCalls } from "./pooled_calls.ts";
 import type { StoreUrl } from "./store_url.ts";
 
-const HOLDING_INTERVAL = 3_600_000;
-
-interface ConnectionOptions {
-  readonly clock?: Clock;
-  /** Returns this thread's share of the witness's connections. */
-  readonly mostConnections?: () => number;
-  readonly onConnections?: (count: number) => void;
-}
-
-/** Connects at the first call, and closes after the last member. With a URL, errors name the server. */
+/** With a URL, errors name the server. */
 export class StoreConnection implements Witness {
   readonly patient: boolean;
   readonly adaptiveOutage = true;
-  readonly #store: StoreUrl | Pick<StoreUrl, "kind">;
-  readonly #load: () => Connector | Promise<Connector>;
-  readonly #clock: Clock;
-  readonly #share: Omit<ConnectionOptions, "clock">;
-  /** The members that have not closed, by their signals, and when each may hear of a refusal again. */
-  readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimit }>();
-  readonly #warnings = new Set<string>();
-  #loaded: { readonly connector: Connector; readonly pool: Pool } | undefined;
-  #loading: Promise<Connector> | undefined;
-  #calls = 0;
-  /** Keeps the process alive during calls, because the sockets do not. */
-  #hold: ReturnType<typeof setInterval> | undefined;
-  /** Whether the last member has closed during a call. */
-  #isDeserted = false;
+  readonly #calls: PooledCalls<Link>;
 
-  /** `load` is called when a member or a call first needs the driver. */
   constructor(
     store: StoreUrl | Pick<StoreUrl, "kind">,
     load: () => Connector | Promise<Connector>,
-    { clock = UNHELD_CLOCK, ...share }: ConnectionOptions = {},
+    options?: ConnectionOptions,
   ) {
     this.patient = STORE_KINDS[store.kind].isPatient ?? false;
-    this.#store = store;
-    this.#load = load;
-    this.#clock = clock;
-    this.#share = share;
+    this.#calls = new PooledCalls({
+      load,
+      isDenial: (error) => isDeniedBy(STORE_KINDS[store.kind], error),
+      explain: (error) => "host" in store ? storeFailure(store, error) : withoutLogin(error),
+      priority: "job",
+    }, options);
     withAttach(this, async (member) => {
-      await this.#join(member);
+      await this.#calls.join(member);
       warnOfKillTimeout(member);
     });
   }
 
   // The calls are own properties, so that the witness can be spread into another.
-  read: Witness["read"] = (key, signal) => this.#call("read", key, signal, (link) => link.read(key, signal));
+  read: Witness["read"] = (key, signal) => this.#calls.call("read", key, signal, (link) => link.read(key, signal));
 
   swap: Witness["swap"] = (key, expected, next, signal) =>
-    this.#call("swap", key, signal, (link) => link.swap(key, expected, next, signal));
+    this.#calls.call("swap", key, signal, (link) => link.swap(key, expected, next, signal));
 
   /** Reads without creating a table. */
   peek: Witness["read"] = (key, signal) =>
-    this.#call(
+    this.#calls.call(
       "read",
       key,
       signal,
@@ -83,104 +55,7 @@ export class StoreConnection implements Witness {
 
   /** Closes the connections. Never rejects, and does not wait for a server that hangs. */
   async close(): Promise<void> {
-    this.#loaded?.pool.close();
+    this.#calls.close();
     await sleep(CLOSING_TIME, []);
-  }
-
-  /** Counts a member as a user until it closes. */
-  async #join(member: StoreUser): Promise<void> {
-    const known = this.#members.get(member.signal);
-    this.#members.set(member.signal, { denials: new WarningLimit(), ...known, ...member });
-    this.#isDeserted = false;
-    onAbort(member.signal, () => {
-      this.#members.delete(member.signal);
-      this.#isDeserted = this.#members.size === 0;
-      this.#rest();
-    });
-    for (const warning of known ? [] : this.#warnings) member.warn(warning);
-    if (this.#loaded === undefined) await this.#start();
-    const advice = await this.#loaded!.connector.advice?.();
-    if (advice !== undefined) this.#warn(advice);
-  }
-
-  async #start(): Promise<void> {
-    this.#loading ??= Promise.resolve(this.#load()).finally(() => this.#loading = undefined);
-    const connector = await this.#loading;
-    this.#loaded ??= {
-      connector,
-      pool: new Pool(connector, {
-        patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.values()].map(({ timeout }) => timeout)),
-        mostConnections: () => LIMITS.storeConnections,
-        ...this.#share,
-        hasMembers: () => this.#members.size > 0,
-        warn: (message) => this.#warn(message),
-        onFailure: (error) => this.#reportDenial(error),
-      }, this.#clock),
-    };
-  }
-
-  async #call<Result>(
-    action: Call["action"],
-    key: string,
-    signal: AbortSignal,
-    send: (link: Link) => Promise<Result>,
-  ): Promise<Result> {
-    if (this.#loaded === undefined) await this.#start();
-    signal.throwIfAborted();
-    const [{ pool }, terms] = [this.#loaded!, termsOf(signal)];
-    // No member attaches to a store that keeps only jobs, or that the application has wrapped.
-    if (terms?.user && !this.#members.has(terms.user.signal)) this.#join(terms.user).catch(ignore);
-    const lane = [...this.#members.values()].some((each) => each.key === key) ? "voters" : terms?.priority ?? "job";
-    const call: Call = { action, key, lane, isRejected: false, run: () => Promise.resolve(), reject: ignore };
-    const answer = new Promise<Result>((resolve, reject) => {
-      call.run = (link) => {
-        terms?.onSent?.();
-        return send(link).then(resolve);
-      };
-      call.reject = (error) => {
-        call.isRejected = true;
-        pool.delete(call);
-        reject(error);
-      };
-    });
-    const callOff = onAbort(signal, () => call.reject(signal.reason));
-    // A member repeats a late call for the voters' record by itself, so those would pile up without their deadline.
-    const resumeDeadline = lane === "voters" ? undefined : terms?.suspendDeadline();
-    if (this.#calls++ === 0) this.#hold = setInterval(ignore, HOLDING_INTERVAL);
-    try {
-      pool.add(call);
-      return await answer;
-    } catch (error) {
-      throw this.#failure(error);
-    } finally {
-      callOff();
-      resumeDeadline?.();
-      this.#calls--;
-      this.#rest();
-    }
-  }
-
-  #rest(): void {
-    if (this.#calls > 0) return;
-    clearInterval(this.#hold);
-    if (this.#isDeserted) this.#loaded?.pool.close();
-    this.#isDeserted = false;
-  }
-
-  #failure(error: unknown): unknown {
-    return "host" in this.#store ? storeFailure(this.#store, error) : withoutLogin(error);
-  }
-
-  #warn(message: string): void {
-    if (this.#warnings.has(message)) return;
-    this.#warnings.add(message);
-    for (const member of this.#members.values()) member.warn(message);
-  }
-
-  #reportDenial(error: unknown): void {
-    if (!isDeniedBy(STORE_KINDS[this.#store.kind], error)) return;
-    for (const member of this.#members.values()) {
-      if (member.denials.allows(this.#clock.now())) member.onDenial?.(describeFailure(this.#failure(error)));
-    }
   }
 }

@@ -1,0 +1,165 @@
+/**
+ * Stands between the members and the pool of any store.
+ *
+ * @module
+ */
+
+import { clearInterval, setInterval } from "node:timers";
+import { onAbort } from "../../base/abort.ts";
+import type { Clock } from "../../base/clock.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { WarningLimit } from "../../base/rate_limit.ts";
+import { describeFailure, type Priority, type StoreUser, termsOf } from "../../base/store_calls.ts";
+import type { Call } from "./call_queue.ts";
+import { type Connector, ignore, type PoolLink, UNHELD_CLOCK } from "./link.ts";
+import { Pool } from "./pool.ts";
+
+const HOLDING_INTERVAL = 3_600_000;
+
+/** What differs between stores. */
+export interface PooledStore<Opened> {
+  /** Called when a member or a call first needs the driver. */
+  load(): Connector<Opened> | Promise<Connector<Opened>>;
+  /** Whether an error is a refusal that no waiting ends. */
+  isDenial(error: unknown): boolean;
+  /** Returns the error that the caller gets. */
+  explain?(error: unknown): unknown;
+  /** That of a call whose signal has no terms. */
+  readonly priority: Priority;
+}
+
+/** The pool's clock, and its part in a bound that two threads share. */
+export interface ConnectionOptions {
+  readonly clock?: Clock;
+  /** Returns this thread's share of the witness's connections. */
+  readonly mostConnections?: () => number;
+  readonly onConnections?: (count: number) => void;
+}
+
+/** Connects at the first call, and closes after the last member. */
+export class PooledCalls<Opened extends PoolLink> {
+  readonly #store: PooledStore<Opened>;
+  readonly #clock: Clock;
+  readonly #share: Omit<ConnectionOptions, "clock">;
+  /** The members that have not closed, by their signals, and when each may hear of a refusal again. */
+  readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimit }>();
+  readonly #warnings = new Set<string>();
+  #loaded: { readonly connector: Connector<Opened>; readonly pool: Pool } | undefined;
+  #loading: Promise<Connector<Opened>> | undefined;
+  #calls = 0;
+  /** Keeps the process alive during calls, because the sockets do not. */
+  #hold: ReturnType<typeof setInterval> | undefined;
+  /** Whether the last member has closed during a call. */
+  #isDeserted = false;
+
+  constructor(store: PooledStore<Opened>, { clock = UNHELD_CLOCK, ...share }: ConnectionOptions = {}) {
+    this.#store = store;
+    this.#clock = clock;
+    this.#share = share;
+  }
+
+  /** Closes the connections. */
+  close(): void {
+    this.#loaded?.pool.close();
+  }
+
+  /** Counts a member as a user until it closes. */
+  async join(member: StoreUser): Promise<void> {
+    const known = this.#members.get(member.signal);
+    this.#members.set(member.signal, { denials: new WarningLimit(), ...known, ...member });
+    this.#isDeserted = false;
+    onAbort(member.signal, () => {
+      this.#members.delete(member.signal);
+      this.#isDeserted = this.#members.size === 0;
+      this.#rest();
+    });
+    for (const warning of known ? [] : this.#warnings) member.warn(warning);
+    if (this.#loaded === undefined) await this.#start();
+    const advice = await this.#loaded!.connector.advice?.();
+    if (advice !== undefined) this.#warn(advice);
+  }
+
+  async #start(): Promise<void> {
+    this.#loading ??= Promise.resolve(this.#store.load()).finally(() => this.#loading = undefined);
+    const connector = await this.#loading;
+    this.#loaded ??= {
+      connector,
+      pool: new Pool(connector, {
+        patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.values()].map(({ timeout }) => timeout)),
+        mostConnections: () => LIMITS.storeConnections,
+        ...this.#share,
+        hasMembers: () => this.#members.size > 0,
+        warn: (message) => this.#warn(message),
+        onFailure: (error) => this.#reportDenial(error),
+      }, this.#clock),
+    };
+  }
+
+  /** Gives `send` a connection once it is its turn. */
+  async call<Result>(
+    action: Call["action"],
+    key: string,
+    signal: AbortSignal,
+    send: (link: Opened) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#loaded === undefined) await this.#start();
+    signal.throwIfAborted();
+    const [{ pool }, terms] = [this.#loaded!, termsOf(signal)];
+    // No member attaches to a store that keeps only jobs, or that the application has wrapped.
+    if (terms?.user && !this.#members.has(terms.user.signal)) this.join(terms.user).catch(ignore);
+    const lane = [...this.#members.values()].some((each) => each.key === key)
+      ? "voters"
+      : terms?.priority ?? this.#store.priority;
+    const call: Call = { action, key, lane, isRejected: false, run: () => Promise.resolve(), reject: ignore };
+    const answer = new Promise<Result>((resolve, reject) => {
+      call.run = (link: Opened) => {
+        terms?.onSent?.();
+        return send(link).then(resolve);
+      };
+      call.reject = (error) => {
+        call.isRejected = true;
+        pool.delete(call);
+        reject(error);
+      };
+    });
+    const callOff = onAbort(signal, () => call.reject(signal.reason));
+    // A member repeats a late call for the voters' record by itself, so those would pile up without their deadline.
+    const resumeDeadline = lane === "voters" ? undefined : terms?.suspendDeadline();
+    if (this.#calls++ === 0) this.#hold = setInterval(ignore, HOLDING_INTERVAL);
+    try {
+      pool.add(call);
+      return await answer;
+    } catch (error) {
+      throw this.#failure(error);
+    } finally {
+      callOff();
+      resumeDeadline?.();
+      this.#calls--;
+      this.#rest();
+    }
+  }
+
+  #rest(): void {
+    if (this.#calls > 0) return;
+    clearInterval(this.#hold);
+    if (this.#isDeserted) this.#loaded?.pool.close();
+    this.#isDeserted = false;
+  }
+
+  #failure(error: unknown): unknown {
+    return this.#store.explain?.(error) ?? error;
+  }
+
+  #warn(message: string): void {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    for (const member of this.#members.values()) member.warn(message);
+  }
+
+  #reportDenial(error: unknown): void {
+    if (!this.#store.isDenial(error)) return;
+    for (const member of this.#members.values()) {
+      if (member.denials.allows(this.#clock.now())) member.onDenial?.(describeFailure(this.#failure(error)));
+    }
+  }
+}

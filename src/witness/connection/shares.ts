@@ -1,0 +1,22 @@
+/**
+ * Divides a witness's connections between the application's thread and the witness's.
+ *
+ * @module
+ */
+
+import { LIMITS } from "../../base/limits.ts";
+import type { WitnessThread } from "../../host/witness_thread/thread.ts";
+import type { ConnectionOptions } from "./pooled_calls.ts";
+
+/** Returns the share of the application's thread. */
+export function shareBeside(thread: WitnessThread<unknown>): ConnectionOptions {
+  return {
+    mostConnections: () => LIMITS.storeConnections - (thread.isRunning ? 1 : 0),
+    onConnections: (count) => thread.noteConnections(count),
+  };
+}
+
+/** Returns the share of the witness's thread. `taken` counts the other's connections. */
+export function shareOfThread(taken: Int32Array): ConnectionOptions {
+  return { mostConnections: () => Math.min(1, LIMITS.storeConnections - Atomics.load(taken, 0)) };
+}
