@@ -92,6 +92,7 @@ const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "tests/npm": ["scripts/test"],
   "tests/releases": ["tests/kubernetes"],
   "tests/simulation": ["tests/support/simulate"],
+  "tests/stores": ["tests/kubernetes"],
   "tests/sweeps": ["tests/core"],
   "tests/ui": ["scripts/demo", "tests/support/simulate"],
 };

@@ -73,6 +73,17 @@ export function termsOf(signal: AbortSignal): CallTerms | undefined {
   return Reflect.get(signal, CALL_TERMS);
 }
 
+/** Gives terms to the signal of a request that serves several calls. Each of those keeps its own deadline. */
+export function shareTerms(signal: AbortSignal, calls: readonly AbortSignal[]): void {
+  const terms = calls.flatMap((each) => termsOf(each) ?? []);
+  const shared: CallTerms = {
+    priority: terms.some(({ priority }) => priority === "lease" || priority === "voters") ? "lease" : "job",
+    user: terms.find(({ user }) => user !== undefined)?.user,
+    suspendDeadline: () => () => {},
+  };
+  Reflect.set(signal, CALL_TERMS, shared);
+}
+
 /** Returns the error for a silent store. Stores tell an abort from their own failures by its name. */
 export function noAnswer(ms: number): Error {
   return new DOMException(`no answer within ${ms} ms`, "AbortError");

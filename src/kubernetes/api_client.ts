@@ -7,18 +7,11 @@
  * @module
  */
 
-import { Buffer } from "node:buffer";
-import { X509Certificate } from "node:crypto";
-import { readFile } from "node:fs/promises";
-import type { ClientRequest, IncomingMessage } from "node:http";
-import { request as httpsRequest } from "node:https";
-import { isIPv6, type LookupFunction } from "node:net";
-import type { PeerCertificate } from "node:tls";
 import { onAbort } from "../base/abort.ts";
-import { systemNames } from "../transport/names.ts";
-import { describe, DiscoveryError } from "../base/errors.ts";
-import { isDeniedByNode } from "../base/permission.ts";
-import { errorOfAnswer } from "./api_error.ts";
+import { describe } from "../base/errors.ts";
+import { type ConnectionOptions, PooledCalls } from "../witness/connection/pooled_calls.ts";
+import { ApiError, errorOfAnswer, hasStatus, retryAfterOf } from "./api_error.ts";
+import { ApiLink, type ApiRequest, readAccount } from "./api_link.ts";
 import { type Environment, environment } from "./environment.ts";
 import { type JsonObject, parseObject } from "./json.ts";
 import { API_LIMITS } from "./limits.ts";
@@ -50,60 +43,47 @@ export interface ApiOptions {
 /** The names of all {@linkcode ApiOptions}. */
 export const API_OPTIONS: readonly string[] = ["environment", "server", "serviceAccount"];
 
-/** A request to the API server. */
-export interface ApiRequest {
-  readonly method?: "GET" | "PUT";
-  readonly path: string;
-  readonly query?: Readonly<Record<string, string>>;
-  readonly body?: JsonObject;
-  readonly signal: AbortSignal;
-}
-
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
-/** TCP keep-alive delay in ms. If the runtime sends the probes, they detect a dead connection much sooner. */
-const KEEP_ALIVE = 30_000;
+/** The statuses with which a working server says that an object is missing or has changed. */
+const VERDICTS: readonly number[] = [404, 409, 422];
 
-/** Talks to one API server, as one service account. Keeps no connection open between requests. */
+/** Talks to one API server, as one service account. Requests share a pool, and each watch has a connection of its own. */
 export class ApiClient {
-  readonly #hostname: string;
-  readonly #port: string;
+  readonly #server: URL;
+  readonly #calls: PooledCalls<ApiLink>;
   readonly #folder: string;
   readonly #namespace: string | undefined;
 
   /** Throws a TypeError if neither the options nor the environment specify the API server. */
-  constructor(options: ApiOptions = {}) {
+  constructor(options: ApiOptions = {}, connections?: ConnectionOptions) {
     const variables = options.environment ?? environment();
-    const server = serverOf(options.server, variables);
-    this.#hostname = server.hostname.replace(/^\[|\]$/gu, "");
-    this.#port = server.port === "" ? "443" : server.port;
+    this.#server = serverOf(options.server, variables);
     this.#folder = options.serviceAccount ?? SERVICE_ACCOUNT;
     this.#namespace = variables["POD_NAMESPACE"] || undefined;
+    this.#calls = new PooledCalls<ApiLink>({
+      load: () => ({ open: ({ closed }) => new ApiLink(this.#server, this.#folder, closed), retryAfter: retryAfterOf }),
+      // A starting server answers 403 until it has loaded its roles.
+      isDenial: (error) => hasStatus(error, 401),
+      // A new leader waits for its token.
+      priority: "lease",
+    }, connections);
   }
 
   /** Returns this pod's namespace. Throws a DiscoveryError if it cannot be determined. */
   async namespace(): Promise<string> {
-    return this.#namespace ?? (await this.#read("namespace")).trim();
+    return this.#namespace ?? (await readAccount(this.#folder, "namespace")).trim();
   }
 
   /**
-   * Sends a request with a 10 s timeout. Throws an ApiError if the server rejects it and a DiscoveryError if this pod
-   * has no token. Network errors propagate.
+   * Sends a request under the terms of its signal. Throws an ApiError if the server rejects it and a DiscoveryError if
+   * this pod has no token. Network errors propagate.
    */
   async request(request: ApiRequest): Promise<JsonObject> {
-    const limit = limited(request.signal, API_LIMITS.request);
-    try {
-      const response = await untraced(() => this.#send({ ...request, signal: limit.signal }));
-      const text = await textOf(response, API_LIMITS.bodyBytes);
-      const { statusCode: status = 0 } = response;
-      if (status < 200 || status > 299) throw errorOfAnswer(status, text, response.headers["retry-after"]);
-      const body = parseObject(text);
-      if (body === undefined) throw new Error(`The API server answered ${describe(text)}, which is not a JSON object`);
-      return body;
-    } catch (error) {
-      throw limit.signal.aborted ? limit.signal.reason : error;
-    } finally {
-      limit.release();
-    }
+    const { method, path, signal } = request;
+    const action = method === "PUT" ? "swap" : "read";
+    const answer = await this.#calls.call(action, path, signal, (link) => answerTo(request, link));
+    if (answer instanceof ApiError) throw answer;
+    return answer;
   }
 
   /**
@@ -115,7 +95,8 @@ export class ApiClient {
     const query = { ...request.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds: String(seconds) };
     const limit = limited(request.signal, API_LIMITS.request);
     try {
-      const response = await untraced(() => this.#send({ ...request, query, signal: limit.signal }));
+      const link = new ApiLink(this.#server, this.#folder, limit.signal);
+      const response = await untraced(() => link.send({ ...request, query, signal: limit.signal }));
       limit.extend(silence);
       const { statusCode: status = 0 } = response;
       if (status !== 200) {
@@ -132,64 +113,22 @@ export class ApiClient {
       limit.release();
     }
   }
+}
 
-  async #send({ method = "GET", path, query = {}, body, signal }: ApiRequest): Promise<IncomingMessage> {
-    const [token, ca] = await Promise.all([this.#read("token"), this.#read("ca.crt")]);
-    signal.throwIfAborted();
-    const search = new URLSearchParams(query).toString();
-    const payload = body === undefined ? undefined : JSON.stringify(body);
-    return await new Promise((resolve, reject) => {
-      const request: ClientRequest = httpsRequest({
-        hostname: this.#hostname,
-        port: this.#port,
-        path: search === "" ? path : `${path}?${search}`,
-        method,
-        ca,
-        // Always verify the certificate to protect the token, regardless of NODE_TLS_REJECT_UNAUTHORIZED.
-        rejectUnauthorized: true,
-        ...(isIPv6(this.#hostname) ? { checkServerIdentity: (_, peer) => checkAddress(this.#hostname, peer) } : {}),
-        agent: false,
-        // The server is usually an IP address. If it is a name, the lookup must not block a thread or delay process
-        // exit.
-        lookup: lookupBy(signal),
-        headers: {
-          accept: "application/json",
-          authorization: `Bearer ${token.trim()}`,
-          "user-agent": "democracy",
-          ...(payload === undefined
-            ? {}
-            : { "content-type": "application/json", "content-length": String(Buffer.byteLength(payload)) }),
-        },
-      }, (response) => {
-        answer = response;
-        resolve(response);
-      });
-      let answer: IncomingMessage | undefined;
-      signal.addEventListener("abort", () => {
-        answer?.destroy(signal.reason);
-        request.destroy();
-        reject(signal.reason);
-      }, { once: true });
-      request.on("error", reject);
-      request.setSocketKeepAlive(true, KEEP_ALIVE);
-      request.end(payload);
-    });
+/** Returns a verdict instead of throwing it, because the pool replaces a connection on which a call fails. */
+async function answerTo(request: ApiRequest, link: ApiLink): Promise<JsonObject | ApiError> {
+  const response = await link.send(request);
+  const text = await textOf(response, API_LIMITS.bodyBytes);
+  const { statusCode: status = 0 } = response;
+  if (status < 200 || status > 299) {
+    const error = errorOfAnswer(status, text, response.headers["retry-after"]);
+    // A proxy gives no reason.
+    if (VERDICTS.includes(status) && error.reason !== "") return error;
+    throw error;
   }
-
-  async #read(name: string): Promise<string> {
-    const path = `${this.#folder}/${name}`;
-    try {
-      return await readFile(path, "utf8");
-    } catch (error) {
-      if (isDeniedByNode(error)) {
-        throw new DiscoveryError(`Cannot read ${path}: Node needs --allow-fs-read=${this.#folder}`, { cause: error });
-      }
-      throw new DiscoveryError(
-        `Cannot read ${path}, which every pod has unless its manifest says "automountServiceAccountToken: false"`,
-        { cause: error },
-      );
-    }
-  }
+  const body = parseObject(text);
+  if (body === undefined) throw new Error(`The API server answered ${describe(text)}, which is not a JSON object`);
+  return body;
 }
 
 /** Returns the API server's URL, or throws a TypeError. */
@@ -209,30 +148,6 @@ export function serverOf(given: string | undefined, variables: Environment): URL
     );
   }
   return new URL(`https://${host.includes(":") ? `[${host}]` : host}:${port}`);
-}
-
-/**
- * Returns an error unless the certificate is for this IP address. Node 22.23 takes an IPv6 address for a host name, so
- * its own check rejects a valid certificate. The runtime still verifies the chain.
- */
-function checkAddress(address: string, { raw, subjectaltname }: PeerCertificate): Error | undefined {
-  if (new X509Certificate(raw).checkIP(address) !== undefined) return undefined;
-  return new Error(`The API server's certificate is not for ${address}, but for ${describe(subjectaltname ?? "")}`);
-}
-
-/** Resolves names the same way as peer names (see `systemNames`). */
-function lookupBy(signal: AbortSignal): LookupFunction {
-  return (host, { all, family }, callback) => {
-    systemNames.addresses(host, signal).then((found) => {
-      const every = found.map((address) => ({ address, family: address.includes(":") ? 6 : 4 }));
-      const wanted = family === 4 || family === 6 ? every.filter((each) => each.family === family) : every;
-      return wanted.length > 0 ? wanted : Promise.reject(new Error(`"${host}" has no address of family ${family}`));
-    }).then((found) => {
-      const [first = { address: "", family: 0 }] = found;
-      if (all === true) callback(null, [...found]);
-      else callback(null, first.address, first.family);
-    }, (error: unknown) => callback(error instanceof Error ? error : new Error(String(error)), ""));
-  };
 }
 
 interface Limit {

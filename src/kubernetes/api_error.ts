@@ -38,9 +38,14 @@ export function errorOfStatus(status: unknown, httpStatus: number, retryAfter = 
 /** Converts a response to an error. The body can be anything, because it may come from a proxy. */
 export function errorOfAnswer(httpStatus: number, body: string, retryAfter: string | undefined): ApiError {
   const status = parseObject(body);
-  const wait = /^\d{1,3}$/u.test(retryAfter ?? "") ? Number(retryAfter) * 1000 : 0;
+  const wait = /^\d+$/u.test(retryAfter ?? "") ? Number(retryAfter) * 1000 : 0;
   if (status === undefined) return new ApiError(httpStatus, "", `HTTP ${httpStatus}, ${describe(body.trim())}`, wait);
   return errorOfStatus(status, httpStatus, wait);
+}
+
+/** Returns the ms for which an overloaded or stopping server has asked to be left alone, or 0. */
+export function retryAfterOf(error: unknown): number {
+  return error instanceof ApiError && (error.status === 429 || error.status >= 500) ? error.retryAfter : 0;
 }
 
 /** Whether the error is an ApiError with one of these statuses. */

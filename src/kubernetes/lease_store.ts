@@ -10,7 +10,9 @@
 
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { WitnessError } from "../base/errors.ts";
+import { shareTerms } from "../base/store_calls.ts";
 import { sleep } from "../base/waits.ts";
 import { LIMITED_ROOM, OF_ONE_SERVICE } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
@@ -35,11 +37,13 @@ interface Call {
 /** The record of the jobs. It sends no request before its first call, and creates the Lease with its first swap. */
 export class LeaseStore implements Witness {
   readonly #lease: RecordLease;
+  readonly #clock: Clock;
   /** The calls that have not ended, oldest first. */
   readonly #calls = new Set<Call>();
   #isServing = false;
 
-  constructor(client: ApiClient, namespace: string, name: string) {
+  constructor(client: ApiClient, namespace: string, name: string, clock: Clock = SYSTEM_CLOCK) {
+    this.#clock = clock;
     Object.defineProperty(this, OF_ONE_SERVICE, { value: true });
     Object.defineProperty(this, LIMITED_ROOM, { value: true });
     this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
@@ -72,18 +76,28 @@ export class LeaseStore implements Witness {
   }
 
   async #serve(): Promise<void> {
-    const backoff = new Backoff(STORE_LIMITS.retry, STORE_LIMITS.longestRetry);
+    const backoff = new Backoff(STORE_LIMITS.retry, STORE_LIMITS.longestRetry, this.#clock);
     while (this.#calls.size > 0) {
-      // A later call must wait for the next batch: a read that began before it may miss a write that it has to see.
-      const batch = [...this.#calls];
+      const batch = new Set<Call>();
       const unneeded = new AbortController();
+      const callOffs: (() => void)[] = [];
       const abortIfUnneeded = (): void => {
-        if (!batch.some((call) => this.#calls.has(call))) unneeded.abort();
+        if (![...batch].some((call) => this.#calls.has(call))) unneeded.abort();
       };
-      const callOffs = batch.map(({ signal }) => onAbort(signal, abortIfUnneeded));
+      const admit = (call: Call): void => {
+        batch.add(call);
+        callOffs.push(onAbort(call.signal, abortIfUnneeded));
+      };
+      this.#calls.forEach(admit);
+      shareTerms(unneeded.signal, [...batch].map(({ signal }) => signal));
       try {
-        if (await this.#attempt(batch, unneeded.signal)) backoff.reset();
-        else await sleep(backoff.next(), unneeded.signal);
+        const lease = await this.#lease.read(unneeded.signal);
+        // That read may have missed a write that a later call has to see. A swap can join, since it would then conflict.
+        for (const call of this.#calls) {
+          if (!batch.has(call) && call.next !== undefined && textIn(lease, call.key) === call.expected) admit(call);
+        }
+        if (await this.#attempt([...batch], lease, unneeded.signal)) backoff.reset();
+        else await sleep(backoff.next(), unneeded.signal, this.#clock);
       } catch (error) {
         for (const call of batch) call.reject(error);
       } finally {
@@ -94,8 +108,7 @@ export class LeaseStore implements Witness {
   }
 
   /** Serves a batch. Returns false if its write met a conflict, and its swaps have to be tried again. */
-  async #attempt(batch: readonly Call[], signal: AbortSignal): Promise<boolean> {
-    const lease = await this.#lease.read(signal);
+  async #attempt(batch: readonly Call[], lease: JsonObject | undefined, signal: AbortSignal): Promise<boolean> {
     const draft = new LeaseDraft(lease);
     const swaps = this.#answer(batch.filter((call) => this.#calls.has(call)), lease, draft);
     if (swaps.length === 0) return true;

@@ -38,8 +38,8 @@ export class LeaseWitness implements Witness {
   /** The Lease as last seen. It saves a swap its read, which matters to a leader whose lease is running out. */
   #seen: JsonObject | undefined;
 
-  constructor({ name, jobs, namespace, place, machine, ...api }: LeaseWitnessOptions) {
-    const client = new ApiClient(api);
+  constructor(options: LeaseWitnessOptions, client: ApiClient = new ApiClient(options)) {
+    const { name, jobs, namespace, place, machine } = options;
     this.place = place;
     this.machine = machine;
     this.jobs = new LeaseStore(client, namespace, jobs);

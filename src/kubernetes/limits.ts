@@ -6,7 +6,7 @@
 
 /** The bounds of the client. */
 export const API_LIMITS = {
-  /** Timeout for a whole request, or for the response headers of a watch. */
+  /** Timeout for the response headers of a watch. */
   request: 10_000,
   /** Maximum response size. A thousand endpoints take about 0.5 MB. */
   bodyBytes: 16_777_216,
@@ -20,8 +20,6 @@ export const API_LIMITS = {
    */
   retry: 500,
   longestRetry: 5000,
-  /** Cap on the Retry-After delay from an overloaded server. */
-  longestRetryAfter: 30_000,
   /** Maximum length of a server error message, in characters. */
   messageText: 500,
 } as const;

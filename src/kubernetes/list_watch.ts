@@ -8,8 +8,9 @@ import { DiscoveryError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
 import { sleep } from "../base/waits.ts";
 import type { ApiClient } from "./api_client.ts";
-import { type ApiError, errorOfStatus, hasStatus } from "./api_error.ts";
+import { type ApiError, errorOfStatus, hasStatus, retryAfterOf } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
+import { LONGEST_PAUSE } from "../witness/connection/restraint.ts";
 import { API_LIMITS } from "./limits.ts";
 import { at, isObject, type JsonObject, listAt, textAt } from "./json.ts";
 import { RECOVERED } from "../discovery/discovery_logger.ts";
@@ -99,12 +100,13 @@ function waitAfter(error: unknown, options: ListWatchOptions, state: State, back
     state.version = undefined;
     return backoff.failures === 0 ? backoff.next() / 10 : backoff.next();
   }
-  if (hasStatus(error, 400)) state.version = undefined;
+  // 504 says that the version is ahead of the server's, as after a restore of etcd.
+  if (hasStatus(error, 400, 504)) state.version = undefined;
   if (!state.hasWarned) {
     state.hasWarned = true;
     logger.warn(`Cannot follow ${what}: keeping the last known state, and trying again`, problem);
   }
-  return backoff.next(hasStatus(error, 429, 503) ? Math.min(error.retryAfter, API_LIMITS.longestRetryAfter) : 0);
+  return backoff.next(Math.min(retryAfterOf(error), LONGEST_PAUSE.others));
 }
 
 function refusal(error: ApiError, { what, remedy }: ListWatchOptions): DiscoveryError {

@@ -69,14 +69,13 @@ export class RecordLease {
       return await this.#lease.replace(before, { annotations }, signal);
     } catch (error) {
       if (isConflict(error)) return undefined;
-      if (!hasStatus(error, 403)) throw error;
-      // A PUT that creates needs both rights, and the server checks "update" first.
-      const creates = before === undefined && !error.message.includes("cannot update");
-      throw this.#forbidden(creates ? "create" : "update", error);
+      throw hasStatus(error, 403) ? this.#forbidden(before === undefined ? "create" : "update", error) : error;
     }
   }
 
-  #forbidden(verb: string, cause: ApiError): PermissionError {
+  #forbidden(tried: string, cause: ApiError): PermissionError {
+    // A PUT that creates needs "update" too, and a read that is held back gets the error of the write before it.
+    const verb = /cannot (create|update)/u.exec(cause.message)?.[1] ?? tried;
     // The server's words come last, because a warning may show only the start.
     const what = `The API server forbids "${verb}" on the ${this.title}`;
     return new PermissionError(`${what}; ${remedyFor(this.#name)} (${cause.message.trim()})`, { cause });

@@ -54,27 +54,26 @@ Deno.test("kubernetesPeers resumes a watch from the last bookmark", async () => 
   assertEquals(seen.messages("warn"), []);
 });
 
-for (const how of ["an event", "an answer"]) {
-  Deno.test(`kubernetesPeers lists again after 410 as ${how}`, async () => {
+for (const [status, how] of [[410, "an event"], [410, "an answer"], [504, "an event"], [504, "an answer"]] as const) {
+  Deno.test(`kubernetesPeers lists again after ${status} as ${how}`, async () => {
     await using api = await FakeApiServer.start();
     put(api, "app-x", "10.0.0.1");
     put(api, "app-y", "10.0.0.2");
     await using seen = watcher(api);
     await watched(api);
-    const gone = statusOf(410, "Expired", "too old resource version: 1 (2)");
+    const gone = statusOf(status, status === 410 ? "Expired" : "Timeout");
     if (how === "an event") {
       api.send({ type: "ERROR", object: gone });
     } else {
       let once = true;
-      api.fault = ({ query }) =>
-        query.has("watch") && once && !(once = false) ? { status: 410, body: gone } : undefined;
+      api.fault = ({ query }) => query.has("watch") && once && !(once = false) ? { status, body: gone } : undefined;
     }
     // The delete event is lost with the watch, so only a new list request reveals it.
     api.endWatches();
     api.delete(`${SLICES}/app-y`);
     assertEquals(await seen.update(1), ["10.0.0.1:7"]);
     assertEquals(api.requests("list").length, 2);
-    assertEquals(seen.messages("warn"), []);
+    assertEquals(seen.messages("warn").length, status === 410 ? 0 : 1);
   });
 }
 

@@ -25,7 +25,11 @@ export interface Seen {
 }
 
 /** A fault that replaces the normal response. */
-export type Fault = { readonly status: number; readonly body?: Json | string } | "hang" | "break" | undefined;
+export type Fault =
+  | { readonly status: number; readonly body?: Json | string; readonly retryAfter?: number }
+  | "hang"
+  | "break"
+  | undefined;
 
 interface Watcher {
   readonly collection: string;
@@ -38,6 +42,9 @@ let shared: Certificate | undefined;
 export class FakeApiServer {
   /** All requests received so far. */
   readonly seen: Seen[] = [];
+  /** The TLS connections so far. */
+  handshakes = 0;
+  port = 0;
   /** Chooses the fault to inject into each request, if any. */
   fault: (request: Seen) => Fault = () => undefined;
   /** Called before a request is served, to simulate concurrent clients. */
@@ -47,11 +54,15 @@ export class FakeApiServer {
   readonly #objects = new Map<string, Json>();
   readonly #watchers = new Set<Watcher>();
   readonly #server: Server;
+  readonly #host: string;
   #version = 100;
 
-  private constructor(folder: string, { key, certificate: cert }: Certificate) {
+  private constructor(host: string, folder: string, { key, certificate: cert }: Certificate) {
+    this.#host = host;
     this.folder = folder;
     this.#server = createServer({ key, cert }, (request, response) => void this.#serve(request, response));
+    this.#server.on("secureConnection", () => this.handshakes++);
+    this.#server.keepAliveTimeout = 90_000;
   }
 
   /** Listens, and writes `token`, `ca.crt` and `namespace`. */
@@ -60,12 +71,18 @@ export class FakeApiServer {
     certificate: Certificate = shared ??= makeCertificate(),
   ): Promise<FakeApiServer> {
     const folder = await mkdtemp(`${tmpdir()}/democracy_fake_`);
-    const server = new FakeApiServer(folder, certificate);
+    const server = new FakeApiServer(host, folder, certificate);
     await writeFile(`${folder}/ca.crt`, certificate.certificate);
     await writeFile(`${folder}/namespace`, "shop\n");
     await server.writeToken("first");
-    await new Promise<void>((resolve) => server.#server.listen(0, host, resolve));
+    await server.start();
     return server;
+  }
+
+  /** Listens again after `stop`, with the same port and objects. */
+  async start(): Promise<void> {
+    await new Promise<void>((resolve) => this.#server.listen(this.port, this.#host, resolve));
+    this.port = (this.#server.address() as AddressInfo).port;
   }
 
   /** The connection options for discovery and leases. */
@@ -142,12 +159,17 @@ export class FakeApiServer {
     }
   }
 
-  /** Stops the server and removes its files. */
-  async [Symbol.asyncDispose](): Promise<void> {
+  /** Breaks all connections, and takes no more. */
+  async stop(): Promise<void> {
     this.endWatches("break");
     const closed = new Promise((resolve) => this.#server.close(resolve));
     this.#server.closeAllConnections();
     await closed;
+  }
+
+  /** Stops the server and removes its files. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
     await rm(this.folder, { recursive: true });
   }
 
@@ -171,6 +193,7 @@ export class FakeApiServer {
     this.before(seen);
     const fault = this.fault(seen);
     if (fault === "hang") return;
+    if (fault !== "break" && fault?.retryAfter) response.setHeader("retry-after", fault.retryAfter);
     if (fault === "break") request.socket.destroy();
     else if (fault !== undefined) this.#answer(response, fault.status, fault.body ?? {});
     else if (seen.method !== "GET") this.#write(seen, response);

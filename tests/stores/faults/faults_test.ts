@@ -1,6 +1,7 @@
 import { serverTest } from "../support.ts";
 import { missingServer } from "../../support/harness/servers.ts";
 import { DENO_KV, S3 } from "./http.ts";
+import { LEASE } from "./lease.ts";
 import { MONGODB } from "./mongodb.ts";
 import { MARIADB, MYSQL } from "./mysql.ts";
 import { PGBOUNCER, POSTGRES } from "./postgres.ts";
@@ -13,7 +14,7 @@ const WANTED = Deno.env.get("DEMOCRACY_FAULTS");
 const starts = [];
 let outcomes;
 
-for (const store of [POSTGRES, PGBOUNCER, REDIS, REDIS_CLUSTER, MARIADB, MYSQL, MONGODB, S3, DENO_KV]) {
+for (const store of [POSTGRES, PGBOUNCER, REDIS, REDIS_CLUSTER, MARIADB, MYSQL, MONGODB, S3, DENO_KV, LEASE]) {
   const parts = partsOf(store).filter(({ title }) => new RegExp(WANTED ?? "").test(title));
   if (parts.length === 0) continue;
   const lack = await missingServer(...store.needs);

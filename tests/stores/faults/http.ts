@@ -25,7 +25,7 @@ function serversOf(primary: Server, stranger: Server): Servers {
       relay.cut();
     };
   };
-  return { port: primary.port, primary, faults: { wrongPassword } };
+  return { port: primary.port, primary, faults: { wrongPassword, failingCalls: wrongPassword } };
 }
 
 export const S3: Store = {

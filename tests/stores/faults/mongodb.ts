@@ -59,6 +59,10 @@ export const MONGODB: Store = {
           await client.db(name).command({ updateUser: name, pwd: "other" });
           return () => client.db(name).command({ updateUser: name, pwd: PASSWORD });
         },
+        async failingCalls({ name }) {
+          await client.db(name).command({ collMod: "democracy_witness", validator: { absent: { $exists: true } } });
+          return () => client.db(name).command({ collMod: "democracy_witness", validator: {} });
+        },
         async lockedRows({ name }) {
           const session = client.startSession();
           session.startTransaction();

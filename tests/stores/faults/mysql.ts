@@ -50,6 +50,10 @@ async function startOne(start: typeof startMysql, stack: AsyncDisposableStack, n
   const faults: Record<string, Fault> = {
     wrongPassword: alter("IDENTIFIED BY 'other'", `IDENTIFIED BY '${PASSWORD}'`),
     full: alter("WITH MAX_USER_CONNECTIONS -1", "WITH MAX_USER_CONNECTIONS 0"),
+    async failingCalls({ name }) {
+      await run(`ALTER TABLE ${name}.democracy_witness RENAME COLUMN value TO other`);
+      return () => run(`ALTER TABLE ${name}.democracy_witness RENAME COLUMN other TO value`);
+    },
     lockedRows: ({ name }) => hold(`UPDATE ${name}.democracy_witness SET value = '' WHERE \`key\` LIKE '%locked%'`),
     lockedTable: ({ name }) => hold(`LOCK TABLES ${name}.democracy_witness WRITE`),
   };

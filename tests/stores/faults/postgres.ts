@@ -48,6 +48,10 @@ async function startPair(stack: AsyncDisposableStack, names: readonly string[]) 
   const faults: Record<string, Fault> = {
     wrongPassword: alter("PASSWORD 'other'", `PASSWORD '${PASSWORD}'`),
     full: alter("CONNECTION LIMIT 0", "CONNECTION LIMIT -1"),
+    async failingCalls({ name }) {
+      await admin.query(`REVOKE ALL ON ${name}.democracy_witness FROM ${name}`);
+      return () => admin.query(`GRANT ALL ON ${name}.democracy_witness TO ${name}`);
+    },
     lockedRows: ({ name }) => hold(`UPDATE ${name}.democracy_witness SET value = '' WHERE key LIKE '%locked%'`),
     lockedTable: ({ name }) => hold(`LOCK ${name}.democracy_witness`),
     replica: ({ relay }) => relay.divert(standby),

@@ -55,9 +55,13 @@ async function startOne(stack: AsyncDisposableStack, names: readonly string[], s
     await admin.acl("SETUSER", name, "resetpass", ">other");
     return () => admin.acl("SETUSER", name, `>${PASSWORD}`);
   };
+  const failingCalls: Fault = async ({ name }) => {
+    await admin.acl("SETUSER", name, "resetkeys");
+    return () => admin.acl("SETUSER", name, "allkeys");
+  };
   const sessions = async () =>
     String(await admin.client("LIST")).match(/(?<= user=)\w+/gu)!.map((name) => ({ name, isBusy: false }));
-  return { port: primary.port, primary, admin, faults: { wrongPassword }, sessions };
+  return { port: primary.port, primary, admin, faults: { wrongPassword, failingCalls }, sessions };
 }
 
 export const REDIS: Store = {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { sleep } from "../../support/harness/waiting.ts";
 import type { SceneName } from "./store.ts";
 import type { Trial } from "./trial.ts";
@@ -13,6 +13,8 @@ import type { Trial } from "./trial.ts";
 const FAULT_TIME = 8000;
 /** New connections per second. A connection for each call would make 10. */
 const MAX_RATE = 6;
+/** Jobs that each try again after about `pause` ms, and the round trips per second that they may cause, with logins. */
+const MANY_JOBS = { count: 40, pause: 250, maxRate: 25 };
 
 /** Causes the scene's fault for as long as `work` takes. */
 export type During = (work: () => Promise<unknown>) => Promise<void>;
@@ -21,6 +23,8 @@ interface Scene {
   readonly title: string;
   /** Whether it also breaks the application's connections. */
   readonly cutsAll?: boolean;
+  /** Whether the kind of client makes no difference. */
+  readonly takesOneClient?: boolean;
   play(trial: Trial, during: During): Promise<void>;
 }
 
@@ -119,6 +123,26 @@ export const SCENES: Readonly<Record<SceneName, Scene>> = {
     play(trial) {
       trial.startMember();
       return isLoginRefused(trial);
+    },
+  },
+  failingCalls: {
+    title: "many jobs whose calls fail",
+    takesOneClient: true,
+    async play(trial, during) {
+      const [{ relay }, keys] = [trial.seat, trial.keys("failing", MANY_JOBS.count)];
+      const fail = (key: string) => assertRejects(() => trial.swap(key, undefined, "text", 60_000));
+      await trial.join();
+      await during(async () => {
+        await Promise.all(keys.map(fail));
+        const [start, before] = [performance.now(), relay.sent];
+        await Promise.all(keys.map(async (key, index) => {
+          while (performance.now() - start < FAULT_TIME) await sleep(MANY_JOBS.pause + 3 * index).then(() => fail(key));
+        }));
+        const rate = (relay.sent - before) / (performance.now() - start) * 1000;
+        trial.figures.push(`${rate.toFixed(1)} round trips/s`);
+        assert(rate <= MANY_JOBS.maxRate, `they caused ${rate.toFixed(1)} round trips per second`);
+      });
+      await trial.time("back", trial.write(keys));
     },
   },
   lockedRows: {

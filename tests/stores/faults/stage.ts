@@ -30,7 +30,8 @@ export function partsOf({ name, clients, without = [] }: Store): Part[] {
     Object.entries(clients).map(([kind, client], column) => (
       { title: `${name}, ${kind}: ${SCENES[scene].title}`, name: `seat${row}x${column}`, client, scene }
     ))
-  ).filter(({ client, scene }) => !without.includes(scene) && !client.without?.includes(scene));
+  ).filter(({ client, scene }) => !without.includes(scene) && !client.without?.includes(scene))
+    .filter(({ client, scene }) => !SCENES[scene].takesOneClient || client === Object.values(clients)[0]);
 }
 
 /** Plays the parts, and notes each outcome in its part. */

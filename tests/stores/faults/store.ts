@@ -48,7 +48,7 @@ export interface Client {
 }
 
 /** The faults that each store causes in its own way. `lockedRows` locks the keys that contain "locked". */
-export type FaultName = "wrongPassword" | "lockedRows" | "lockedTable" | "replica" | "full";
+export type FaultName = "wrongPassword" | "failingCalls" | "lockedRows" | "lockedTable" | "replica" | "full";
 export type SceneName = FaultName | "noPassword" | "silence" | "restart" | "burst";
 
 /** Begins a fault for one seat alone, and returns what ends it. */
@@ -58,7 +58,7 @@ export type Fault = (seat: Seat) => (() => unknown) | Promise<() => unknown>;
 export interface Servers {
   /** Where the relays lead. */
   readonly port: number;
-  readonly primary: Server;
+  readonly primary: Pick<Server, "start" | "stop" | "folder">;
   readonly sentinel?: Server;
   readonly faults: Partial<Record<FaultName, Fault>>;
   /** The server's own list of connections. A busy one runs a statement, or is in a transaction. */

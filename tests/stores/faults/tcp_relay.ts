@@ -22,6 +22,8 @@ interface Line {
 export class TcpRelay implements Disposable {
   /** How many connections it has ever accepted. */
   accepted = 0;
+  /** How many pieces of data the clients have sent. Each round trip takes at least one. */
+  sent = 0;
   #target: number | undefined;
   readonly #mark: string | undefined;
   readonly #lines = new Set<Line>();
@@ -87,6 +89,7 @@ export class TcpRelay implements Disposable {
     const pass = (action: () => void): unknown => line.backlog?.push(action) ?? action();
     this.#lines.add(line);
     near.on("data", (bytes: Buffer) => {
+      this.sent++;
       line.isCounted ||= bytes.includes(this.#mark!);
       line.isUnanswered = line.backlog !== undefined;
       pass(() => far.write(bytes));

@@ -1,0 +1,156 @@
+/**
+ * One HTTPS connection to the API server.
+ *
+ * @module
+ */
+
+import { Buffer } from "node:buffer";
+import { X509Certificate } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import type { ClientRequest, IncomingMessage } from "node:http";
+import { Agent, request as httpsRequest } from "node:https";
+import { isIP, isIPv6, type LookupFunction } from "node:net";
+import type { PeerCertificate } from "node:tls";
+import { onAbort } from "../base/abort.ts";
+import { systemNames } from "../transport/names.ts";
+import { describe, DiscoveryError } from "../base/errors.ts";
+import { isDeniedByNode } from "../base/permission.ts";
+import { codeOf } from "../base/error_code.ts";
+import type { PoolLink } from "../witness/connection/link.ts";
+import type { JsonObject } from "./json.ts";
+
+/** A request to the API server. */
+export interface ApiRequest {
+  readonly method?: "GET" | "PUT";
+  readonly path: string;
+  readonly query?: Readonly<Record<string, string>>;
+  readonly body?: JsonObject;
+  readonly signal: AbortSignal;
+}
+
+/** TCP keep-alive delay in ms. If the runtime sends the probes, they detect a dead connection much sooner. */
+const KEEP_ALIVE = 30_000;
+
+/** Connects with its first request, and again after the server has hung up. While idle, it keeps no process alive. */
+export class ApiLink implements PoolLink {
+  readonly batchSize = 1;
+  readonly #hostname: string;
+  readonly #port: string;
+  readonly #folder: string;
+  readonly #agent = new Agent({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE, maxSockets: 1 });
+  readonly #closed: AbortSignal;
+  /** The authorities that the open socket was verified with. */
+  #ca: string | undefined;
+
+  constructor(server: URL, folder: string, closed: AbortSignal) {
+    this.#hostname = server.hostname.replace(/^\[|\]$/gu, "");
+    this.#port = server.port === "" ? "443" : server.port;
+    this.#folder = folder;
+    this.#closed = closed;
+    onAbort(closed, () => this.#agent.destroy());
+  }
+
+  /** Resolves with the start of the answer. An abort before its end closes the socket, which stops the server's work. */
+  async send(call: ApiRequest): Promise<IncomingMessage> {
+    const { method = "GET", path, query = {}, body, signal } = call;
+    const [token, ca] = await Promise.all([readAccount(this.#folder, "token"), readAccount(this.#folder, "ca.crt")]);
+    const signals = [signal, this.#closed];
+    for (const each of signals) each.throwIfAborted();
+    if (ca !== (this.#ca ?? ca)) this.#agent.destroy();
+    this.#ca = ca;
+    const search = new URLSearchParams(query).toString();
+    const payload = body === undefined ? undefined : JSON.stringify(body);
+    return await new Promise((resolve, reject) => {
+      const request: ClientRequest = httpsRequest({
+        hostname: this.#hostname,
+        port: this.#port,
+        path: search === "" ? path : `${path}?${search}`,
+        method,
+        ca,
+        // Always verify the certificate to protect the token, regardless of NODE_TLS_REJECT_UNAUTHORIZED.
+        rejectUnauthorized: true,
+        ...(isIPv6(this.#hostname) ? { checkServerIdentity: (_, peer) => checkAddress(this.#hostname, peer) } : {}),
+        agent: this.#agent,
+        // The lookup of a name must not block a thread or delay process exit. Deno 2.6 refuses the option.
+        ...(isIP(this.#hostname) ? {} : { lookup: lookupBy(signal) }),
+        headers: {
+          accept: "application/json",
+          authorization: `Bearer ${token.trim()}`,
+          "user-agent": "democracy",
+          ...(payload === undefined
+            ? {}
+            : { "content-type": "application/json", "content-length": String(Buffer.byteLength(payload)) }),
+        },
+      }, (response) => {
+        answer = response.once("end", release).once("close", release);
+        resolve(response);
+      });
+      let answer: IncomingMessage | undefined;
+      const callOffs = signals.map((each) =>
+        onAbort(each, () => {
+          answer?.destroy(each.reason);
+          request.destroy();
+          reject(each.reason);
+        })
+      );
+      const release = (): void => callOffs.forEach((callOff) => callOff());
+      let isReused = false;
+      request.once("socket", () => {
+        isReused = request.reusedSocket;
+        // Otherwise Deno repeats the request by itself, even a write.
+        Reflect.set(request, "reusedSocket", false);
+      });
+      request.on("error", (error) => {
+        if (answer !== undefined) return;
+        release();
+        // A proxy may have dropped the idle socket. A write is not repeated, because it may have taken effect.
+        const isStale = isReused && codeOf(error) === "ECONNRESET" && method === "GET";
+        if (isStale && !signals.some(({ aborted }) => aborted)) resolve(this.send(call));
+        else reject(error);
+      });
+      // Deno 2.6 lacks this.
+      request.setSocketKeepAlive?.(true, KEEP_ALIVE);
+      request.end(payload);
+    });
+  }
+}
+
+/** Reads a file of the service account, or throws a DiscoveryError. */
+export async function readAccount(folder: string, name: string): Promise<string> {
+  const path = `${folder}/${name}`;
+  try {
+    return await readFile(path, "utf8");
+  } catch (error) {
+    if (isDeniedByNode(error)) {
+      throw new DiscoveryError(`Cannot read ${path}: Node needs --allow-fs-read=${folder}`, { cause: error });
+    }
+    throw new DiscoveryError(
+      `Cannot read ${path}, which every pod has unless its manifest says "automountServiceAccountToken: false"`,
+      { cause: error },
+    );
+  }
+}
+
+/**
+ * Returns an error unless the certificate is for this IP address. Node 22.23 takes an IPv6 address for a host name, so
+ * its own check rejects a valid certificate. The runtime still verifies the chain.
+ */
+function checkAddress(address: string, { raw, subjectaltname }: PeerCertificate): Error | undefined {
+  if (new X509Certificate(raw).checkIP(address) !== undefined) return undefined;
+  return new Error(`The API server's certificate is not for ${address}, but for ${describe(subjectaltname ?? "")}`);
+}
+
+/** Resolves names the same way as peer names (see `systemNames`). */
+function lookupBy(signal: AbortSignal): LookupFunction {
+  return (host, { all, family }, callback) => {
+    systemNames.addresses(host, signal).then((found) => {
+      const every = found.map((address) => ({ address, family: address.includes(":") ? 6 : 4 }));
+      const wanted = family === 4 || family === 6 ? every.filter((each) => each.family === family) : every;
+      return wanted.length > 0 ? wanted : Promise.reject(new Error(`"${host}" has no address of family ${family}`));
+    }).then((found) => {
+      const [first = { address: "", family: 0 }] = found;
+      if (all === true) callback(null, [...found]);
+      else callback(null, first.address, first.family);
+    }, (error: unknown) => callback(error instanceof Error ? error : new Error(String(error)), ""));
+  };
+}
