@@ -15,6 +15,7 @@ import {
   type Priority,
   type StoreUser,
 } from "../../base/store_calls.ts";
+import { LIMITED_ROOM } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { sleep } from "../../base/waits.ts";
 import type { StoreLog, WaitingJob } from "./store_log.ts";
@@ -77,6 +78,11 @@ export class StoreCalls {
     this.#host = host;
     this.witness = witness;
     this.#listener = listener;
+  }
+
+  /** Whether all keys share one object, as in a Lease. Calls at one time then share a request, and members conflict. */
+  get isOneObject(): boolean {
+    return LIMITED_ROOM in this.witness;
   }
 
   /** Reads once. */

@@ -85,6 +85,11 @@ export class News {
     return this.#watches.get(store);
   }
 
+  /** Returns the known leaders of the schedules in a store. */
+  leadersIn(store: Witness): string[] {
+    return [...this.#jobs.values()].filter(({ terms }) => terms.store === store).flatMap((job) => job.leader() ?? []);
+  }
+
   /** Tells the peers of a command. */
   announce(version: number): void {
     const { clock, over, publish, roster } = this.#host;

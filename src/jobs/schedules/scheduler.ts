@@ -33,6 +33,7 @@ import {
 } from "../records/record.ts";
 import { Rotation } from "./rotation.ts";
 import type { Task } from "../runs/run.ts";
+import { staggerOf } from "./stagger.ts";
 import type { Starts } from "./starts.ts";
 import { type JobStatus, statusFrom } from "../status.ts";
 import { type Agenda, type Step, Turns } from "../runs/turns.ts";
@@ -141,7 +142,8 @@ export class Scheduler implements Agenda {
     const job = this.#job;
     const { starts } = this.#terms;
     const own = RECORD_LOOK.runner.find((ms) => ms > ranAgo + RECORD_LOOK.early);
-    if (own !== undefined) return own - ranAgo;
+    // A Lease loses no write in a failover, and peers that have heard of the run can restore a deleted one.
+    if (own !== undefined && !(job.calls.isOneObject && job.host.roster.size > 1)) return own - ranAgo;
     if (isRunning(record)) return job.store.known!.isHeard ? RECORD_LOOK.heard : RECORD_LOOK.others;
     // A member that has never seen the record would take its loss for a first start.
     if (record === undefined) return RECORD_LOOK.others;
@@ -178,6 +180,8 @@ export class Scheduler implements Agenda {
       // Later firings wait too.
       if (due.lateBy < 0 && this.#attempts.waitsAfterLoss(record)) return -due.lateBy;
     }
+    const untilTurn = due?.cause === "firing" && isLeader ? staggerOf(job) - due.lateBy : 0;
+    if (untilTurn > 0) return untilTurn;
     if (due !== undefined && due.lateBy >= 0) return this.#runStep(stored, record, plan, due, now);
     const step = this.#changeStep(stored, record, plan, now);
     if (step !== undefined) return step;

@@ -1,0 +1,46 @@
+/** What schedules cost the API server, in virtual time. */
+
+import { assertEquals, assertLessOrEqual } from "@std/assert";
+import { sleep } from "../../src/base/waits.ts";
+import { jobHostOf } from "../../src/host/job_host.ts";
+import { schedule } from "../../src/jobs/mod.ts";
+import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
+import { readHistory } from "../../src/jobs/records/history.ts";
+import { ApiError } from "../../src/kubernetes/api_error.ts";
+import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
+import { quiet } from "../support/harness/members.ts";
+
+for (const size of [1, 3, 10]) {
+  Deno.test(`ten firings on ${size} members take at most 60 requests, and add the runs before them to the history`, async () => {
+    const network = memoryNetwork();
+    const members = network.cluster(size, { cluster: "shop", logger: quiet });
+    const { clock, over } = jobHostOf(members[0]);
+    let [lease, requests, firings] = [{ metadata: { resourceVersion: 0 } }, 0, 0];
+    const client = {
+      async request({ body }) {
+        requests++;
+        await sleep(10, [], clock);
+        if (body === undefined) return lease;
+        if (body.metadata.resourceVersion++ !== lease.metadata.resourceVersion) throw new ApiError(409, "Conflict", "");
+        return lease = body;
+      },
+    };
+    const newStore = () => new LeaseStore(client, "shop", "app.jobs", clock);
+    for (const member of members) {
+      const store = newStore();
+      for (let n = 0; n < 10; n++) {
+        schedule(member, `job-${n}`, "* * * * *", () => (firings++, sleep(200 + 300 * n, [], clock)), { store });
+      }
+    }
+    await network.advance(90_000 - clock.wall() % 60_000);
+    requests = firings = 0;
+    await network.advance(60_000);
+    assertEquals(firings, 10);
+    assertLessOrEqual(requests, 60);
+    const earlier = readHistory(new StoreCalls(NO_MEMBER, newStore()), "shop", "job-0", null, over);
+    await network.advance(100);
+    assertEquals((await earlier).map(({ outcome }) => outcome), ["succeeded"]);
+    await Promise.all([...members.map((member) => member.close()), network.advance(20_000)]);
+  });
+}
