@@ -59,6 +59,8 @@ export interface List {
   readonly voters?: readonly string[];
   /** Number of voters. */
   readonly clusterSize: number;
+  /** The members that the platform is about to kill. Only policy goes by it. */
+  readonly terminating?: readonly string[];
 }
 
 /** Goes to the witness with a request, and comes back with its answer. */
@@ -120,6 +122,8 @@ export type InputEvent =
   | { readonly kind: "asked" }
   /** A member has not found this one's nonce in its own store, so one of the two stores is a copy. */
   | { readonly kind: "refused" }
+  /** This member and a listed one drop each other's datagrams because of their settings, such as the secret. */
+  | { readonly kind: "mismatched" }
   | ({ readonly kind: "ends" } & Ends)
   /** The last discovery result may be stale, or is current again. */
   | { readonly kind: "stale"; readonly isStale: boolean }

@@ -25,7 +25,7 @@ import { nextDue, review, reviewCandidacy } from "./election/review.ts";
 import { postpone } from "./election/standing.ts";
 import { leadIn } from "./election/state.ts";
 import { obstacleTo as findObstacle } from "./election/succession.ts";
-import { noteLockedOut } from "./election/witness_news.ts";
+import { noteLockedOut, noteMismatch } from "./election/witness_news.ts";
 import { fact } from "./fact.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
 import type { ElectionEvent, Input, Instant, List } from "./input.ts";
@@ -60,7 +60,7 @@ import { noteDiscovered, takeFromWitness, takeVoters } from "./voters/mod.ts";
 import { removeGone } from "./witness/ends.ts";
 import { noteResignation } from "./witness/pardon.ts";
 import { takeAnswer } from "./witness/requests.ts";
-import { applyRecord, noteAsked, noteRefusal, reviewWitness } from "./witness/review.ts";
+import { applyRecord, noteAsked, noteRefusal, noteTerminating, reviewWitness } from "./witness/review.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
 
 export { createMember } from "./state.ts";
@@ -125,6 +125,9 @@ function obey(self: MemberState, input: Input | ElectionEvent): void {
     case "refused":
       noteRefusal(self.witness!);
       break;
+    case "mismatched":
+      noteMismatch(election.witnessNews, self.context.now);
+      break;
     case "ends":
       removeGone(self.witness!, freeGone(self.lease, fact(input)));
       break;
@@ -169,7 +172,7 @@ function obey(self: MemberState, input: Input | ElectionEvent): void {
   }
 }
 
-function hearList({ membership, context: { voters } }: MemberState, list: List): void {
+function hearList({ membership, witness, context: { voters } }: MemberState, list: List): void {
   const before = voters.set;
   if (voters.listed !== undefined) {
     findSelf(membership, list.addresses, list.voters);
@@ -178,6 +181,7 @@ function hearList({ membership, context: { voters } }: MemberState, list: List):
   } else {
     findSelf(membership, list.addresses, undefined);
     noteDiscovered(voters.recorded, fact(list.addresses));
+    noteTerminating(witness!, list.terminating ?? []);
     followVoters(membership, before, voters.role);
   }
 }
@@ -258,6 +262,11 @@ export function peersOf(self: MemberState): MemberInfo[] {
 /** Whether the options or discovery list the address. */
 export function isNamed(self: MemberState, address: string): boolean {
   return self.context.voters.proposal.members.has(address);
+}
+
+/** Whether the input `mismatched` about that address would matter. */
+export function heedsMismatch(self: MemberState, address: string): boolean {
+  return self.witness !== undefined && !self.election.joined && isNamed(self, address);
 }
 
 /** Whether the peer at that address votes. */

@@ -27,6 +27,10 @@ export interface DiscoveryUpdate {
   readonly clusterSize?: number;
   /** Members whose host names do not currently resolve. `quorum()` displays them. */
   readonly unresolved?: readonly string[];
+  /** The `peers` that the platform is about to kill. With `adaptiveOutage`, the outage is short while one of them votes. */
+  readonly terminating?: readonly string[];
+  /** What the platform calls the `peers`, by `ip:port`. The log uses it for members that a first start waits for. */
+  readonly names?: Readonly<Record<string, string>>;
 }
 
 /** The context passed to a {@linkcode Discovery}. */

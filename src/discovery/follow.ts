@@ -24,6 +24,9 @@ export interface Voters {
   readonly clusterSize: number;
   /** Host names that do not resolve. */
   readonly unresolved?: readonly string[];
+  /** See `DiscoveryUpdate`. */
+  readonly terminating?: readonly string[];
+  readonly names?: Readonly<Record<string, string>>;
 }
 
 /** Options for {@linkcode followDiscovery}. */
@@ -116,17 +119,22 @@ function readUpdate(update: DiscoveryUpdate, options: FollowOptions, problems: S
       `"clusterSize" must be a whole number from 1 to ${BOUNDS.maxClusterSize}, got ${describe(clusterSize)}`,
     );
   }
-  const names = readUnresolved(update.unresolved);
+  const details = {
+    ...readUnresolved(update.unresolved),
+    ...readNames(update.names),
+    ...Array.isArray(update.terminating) &&
+      { terminating: readAddresses(update.terminating, "terminating peer", problems) },
+  };
   const addresses = readAddresses(peers, "peer", problems);
   if (addresses.length > BOUNDS.maxConfiguredPeers) {
     return refuse(`it must have at most ${BOUNDS.maxConfiguredPeers} peers, got ${addresses.length}`);
   }
-  if (update.voters === undefined) return { addresses, clusterSize, ...names };
+  if (update.voters === undefined) return { addresses, clusterSize, ...details };
   if (!Array.isArray(update.voters)) return refuse(`"voters" must be an array, got ${describe(update.voters)}`);
   const voters = readAddresses(update.voters, "voter", problems);
   const stranger = voters.find((voter) => voter !== options.source && !addresses.includes(voter));
   if (stranger !== undefined) return refuse(`"voters" must be among "peers", got ${describe(stranger)}`);
-  return { addresses, voters, clusterSize, ...names };
+  return { addresses, voters, clusterSize, ...details };
 }
 
 /** Returns distinct canonical addresses. Notes and skips invalid entries. */
@@ -148,6 +156,11 @@ function readAddresses(values: readonly unknown[], what: string, problems: Set<s
 function readUnresolved(values: unknown): Pick<Voters, "unresolved"> {
   if (!Array.isArray(values)) return {};
   return { unresolved: values.filter((value) => typeof value === "string").slice(0, BOUNDS.maxConfiguredPeers) };
+}
+
+function readNames(names: unknown): Pick<Voters, "names"> {
+  if (typeof names !== "object" || names === null) return {};
+  return { names: Object.fromEntries(Object.entries(names).filter(([, name]) => typeof name === "string")) };
 }
 
 function isClusterSize(value: unknown): boolean {

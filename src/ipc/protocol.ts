@@ -105,6 +105,9 @@ export type LoopCommand =
     readonly clusterSize: number;
     /** Peer entries whose host names did not resolve. */
     readonly unresolved?: readonly string[];
+    /** See `DiscoveryUpdate`. */
+    readonly terminating?: readonly string[];
+    readonly names?: Readonly<Record<string, string>>;
   }
   /** The last `peers` list may be stale, or is current again. */
   | { readonly type: "stale"; readonly isStale: boolean }

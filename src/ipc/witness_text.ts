@@ -50,8 +50,8 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
       return `Nobody can be elected yet: the witness has no record, and listed members are silent that may lead under a ` +
         `deleted one: ${
           wait.addresses.slice(0, NAMED_ADDRESSES).join(", ")
-        }. This member ${waits}, unless they answer; ` +
-        `"patient": false skips the wait.${cause}`;
+        }. This member ${waits}, unless they answer. Start or remove them, or let UDP pass; ` +
+        `at a first start, "patient": false (in a pod, DEMOCRACY_PATIENT=false) skips the wait.${cause}`;
     case "unreachable":
       return `This member cannot reach the voters, which run and elect a leader without it: ${
         wait.addresses.join(", ")

@@ -24,6 +24,8 @@ export interface Found {
   readonly ipv6: ReadonlySet<string>;
   /** The pods' names by address. */
   readonly names: ReadonlyMap<string, string>;
+  /** The addresses of the pods that are being deleted. Only EndpointSlices tell. */
+  readonly terminating: ReadonlySet<string>;
   /** The desired replica count, if the Service has the cluster-size label. */
   readonly size: number | undefined;
 }
@@ -32,19 +34,21 @@ interface Collector {
   readonly ipv4: Set<string>;
   readonly ipv6: Set<string>;
   readonly names: Map<string, string>;
+  readonly terminating: Set<string>;
   size: number | undefined;
 }
 
 function collector(): Collector {
-  return { ipv4: new Set(), ipv6: new Set(), names: new Map(), size: undefined };
+  return { ipv4: new Set(), ipv6: new Set(), names: new Map(), terminating: new Set(), size: undefined };
 }
 
-function collect(found: Collector, ip: unknown, name: string | undefined, port: number): void {
+function collect(found: Collector, ip: unknown, name: string | undefined, port: number, isTerminating = false): void {
   const host = typeof ip === "string" ? canonicalHost(ip) : undefined;
   if (host === undefined) return;
   const address = formatAddress({ ...host, port });
   found[host.kind].add(address);
   if (name !== undefined) found.names.set(address, name);
+  if (isTerminating) found.terminating.add(address);
 }
 
 /**
@@ -87,7 +91,13 @@ export function readSlices(slices: Iterable<unknown>, rules: EndpointRules): Fou
       if (!includes(rules.including, at(endpoint, "conditions"))) continue;
       const name = textAt(endpoint, "targetRef", "name");
       // All addresses of one endpoint are the same pod, and the API says to use the first.
-      collect(found, listAt(endpoint, "addresses")[0], name, rules.port);
+      collect(
+        found,
+        listAt(endpoint, "addresses")[0],
+        name,
+        rules.port,
+        at(endpoint, "conditions", "terminating") === true,
+      );
     }
   }
   return found;

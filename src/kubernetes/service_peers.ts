@@ -174,14 +174,12 @@ class ServicePeers implements Discovery {
       }
       if (isEmptied) logger.info(`The ${what} list pods again`, RECOVERED);
       isEmptied = false;
-      const { voters } = this.#options;
-      const names = peers.map((peer) => `${peer} ${voters === undefined ? "" : found.names.get(peer)}`);
-      const after = peers.length === 0 ? "" : [found.size, ...names].join();
+      const update = updateOf(peers, found, this.#options.voters);
+      const after = peers.length === 0 ? "" : JSON.stringify(update);
       if (after === before) continue;
       before = after;
       logger.debug(`Peers: ${peers.map((peer) => `${found.names.get(peer) ?? "?"} at ${peer}`).join(", ")}`);
-      if (voters !== undefined) yield { peers, voters: votersOf(peers, found, voters), clusterSize: voters };
-      else yield found.size === undefined ? { peers } : { peers, clusterSize: found.size };
+      yield update;
     }
   }
 
@@ -200,6 +198,18 @@ class ServicePeers implements Discovery {
       ...(retry === undefined ? {} : { retry }),
     };
   }
+}
+
+function updateOf(peers: readonly string[], found: Found, voters: number | undefined): DiscoveryUpdate {
+  if (voters !== undefined) return { peers, voters: votersOf(peers, found, voters), clusterSize: voters };
+  const terminating = peers.filter((peer) => found.terminating.has(peer));
+  const named = peers.filter((peer) => found.names.has(peer));
+  return {
+    peers,
+    ...found.size !== undefined && { clusterSize: found.size },
+    ...terminating.length > 0 && { terminating },
+    ...named.length > 0 && { names: Object.fromEntries(named.map((peer) => [peer, found.names.get(peer)!])) },
+  };
 }
 
 /** Returns the pods with the lowest ordinals. */

@@ -23,6 +23,8 @@ const LEAVING = 1;
 const HAS_QUORUM = 2;
 /** Since 2.2. The machine follows all fields of 2.1. */
 const MACHINE = 4;
+/** Since 2.3. */
+const ACCEPTS_FEWER = 8;
 /** Record flag. */
 const HAS_NOTICE = 1;
 /** Stands for an age that is unknown, or too long to matter. */
@@ -35,7 +37,8 @@ export function writeRecordStatus(writer: ByteWriter, told: RecordStatus): void 
   const hasMachine = told.machine !== UNKNOWN_MACHINE;
   void ({
     isLeaving: writer.u8(
-      (told.isLeaving ? LEAVING : 0) | (told.hasQuorum ? HAS_QUORUM : 0) | (hasMachine ? MACHINE : 0),
+      (told.isLeaving ? LEAVING : 0) | (told.hasQuorum ? HAS_QUORUM : 0) | (hasMachine ? MACHINE : 0) |
+        (told.acceptsFewer ? ACCEPTS_FEWER : 0),
     ),
     lineage: writer.boot(told.lineage, "witness.lineage"),
     version: writer.integer(told.version, "witness.version"),
@@ -44,15 +47,16 @@ export function writeRecordStatus(writer: ByteWriter, told: RecordStatus): void 
     highestTerm: writer.integer(told.highestTerm, "witness.highestTerm"),
     place: writer.boot(told.place, "witness.place"),
     machine: hasMachine && writer.u32(told.machine),
-  } satisfies Steps<Omit<RecordStatus, "hasQuorum">>);
+  } satisfies Steps<Omit<RecordStatus, "hasQuorum" | "acceptsFewer">>);
 }
 
 /** Reads a status, into the same object each time. */
 export function readRecordStatus(reader: ByteReader, exact: boolean): RecordStatus {
-  const flags = readFlags(reader, LEAVING | HAS_QUORUM | MACHINE, exact);
+  const flags = readFlags(reader, LEAVING | HAS_QUORUM | MACHINE | ACCEPTS_FEWER, exact);
   void ({
     isLeaving: status.isLeaving = (flags & LEAVING) !== 0,
     hasQuorum: status.hasQuorum = (flags & HAS_QUORUM) !== 0,
+    acceptsFewer: status.acceptsFewer = (flags & ACCEPTS_FEWER) !== 0,
     lineage: status.lineage = reader.bootOrNone(),
     version: status.version = reader.integer(),
     age: status.age = reader.u32(),

@@ -8,7 +8,7 @@ import type { Clock } from "../base/clock.ts";
 import type { Input, InputEvent } from "../core/input.ts";
 import type { Mutable } from "../core/message/blank.ts";
 import { type Boot, type Message, NO_COOKIE, UNKNOWN_BOOT } from "../core/message/message.ts";
-import { isKnownProcess, type MemberState, peersOf } from "../core/step.ts";
+import { heedsMismatch, isKnownProcess, type MemberState, peersOf } from "../core/step.ts";
 import type { Counters, DropReason } from "../ipc/counters.ts";
 import type { NonceResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
@@ -19,6 +19,7 @@ import type { Opened, Packet, Wire } from "../wire/wire.ts";
 import { AdmissionGate } from "./admission/gate.ts";
 import type { AdmissionLink } from "./admission/link.ts";
 import { Prover } from "./admission/prover.ts";
+import { DROP_TEXTS } from "./diagnostics/drop_texts.ts";
 import type { Warnings } from "./diagnostics/warnings.ts";
 import type { Exchange } from "./messaging/exchange.ts";
 import type { NoticeSender } from "./notice_sender.ts";
@@ -67,6 +68,8 @@ export class Inbox {
   #source: string | undefined;
   /** Its message, once decoded. */
   #message: Message | undefined;
+  /** Whether it shows that the settings of its sender and this member do not fit. */
+  #isMismatch = false;
   readonly #mayDerive = (): boolean => this.#derivations.admits(this.#source ?? "", this.#parts.clock.now());
 
   constructor(parts: InboxParts) {
@@ -85,11 +88,13 @@ export class Inbox {
   take(bytes: Uint8Array, source: string): void {
     this.#parts.counters.received(bytes.length);
     this.#source = source;
+    this.#isMismatch = false;
     const opened = this.#parts.wire.open(bytes, this.#mayDerive);
     if (opened.ok) this.#accept(opened.packet, source, bytes[MINOR_AT]!);
     else this.#refuse(bytes, source, opened);
     this.#source = undefined;
     this.#message = undefined;
+    if (this.#isMismatch && heedsMismatch(this.#parts.member, source)) this.#parts.run({ kind: "mismatched" });
   }
 
   /** Takes the store's answer about a nonce. */
@@ -106,6 +111,7 @@ export class Inbox {
   drop(reason: DropReason, count = 1, bytes?: Uint8Array): void {
     const { member, counters, warnings, clock } = this.#parts;
     const { id, address } = member.context.config;
+    this.#isMismatch ||= DROP_TEXTS[reason]?.voter !== undefined;
     counters.dropped(reason, count, this.#source);
     warnings.dropped(reason, this.#source, () => ({
       source: this.#source,
@@ -151,6 +157,8 @@ export class Inbox {
     if (reason === "bad-seal" && witness.awaitsKey) return counters.dropped(reason, 1, source);
     notices.refuse(bytes, source, reason, clock.now());
     this.drop(reason, 1, bytes);
-    if (notice !== undefined) warnings.refused(notice, source, clock.now());
+    if (notice === undefined) return;
+    this.#isMismatch = true;
+    warnings.refused(notice, source, clock.now());
   }
 }

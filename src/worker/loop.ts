@@ -204,7 +204,7 @@ export class Loop {
         return;
       case "peers":
         this.#hasPeers = true;
-        this.#warnings.unresolved(command.unresolved ?? [], this.#clock.now());
+        this.#warnings.discovered(command, this.#clock.now());
         this.#run({ ...command, kind: "peers" });
         return this.#leads.begin();
       case "stale":

@@ -2,6 +2,7 @@ import { assertEquals, assertInstanceOf, assertMatch, assertStringIncludes, asse
 import { DiscoveryError } from "../../src/base/errors.ts";
 import { endpointsPeers, kubernetesPeers } from "../../src/kubernetes/mod.ts";
 import { FakeApiServer, type Json, statusOf } from "./fake/api_server.ts";
+import { quiet } from "../support/harness/members.ts";
 import { Watcher } from "../support/harness/watcher.ts";
 
 const SLICES = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices";
@@ -37,6 +38,23 @@ Deno.test("kubernetesPeers lists the slices of the Service, and then watches the
   assertEquals(await seen.update(1), ["10.0.0.2:7", "10.0.0.3:7"]);
   api.delete(`${SLICES}/app-x`);
   assertEquals(await seen.update(2), ["10.0.0.3:7"]);
+});
+
+Deno.test("kubernetesPeers names the pods, and reports when one begins to terminate", async () => {
+  await using api = await FakeApiServer.start();
+  const list = (terminating) => {
+    const endpoints = [{ addresses: ["10.0.0.1"], targetRef: { name: "app-a" }, conditions: { terminating } }];
+    api.put(`${SLICES}/app-x`, { ...slice("app-x"), endpoints });
+  };
+  list(false);
+  const context = { signal: new AbortController().signal, source: "10.0.0.1:7", logger: quiet };
+  const updates = [];
+  for await (const update of kubernetesPeers({ service: "app", port: 7, ...api.options }).watch(context)) {
+    if (updates.push(update) === 2) break;
+    void watched(api).then(() => list(true));
+  }
+  const running = { peers: ["10.0.0.1:7"], names: { "10.0.0.1:7": "app-a" } };
+  assertEquals(updates, [running, { ...running, terminating: running.peers }]);
 });
 
 Deno.test("kubernetesPeers resumes a watch from the last bookmark", async () => {

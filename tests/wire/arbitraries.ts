@@ -153,6 +153,7 @@ const witness = fc.record({
   age: fc.oneof(fc.constant(Infinity), fc.nat()),
   isLeaving: fc.boolean(),
   hasQuorum: fc.boolean(),
+  acceptsFewer: fc.boolean(),
 }, { noNullPrototype: true });
 
 const recordedVoters = fc.uniqueArray(fc.tuple(address, boot, bootOrNone), {

@@ -41,6 +41,7 @@ const STATUS = {
   machine: 0,
   isLeaving: false,
   hasQuorum: true,
+  acceptsFewer: false,
 };
 
 const wireOf = (boot, cluster = CLUSTER, secrets = []) => createWire({ cluster, boot, secrets, hasWitness: true });
@@ -114,7 +115,17 @@ Deno.test("version 2.2 adds the machine as a flag and trailing bytes, which vers
     Buffer.from(wireOf(ALICE).seal(BOB, { ...votes, witness: { ...STATUS, machine } })).subarray(0, -4).toString("hex")
   );
   assertEquals(named, `${without.replace(`02${STATUS.lineage}`, `06${STATUS.lineage}`)}a1b2c3d4`);
-  assertEquals(named.slice(4, 8), "0202");
+});
+
+Deno.test("version 2.3 adds only a flag, which version 2.2 ignores", () => {
+  const votes = { kind: "votes", answer: { sequence: 1, epoch: 2, votes: [] } };
+  const [without, flagged] = [false, true].map((acceptsFewer) =>
+    Buffer.from(wireOf(ALICE).seal(BOB, { ...votes, witness: { ...STATUS, acceptsFewer } })).subarray(0, -4).toString(
+      "hex",
+    )
+  );
+  assertEquals(flagged, without.replace(`02${STATUS.lineage}`, `0a${STATUS.lineage}`));
+  assertEquals(flagged.slice(4, 8), "0203");
 });
 
 Deno.test("the longest metadata of a member with a witness fits the smallest datagram that the options allow", () => {

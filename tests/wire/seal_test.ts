@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { Buffer } from "node:buffer";
 import { createCipheriv, hkdfSync } from "node:crypto";
 import { LIMITS } from "../../src/base/limits.ts";
+import { MINOR } from "../../src/wire/header.ts";
 import { ReplayWindow } from "../../src/wire/replay_window.ts";
 import { Sealer } from "../../src/wire/seal.ts";
 import { createWire, type Opened, type Wire } from "../../src/wire/wire.ts";
@@ -63,7 +64,7 @@ Deno.test("the format is AES-256-GCM under a key by HKDF, as described", () => {
     Uint8Array.from(sealByHand(0, 0, leave)),
   );
   assertEquals(reason(bob.open(sealByHand(0, 1, Uint8Array.of(...leave, 1)))), "malformed");
-  assertEquals(reason(bob.open(sealByHand(3, 2, Uint8Array.of(...leave, 1)))), "opened");
+  assertEquals(reason(bob.open(sealByHand(MINOR + 1, 2, Uint8Array.of(...leave, 1)))), "opened");
   assertEquals(reason(bob.open(sealByHand(0, 3, Uint8Array.of(99)))), "unknown-kind");
   assertEquals(reason(bob.open(sealByHand(0, 4, Uint8Array.of()))), "too-short");
   assertEquals(reason(bob.open(sealByHand(0, 2 ** 48 - 1, leave))), "opened");

@@ -11,18 +11,25 @@ const DELAY = 5;
 /** A discovery that the test tells what to list. */
 class Registry {
   #listed = new Set();
+  #details = {};
   #changed = Promise.withResolvers();
 
   async *watch({ signal }) {
     while (!signal.aborted) {
       const { promise } = this.#changed;
-      yield { peers: [...this.#listed] };
+      yield { peers: [...this.#listed], ...this.#details };
       await promise;
     }
   }
 
   set(source, isListed) {
     this.#listed[isListed ? "add" : "delete"](source);
+    this.tell(this.#details);
+  }
+
+  /** Sets the other fields of the updates. */
+  tell(details) {
+    this.#details = details;
     this.#changed.resolve();
     this.#changed = Promise.withResolvers();
   }

@@ -207,6 +207,117 @@ for (const machines of ["aabb", "aaaaabbb"]) {
   }
 }
 
+/** Fewer heartbeats make the two minutes cheaper. */
+async function settledOn(machines, options) {
+  const scene = await on(machines, { interval: 330, ...options });
+  await scene.run(LONG + 5 * TIMEOUT);
+  return scene;
+}
+
+for (
+  const [machines, young, voting] of [["aab", "aab", "ab"], ["aaaaaab", "aaaab", "ab"], ["aaaaabc", "aaabc", "aabc"]]
+) {
+  for (const lost of "ab") {
+    Deno.test(`settled members on ${machines} vote on ${voting}, and outlive the loss of ${lost}`, async () => {
+      await using scene = await on(machines, { outage: 25_000 });
+      await scene.run(16 * TIMEOUT);
+      assertEquals(await scene.voting(), young);
+      await scene.run(10 * TIMEOUT);
+      assertEquals([await scene.voting(), scene.vacancy()], [voting, 0]);
+      await scene.kill(scene.membersOn(lost));
+      await scene.run(6 * TIMEOUT);
+      assertLess(scene.vacancy(), 3 * TIMEOUT);
+    });
+  }
+}
+
+Deno.test("a trimmed pair has the long outage, and a newcomer is ready without a vote", async () => {
+  await using scene = await settledOn("aab");
+  for (const machine of "abc") {
+    const fresh = scene.startOn(machine);
+    await scene.until(() => fresh.isReady(), 2 * TIMEOUT);
+    assertEquals([await scene.voting(), await scene.outage()], ["ab", LONG]);
+    await scene.close([fresh]);
+  }
+});
+
+Deno.test("beside a trimmed pair, thousands of elections do not wait for a newcomer to vote", async () => {
+  await using scene = await on("aab", { outage: 6000 });
+  await scene.run(5 * TIMEOUT);
+  scene.startOn("a");
+  await scene.run(TIMEOUT);
+  const elections = Array.from({ length: 1100 }, (_, index) => scene.leader().election(`e${index}`));
+  await scene.run(3 * TIMEOUT);
+  assertEquals([await scene.voting(), elections.every((election) => election.isLeader())], ["ab", true]);
+});
+
+for (const [what, start] of [["young", () => on("ab")], ["on one machine", () => settledOn("aa")]]) {
+  Deno.test(`beside a pair that is ${what}, a newcomer is ready only with a vote`, async () => {
+    await using scene = await start();
+    const fresh = scene.startOn("a");
+    await scene.until(() => fresh.isReady(), 5 * TIMEOUT);
+    assertEquals((await scene.voting()).length, 3);
+  });
+}
+
+Deno.test("a member without adaptiveOutage keeps three voters on two machines, which get the short outage", async () => {
+  await using scene = await on([undefined], { interval: 330 });
+  scene.startOn(undefined);
+  scene.startOn(undefined, { source: "10.0.0.1:2", adaptiveOutage: false });
+  assertEquals([await scene.watch(LONG + 5 * TIMEOUT), await scene.sizes()], [[SHORT], [3]]);
+});
+
+Deno.test("members that differ on whether they are settled come to rest although none leads", async () => {
+  for (const outages of [[6000, 600_000, 600_000], [600_000, 6000, 6000]]) {
+    await using scene = fleet({ eligible: false, adaptiveOutage: true });
+    outages.forEach((outage, index) => scene.start({ outage, source: `10.0.0.${index % 2 + 1}:${index + 1}` }));
+    await scene.run(15 * TIMEOUT);
+    const { version } = await scene.record();
+    await scene.run(10 * TIMEOUT);
+    assertEquals((await scene.record()).version, version);
+  }
+});
+
+Deno.test("the outage is short while a member cannot reach the voters, so that it takes over soon", async () => {
+  await using scene = await settledOn("ab");
+  const [voters, outsider] = [scene.members(), scene.startOn("c")];
+  scene.network.partition([outsider]);
+  assertEquals(await scene.watch(LONG + 30_000), [LONG, SHORT]);
+  scene.network.heal();
+  assertEquals(await scene.watch(LONG + 10_000), [LONG, SHORT, LONG]);
+  scene.network.partition([outsider]);
+  await scene.run(30_000);
+  assertEquals(scene.vacancy(), 0);
+  await scene.kill(voters);
+  await scene.until(scene.leader, RECOVERY);
+});
+
+for (const [what, victims, successors] of [["all", "members", "ab"], ["all but the leader", "followers", ""]]) {
+  Deno.test(`a fleet recovers soon if ${what} were terminating before they were killed`, async () => {
+    await using scene = await settledOn("abc", { discovery: true });
+    const doomed = scene[victims]();
+    scene.registry.tell({ terminating: doomed.map(({ source }) => source) });
+    await scene.run(4 * TIMEOUT);
+    await scene.kill(doomed);
+    for (const machine of successors) scene.startOn(machine);
+    await scene.run(RECOVERY);
+    assert(scene.leader());
+  });
+}
+
+Deno.test("only a terminating voter shortens the outage, and only until it is gone", async () => {
+  await using scene = await settledOn("abcde", { discovery: true });
+  for (const [votes, outage] of [[false, LONG], [true, SHORT], [true, SHORT]]) {
+    const member = scene.followers().find((each) => each.quorum().voters[0].self === votes);
+    scene.registry.tell({ terminating: [member.source] });
+    await scene.run(4 * TIMEOUT);
+    assertEquals(await scene.outage(), outage);
+    await scene.close([member]);
+    await scene.run(4 * TIMEOUT);
+    assertEquals(await scene.outage(), LONG);
+  }
+});
+
 Deno.test("an explicit outage holds for every set", async () => {
   await using scene = await on("a", { outage: 40_000 });
   for (const machine of "bc") scene.startOn(machine);

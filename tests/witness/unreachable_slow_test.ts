@@ -1,7 +1,7 @@
 /** Instances that reach the witness but not each other, as on Cloud Run or behind a closed port. */
 
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
-import { fleet, settled } from "./fleet.ts";
+import { CLUSTER, fleet, settled } from "./fleet.ts";
 
 const INSTANCES = 20;
 
@@ -74,10 +74,46 @@ Deno.test("when the leader that it could not reach dies, an instance says how lo
   await scene.until(() => other.quorum().witness.waitsFor === "notice", 25_000);
 });
 
-Deno.test("a listed member that cannot reach the voters is not ready, so that a rollout stops", async () => {
-  await using scene = await apart(2, 1, { discovery: true, patient: false });
-  const [other] = scene.followers();
-  assertEquals([other.quorum().witness.waitsFor, other.isReady()], ["unreachable", false]);
+Deno.test("a rollout of listed members that cannot reach each other finishes, with a warning", async () => {
+  await using scene = await settled(1, { loss: 1 });
+  for (let rollout = 0; rollout < 2; rollout++) {
+    const [old, fresh] = [scene.leader(), scene.start()];
+    await scene.until(() => fresh.isReady(), 10_000);
+    await scene.run(1000);
+    assertMatch(scene.warnings.at(-1), new RegExp(`cannot reach the voters.*${old.source}`));
+    await scene.close([old]);
+    await scene.until(scene.leader, 5000);
+  }
+});
+
+const SECRET = "sixteen bytes or more";
+for (
+  const [what, own] of Object.entries({
+    "another secret": { secret: `other ${SECRET}` },
+    "no secret": { secret: undefined },
+  })
+) {
+  Deno.test(`a listed member with ${what} is never ready, so that a rollout stops`, async () => {
+    await using scene = await settled(1, { secret: SECRET });
+    const fresh = scene.start(own);
+    await scene.run(70_000);
+    assertEquals([fresh.quorum().witness.waitsFor, fresh.isReady()], ["unreachable", false]);
+  });
+}
+
+Deno.test("a listed member with the record of another running service is never ready", async () => {
+  await using scene = await settled(1);
+  const witness = scene.network.witness();
+  const [stranger] = [1, 2].map((host) => {
+    return scene.network.join({ cluster: CLUSTER, source: `10.9.0.${host}:1`, peers: [], witness });
+  });
+  // The notices of that service come and go, which shows that its voters run.
+  scene.network.partition([stranger]);
+  await scene.run(5000);
+  const fresh = scene.start({ witness });
+  scene.network.partition([stranger], scene.members());
+  await scene.run(70_000);
+  assertEquals([stranger.isReady(), fresh.quorum().witness.waitsFor, fresh.isReady()], [true, "other-record", false]);
 });
 
 Deno.test("workers that reach only those of their own instance fail over within 20 s", async () => {

@@ -32,9 +32,9 @@ export function roomToStand(self: ElectionState): number {
 }
 
 /** Whether newcomers are about to be recorded as voters. All leads that begin before that must be counted again. */
-function expectsVoters({ membership, context: { now, config, voters } }: ElectionState): boolean {
+function expectsVoters({ membership, witnessNews, context: { now, config, voters } }: ElectionState): boolean {
   const staying = [...membership.byBoot.values()].filter(({ eligible }) => eligible);
-  return voters.kind.votesByProcess && voters.set.current.size < Math.min(LIMITS.fewVoters, staying.length + 1) &&
+  return witnessNews.lacksVoters && voters.set.current.size <= staying.length &&
     staying.some(({ aliveSince }) => now < aliveSince + VOTERS_FIRST * config.timeout);
 }
 

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { LIMITS } from "../../base/limits.ts";
 import { insertEffect } from "../context.ts";
 import { isWithholding } from "../lease/mod.ts";
 import { ofLate } from "../membership/pace.ts";
@@ -35,6 +34,8 @@ export function reviewReadiness(self: ElectionState): void {
  * forever.
  */
 const MOST_TIMEOUTS_UNCOUNTED = 60;
+/** Timeouts for which a mismatch counts. Joining is permanent, so a few lost datagrams must not hide it. */
+const MISMATCH_MEMORY = 10;
 
 /**
  * Whether the live voters count this member. This takes a quorum, including this member if it votes and the leader if
@@ -46,17 +47,21 @@ function isJoined(self: ElectionState): boolean {
   if (self.witnessNews.lockedOutAt !== undefined) return true;
   if (voters.proposal.size === Infinity) return false;
   if (!voters.kind.hasVotes) return true;
-  // Without a list, members need not reach each other. This one will take over through the witness.
-  if (self.witnessNews.isCutOff && voters.discovered?.size === 0) return true;
+  // Members need not reach each other. This one will take over through the witness.
+  if (self.witnessNews.isCutOff && !isMisconfigured(self)) return true;
   const isPatient = now - lease.startedAt < MOST_TIMEOUTS_UNCOUNTED * config.timeout;
   // With a witness, a cluster that is short of voters makes this member one. The others may be stopped next.
-  const isShort = voters.kind.votesByProcess && voters.set.current.size < LIMITS.fewVoters;
-  if (isPatient && isShort && voters.role !== "current") return false;
+  if (isPatient && self.witnessNews.lacksVoters && voters.role !== "current") return false;
   const leading = leader && membership.byBoot.get(leader.boot);
   const isAwaited = (peer: Peer): boolean =>
     peer === leading || (isPatient && peer.alive && peer.suspicion === undefined);
   return membership.voterPeers.items.every((peer) => !isAwaited(peer) || countsThis(self, peer)) &&
     isQuorum(self, (peer) => countsThis(self, peer));
+}
+
+/** Whether settings, and not the network, keep this member from those that are listed. That should stop a rollout. */
+function isMisconfigured({ witnessNews, context: { now, config, voters } }: ElectionState): boolean {
+  return voters.discovered?.size !== 0 && now - witnessNews.mismatchAt < MISMATCH_MEMORY * config.timeout;
 }
 
 /** Whether a voter hears this member and, if this member votes, lists it as a voter as far as is known. */

@@ -130,7 +130,7 @@ export function createElection(membership: Membership, lease: LeaseState): Elect
     blocked: { since: context.now, participations: [participation] },
     steadySince: undefined,
     damping: new FlapDamping(context.config.timeout),
-    witnessNews: { reportedAt: undefined, isCutOff: false },
+    witnessNews: { reportedAt: undefined, isCutOff: false, mismatchAt: -Infinity, lacksVoters: false },
     stalled: false,
     isSplit: false,
     closing: false,

@@ -16,6 +16,10 @@ export interface WitnessNews {
   isCutOff: boolean;
   /** When it last asked while an old pod held the former lock, in monotonic ms. */
   lockedOutAt?: number;
+  /** When a peer last showed another record, or settings that keep the two apart. */
+  mismatchAt: number;
+  /** Whether the voters are so few that a newcomer will be added. */
+  lacksVoters: boolean;
 }
 
 /** Takes a peer's word that the witness confirmed the record `age` ms ago. */
@@ -36,4 +40,14 @@ export function noteLockedOut(self: WitnessNews, sentAt: number): void {
 /** Records whether the voters run beyond this member's reach. */
 export function setCutOff(self: WitnessNews, isCutOff: boolean): void {
   self.isCutOff = isCutOff;
+}
+
+/** Records that a peer's datagrams arrive, and show a mismatch. */
+export function noteMismatch(self: WitnessNews, now: number): void {
+  self.mismatchAt = now;
+}
+
+/** Records whether a newcomer will be added to the voters. */
+export function setLacksVoters(self: WitnessNews, lacksVoters: boolean): void {
+  self.lacksVoters = lacksVoters;
 }

@@ -49,6 +49,7 @@ export function newRecordStatus(): Mutable<RecordStatus> {
     machine: UNKNOWN_MACHINE,
     isLeaving: false,
     hasQuorum: false,
+    acceptsFewer: false,
   };
 }
 

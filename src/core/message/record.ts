@@ -57,6 +57,8 @@ export interface RecordStatus {
   readonly isLeaving: boolean;
   /** Whether it knows a leader or hears a quorum. */
   readonly hasQuorum: boolean;
+  /** Whether it accepts fewer voters than usual, so that no machine holds most of them. */
+  readonly acceptsFewer: boolean;
 }
 
 /** The machine of a member that does not know it, or does not say. */

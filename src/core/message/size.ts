@@ -78,6 +78,7 @@ export const RECORD_STATUS_BYTES: number = total(
     machine: MACHINE_BYTES,
     isLeaving: 1,
     hasQuorum: 0,
+    acceptsFewer: 0,
   } satisfies Sizes<RecordStatus>,
 );
 

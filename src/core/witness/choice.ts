@@ -10,8 +10,8 @@ import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
 import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from "../message/record.ts";
 import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
-import { type Nominee, spreadVoters } from "./machines.ts";
-import { chooseOutage, prolongDamping, uptimeOf } from "./outage.ts";
+import { isLopsided, type Nominee, spreadVoters, trimVoters } from "./machines.ts";
+import { chooseOutage, isSettled, prolongDamping, uptimeOf } from "./outage.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** The number of members from which on a cluster has the most voters. */
@@ -110,11 +110,42 @@ export function chooseSet(self: WitnessState): NewSet {
   const count = uptimes.length >= MANY_MEMBERS ? LIMITS.recordedVoters : LIMITS.fewVoters;
   const probation = (now - self.voterLostAt < PROBATION.memory * timeout ? PROBATION.afterLoss : PROBATION.usual) *
     timeout;
+  // Any other member would wait for the usual number of voters, or write it back.
+  const mayTrim = config.isAdaptive === true && staying.every((peer) => statusOf(self, peer)?.acceptsFewer !== false);
   // Without a leader every member tends the set, and one that names no machine may want no even one.
-  const mayBeEven = leadIn(election) !== undefined || nominees.every(({ machine }) => machine !== UNKNOWN_MACHINE);
-  const chosen = config.isAdaptive ? spreadVoters(nominees, count, { probation, mayBeEven }) : nominees.slice(0, count);
+  const mayBeEven = mayTrim || leadIn(election) !== undefined ||
+    nominees.every(({ machine }) => machine !== UNKNOWN_MACHINE);
+  const usual = config.isAdaptive ? spreadVoters(nominees, count, { probation, mayBeEven }) : nominees.slice(0, count);
+  const chosen = mayTrim ? trimIfSettled(self, usual, uptimes) : usual;
   prolongDamping(self, chosen, uptimes);
   return { voters: chosen.map(({ voter }) => voter), timeout, outage: chooseOutage(self, chosen, uptimes) };
+}
+
+/** Fewer voters need the witness to outlive a crash, so only a settled cluster pays that price. */
+function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: readonly number[]): readonly Nominee[] {
+  const trimmed = trimVoters(usual);
+  const isCurrent = (voters: readonly Nominee[]): boolean =>
+    voters.length === self.context.voters.set.current.size && voters.every(({ votes }) => votes);
+  const kept = decidesDurations(self) ? undefined : [usual, trimmed].find(isCurrent);
+  return kept ?? (isSettled(trimmed, uptimes, self.config.outage) ? trimmed : usual);
+}
+
+/** Only one member's durations count, or members with different options would overwrite each other forever. */
+export function decidesDurations(self: WitnessState): boolean {
+  return leadIn(self.election) !== undefined || turnAmongPeers(self) === 0;
+}
+
+/** Whether the current set is so small that a newcomer will be added. A pair that may have been trimmed is not. */
+export function lacksVoters(self: WitnessState): boolean {
+  const { config, membership, recorded: { record }, context: { voters: { role } } } = self;
+  if (record === undefined) return true;
+  const { voters, outage } = currentOf(record);
+  if (voters.length >= LIMITS.fewVoters) return false;
+  const isEveryMember = role === "current" && membership.byBoot.size < voters.length;
+  if (!config.isAdaptive || isEveryMember) return true;
+  const peers = voters.flatMap(({ boot }) => membership.byBoot.get(boot) ?? []);
+  const settled = nomineesAmong(self, peers).filter(({ votes, uptime }) => votes && uptime >= outage);
+  return settled.length < voters.length || isLopsided(settled);
 }
 
 /** Returns the members that could vote, in the order of preference. */

@@ -6,7 +6,7 @@
  */
 
 import { drop } from "../drop.ts";
-import { noteReport } from "../election/witness_news.ts";
+import { noteMismatch, noteReport } from "../election/witness_news.ts";
 import { highestTermOf, isAbsurd, leaseLength } from "../lease/mod.ts";
 import type { Peer } from "../membership/peer.ts";
 import { cookieTo, send } from "../membership/sending.ts";
@@ -93,6 +93,7 @@ function takeTerm({ recorded, election }: WitnessState, term: number): void {
 function noteOtherRecord(self: WitnessState, { lineage, age }: RecordStatus): void {
   const { now, config: { drift, timeout } } = self.context;
   const left = Math.min(leaseLength(self.config.outage, drift) - age, STILL_HEARD * timeout);
+  noteMismatch(self.election.witnessNews, now);
   self.otherLineage = lineage;
   self.otherRecordUntil = Math.max(self.otherRecordUntil, now + left);
 }
@@ -104,7 +105,7 @@ export function acceptsRecord({ recorded, election, context: { now, config } }: 
 }
 
 function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerStatus {
-  const { lineage, machine, isLeaving, hasQuorum } = status;
+  const { lineage, machine, isLeaving, hasQuorum, acceptsFewer } = status;
   const { now } = self.context;
   let known = statusOf(self, peer);
   if (known === undefined) {
@@ -114,6 +115,7 @@ function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerSta
       machine,
       isLeaving,
       hasQuorum,
+      acceptsFewer,
       heardAt: now,
       told: 0,
       toldAt: -Infinity,
@@ -147,6 +149,7 @@ export function sayRecordStatus(self: WitnessState): void {
     machine: status.machine = self.machine,
     isLeaving: status.isLeaving = isLeaving(self),
     hasQuorum: status.hasQuorum = self.hasQuorum,
+    acceptsFewer: status.acceptsFewer = self.config.isAdaptive === true,
   } satisfies Omit<RecordStatus, SaidOfRecord>);
   for (let index = 0; index < effects.length; index++) {
     const effect = effects[index]!;

@@ -47,6 +47,22 @@ export function spreadVoters(
   return mayBeEven && isOnTwo ? even : fill(fill([], proven, count), nominees, count);
 }
 
+/** Whether one machine holds more than half of the voters, so that its loss costs an outage. */
+export function isLopsided(voters: readonly Nominee[]): boolean {
+  return voters.some((each) => isInMajority(each, voters));
+}
+
+/** Leaves out the last voters of a machine that holds more than half, if that is a remedy. */
+export function trimVoters(voters: readonly Nominee[]): readonly Nominee[] {
+  const kept = [...voters];
+  while (isLopsided(kept)) kept.splice(kept.findLastIndex((each) => isInMajority(each, kept)), 1);
+  return kept.length > 0 ? kept : voters;
+}
+
+function isInMajority(voter: Nominee, voters: readonly Nominee[]): boolean {
+  return 2 * neighboursOf(voter, voters) > voters.length;
+}
+
 /** Adds nominees to `chosen` until it has `count`, each from the machine that has the fewest so far. */
 function fill(chosen: Nominee[], nominees: readonly Nominee[], count: number): Nominee[] {
   while (chosen.length < count) {

@@ -11,7 +11,8 @@
 
 import type { Peer } from "../membership/peer.ts";
 import { currentOf } from "../message/record.ts";
-import { hostOf, isSameMachine, type Nominee } from "./machines.ts";
+import type { Process } from "../voters/mod.ts";
+import { hostOf, isLopsided, isSameMachine, type Nominee } from "./machines.ts";
 import type { WitnessState } from "./state.ts";
 
 /** In long outages: how long a cluster must be calm after it has lost the long outage again, at first and at most. */
@@ -27,7 +28,7 @@ export function chooseOutage(self: WitnessState, voters: readonly Nominee[], upt
   const { config: { outage, shortOutage, isAdaptive }, election, recorded: { record }, context: { now } } = self;
   // If nobody stays, the voters are about to vanish together.
   if (!isAdaptive) return uptimes.length === 0 || isLone(self, voters) ? shortOutage : outage;
-  if (!isSettled(voters, uptimes, outage)) return shortOutage;
+  if (!isSettled(voters, uptimes, outage) || isAtRisk(self, voters)) return shortOutage;
   // A new member cannot know whether the choice is damped.
   const mayChoose = now - election.lease.startedAt >= outage || (record && currentOf(record).outage >= outage);
   return mayChoose && now >= self.dampedUntil ? outage : shortOutage;
@@ -37,10 +38,24 @@ export function chooseOutage(self: WitnessState, voters: readonly Nominee[], upt
  * Whether most members have run for `outage`, and such voters on more than one machine. New members are often a release
  * that fails, or that is about to replace all others.
  */
-function isSettled(voters: readonly Nominee[], uptimes: readonly number[], outage: number): boolean {
+export function isSettled(voters: readonly Nominee[], uptimes: readonly number[], outage: number): boolean {
   const [first, ...others] = voters.filter(({ uptime }) => uptime >= outage);
   const settled = uptimes.filter((uptime) => uptime >= outage).length;
   return 2 * settled > uptimes.length && others.some((other) => !isSameMachine(first!, other));
+}
+
+/** Whether one event may take most of these voters, or a member could take over from them only by a notice. */
+function isAtRisk(self: WitnessState, voters: readonly Nominee[]): boolean {
+  return isLopsided(voters) || isPeerCutOff(self) || voters.some(({ voter }) => isTerminating(self, voter));
+}
+
+/** Whether the platform is about to kill a voter. No signal may reach it before that. */
+export function isTerminating({ terminating }: WitnessState, { address }: Process): boolean {
+  return terminating.includes(address);
+}
+
+function isPeerCutOff({ config, peerCutOffAt, context: { now } }: WitnessState): boolean {
+  return now - peerCutOffAt < config.outage;
 }
 
 /** Notes that the current set has a shorter outage than the one before. Under an autoscaler that happens again and again. */

@@ -21,7 +21,7 @@ import {
   mayRenew,
   outvotedAt,
 } from "../voters/mod.ts";
-import { chooseSet, isGoing, isSameChoice, reaches, reachesAll, reachesPeer, turnAmongPeers } from "./choice.ts";
+import { chooseSet, decidesDurations, isGoing, isSameChoice, reaches, reachesAll, reachesPeer } from "./choice.ts";
 import { isLosingQuorum, isOutstayingVoters } from "./holders.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
@@ -190,9 +190,7 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
   if (now >= self.choosesAt) {
     self.choosesAt = now + timeout / 2;
     const choice = chooseSet(self);
-    // Only one member's durations count, or members with different options would overwrite each other forever.
-    const decides = leadIn(self.election) !== undefined || turnAmongPeers(self) === 0;
-    const isBetter = !isSameChoice(decides ? choice : { ...current, voters: choice.voters }, current);
+    const isBetter = !isSameChoice(decidesDurations(self) ? choice : { ...current, voters: choice.voters }, current);
     self.betterSince = isBetter && !defersToPeers(self, current) ? self.betterSince ?? now : undefined;
     const future = self.betterSince === undefined ? [] : choice.voters;
     prepareVoters(self.election, future.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []));

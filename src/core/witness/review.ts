@@ -7,7 +7,7 @@
 import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
 import { sooner } from "../election/review.ts";
 import { isHolder } from "../election/state.ts";
-import { setCutOff } from "../election/witness_news.ts";
+import { setCutOff, setLacksVoters } from "../election/witness_news.ts";
 import { reviewVoters } from "../lease/mod.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
 import { audience } from "../membership/state.ts";
@@ -21,10 +21,10 @@ import {
   type WitnessRecord,
 } from "../message/record.ts";
 import { isDisplaced, lapsesAt, reviewMoves } from "../voters/mod.ts";
-import { isGoing, reaches, reachesAll, stayingPeers } from "./choice.ts";
+import { isGoing, lacksVoters, reaches, reachesAll, stayingPeers } from "./choice.ts";
 import { tell } from "./exchange.ts";
 import { nextSilenceDue } from "./holders.ts";
-import { noteShortened } from "./outage.ts";
+import { isTerminating, noteShortened } from "./outage.ts";
 import { announcesFrom, listensUntil, owesEnd } from "./policy.ts";
 import { considerAsking } from "./requests.ts";
 import { statusOf, type WitnessState } from "./state.ts";
@@ -52,6 +52,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   // The peer was only ahead, as a founder is.
   if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
   if (record.notice) self.noticeAt = now;
+  if (record.notice && self.hasQuorum) self.peerCutOffAt = now;
   const before = self.applied;
   self.applied = record;
   if (before === undefined || keyOf(currentOf(before)) !== keyOf(currentOf(record))) {
@@ -66,6 +67,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   followVoters(membership, self.voterSet, self.role);
   self.voterSet = voters.set;
   self.role = voters.role;
+  setLacksVoters(election.witnessNews, lacksVoters(self));
   if (reviewVoters(election.lease)) reviewAllOwed(election);
   forgetClaims(election);
   for (const peer of isNews ? audience(membership) : []) {
@@ -77,7 +79,8 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
 
 /** Notes what the choice of later sets goes by. */
 function noteChange(self: WitnessState, before: RecordedSet, next: RecordedSet): void {
-  if (next.outage < before.outage) noteShortened(self);
+  // A series of drains should not cost the long outage for longer than each takes.
+  if (next.outage < before.outage && !next.voters.some((voter) => isTerminating(self, voter))) noteShortened(self);
   const isLost = (voter: RecordedVoter): boolean => !lists([next], voter.boot) && !reaches(self, voter);
   if (before.voters.some(isLost)) self.voterLostAt = self.context.now;
 }
@@ -96,6 +99,11 @@ function isTendedAfar(
 export function noteAsked(self: WitnessState): void {
   const { now } = self.context;
   self.admission = { since: self.admission?.since ?? now, askedAt: now };
+}
+
+/** Takes the addresses of the members that the platform is about to kill. */
+export function noteTerminating(self: WitnessState, addresses: readonly string[]): void {
+  self.terminating = addresses;
 }
 
 /** Notes that a member with another store has refused this one. */
@@ -119,6 +127,7 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   if (isPacket && now < self.dueAt && isLed === (self.vacantSince === undefined) && record?.sets.length === 1) return;
   self.vacantSince = isLed ? undefined : self.vacantSince ?? now;
   reviewMoves(recorded);
+  setLacksVoters(election.witnessNews, lacksVoters(self));
   self.hasQuorum = isLed || (record !== undefined && reachesAll(self, record.sets));
   if (self.hasQuorum) setCutOff(election.witnessNews, false);
   // Then the voters use this member's store, and the refusal came from a member on a copy.

@@ -25,6 +25,7 @@ export interface PeerStatus {
   machine: number;
   isLeaving: boolean;
   hasQuorum: boolean;
+  readonly acceptsFewer: boolean;
   heardAt: number;
   /** The number of this member's adoption whose record it was last sent, and when. */
   told: number;
@@ -83,6 +84,10 @@ export interface WitnessState {
   otherLineage: string;
   /** When this member last saw a notice appear. */
   noticeAt: number;
+  /** When it last saw one although it had a quorum. Then the writer cannot reach the voters. */
+  peerCutOffAt: number;
+  /** See `List`. */
+  terminating: readonly string[];
   /** How long the cluster must be calm before it gets the long outage back, in ms, and when that will be over. */
   damping: number;
   dampedUntil: number;
@@ -141,6 +146,8 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     otherLineage: "",
     otherKindAt: never,
     noticeAt: never,
+    peerCutOffAt: never,
+    terminating: [],
     damping: 0,
     voterLostAt: never,
     dampedUntil: never,

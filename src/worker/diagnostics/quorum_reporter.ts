@@ -18,6 +18,7 @@ export class QuorumReporter {
   readonly #tell: (report: QuorumReport) => void;
   /** Unresolved host names, each with the time of its first failure. */
   readonly #unresolved = new Map<string, number>();
+  #names: Readonly<Record<string, string>> = {};
   #told = "";
 
   /** `tell` is called whenever the report changes. */
@@ -32,18 +33,34 @@ export class QuorumReporter {
     for (const entry of entries) if (!this.#unresolved.has(entry)) this.#unresolved.set(entry, now);
   }
 
+  /** Sets what the platform calls the listed members, by address. */
+  noteNames(names: Readonly<Record<string, string>>): void {
+    this.#names = names;
+  }
+
   /** Returns the current report, and reports it if it changed. `wall` is in ms since 1970. */
   look(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): QuorumReport {
     this.#ignored.follow(new Set(quorumStatus.voters.map(({ address }) => address)));
     const timeOf = (at: number): number => Math.round(wall - now + at);
     const { witness } = quorumStatus;
-    const report = { ...this.#reportOf(quorumStatus, now, timeOf), ...witness && witnessPart(witness, timeOf, error) };
+    const report = {
+      ...this.#reportOf(quorumStatus, now, timeOf),
+      ...witness && witnessPart(this.#withNames(witness), timeOf, error),
+    };
     const facts = this.#factsOf(quorumStatus, report);
     if (facts !== this.#told) {
       this.#told = facts;
       this.#tell(report);
     }
     return report;
+  }
+
+  /** A member that was never heard has no id to go by. */
+  #withNames(status: WitnessStatus): WitnessStatus {
+    const { wait } = status;
+    if (wait?.reason !== "unheard") return status;
+    const addresses = wait.addresses.map((each) => each in this.#names ? `${this.#names[each]} at ${each}` : each);
+    return { ...status, wait: { ...wait, addresses } };
   }
 
   #reportOf(

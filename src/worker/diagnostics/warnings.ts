@@ -8,6 +8,7 @@ import type { QuorumStatus } from "../../core/step.ts";
 import type { Mismatch } from "../../core/effect.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
+import type { LoopCommand } from "../../ipc/protocol.ts";
 import type { QuorumReport } from "../../ipc/quorum.ts";
 import { awayText, BLOCKED_REASON, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
 import { OTHER_KEY } from "./drop_texts.ts";
@@ -79,9 +80,10 @@ export class Warnings {
     });
   }
 
-  /** Sets the peer entries that are currently unresolved. */
-  unresolved(entries: readonly string[], now: number): void {
-    this.#reporter.noteUnresolved(entries, now);
+  /** Takes what discovery says for display. */
+  discovered({ unresolved = [], names = {} }: Extract<LoopCommand, { type: "peers" }>, now: number): void {
+    this.#reporter.noteUnresolved(unresolved, now);
+    this.#reporter.noteNames(names);
   }
 
   /** Checks whether enough voters respond. Call it on every tick. `error` says why the witness fails, if it does. */

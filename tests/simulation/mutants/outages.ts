@@ -11,7 +11,7 @@ const byTests = "tests/witness/outage_slow_test.ts";
 export const OUTAGES: readonly Mutant[] = [
   {
     bug: "voters on one machine get the long outage",
-    changes: [{ of: "isSettled", without: ["isSameMachine"] }],
+    changes: [{ of: "isSettled", without: ["isSameMachine"] }, { of: "isAtRisk", without: ["isLopsided"] }],
     byTests,
   },
   { bug: "no set gets the long outage", changes: [{ of: "isSettled", instead: "() => false" }], byTests },
@@ -24,6 +24,27 @@ export const OUTAGES: readonly Mutant[] = [
     bug: "new members count as settled",
     changes: [{ of: "isSettled", instead: "(real, voters, uptimes) => real(voters, uptimes, 0)" }],
     byTests,
+  },
+  {
+    bug: "one machine keeps most voters of a settled cluster",
+    changes: [{ of: "trimVoters", instead: "(real, voters) => voters" }],
+    byTests,
+  },
+  {
+    bug: "voters that are mostly on one machine get the long outage",
+    changes: [{ of: "isAtRisk", without: ["isLopsided"] }],
+    byTests,
+  },
+  { bug: "a peer's notices leave the outage long", changes: [{ of: "isPeerCutOff", instead: "() => false" }], byTests },
+  {
+    bug: "a terminating voter leaves the outage long",
+    changes: [{ of: "isTerminating", instead: "() => false" }],
+    byTests,
+  },
+  {
+    bug: "a member with the wrong secret becomes ready",
+    changes: [{ of: "isMisconfigured", instead: "() => false" }],
+    byTests: "tests/witness/unreachable_slow_test.ts",
   },
   {
     bug: "every voter reads for itself",

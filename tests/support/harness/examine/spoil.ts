@@ -35,6 +35,7 @@ const RECORD_STATUS = {
   place: SPOILT,
   isLeaving: SPOILT,
   hasQuorum: SPOILT,
+  acceptsFewer: SPOILT,
 };
 const LEAD = { term: NaN, remaining: NaN };
 const LEADER_HINT = { boot: SPOILT, term: NaN, beat: NaN, remaining: NaN };

@@ -84,7 +84,8 @@ function recordStatus(status: RecordStatus | undefined): string | undefined {
   return hash(status.lineage, "witness.lineage") ?? natural(status.version, "witness.version") ??
     natural(status.highestTerm, "witness.highestTerm") ?? hash(status.place, "witness.place") ??
     natural(status.machine, "witness.machine") ??
-    flag(status.isLeaving, "witness.isLeaving") ?? flag(status.hasQuorum, "witness.hasQuorum");
+    flag(status.isLeaving, "witness.isLeaving") ?? flag(status.hasQuorum, "witness.hasQuorum") ??
+    flag(status.acceptsFewer, "witness.acceptsFewer");
 }
 
 function ping({ nonce, hears, status, request, answer, gossip, voters }: Ping): string | undefined {

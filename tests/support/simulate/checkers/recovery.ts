@@ -79,9 +79,11 @@ function flawOf<MemberState>(
   const all = Map.groupBy(running, hostOf);
   const voting = Map.groupBy(running.filter(({ boot }) => voters.some((voter) => voter.boot === boot)), hostOf);
   const isOnTwo = all.size === 2 && [...all.values()].every(({ length }) => length >= 2);
-  if (voters.length !== (isOnTwo ? 4 : usual)) return count;
+  const elsewhere = running.length - Math.max(...[...all.values()].map(({ length }) => length));
+  if (voters.length !== (isOnTwo ? 4 : elsewhere === 0 ? usual : Math.min(usual, 2 * elsewhere))) return count;
   if (voting.size < Math.min(all.size, voters.length)) return `the voters run on ${voting.size} of ${all.size} hosts`;
   const most = Math.max(...[...voting.values()].map(({ length }) => length));
+  if (all.size > 1 && 2 * most > voters.length) return `one host holds ${most} of ${voters.length} voters`;
   for (const [host, { length }] of voting) {
     if (length < Math.min(most - 1, all.get(host)!.length)) {
       return `${most} voters share a host, and ${host} has ${length}`;

@@ -24,6 +24,7 @@ export type FleetFault = <MemberState>(scene: FleetScene<MemberState>) => void;
 /** Picks the faults of one run. Leaving out half of them explores the rest more deeply. */
 export function fleetFaultsOf({ witness }: WorldPlan, random: Random): FleetFault[] {
   const optional = [grow, shrink, replace, replaceAll, restartAll, abandon, disconnect, exile, strand, degrade, lag];
+  if (witness!.hosts !== undefined) optional.push(terminate);
   return [grow, heal, ...optional.filter(() => random.chance(0.5)), ...witness!.erases ? [erase] : []];
 }
 
@@ -31,6 +32,7 @@ export function fleetFaultsOf({ witness }: WorldPlan, random: Random): FleetFaul
 export function restoreFleet<MemberState>(scene: FleetScene<MemberState>): void {
   const { world, fleet } = scene;
   world.register!.era++;
+  for (const machine of fleet.terminating) fleet.kill(machine);
   for (const machine of world.machines) if (world.enrolment.isRemoved(machine.plan)) world.crash(machine);
   if (!world.machines.some(({ alive }) => alive)) world.start(fleet.pods[0] ?? fleet.add()!);
   heal(scene);
@@ -65,6 +67,12 @@ function replaceAll<MemberState>(scene: FleetScene<MemberState>): void {
   const how = random.pick(["close", "kill"] as const);
   for (const machine of fleet.pods) fleet[how](machine);
   grow(scene);
+}
+
+function terminate<MemberState>(scene: FleetScene<MemberState>): void {
+  const { world, fleet, random } = scene;
+  const grace = random.between(0, 6) * world.plan.timeout;
+  for (const machine of random.chance(0.3) ? fleet.pods : [victim(scene)]) fleet.terminate(machine, grace);
 }
 
 function restartAll<MemberState>({ world, fleet }: FleetScene<MemberState>): void {

@@ -105,7 +105,14 @@ export class Enrolment {
     const { namesSelf = true } = this.#plan.lists ?? {};
     const addresses = [...this.#list.named, ...own].filter((each) => namesSelf || each !== address);
     const voters = [...this.#list.voters, ...own];
-    return { kind: "peers", addresses, voters: this.isAll ? undefined : voters, clusterSize: voters.length };
+    const { terminating } = this.#list;
+    return {
+      kind: "peers",
+      addresses,
+      voters: this.isAll ? undefined : voters,
+      clusterSize: voters.length,
+      terminating,
+    };
   }
 }
 

@@ -57,6 +57,21 @@ export class Fleet<MemberState> {
     wait();
   }
 
+  /** The pods that discovery shows as terminating. */
+  get terminating(): Machine<MemberState>[] {
+    return this.pods.filter(({ plan }) => this.#world.enrolment.list.terminating?.includes(plan.address));
+  }
+
+  /** Shows a pod as terminating, and kills it after `grace` ms. Its member gets no signal. */
+  terminate(machine: Machine<MemberState>, grace: number): void {
+    const { enrolment: { list: { named, terminating = [] } }, timeline } = this.#world;
+    this.#world.fault("terminating pod", machine.plan.name, "is terminating");
+    this.#list(named, [...terminating, machine.plan.address]);
+    timeline.after(grace, () => {
+      if (this.terminating.includes(machine)) this.kill(machine);
+    });
+  }
+
   /** Ends a pod without a word. */
   kill(machine: Machine<MemberState>): void {
     this.#world.crash(machine);
@@ -69,9 +84,9 @@ export class Fleet<MemberState> {
     if (machine.list !== enrolment.list && !register!.offline.has(machine.index)) this.#world.tell(machine);
   }
 
-  #list(named: readonly string[]): void {
+  #list(named: readonly string[], terminating = this.#world.enrolment.list.terminating): void {
     const { machines, enrolment, timeline, plan } = this.#world;
-    enrolment.change({ named, voters: named });
+    enrolment.change({ named, voters: named, terminating: terminating?.filter((address) => named.includes(address)) });
     for (const machine of machines.filter(({ alive }) => alive)) {
       timeline.after(this.#random.between(0, plan.witness!.discovery), () => this.inform(machine));
     }

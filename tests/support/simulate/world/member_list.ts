@@ -9,6 +9,8 @@ export interface MemberList {
   /** The addresses of all listed members, and of the voters. */
   readonly named: readonly string[];
   readonly voters: readonly string[];
+  /** The listed members that are about to be killed. */
+  readonly terminating?: readonly string[];
   /** The timeout in ms. */
   readonly timeout: number;
 }

@@ -1,0 +1,100 @@
+/** Runs members of 0.4.0, which want three voters on two machines, beside today's in virtual time. */
+
+import { assert, assertEquals, assertLess } from "@std/assert";
+import { pathToFileURL } from "node:url";
+import { onPlatform } from "../../src/host/seams.ts";
+import { MemoryWitness } from "../../src/testing/memory_witness.ts";
+import { Switchboard } from "../../src/testing/switchboard.ts";
+import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+import { quiet } from "../support/harness/members.ts";
+import { skipIf } from "../tools.ts";
+import { treeOf, whyNoHistory } from "./history.ts";
+
+const [SHORT, LONG] = [15_000, 120_000];
+
+async function load(root) {
+  const paths = ["api/democracy.ts", "worker/serve.ts", "ipc/port.ts"];
+  return Object.assign({}, ...await Promise.all(paths.map((path) => import(new URL(`src/${path}`, root).href))));
+}
+
+class MixedFleet {
+  members = [];
+  /** The ms without a leader. */
+  vacant = 0;
+  #clock = new VirtualClock(1);
+  #switchboard = new Switchboard(this.#clock);
+  #witness = new MemoryWitness(this.#clock);
+  #port = 0;
+
+  constructor(eligible) {
+    this.eligible = eligible;
+  }
+
+  start({ Democracy, serve, localPorts }, host) {
+    const [clock, source] = [this.#clock, `${host}:${++this.#port}`];
+    const start = () => {
+      const [near, far] = localPorts();
+      serve(far, (_, handlers) => Promise.resolve(this.#switchboard.bind(source, handlers)), clock);
+      return { ...near, terminate: () => Promise.resolve() };
+    };
+    const shared = { cluster: "shop", witness: this.#witness, adaptiveOutage: true, interval: 330, broadcast: false };
+    const own = { source, id: source, weight: this.#port, eligible: this.eligible, logger: quiet };
+    this.members.push(new Democracy(onPlatform({ ...shared, ...own }, { clock, scope: "", start })));
+    return this.members.at(-1);
+  }
+
+  run(ms, isOver = () => false) {
+    let [last, leaders] = [this.#clock.now(), 1];
+    return this.#clock.run(ms, () => {
+      if (leaders === 0) this.vacant += this.#clock.now() - last;
+      [last, leaders] = [this.#clock.now(), this.members.filter((member) => member.isLeader()).length];
+      assertLess(leaders, 2);
+      return isOver();
+    });
+  }
+
+  /** Replaces the oldest member, as a rolling update with a surge does. */
+  async replace(code) {
+    const fresh = this.start(code, this.members[0].source.split(":")[0]);
+    assert(await this.run(5000, () => fresh.isReady()), "a new member is ready soon");
+    await this.closeOldest();
+  }
+
+  async closeOldest() {
+    await Promise.all([this.members[0].close(), this.run(5000)]);
+    this.members.shift();
+  }
+
+  /** Returns the number of voters and their outage, once the members have settled and ceased to write. */
+  async atRest() {
+    await this.run(LONG + 5000);
+    const { writes } = this.#witness;
+    await this.run(10_000);
+    assertEquals(this.#witness.writes, writes);
+    return JSON.parse(await this.#witness.read("shop")).sets.flatMap(({ voters, outage }) => [voters.length, outage]);
+  }
+}
+
+Deno.test(skipIf(await whyNoHistory(), "three members on two machines roll from 0.4.0 and back"), async () => {
+  using tree = await treeOf("0353c7dd", "src");
+  const [old, today] = [await load(pathToFileURL(`${tree.cwd}/`)), await load(new URL("../../", import.meta.url))];
+  // Without a leader, every member tends the record.
+  for (const eligible of [true, false]) {
+    const fleet = new MixedFleet(eligible);
+    for (const host of [1, 1, 2]) fleet.start(old, `10.0.0.${host}`);
+    assertEquals(await fleet.atRest(), [3, LONG]);
+    fleet.vacant = 0;
+    for (const code of [today, today]) await fleet.replace(code);
+    assertEquals((await fleet.atRest())[0], 3);
+    await fleet.replace(today);
+    // The outage was shortened twice, so its return is damped.
+    await fleet.run(2 * LONG);
+    assertEquals(await fleet.atRest(), [2, LONG]);
+    await fleet.replace(old);
+    assertEquals(await fleet.atRest(), [3, SHORT]);
+    for (const code of [old, old]) await fleet.replace(code);
+    assertEquals((await fleet.atRest())[0], 3);
+    if (eligible) assertLess(fleet.vacant, 100);
+    while (fleet.members.length > 0) await fleet.closeOldest();
+  }
+});
