@@ -389,7 +389,8 @@ export class Democracy extends TypedEvents implements Election {
 
   /**
    * Checks whether this member participates fully. Readiness probes and rolling updates should wait for this rather
-   * than for leadership. Once joined, a member stays ready even if it loses its peers.
+   * than for leadership. Once joined, a member stays ready even if it loses its peers. With a witness, a member that
+   * the network keeps from running voters is ready too.
    *
    * @returns `true` if a quorum has acknowledged the member, it may vote (if it is a voter), and it is not closing.
    */

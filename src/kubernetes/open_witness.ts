@@ -5,6 +5,7 @@
  */
 
 import type { Witness } from "../host/witness.ts";
+import type { ConnectionOptions } from "../witness/connection/pooled_calls.ts";
 import { ApiClient } from "./api_client.ts";
 import type { LockChoice } from "./former_lock/choice.ts";
 import { FormerLock } from "./former_lock/former_lock.ts";
@@ -16,9 +17,10 @@ export interface PodWitnessOptions extends LeaseWitnessOptions {
 }
 
 /** Returns the Lease, behind the former lock if there is one. */
-export function openWitness({ formerLock, ...options }: PodWitnessOptions): Witness {
-  const witness = new LeaseWitness(options);
+export function openWitness({ formerLock, ...options }: PodWitnessOptions, connections: ConnectionOptions): Witness {
+  const client = new ApiClient(options, connections);
+  const witness = new LeaseWitness(options, client);
   if (formerLock === undefined) return witness;
-  const lock = new FormerLock(witness, new ApiClient(options), { formerLock, ...options });
+  const lock = new FormerLock(witness, client, { formerLock, ...options });
   return { ...witness, read: lock.read.bind(lock), swap: lock.swap.bind(lock) };
 }

@@ -20,6 +20,7 @@ import { withThread } from "../host/seams.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import { serverOf } from "./api_client.ts";
+import { shareBeside } from "../witness/connection/shares.ts";
 
 /** The options of `kubernetes()` that choose a witness or conflict with one. */
 type Given = {
@@ -61,8 +62,9 @@ export function podWitness(
   const options = { ...lease, name, jobs, formerLock, place: uidOf(variables), machine };
   // The environment cannot always be copied to a thread.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
+  const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain);
   const member = {
-    witness: withThread(openWitness(options), new WitnessThread<PodWitnessOptions>(threadEntry, plain)),
+    witness: withThread(openWitness(options, shareBeside(thread)), thread),
     ...(outage === undefined ? {} : { outage }),
     ...(adaptiveOutage === undefined ? {} : { adaptiveOutage }),
     ...(patient === undefined ? {} : { patient }),

@@ -5,6 +5,7 @@
  */
 
 import { serveWitness } from "../host/witness_thread/serve.ts";
+import { shareOfThread } from "../witness/connection/shares.ts";
 import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 
-serveWitness<PodWitnessOptions>(({ store }) => openWitness(store));
+serveWitness<PodWitnessOptions>(({ store, taken }) => openWitness(store, shareOfThread(taken)));

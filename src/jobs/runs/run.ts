@@ -141,6 +141,8 @@ class Run {
     const { runLease } = this;
     const before = base.record && withoutRun(base.record);
     const claim = this.#claim = this.#claimAfter(before);
+    // There the history shares the claim's request. Until then, readers find the last run in the record.
+    if (this.#job.calls.isOneObject && !isRunning(base.record)) this.#job.history.add(before?.last ?? null);
     if (!await runLease.claim(base, claim)) return undefined;
     const holder = this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.host.claims);
     setHolder(runLease.signal, holder);
@@ -195,7 +197,8 @@ class Run {
     if (isStored) {
       this.#job.onStored?.();
       // No later run will replace the success of a `runOnce` in its record.
-      if (record.plan !== null || record.last!.outcome !== "succeeded") this.#job.history.add(record.last);
+      const isFinal = record.plan === null && record.last!.outcome === "succeeded";
+      if (!isFinal && !calls.isOneObject) this.#job.history.add(record.last);
       return record;
     }
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);

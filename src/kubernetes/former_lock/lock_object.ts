@@ -5,8 +5,9 @@
  */
 
 import { PermissionError, WitnessError } from "../../base/errors.ts";
-import type { ApiClient, ApiRequest } from "../api_client.ts";
+import type { ApiClient } from "../api_client.ts";
 import { hasStatus } from "../api_error.ts";
+import type { ApiRequest } from "../api_link.ts";
 import { type JsonObject, numberAt, objectAt, parseObject, textAt } from "../json.ts";
 import { isConflict, remedyFor } from "../lease_object.ts";
 import type { LockChoice } from "./choice.ts";
