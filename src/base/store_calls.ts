@@ -39,8 +39,10 @@ export interface StoreUser {
   warn(message: string): void;
   /** Told now and then why the store refuses the login or a right. */
   onDenial?(reason: string): void;
-  /** Whether discovery lists an address at which no member answers. */
-  hasSilentPeers?(): boolean;
+  /** Returns the listed addresses at which no member answers, or `null` while discovery lists nobody. */
+  silentPeers?(): readonly string[] | null;
+  /** Whether it is eligible, and listed. */
+  mayLead?(): boolean;
 }
 
 /** What a call is for, the most urgent first. A newcomer's admission counts as a lease. */

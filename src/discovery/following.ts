@@ -6,7 +6,7 @@
 
 import type { Settings } from "../options/settings.ts";
 import type { Discovery } from "./discovery.ts";
-import { followDiscovery, type FollowOptions } from "./follow.ts";
+import { followDiscovery, type FollowOptions, type Voters } from "./follow.ts";
 
 /** Timeouts that a newly listed member has to respond before its next address is tried. */
 const RESPONSE_TIMEOUTS = 2;
@@ -21,6 +21,8 @@ export class Following {
   readonly #discovery: Discovery;
   readonly #followers: Followers;
   readonly #stop = new AbortController();
+  /** The other listed members, or `null` while not even this one is listed. */
+  #peers: readonly string[] | null = null;
 
   constructor(discovery: Discovery, followers: Followers) {
     this.#discovery = discovery;
@@ -33,7 +35,16 @@ export class Following {
     if (signal.aborted) return;
     const { settings: { clusterSize, timeout }, ...followers } = this.#followers;
     const patience = RESPONSE_TIMEOUTS * timeout;
-    void followDiscovery(this.#discovery, { ...followers, clusterSize, patience, source, signal });
+    const onVoters = (found: Voters): void => {
+      this.#peers = found.addresses.length === 0 ? null : found.addresses.filter((address) => address !== source);
+      followers.onVoters(found);
+    };
+    void followDiscovery(this.#discovery, { ...followers, onVoters, clusterSize, patience, source, signal });
+  }
+
+  /** See `StoreUser`. */
+  silentPeers(): readonly string[] | null {
+    return this.#peers && this.#peers.filter((peer) => !this.#followers.isAlive?.(peer));
   }
 
   /** Stops permanently. */

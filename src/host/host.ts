@@ -57,11 +57,10 @@ export interface HostStart {
 const REFUSED_LOGIN = "The store refuses this member until you correct the login, its rights or the store's name";
 
 /** The host's callbacks. */
-export interface HostHandlers {
+export interface HostHandlers extends Pick<StoreUser, "silentPeers" | "mayLead"> {
   onReport(report: News): void;
   /** Called at most once, if the loop ends without being closed. No other handler is called afterwards. */
   onDeath(error: Error): void;
-  readonly hasSilentPeers?: StoreUser["hasSilentPeers"];
   /** The loop prepares its leave only if this is given. */
   readonly onLeave?: LeaveListener;
 }
@@ -119,7 +118,8 @@ export class Host {
       timeout: settings.timeout,
       signal: this.#ended.signal,
       warn: (text) => log("warn", "configuration", text),
-      hasSilentPeers: handlers.hasSilentPeers,
+      silentPeers: handlers.silentPeers,
+      mayLead: handlers.mayLead,
       onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
     };
     this.#relay = witness && new WitnessRelay(witness, settings, this.clock, this.user);

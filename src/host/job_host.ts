@@ -47,6 +47,8 @@ export interface JobHost {
   throttle?: unknown;
   /** Called when a test lets the time of a fake pass. */
   onAdvance?: () => void;
+  /** Returns the Unix ms up to which the pods of a former lock ran the schedules, or undefined while that is unknown. */
+  inChargeSince(): number | undefined;
   isLeaving(): boolean;
   /** Whether the voters run beyond its reach. */
   isCutOff(): boolean;
@@ -82,7 +84,8 @@ export function hostJobs(
   const { settings, waits, over, host, named, roster } = member;
   const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
   const isFake = platform?.jobs !== undefined;
-  const hasRecordLeases = lockTermsOf(witness) === undefined;
+  const formerLock = lockTermsOf(witness);
+  const hasRecordLeases = formerLock === undefined;
   const value: JobHost = {
     settings,
     settle: waits.settle,
@@ -99,6 +102,7 @@ export function hostJobs(
     claims: 0,
     // A fake stands in for a member that is configured elsewhere.
     isUnnamed: cluster === undefined && !isFake,
+    inChargeSince: () => formerLock === undefined ? 0 : formerLock.heldSince(),
     isLeaving: () => member.isLeaving(),
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
     mayBypass: () => hasRecordLeases && fencing === undefined && !isFake && member.mayLead(),

@@ -73,7 +73,6 @@ export class LocalMember {
   /** False once any call has asked to close without grace. */
   #isGraceful = true;
   #joined = false;
-  #listed: readonly string[] = [];
   #isVoter = true;
   #isDelisted = false;
   #quorumReport = NO_QUORUM;
@@ -110,7 +109,8 @@ export class LocalMember {
     const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, log };
     this.host = new Host(settings, start, {
       onReport: (news) => this.#hear(news),
-      hasSilentPeers: () => this.#listed.some((peer) => peer !== this.roster.self.source && !this.roster.isAt(peer)),
+      mayLead: () => this.mayLead(),
+      silentPeers: () => this.#following.silentPeers(),
       onLeave: leaveListenerOf(options),
       onDeath: (error) => this.#die(error),
     });
@@ -349,7 +349,6 @@ export class LocalMember {
   }
 
   #noteVoters(found: Voters): void {
-    this.#listed = found.addresses;
     this.host.post({ type: "peers", ...found });
     if (this.settings.witness !== undefined) return;
     this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;

@@ -79,18 +79,6 @@ export function isSplit(error: unknown): boolean {
   return error instanceof Error && (SPLIT in error || isSplit(error.cause));
 }
 
-const LOCKED_OUT = Symbol.for("@polis/democracy/locked-out");
-
-/** Marks the error of a witness that works, but answers no member while an old pod holds the former lock. */
-export function asLockedOut(error: Error): Error {
-  return Object.assign(error, { [LOCKED_OUT]: true });
-}
-
-/** Whether an error comes from {@linkcode asLockedOut}. */
-export function isLockedOut(error: unknown): boolean {
-  return LOCKED_OUT in Object(error);
-}
-
 /** A test's replacement for the real clock and loop. */
 export interface Platform {
   readonly clock: Clock;

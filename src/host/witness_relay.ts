@@ -10,7 +10,7 @@ import { runningTime } from "../base/waits.ts";
 import type { NonceCall, NonceResult, RelayAnswer, RelayCall, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
-import { isLockedOut, isSplit } from "./seams.ts";
+import { isSplit } from "./seams.ts";
 import type { Witness } from "./witness.ts";
 
 type Kind = "read" | "swap" | "nonce";
@@ -64,8 +64,7 @@ export class WitnessRelay {
       async (store) =>
         swap !== undefined && await store.swap(key, swap.expected, swap.next) ? swap.next : store.read(key),
       (text) => answer({ ticket, text }),
-      (error) =>
-        answer({ ticket, error: describeFailure(error), isSplit: isSplit(error), isLockedOut: isLockedOut(error) }),
+      (error) => answer({ ticket, error: describeFailure(error), isSplit: isSplit(error) }),
     );
   }
 

@@ -36,8 +36,6 @@ export interface WitnessResult {
   readonly error?: string;
   /** Whether the error says that other members use another record of this cluster. */
   readonly isSplit?: boolean;
-  /** Whether it says that an old pod holds the former lock. */
-  readonly isLockedOut?: boolean;
 }
 
 /** A request to store this member's nonce, or to find that of another process. */

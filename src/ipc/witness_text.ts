@@ -19,6 +19,7 @@ interface Contact {
 
 /** Explains why nobody can be elected, and until when. `now` is in Unix ms. */
 export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number): string {
+  if (isLockedOut(error)) return error!;
   if (error === BLOCKED_REASON) {
     return "Nobody could be elected here, because the main thread was blocked";
   }
@@ -102,6 +103,14 @@ export const BLOCKED_REASON = "the main thread, which calls it, was blocked";
 const BLOCKED_TEXT =
   "This member could not read its witness, because the main thread was blocked. A long block, or a " +
   'series of short ones, ends its leads: see "A blocked main thread" in the manual';
+
+/** Begins the error of a witness that works, but answers no member while the old pods have the former lock. */
+export const LOCKED_OUT_REASON = "This member waits for the former lock";
+
+/** Whether an error has that reason. */
+export function isLockedOut(error: string | null | undefined): boolean {
+  return error?.startsWith(LOCKED_OUT_REASON) === true;
+}
 
 /** Warns that the record that a member knew is gone. */
 export const LOST_RECORD_TEXT: string =

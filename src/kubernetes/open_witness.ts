@@ -17,10 +17,13 @@ export interface PodWitnessOptions extends LeaseWitnessOptions {
 }
 
 /** Returns the Lease, behind the former lock if there is one. */
-export function openWitness({ formerLock, ...options }: PodWitnessOptions, connections: ConnectionOptions): Witness {
+export function openWitness(
+  { formerLock, ...options }: PodWitnessOptions,
+  connections: ConnectionOptions,
+): Witness & Partial<Pick<FormerLock, "heldSince">> {
   const client = new ApiClient(options, connections);
   const witness = new LeaseWitness(options, client);
   if (formerLock === undefined) return witness;
   const lock = new FormerLock(witness, client, { formerLock, ...options });
-  return { ...witness, read: lock.read.bind(lock), swap: lock.swap.bind(lock) };
+  return { ...witness, read: lock.read.bind(lock), swap: lock.swap.bind(lock), heldSince: () => lock.heldSince() };
 }

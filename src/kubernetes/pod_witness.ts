@@ -63,8 +63,9 @@ export function podWitness(
   // The environment cannot always be copied to a thread.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
   const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain);
+  const witness = openWitness(options, shareBeside(thread));
   const member = {
-    witness: withThread(openWitness(options, shareBeside(thread)), thread),
+    witness: withThread(witness, thread),
     ...(outage === undefined ? {} : { outage }),
     ...(adaptiveOutage === undefined ? {} : { adaptiveOutage }),
     ...(patient === undefined ? {} : { patient }),
@@ -75,7 +76,11 @@ export function podWitness(
     refuseOwnLease(formerLock, { witness: name, jobs, tokens: tokensLeaseOf(fencing) });
   };
   checkLeases(given.fencing);
-  return withFormerLock(member, { duration: formerLock.duration, checkFencing: checkLeases });
+  return withFormerLock(member, {
+    duration: formerLock.duration,
+    heldSince: witness.heldSince!,
+    checkFencing: checkLeases,
+  });
 }
 
 function readFormerLock({ formerLock }: Given, variables: Environment): LockChoice | undefined {

@@ -11,6 +11,11 @@ import { BOUNDS } from "../base/limits.ts";
 export interface LockTerms {
   /** No lease may outlast a call to the witness by more than this many ms. */
   readonly duration: number;
+  /**
+   * Returns when the members took the lock from the old pods, in Unix ms, or 0 if they created it. Returns undefined
+   * unless they held it at this member's last look.
+   */
+  heldSince(): number | undefined;
   /** Throws if the option `fencing` would write to the lock. */
   checkFencing(fencing: unknown): void;
 }

@@ -8,6 +8,7 @@ import type { Effect } from "../core/effect.ts";
 import type { InputEvent, Ticket } from "../core/input.ts";
 import { isSameRecord, type WitnessRecord } from "../core/message/record.ts";
 import type { WitnessCall, WitnessResult } from "../ipc/protocol.ts";
+import { isLockedOut } from "../ipc/witness_text.ts";
 import { formatRecord, parseRecord } from "../wire/record_text.ts";
 import type { Keyring } from "./keyring.ts";
 
@@ -85,7 +86,7 @@ export class WitnessLink {
    * counts as an outage, so that one wrong write does not end all members at once.
    */
   take(
-    { ticket, text, error, isSplit, isLockedOut }: WitnessResult,
+    { ticket, text, error, isSplit }: WitnessResult,
     run: (event: InputEvent) => void,
     fail: (error: unknown) => void,
   ): void {
@@ -101,7 +102,7 @@ export class WitnessLink {
     if (ticket.isWrite) this.#writeError = error ?? (isUnchanged ? UNCHANGED : undefined);
     if (!ticket.isWrite || error === undefined) this.#readError = error;
     if (record !== undefined) this.#follow(record, ticket);
-    run({ kind: "witness", ticket, record, isSplit, isLockedOut });
+    run({ kind: "witness", ticket, record, isSplit, isLockedOut: isLockedOut(error) });
   }
 
   /** A renewal continues the versions of the lineage before it, and is no loss. */

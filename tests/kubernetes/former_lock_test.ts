@@ -76,6 +76,7 @@ Deno.test("--ttl and --election-namespace describe the former lock, and a comman
 
 Deno.test("the witness's thread renews the former lock for a blocked leader", async () => {
   await using api = await FakeApiServer.start();
+  api.put("/apis/coordination.k8s.io/v1/namespaces/shop/leases/old", { spec: {} });
   assertEquals(await runBlocked([api.options.server, api.options.serviceAccount], WITH_LOCK), "kept\n");
   const count = (kind, name) => api.requests(kind).filter(({ path }) => path.endsWith(name)).length;
   assertGreaterOrEqual(count("write", "/old"), count("get", "/app") - 2);

@@ -1,5 +1,6 @@
 /** Members beside old pods that follow client-go's rules, in virtual time. */
 
+import { jobHostOf } from "../../src/host/job_host.ts";
 import { ApiError } from "../../src/kubernetes/api_error.ts";
 import { formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
 import { FormerLock } from "../../src/kubernetes/former_lock/former_lock.ts";
@@ -12,6 +13,8 @@ const ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 class Server {
   object;
   requests = [];
+  /** The way to the server and back, in ms. */
+  delay = () => 5;
   refuses = () => undefined;
   #version = 10;
 
@@ -79,12 +82,17 @@ export function moving(kind = "lease") {
   const { network } = scene;
   const formerLock = formerLockIn(`${kind}/old`, "lock");
   const server = new Server(kind);
-  const client = { request: (request) => network.sleep(5).then(() => server.serve(request)) };
-  const lock = () =>
-    new FormerLock(scene.witness, client, { name: "app", namespace: "shop", formerLock }, { now: () => network.now });
+  const client = { request: (request) => network.sleep(server.delay()).then(() => server.serve(request)) };
+  const clock = {
+    now: () => network.now,
+    wall: () => jobHostOf(scene.members()[0])?.clock.wall() ?? 0,
+    after: (ms, act) => (network.sleep(ms).then(act, () => {}), () => {}),
+  };
+  const lock = () => new FormerLock(scene.witness, client, { name: "app", namespace: "shop", formerLock }, clock);
   const join = (options) => {
     const witness = Object.assign(lock(), { jobs: scene.witness });
-    return scene.start({ ...withFormerLock({ witness }, { ...formerLock, checkFencing() {} }), ...options });
+    const terms = { ...formerLock, heldSince: () => witness.heldSince(), checkFencing() {} };
+    return scene.start({ ...withFormerLock({ witness }, terms), ...options });
   };
   const old = (name = "old-0", seconds = formerLock.duration / 1000) => oldPod(scene, name, seconds);
   return Object.assign(scene, { server, lock, join, old, duration: formerLock.duration });

@@ -43,8 +43,9 @@ const MISMATCH_MEMORY = 10;
  */
 function isJoined(self: ElectionState): boolean {
   const { leader, lease, membership, context: { config, now, voters } } = self;
+  const hasListened = now - lease.startedAt >= config.timeout;
   // Otherwise the rollout would never end the pod that holds the former lock.
-  if (self.witnessNews.lockedOutAt !== undefined) return true;
+  if (self.witnessNews.lockedOutAt !== undefined && hasListened && !isMisconfigured(self)) return true;
   if (voters.proposal.size === Infinity) return false;
   if (!voters.kind.hasVotes) return true;
   // Members need not reach each other. This one will take over through the witness.

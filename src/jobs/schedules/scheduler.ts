@@ -159,6 +159,7 @@ export class Scheduler implements Agenda {
     const { starts, starts: { firings, firings: { pattern, timezone }, jitter } } = this.#terms;
     const stored = unlessRemoved(found);
     if (stored?.plan === null) throw new JobError("runOnce has recorded that name");
+    if (job.host.inChargeSince() === undefined) return job.host.settings.timeout;
     const [since, now] = [this.#sinceIn(found), job.host.clock.wall()];
     const plan: Plan = { pattern, timezone, since, jitter: jitter || undefined };
     if (stored === undefined) {
@@ -334,8 +335,9 @@ export class Scheduler implements Agenda {
     const control = this.#control;
     const skips = this.#terms.catchUp === "none" && !control.isPaused;
     const tooLate = skips ? this.#lastOwed(Math.max(plan.since, stored.reported ?? 0), now - MISSED_AFTER) : undefined;
+    const predatesLock = stored.plan!.since < this.#job.host.inChargeSince()!;
     // Members without a leader would take turns at replacing each other's pattern.
-    const isOutdated = !this.#isCurrent(stored) && this.#job.enter().token !== null;
+    const isOutdated = (predatesLock || !this.#isCurrent(stored)) && this.#job.enter().token !== null;
     if (record === stored && tooLate === undefined && !isOutdated) return undefined;
     return {
       record: { ...record, plan, isRestored: undefined, reported: tooLate ?? stored.reported },
@@ -385,7 +387,11 @@ export class Scheduler implements Agenda {
   /** Returns the time that the first owed firing follows. */
   #sinceIn(record: JobRecord | undefined): number {
     const removedAt = record?.isRemoved ? record.removedAt ?? 0 : 0;
-    const since = Math.max(removedAt, this.#begunUntil(unlessRemoved(record)?.plan));
+    const since = Math.max(
+      removedAt,
+      this.#job.host.inChargeSince() ?? 0,
+      this.#begunUntil(unlessRemoved(record)?.plan),
+    );
     return pastPauses(this.#terms.starts.firings, this.#control, since);
   }
 

@@ -11,9 +11,11 @@
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { describe, WitnessError } from "../../base/errors.ts";
 import { termsOf } from "../../base/store_calls.ts";
-import { asLockedOut } from "../../host/seams.ts";
+import { endsWithin } from "../../base/waits.ts";
 import type { Witness } from "../../host/witness.ts";
+import { LOCKED_OUT_REASON } from "../../ipc/witness_text.ts";
 import type { ApiClient } from "../api_client.ts";
+import { textAt } from "../json.ts";
 import type { LockChoice } from "./choice.ts";
 import { type Lock, LockObject } from "./lock_object.ts";
 
@@ -34,11 +36,18 @@ interface OldHold {
 }
 
 const RENEWAL_ATTEMPTS = 4;
+/** The part of the duration after which a renewal counts as hung, and the next one begins beside it. */
+const HUNG_RENEWAL = 1 / 4;
+/**
+ * The durations for which a lock must stand unchanged. With `ReleaseOnCancel`, a client-go that is cut off tries to release
+ * before it stops its work. At its usual settings, that takes up to 22 s of a duration of 15.
+ */
+const TAKEOVER_WAIT = 1.5;
 
 /** A witness that answers only while the members hold the former lock. */
 export class FormerLock implements Pick<Witness, "read" | "swap"> {
   readonly #witness: Witness;
-  readonly #clock: Pick<Clock, "now">;
+  readonly #clock: Clock;
   readonly #lock: LockObject;
   readonly #witnessLease: LockObject;
   readonly #duration: number;
@@ -48,12 +57,16 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   #held: Lock | undefined;
   #old: OldHold | undefined;
   #hasRights = false;
+  /** The number of renewals begun, and that of the latest which has succeeded. */
+  readonly #renewals = { begun: 0, succeeded: 0 };
+  /** Resolves when the renewal in progress has ended or hangs. */
+  #renewing: Promise<unknown> | undefined;
 
   constructor(
     witness: Witness,
     client: Pick<ApiClient, "request">,
     { name, namespace, formerLock }: FormerLockOptions,
-    clock: Pick<Clock, "now"> = SYSTEM_CLOCK,
+    clock: Clock = SYSTEM_CLOCK,
   ) {
     this.#witness = witness;
     this.#clock = clock;
@@ -73,8 +86,31 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     return await this.#witness.swap(key, expected, next, signal);
   }
 
-  /** Resolves once any member has renewed the lock after this call began. */
+  /** See `LockTerms`. */
+  heldSince(): number | undefined {
+    return this.#held && (Date.parse(textAt(this.#held.record, "acquireTime") ?? "") || 0);
+  }
+
+  /** Renewals would conflict with each other, so the calls that come during one share the next. */
   async #hold(key: string, signal: AbortSignal): Promise<void> {
+    const renewals = this.#renewals;
+    const earlier = renewals.begun;
+    while (this.#renewing !== undefined) {
+      await this.#renewing;
+      if (renewals.succeeded > earlier) return;
+    }
+    signal.throwIfAborted();
+    const number = ++renewals.begun;
+    const renewal = this.#takeOrRenew(key, signal).then(() => {
+      renewals.succeeded = Math.max(renewals.succeeded, number);
+    });
+    this.#renewing = endsWithin(renewal.catch(() => {}), HUNG_RENEWAL * this.#duration, this.#clock)
+      .then(() => this.#renewing = undefined);
+    await renewal;
+  }
+
+  /** Resolves once any member has renewed the lock after this call began. */
+  async #takeOrRenew(key: string, signal: AbortSignal): Promise<void> {
     if (this.#held !== undefined && await this.#renew(this.#held, signal)) return;
     let first: Lock | undefined;
     for (let attempt = 0; attempt < RENEWAL_ATTEMPTS; attempt++) {
@@ -91,7 +127,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     // Another member may count on a longer duration.
     const shown = before.holder === this.#members ? before.seconds ?? 0 : 0;
     const seconds = Math.max(shown, Math.ceil(this.#duration / 1000));
-    const lock = await this.#lock.renew(before, this.#members, seconds, signal);
+    const lock = await this.#lock.renew(before, { holder: this.#members, seconds, at: this.#clock.wall() }, signal);
     if (lock !== undefined) this.#noteHeld(lock);
     return lock !== undefined;
   }
@@ -105,16 +141,27 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   async #checkFree(lock: Lock, key: string, signal: AbortSignal): Promise<void> {
     const old = this.#observe(lock);
     await this.#checkRights(key, signal);
-    const { title } = this.#lock;
-    if (old === undefined) {
-      const isUnknown = lock.record === undefined && this.#held === undefined;
-      if (!isUnknown || !termsOf(signal)?.user?.hasSilentPeers?.()) return;
+    const [{ title }, user] = [this.#lock, termsOf(signal)?.user];
+    if (old !== undefined) this.#checkEnded(old, lock);
+    else if (lock.record === undefined) {
+      const silent = this.#held === undefined && user?.silentPeers ? user.silentPeers() : [];
+      if (silent?.length === 0) return;
+      const pod = silent === null ? "a pod that the Service does not list yet" : `the silent pod at ${silent[0]}`;
       throw new WitnessError(
-        `The former lock ${title} does not exist, and the Service lists pods that may hold another. Correct its name, ` +
+        `There is no former lock at ${title}, and ${pod} may hold another. Correct the name, ` +
           "write KIND/NAMESPACE/NAME if it is in another namespace, or remove the setting",
       );
     }
-    if (this.#clock.now() - old.since >= Math.max(this.#duration, old.seconds * 1000)) return;
+    // A release whose check fails must leave the lock to the old pods.
+    if (user?.mayLead?.() === false) {
+      throw new Error(`${LOCKED_OUT_REASON} ${title}, which only an eligible member takes`);
+    }
+  }
+
+  /** Throws unless an old pod's hold has been released or has expired. */
+  #checkEnded(old: OldHold, lock: Lock): void {
+    const { title } = this.#lock;
+    if (this.#clock.now() - old.since >= TAKEOVER_WAIT * Math.max(this.#duration, old.seconds * 1000)) return;
     if (old.seconds < Math.floor(this.#duration / 1000)) {
       throw new WitnessError(
         `The old pods wait only ${old.seconds} s for the former lock ${title}, and not ${this.#duration / 1000} s. ` +
@@ -123,11 +170,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     }
     // The holder of a deleted lock does not know of that yet.
     if (lock.holder === "" && lock.record !== undefined) return;
-    throw asLockedOut(
-      new Error(
-        `${describe(old.holder)} holds the former lock ${title}, which is normal until the old pods have ended`,
-      ),
-    );
+    throw new Error(`${LOCKED_OUT_REASON} ${title}, which the old pod ${describe(old.holder)} holds`);
   }
 
   /** Returns the latest hold of an old pod, unless the members have held the lock since. */

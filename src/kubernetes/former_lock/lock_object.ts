@@ -24,6 +24,13 @@ export interface Lock {
   readonly seconds: number | undefined;
 }
 
+/** What a renewal writes. `at` is in Unix ms. */
+export interface Renewal {
+  readonly holder: string;
+  readonly seconds: number;
+  readonly at: number;
+}
+
 const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 const LOCK_KINDS = {
   lease: { kind: "Lease", root: "apis", apiVersion: "coordination.k8s.io/v1", resource: "leases" },
@@ -59,17 +66,17 @@ export class LockObject {
     }
   }
 
-  /** Writes `holder` into the lock. Returns the result, or undefined if the object is no longer `before`. */
-  async renew(before: Lock, holder: string, seconds: number, signal: AbortSignal): Promise<Lock | undefined> {
+  /** Writes the lock. Returns the result, or undefined if the object is no longer `before`. */
+  async renew(before: Lock, { holder, seconds, at }: Renewal, signal: AbortSignal): Promise<Lock | undefined> {
     const isLease = this.#kind === "lease";
-    const renewTime = new Date().toISOString().replace("Z", "000Z");
+    const renewTime = new Date(at).toISOString().replace("Z", "000Z");
     // client-go compares times in whole seconds, so each renewal also changes this 32-bit counter.
     const counter = isLease ? "leaseTransitions" : "leaderTransitions";
     const record = {
       ...before.record,
       holderIdentity: holder,
       leaseDurationSeconds: seconds,
-      ...before.holder !== holder && { acquireTime: renewTime },
+      ...before.record && before.holder !== holder && { acquireTime: renewTime },
       renewTime,
       [counter]: ((numberAt(before.record, counter) ?? 0) + 1) % 2 ** 31,
     };

@@ -10,7 +10,7 @@ import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
 import type { LoopCommand } from "../../ipc/protocol.ts";
 import type { QuorumReport } from "../../ipc/quorum.ts";
-import { awayText, BLOCKED_REASON, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
+import { awayText, BLOCKED_REASON, isLockedOut, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
 import { OTHER_KEY } from "./drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "./hints.ts";
 import { IgnoredVoters } from "./ignored_voters.ts";
@@ -93,8 +93,9 @@ export class Warnings {
     const quorum = this.#reporter.look({ ...quorumStatus, isLate }, now, wall, error);
     this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
+    if (isLockedOut(error)) this.#witness.fail(now, { text: error!, topic: "former lock", isError: false });
     // A member that is short of CPU hears the store late too.
-    if (isAway && (error !== undefined || !isStarved)) {
+    else if (isAway && (error !== undefined || !isStarved)) {
       const text = isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!);
       // A block must not hide a store that fails at the same time.
       const topic = `${isSilent} ${error === BLOCKED_REASON}`;

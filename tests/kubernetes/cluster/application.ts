@@ -88,8 +88,8 @@ export class Application {
   async put(object: Json): Promise<void> {
     const path = PATHS[String(object.kind)];
     if (path === undefined) throw new Error(`No API path is known for the kind ${object.kind}`);
-    const { name } = object.metadata as Json;
-    const url = `${path.replace("NAMESPACE", this.namespace)}/${name}?fieldManager=test&force=true`;
+    const { name, namespace = this.namespace } = object.metadata as Json;
+    const url = `${path.replace("NAMESPACE", String(namespace))}/${name}?fieldManager=test&force=true`;
     await this.#admin.call("PATCH", url, object, "application/apply-patch+yaml");
   }
 

@@ -99,7 +99,7 @@ export async function forwardToPage(app: Application, cluster: Cluster): Promise
 /** Runs the container that replaces leader-elector. Its own security context must satisfy the namespace. */
 export async function replaceElector(app: Application): Promise<void> {
   const containers = parse(await docBlock("yaml", "- name: elector"));
-  await app.apply({}, (object) => {
+  await app.apply({ namespace: app.namespace, formerLock: "endpoints/default/jobs" }, (object) => {
     Object.assign(at(object, "spec", "template") ?? {}, { spec: { serviceAccountName: "jobs", containers } });
   });
   await sidecarsAgree(app);

@@ -51,7 +51,12 @@ export const SCENES: readonly Scene[] = [
   { name: "evictions against the budget", play: evictLeader, expected: GRACEFUL },
   { name: "restricted, with a quota", short: true, start: applyUnderQuota, play: deleteLeader, expected: GRACEFUL },
   { name: "apply from nothing", expected: UNTOUCHED },
-  { name: "sidecar in place of leader-elector", short: true, values: { name: "jobs" }, start: replaceElector },
+  {
+    name: "sidecar in place of leader-elector",
+    short: true,
+    values: { name: "jobs", witness: true },
+    start: replaceElector,
+  },
   { name: "sidecar's page by port-forward", short: true, values: SIDECAR, start: forwardToPage },
   { name: "kustomize with a name prefix", short: true, values: { name: "eu-app" }, start: applyWithPrefix },
   { name: "the leader's node cut off and healed", short: true, alone: true, play: cutOffLeader, expected: CRASH },

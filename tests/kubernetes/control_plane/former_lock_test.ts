@@ -5,6 +5,7 @@ import { LockObject } from "../../../src/kubernetes/former_lock/lock_object.ts";
 import { makePodAccess, planeTest } from "./plane.ts";
 
 const { signal } = new AbortController();
+const by = (holder) => ({ holder, seconds: 15, at: 0 });
 const LOCKS = { apiGroups: ["", "coordination.k8s.io"], resources: ["leases", "endpoints"] };
 
 planeTest(
@@ -21,10 +22,10 @@ planeTest(
         await lock.checkRights(signal);
         const missing = await lock.read(signal);
         assertEquals(missing.object, undefined);
-        const first = await lock.renew(missing, "a", 15, signal);
-        assertEquals(await lock.renew(missing, "b", 15, signal), undefined);
-        assertEquals((await lock.renew(first, "a", 15, signal)).holder, "a");
-        assertEquals(await lock.renew(first, "b", 15, signal), undefined);
+        const first = await lock.renew(missing, by("a"), signal);
+        assertEquals(await lock.renew(missing, by("b"), signal), undefined);
+        assertEquals((await lock.renew(first, by("a"), signal)).holder, "a");
+        assertEquals(await lock.renew(first, by("b"), signal), undefined);
         await assertRejects(
           () => new LockObject(client, kind, "former", "missing").checkRights(signal),
           PermissionError,
