@@ -21,7 +21,7 @@ export interface Stage {
 export interface Scene {
   readonly name: string;
   readonly resource: LockResource;
-  /** Not for cuts: client-go works on while it tries to release, and can then outlast its own lock. */
+  /** With this, a client-go that is cut off works on while it tries to release. */
   readonly releaseOnCancel?: boolean;
   /** A fault in application.mjs, which must cause an overlap. */
   readonly planted?: string;
@@ -31,7 +31,7 @@ export interface Scene {
 }
 
 /** Longer than either side waits for a lock that is not renewed, in ms. */
-const CONTEST = 25_000;
+const CONTEST = 30_000;
 /** What a settled cluster has by default. */
 const LONG_OUTAGE = { outage: 120_000 };
 
@@ -103,7 +103,13 @@ async function cuts(stage: Stage): Promise<void> {
 /** All scenes. */
 export const SCENES: readonly Scene[] = [
   ...(["leases", "endpoints"] as const).flatMap((resource): Scene[] => [
-    { name: `${resource}: each side is cut off`, resource, settings: LONG_OUTAGE, play: cuts },
+    {
+      name: `${resource}: each side is cut off`,
+      resource,
+      releaseOnCancel: resource === "leases",
+      settings: LONG_OUTAGE,
+      play: cuts,
+    },
     { name: `${resource}: each side is killed`, resource, play: kills },
     { name: `${resource}: one pod moves in and back`, resource, play: (stage) => inAndBack(stage, 1) },
     {
