@@ -99,7 +99,8 @@ export async function forwardToPage(app: Application, cluster: Cluster): Promise
 /** Runs the container that replaces leader-elector. Its own security context must satisfy the namespace. */
 export async function replaceElector(app: Application): Promise<void> {
   const containers = parse(await docBlock("yaml", "- name: elector"));
-  await app.apply({ namespace: app.namespace, formerLock: "endpoints/default/jobs" }, (object) => {
+  // Only the Role is wanted of this setting. Its duration suits the long timeout of these scenes.
+  await app.apply({ namespace: app.namespace, formerLock: "endpoints/default/jobs:1m" }, (object) => {
     Object.assign(at(object, "spec", "template") ?? {}, { spec: { serviceAccountName: "jobs", containers } });
   });
   await sidecarsAgree(app);
