@@ -374,3 +374,12 @@ Deno.test("a member that knows of a longer outage than a blank's writer waits fo
   await scene.until(() => upgraded.isLeader());
   assertGreater(scene.vacancy(), LONG);
 });
+
+Deno.test("with an outage of ten minutes, no machine holds most voters after two", async () => {
+  await using scene = await settledOn("aab", { outage: 600_000 });
+  const fresh = scene.startOn("a");
+  await scene.until(() => fresh.isReady(), 2 * TIMEOUT);
+  await scene.kill(scene.membersOn("a"));
+  await scene.run(6 * TIMEOUT);
+  assertLess(scene.vacancy(), 3 * TIMEOUT);
+});

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS } from "../../base/limits.ts";
+import { DEFAULTS, LIMITS } from "../../base/limits.ts";
 import { holdsLease, isHolder, leadIn } from "../election/state.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
@@ -127,7 +127,12 @@ function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: r
   const isCurrent = (voters: readonly Nominee[]): boolean =>
     voters.length === self.context.voters.set.current.size && voters.every(({ votes }) => votes);
   const kept = decidesDurations(self) ? undefined : [usual, trimmed].find(isCurrent);
-  return kept ?? (isSettled(trimmed, uptimes, self.config.outage) ? trimmed : usual);
+  return kept ?? (isSettled(trimmed, uptimes, trimsAfter(self.config.outage)) ? trimmed : usual);
+}
+
+/** Returns the uptime from which voters are trimmed. A longer outage must not put that off, since it raises the stakes. */
+function trimsAfter(outage: number): number {
+  return Math.min(outage, DEFAULTS.outage);
 }
 
 /** Only one member's durations count, or members with different options would overwrite each other forever. */
@@ -144,7 +149,7 @@ export function lacksVoters(self: WitnessState): boolean {
   const isEveryMember = role === "current" && membership.byBoot.size < voters.length;
   if (!config.isAdaptive || isEveryMember) return true;
   const peers = voters.flatMap(({ boot }) => membership.byBoot.get(boot) ?? []);
-  const settled = nomineesAmong(self, peers).filter(({ votes, uptime }) => votes && uptime >= outage);
+  const settled = nomineesAmong(self, peers).filter(({ votes, uptime }) => votes && uptime >= trimsAfter(outage));
   return settled.length < voters.length || isLopsided(settled);
 }
 
