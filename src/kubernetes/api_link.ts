@@ -16,7 +16,8 @@ import { systemNames } from "../transport/names.ts";
 import { describe, DiscoveryError } from "../base/errors.ts";
 import { isDeniedByNode } from "../base/permission.ts";
 import { codeOf } from "../base/error_code.ts";
-import type { PoolLink } from "../witness/connection/link.ts";
+import { runningTime } from "../base/waits.ts";
+import { type PoolLink, UNHELD_CLOCK } from "../witness/connection/link.ts";
 import type { JsonObject } from "./json.ts";
 
 /** A request to the API server. */
@@ -30,8 +31,13 @@ export interface ApiRequest {
 
 /** TCP keep-alive delay in ms. If the runtime sends the probes, they detect a dead connection much sooner. */
 const KEEP_ALIVE = 30_000;
+/**
+ * A kept socket counts as silent after `least` ms plus twice the slowest recent answer, so that a slow server does not
+ * get each read twice. Each answer leaves `decay` of that memory.
+ */
+const SILENCE = { least: 1000, decay: 0.9 } as const;
 
-/** Connects with its first request, and again after the server has hung up. While idle, it keeps no process alive. */
+/** Connects with its first request, and again after a hangup or silence. While idle, it keeps no process alive. */
 export class ApiLink implements PoolLink {
   readonly batchSize = 1;
   readonly #hostname: string;
@@ -41,6 +47,7 @@ export class ApiLink implements PoolLink {
   readonly #closed: AbortSignal;
   /** The authorities that the open socket was verified with. */
   #ca: string | undefined;
+  #slowest = 0;
 
   constructor(server: URL, folder: string, closed: AbortSignal) {
     this.#hostname = server.hostname.replace(/^\[|\]$/gu, "");
@@ -60,6 +67,7 @@ export class ApiLink implements PoolLink {
     this.#ca = ca;
     const search = new URLSearchParams(query).toString();
     const payload = body === undefined ? undefined : JSON.stringify(body);
+    const sentAt = UNHELD_CLOCK.now();
     return await new Promise((resolve, reject) => {
       const request: ClientRequest = httpsRequest({
         hostname: this.#hostname,
@@ -82,6 +90,7 @@ export class ApiLink implements PoolLink {
             : { "content-type": "application/json", "content-length": String(Buffer.byteLength(payload)) }),
         },
       }, (response) => {
+        this.#slowest = Math.max(SILENCE.decay * this.#slowest, UNHELD_CLOCK.now() - sentAt);
         answer = response.once("end", release).once("close", release);
         resolve(response);
       });
@@ -94,19 +103,26 @@ export class ApiLink implements PoolLink {
         })
       );
       const release = (): void => callOffs.forEach((callOff) => callOff());
-      let isReused = false;
+      // A proxy may have dropped the idle socket. A write is not repeated, because it may have taken effect.
+      let mayRepeat = false;
+      const repeat = (): void => {
+        if (!mayRepeat || answer !== undefined || signals.some(({ aborted }) => aborted)) return;
+        mayRepeat = false;
+        release();
+        resolve(this.send(call));
+        request.destroy();
+      };
       request.once("socket", () => {
-        isReused = request.reusedSocket;
+        mayRepeat = request.reusedSocket && method === "GET";
+        if (mayRepeat) callOffs.push(runningTime(UNHELD_CLOCK).after(SILENCE.least + 2 * this.#slowest, repeat));
         // Otherwise Deno repeats the request by itself, even a write.
         Reflect.set(request, "reusedSocket", false);
       });
       request.on("error", (error) => {
         if (answer !== undefined) return;
+        if (codeOf(error) === "ECONNRESET") repeat();
         release();
-        // A proxy may have dropped the idle socket. A write is not repeated, because it may have taken effect.
-        const isStale = isReused && codeOf(error) === "ECONNRESET" && method === "GET";
-        if (isStale && !signals.some(({ aborted }) => aborted)) resolve(this.send(call));
-        else reject(error);
+        reject(error);
       });
       // Deno 2.6 lacks this.
       request.setSocketKeepAlive?.(true, KEEP_ALIVE);

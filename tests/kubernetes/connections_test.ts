@@ -62,6 +62,14 @@ Deno.test("the voters' record does not wait for a silent connection", async () =
   assertEquals(await Promise.race([silent, pod.voters.create()]), true);
 });
 
+Deno.test("a read is repeated if its kept connection is silent, also where no second one is allowed", async () => {
+  await using api = await FakeApiServer.start();
+  using pod = podAt(api);
+  await pod.jobs.create();
+  api.fault = () => api.seen.length === 3 ? "hang" : undefined;
+  assertEquals([await pod.jobs.read(), api.seen.length, api.handshakes], ["text", 4, 2]);
+});
+
 for (const status of [429, 503]) {
   Deno.test(`Retry-After with ${status} keeps all jobs from the server, and not the voters' record`, async () => {
     await using api = await FakeApiServer.start();
