@@ -11,22 +11,28 @@ import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";
 
+/** Returns a way to make stores that share one Lease. */
+function storesOnLease(clock, onRequest) {
+  let lease = { metadata: { resourceVersion: 0 } };
+  const client = {
+    async request({ body }) {
+      onRequest(body);
+      await sleep(10, [], clock);
+      if (body === undefined) return lease;
+      if (body.metadata.resourceVersion++ !== lease.metadata.resourceVersion) throw new ApiError(409, "Conflict", "");
+      return lease = body;
+    },
+  };
+  return () => new LeaseStore(client, "shop", "app.jobs", clock);
+}
+
 for (const size of [1, 3, 10]) {
   Deno.test(`ten firings on ${size} members take at most 60 requests, and add the runs before them to the history`, async () => {
     const network = memoryNetwork();
     const members = network.cluster(size, { cluster: "shop", logger: quiet });
     const { clock, over } = jobHostOf(members[0]);
-    let [lease, requests, firings] = [{ metadata: { resourceVersion: 0 } }, 0, 0];
-    const client = {
-      async request({ body }) {
-        requests++;
-        await sleep(10, [], clock);
-        if (body === undefined) return lease;
-        if (body.metadata.resourceVersion++ !== lease.metadata.resourceVersion) throw new ApiError(409, "Conflict", "");
-        return lease = body;
-      },
-    };
-    const newStore = () => new LeaseStore(client, "shop", "app.jobs", clock);
+    let [requests, firings] = [0, 0];
+    const newStore = storesOnLease(clock, () => requests++);
     for (const member of members) {
       const store = newStore();
       for (let n = 0; n < 10; n++) {
@@ -44,3 +50,21 @@ for (const size of [1, 3, 10]) {
     await Promise.all([...members.map((member) => member.close()), network.advance(20_000)]);
   });
 }
+
+Deno.test("a claim that is refused at first leaves no gap in the history", async () => {
+  const network = memoryNetwork();
+  const [member] = network.cluster(1, { cluster: "shop", logger: quiet });
+  const { clock, over } = jobHostOf(member);
+  let [refusals, firings] = [0, 0];
+  const store = storesOnLease(clock, (body) => {
+    if (body !== undefined && refusals-- > 0) throw new ApiError(429, "TooManyRequests", "");
+  })();
+  schedule(member, "job", "* * * * *", () => firings++, { store });
+  await network.advance(90_000 - clock.wall() % 60_000);
+  refusals = 1;
+  await network.advance(60_000);
+  const earlier = readHistory(new StoreCalls(NO_MEMBER, store), "shop", "job", null, over);
+  await network.advance(100);
+  assertEquals([firings, (await earlier).length], [2, 1]);
+  await Promise.all([member.close(), network.advance(20_000)]);
+});

@@ -36,12 +36,12 @@ export class History {
     this.#signal = signal;
   }
 
-  /** Adds a run that has ended, unless the history has it. */
+  /** Adds a run that has ended, unless the history has it. Also repeats a write that has failed. */
   add(run: RunInfo | null): void {
-    if (run === null || isSameRun(run, this.#latest)) return;
+    if (run === null) return;
+    if (!isSameRun(run, this.#latest)) this.#waiting = [run, ...this.#waiting].slice(0, HISTORY_RUNS);
     this.#latest = run;
-    this.#waiting = [run, ...this.#waiting].slice(0, HISTORY_RUNS);
-    if (!this.#isWriting) void this.#write();
+    if (!this.#isWriting && this.#waiting.length > 0) void this.#write();
   }
 
   async #write(): Promise<void> {
