@@ -93,6 +93,7 @@ class Process {
     over: new AbortController().signal,
     // A fake member renews nothing on its own.
     isFake: true,
+    hasRecordLeases: true,
     news: { watch() {}, unwatch() {} },
   };
   readonly #job: Job;

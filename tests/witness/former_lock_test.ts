@@ -71,6 +71,7 @@ for (const [how, [seconds, act]] of Object.entries(ENDS)) {
     scene.vacancy();
     await scene.until(scene.leader, seconds * 1500 + 7000);
     assertGreaterOrEqual(scene.vacancy(), seconds * 1500);
+    assert(scene.server.record.acquireTime);
   });
 }
 
@@ -115,7 +116,7 @@ Deno.test("a lock that does not exist is created only once no listed pod is sile
 
 Deno.test("members that call at once share one renewal, and a lone renewal is one request", async () => {
   await using scene = moving();
-  const locks = Array.from({ length: 20 }, scene.lock);
+  const locks = Array.from({ length: 20 }, () => scene.lock());
   const requestsOf = async (callers) => {
     scene.server.requests = [];
     await Promise.all([...callers.map((lock) => lock.read("key", signal)), scene.run(100)]);
@@ -217,4 +218,33 @@ Deno.test("a schedule makes up no firing of the old pods, also after a rollback 
   declare(scene.start());
   await until(7.5);
   assertEquals(minutes, [3, 7]);
+});
+
+Deno.test("a member that cannot reach the lock leaves the schedules to those that know of the last takeover", async () => {
+  await using scene = moving();
+  const [minutes, names] = [[], [..."abcdef"]];
+  const via = (send) => scene.network.now < 10_000 ? send() : Promise.reject(new Error("cut off"));
+  for (const member of [scene.join({ via }), scene.join(), scene.join()]) {
+    for (const name of names) schedule(member, name, "* * * * *", ({ at }) => void minutes.push(at.getUTCMinutes()));
+  }
+  await scene.run(10_000);
+  const old = scene.old();
+  scene.server.refuses = () => 503;
+  await scene.run(60_000);
+  scene.server.refuses = () => undefined;
+  old.release();
+  await scene.run(60_000);
+  assertEquals(minutes, names.map(() => 2));
+});
+
+Deno.test("a late answer that shows the old holder does not hide the takeover", async () => {
+  await using scene = moving();
+  const delays = [5000];
+  const lock = scene.lock((send) => send().finally(() => scene.network.sleep(delays.pop() ?? 0)));
+  const old = scene.old();
+  const calls = [1, 2].map(() => lock.read("key", signal));
+  await scene.run(100);
+  old.release();
+  await Promise.all([...calls, scene.run(6000)]);
+  assertEquals(lock.heldSince(), Date.parse(scene.server.record.acquireTime));
 });

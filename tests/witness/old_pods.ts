@@ -76,21 +76,26 @@ function oldPod(scene, name, seconds) {
   return pod;
 }
 
-/** A fleet whose `join` starts a member with the former lock, and whose `old` starts an old pod. */
+/** A fleet whose `join` starts a member with the former lock, and whose `old` starts an old pod. `via` wraps requests. */
 export function moving(kind = "lease") {
   const scene = fleet();
   const { network } = scene;
   const formerLock = formerLockIn(`${kind}/old`, "lock");
   const server = new Server(kind);
-  const client = { request: (request) => network.sleep(server.delay()).then(() => server.serve(request)) };
+  const send = (request) => network.sleep(server.delay()).then(() => server.serve(request));
   const clock = {
     now: () => network.now,
     wall: () => jobHostOf(scene.members()[0])?.clock.wall() ?? 0,
     after: (ms, act) => (network.sleep(ms).then(act, () => {}), () => {}),
   };
-  const lock = () => new FormerLock(scene.witness, client, { name: "app", namespace: "shop", formerLock }, clock);
-  const join = (options) => {
-    const witness = Object.assign(lock(), { jobs: scene.witness });
+  const lock = (via = (send) => send()) =>
+    new FormerLock(scene.witness, { request: (request) => via(() => send(request)) }, {
+      name: "app",
+      namespace: "shop",
+      formerLock,
+    }, clock);
+  const join = ({ via, ...options } = {}) => {
+    const witness = Object.assign(lock(via), { jobs: scene.witness });
     const terms = { ...formerLock, heldSince: () => witness.heldSince(), checkFencing() {} };
     return scene.start({ ...withFormerLock({ witness }, terms), ...options });
   };

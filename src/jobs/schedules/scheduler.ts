@@ -159,7 +159,9 @@ export class Scheduler implements Agenda {
     const { starts, starts: { firings, firings: { pattern, timezone }, jitter } } = this.#terms;
     const stored = unlessRemoved(found);
     if (stored?.plan === null) throw new JobError("runOnce has recorded that name");
-    if (job.host.inChargeSince() === undefined) return job.host.settings.timeout;
+    const awaitsLock = job.host.inChargeSince() === undefined;
+    job.setObstacle(this, awaitsLock);
+    if (awaitsLock) return job.host.settings.timeout;
     const [since, now] = [this.#sinceIn(found), job.host.clock.wall()];
     const plan: Plan = { pattern, timezone, since, jitter: jitter || undefined };
     if (stored === undefined) {

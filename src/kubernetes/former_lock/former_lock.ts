@@ -53,7 +53,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   readonly #duration: number;
   /** The holder that stands for all members. */
   readonly #members: string;
-  /** The last version that the members held. It saves the next renewal a read. */
+  /** The result of the latest renewal, unless that has failed. It saves the next one a read. */
   #held: Lock | undefined;
   #old: OldHold | undefined;
   #hasRights = false;
@@ -103,6 +103,9 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     const number = ++renewals.begun;
     const renewal = this.#takeOrRenew(key, signal).then(() => {
       renewals.succeeded = Math.max(renewals.succeeded, number);
+    }, (error) => {
+      if (renewals.succeeded < number) this.#held = undefined;
+      throw error;
     });
     this.#renewing = endsWithin(renewal.catch(() => {}), HUNG_RENEWAL * this.#duration, this.#clock)
       .then(() => this.#renewing = undefined);
@@ -114,7 +117,10 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     if (this.#held !== undefined && await this.#renew(this.#held, signal)) return;
     let first: Lock | undefined;
     for (let attempt = 0; attempt < RENEWAL_ATTEMPTS; attempt++) {
+      const held = this.#held;
       const lock = await this.#lock.read(signal);
+      // A later renewal has overtaken this answer.
+      if (this.#held !== held && lock.holder !== this.#members) continue;
       first ??= lock;
       if (lock.holder !== this.#members) await this.#checkFree(lock, key, signal);
       else if (fieldsOf(lock) !== fieldsOf(first)) return this.#noteHeld(lock);
@@ -127,7 +133,9 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     // Another member may count on a longer duration.
     const shown = before.holder === this.#members ? before.seconds ?? 0 : 0;
     const seconds = Math.max(shown, Math.ceil(this.#duration / 1000));
-    const lock = await this.#lock.renew(before, { holder: this.#members, seconds, at: this.#clock.wall() }, signal);
+    const isTakeover = before.holder !== this.#members && (before.record ?? this.#old) !== undefined;
+    const renewal = { holder: this.#members, seconds, at: this.#clock.wall(), isTakeover };
+    const lock = await this.#lock.renew(before, renewal, signal);
     if (lock !== undefined) this.#noteHeld(lock);
     return lock !== undefined;
   }
@@ -143,19 +151,23 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     await this.#checkRights(key, signal);
     const [{ title }, user] = [this.#lock, termsOf(signal)?.user];
     if (old !== undefined) this.#checkEnded(old, lock);
-    else if (lock.record === undefined) {
-      const silent = this.#held === undefined && user?.silentPeers ? user.silentPeers() : [];
-      if (silent?.length === 0) return;
-      const pod = silent === null ? "a pod that the Service does not list yet" : `the silent pod at ${silent[0]}`;
-      throw new WitnessError(
-        `There is no former lock at ${title}, and ${pod} may hold another. Correct the name, ` +
-          "write KIND/NAMESPACE/NAME if it is in another namespace, or remove the setting",
-      );
-    }
+    else if (lock.record === undefined && this.#held === undefined) this.#checkUnused(user?.silentPeers?.());
     // A release whose check fails must leave the lock to the old pods.
     if (user?.mayLead?.() === false) {
       throw new Error(`${LOCKED_OUT_REASON} ${title}, which only an eligible member takes`);
     }
+  }
+
+  /** Throws if a lock may be missing only because its name is wrong. */
+  #checkUnused(silent: readonly string[] | null = []): void {
+    if (silent?.length === 0) return;
+    const pod = silent === null
+      ? 'the Service lists no pod yet (DNS needs "publishNotReadyAddresses"), so one'
+      : `the silent pod at ${silent[0]}`;
+    throw new WitnessError(
+      `There is no former lock at ${this.#lock.title}, and ${pod} may hold another. Correct the name, write ` +
+        "KIND/NAMESPACE/NAME if it is in another namespace, or remove the setting",
+    );
   }
 
   /** Throws unless an old pod's hold has been released or has expired. */
@@ -177,7 +189,6 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   #observe(lock: Lock): OldHold | undefined {
     const { holder, seconds = this.#duration / 1000 } = lock.holder === "" ? this.#old ?? lock : lock;
     if (holder === "") return undefined;
-    this.#held = undefined;
     const text = fieldsOf(lock);
     if (text !== this.#old?.text) this.#old = { holder, seconds, text, since: this.#clock.now() };
     return this.#old;

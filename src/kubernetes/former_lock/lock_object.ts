@@ -29,6 +29,8 @@ export interface Renewal {
   readonly holder: string;
   readonly seconds: number;
   readonly at: number;
+  /** Whether it follows an old pod, so that `at` is also the `acquireTime`. */
+  readonly isTakeover: boolean;
 }
 
 const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
@@ -67,7 +69,11 @@ export class LockObject {
   }
 
   /** Writes the lock. Returns the result, or undefined if the object is no longer `before`. */
-  async renew(before: Lock, { holder, seconds, at }: Renewal, signal: AbortSignal): Promise<Lock | undefined> {
+  async renew(
+    before: Lock,
+    { holder, seconds, at, isTakeover }: Renewal,
+    signal: AbortSignal,
+  ): Promise<Lock | undefined> {
     const isLease = this.#kind === "lease";
     const renewTime = new Date(at).toISOString().replace("Z", "000Z");
     // client-go compares times in whole seconds, so each renewal also changes this 32-bit counter.
@@ -76,7 +82,7 @@ export class LockObject {
       ...before.record,
       holderIdentity: holder,
       leaseDurationSeconds: seconds,
-      ...before.record && before.holder !== holder && { acquireTime: renewTime },
+      ...isTakeover && { acquireTime: renewTime },
       renewTime,
       [counter]: ((numberAt(before.record, counter) ?? 0) + 1) % 2 ** 31,
     };
