@@ -3,6 +3,7 @@ import {
   assertEquals,
   assertGreaterOrEqual,
   assertLessOrEqual,
+  assertMatch,
   assertRejects,
   assertStringIncludes,
 } from "@std/assert";
@@ -169,11 +170,15 @@ Deno.test("neither a hung renewal, a deleted lock nor a slow server costs the le
 Deno.test("a member that may not lead is ready, and leaves a free lock to the old pods", async () => {
   await using scene = moving();
   scene.old().release();
-  const member = scene.join({ eligible: false });
+  const lines = [];
+  const note = (text) => lines.push(text);
+  const member = scene.join({ eligible: false, logger: { debug() {}, info: note, warn: note, error: note } });
   await scene.run(30_000);
   assertEquals([member.isReady(), scene.server.record.holderIdentity], [true, ""]);
   void member.update({ eligible: true });
   await scene.until(scene.leader, 5000);
+  await scene.run(2000);
+  assertMatch(lines.join(), /only an eligible member takes.*The members hold the former lock/);
 });
 
 Deno.test("a waiting member with another secret than its peer is not ready", async () => {

@@ -37,6 +37,8 @@ export class Warnings {
   readonly #reporter: QuorumReporter;
   readonly #log: Log;
   readonly #witness: TroubleLog;
+  /** Ends the latest trouble with the witness. */
+  #recoveryText = "";
 
   constructor(own: OwnSettings & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
     this.#own = own;
@@ -93,14 +95,18 @@ export class Warnings {
     const quorum = this.#reporter.look({ ...quorumStatus, isLate }, now, wall, error);
     this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
-    if (isLockedOut(error)) this.#witness.fail(now, { text: error!, topic: "former lock", isError: false });
     // A member that is short of CPU hears the store late too.
-    else if (isAway && (error !== undefined || !isStarved)) {
+    const isToBlame = isAway && (error !== undefined || !isStarved);
+    if (isLockedOut(error)) {
+      this.#recoveryText = "The members hold the former lock";
+      this.#witness.fail(now, { text: error!, topic: error, isError: false });
+    } else if (isToBlame) {
+      this.#recoveryText = "This member can use the witness again";
       const text = isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!);
       // A block must not hide a store that fails at the same time.
       const topic = `${isSilent} ${error === BLOCKED_REASON}`;
       this.#witness.fail(now, { text, topic, fields: { reason: error ?? "it does not answer" } });
-    } else if (!isAway && error === undefined) this.#witness.recover(now, "This member can use the witness again");
+    } else if (!isAway && error === undefined) this.#witness.recover(now, this.#recoveryText);
     this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall);
   }
 
