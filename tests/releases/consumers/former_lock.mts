@@ -13,3 +13,4 @@ assert.throws(() => kubernetes({ ...pod, formerLock: "lease/app" }), TypeError);
 
 const peer = "127.0.0.1:12345";
 ({ peers: [peer], terminating: [peer], names: { [peer]: "app-0" } }) satisfies DiscoveryUpdate;
+console.log("done");
