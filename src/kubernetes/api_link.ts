@@ -81,14 +81,7 @@ export class ApiLink implements PoolLink {
         agent: this.#agent,
         // The lookup of a name must not block a thread or delay process exit. Deno 2.6 refuses the option.
         ...(isIP(this.#hostname) ? {} : { lookup: lookupBy(signal) }),
-        headers: {
-          accept: "application/json",
-          authorization: `Bearer ${token.trim()}`,
-          "user-agent": "democracy",
-          ...(payload === undefined
-            ? {}
-            : { "content-type": "application/json", "content-length": String(Buffer.byteLength(payload)) }),
-        },
+        headers: headersOf(token, payload),
       }, (response) => {
         this.#slowest = Math.max(SILENCE.decay * this.#slowest, UNHELD_CLOCK.now() - sentAt);
         answer = response.once("end", release).once("close", release);
@@ -129,6 +122,17 @@ export class ApiLink implements PoolLink {
       request.end(payload);
     });
   }
+}
+
+function headersOf(token: string, payload: string | undefined): Record<string, string> {
+  return {
+    accept: "application/json",
+    authorization: `Bearer ${token.trim()}`,
+    "user-agent": "democracy",
+    ...(payload === undefined
+      ? {}
+      : { "content-type": "application/json", "content-length": String(Buffer.byteLength(payload)) }),
+  };
 }
 
 /** Reads a file of the service account, or throws a DiscoveryError. */
