@@ -68,6 +68,18 @@ function coreProblem(path: string, target: string): string | undefined {
   return floorOf(target) >= floorOf(path) ? undefined : `imports ${target}: that file is in a higher layer`;
 }
 
+/** The jobs' folders, from the top. */
+const JOB_FLOORS = ["schedules", "runs", "member", "rules", "patterns", "records"];
+
+function jobsProblem(path: string, target: string): string | undefined {
+  const [from, to] = [path, target].map((file) => /^src\/jobs\/(\w+)\//.exec(file)?.[1]);
+  if (from === undefined || to === undefined) return undefined;
+  if (from === "runs" && target === "src/jobs/schedules/firings.ts") return undefined;
+  return JOB_FLOORS.indexOf(to) >= JOB_FLOORS.indexOf(from)
+    ? undefined
+    : `imports ${target}: ${from} comes after ${to}`;
+}
+
 /** The kernel checks what it is told only at its entries. */
 function kernelProblem(path: string, target: string): string | undefined {
   const folder = /^src\/core\/(?:lease|voters)\//.exec(target)?.[0];
@@ -144,7 +156,8 @@ function packageProblem(path: string, specifier: string): string | undefined {
 export function importProblem(path: string, imported: Import): string | undefined {
   const target = targetOf(path, imported.specifier);
   if (!isPublished(path)) return target === undefined ? undefined : roomProblem(path, target);
-  return target === undefined ? packageProblem(path, imported.specifier) : layerProblem(path, imported, target);
+  if (target === undefined) return packageProblem(path, imported.specifier);
+  return jobsProblem(path, target) ?? layerProblem(path, imported, target);
 }
 
 /** Returns rule entries that no longer match any file or import. */

@@ -24,8 +24,17 @@ export interface JobHost {
   readonly settings: Pick<Settings, "id" | "cluster" | "interval" | "timeout" | "drift" | "stallTimeout">;
   /** The ms between winning an election and beginning work. */
   readonly settle: number;
+  /** The member's own `patience`, in ms. */
+  readonly patience: number;
+  /** Each takes the usual ms of a wait, and returns this member's. */
+  readonly waits: {
+    /** A wait after a failure that no option has asked for. */
+    respite(ms: number): number;
+    /** The time until a poll, or until a lease needs care. */
+    upkeep(ms: number): number;
+  };
   readonly roster: Pick<Roster, "has" | "size">;
-  /** Whether a test decides its elections. Its leases last until the test ends them. */
+  /** Whether a test decides its elections. No rule of a job may depend on this. */
   readonly isFake: boolean;
   /** Whether a run may rest on a lease in its record. A former lock covers only the elections' leases. */
   readonly hasRecordLeases: boolean;
@@ -38,13 +47,8 @@ export interface JobHost {
   readonly isUnnamed: boolean;
   /** Aborts with a reason once the member has closed or failed. */
   readonly over: AbortSignal;
-  /** Whatever the jobs keep for this member, by name. */
-  readonly jobs: Map<string, unknown>;
-  /** The number of runs that it has claimed. */
-  claims: number;
-  /** Whatever its schedules share. */
-  news?: unknown;
-  throttle?: unknown;
+  /** Its `MemberJobs`, which the library never loads. */
+  jobs?: unknown;
   /** Called when a test lets the time of a fake pass. */
   onAdvance?: () => void;
   /** Returns the Unix ms up to which the pods of a former lock ran the schedules, or undefined while that is unknown. */
@@ -64,7 +68,7 @@ export interface JobHost {
   subscribe(listener: (value: unknown, from: string) => void): void;
   readonly onWork?: Platform["onWork"];
   /** Called before each wait for a lead. */
-  readonly onWait: ((election: string) => void) | undefined;
+  readonly onWait?: (election: string) => void;
   readonly log: Log;
 }
 
@@ -80,46 +84,40 @@ export function hostJobs(
   member: LocalMember,
   options: Pick<Options, "witness" | "fencing" | "cluster">,
 ): void {
-  const [{ witness, fencing, cluster }, platform] = [options, platformOf(options)];
+  const { witness, fencing, cluster } = options;
   const { settings, waits, over, host, named, roster } = member;
-  const { clock = host.clock, store = witness?.jobs ?? witness, onWait } = platform?.jobs ?? {};
-  const isFake = platform?.jobs !== undefined;
   const formerLock = lockTermsOf(witness);
   const hasRecordLeases = formerLock === undefined;
   const value: JobHost = {
     settings,
     settle: waits.settle,
+    patience: waits.patience,
+    waits: { respite: (ms) => ms, upkeep: (ms) => ms },
     roster,
-    isFake,
+    isFake: false,
     hasRecordLeases,
-    clock,
-    store,
+    clock: host.clock,
+    store: witness?.jobs ?? witness,
     user: host.user,
     over,
-    onWait,
-    onWork: platform?.onWork,
-    jobs: new Map(),
-    claims: 0,
-    // A fake stands in for a member that is configured elsewhere.
-    isUnnamed: cluster === undefined && !isFake,
+    onWork: platformOf(options)?.onWork,
+    isUnnamed: cluster === undefined,
     inChargeSince: () => formerLock === undefined ? 0 : formerLock.heldSince(),
     isLeaving: () => member.isLeaving(),
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
-    mayBypass: () => hasRecordLeases && fencing === undefined && !isFake && member.mayLead(),
+    mayBypass: () => hasRecordLeases && fencing === undefined && member.mayLead(),
     whyNobody: () => member.quorum().why,
-    enter(election, given, target): NamedHandle {
-      // A fake's hand-overs take real time.
-      const runs = isFake ? { ...given, patience: Math.min(given.patience, waits.patience) } : given;
+    enter(election, runs, target): NamedHandle {
       member.checkMayEnter([election]);
       return named.enter(election, { byWeight: false, rebalances: true, ...waits, runs }, target);
     },
     publish(value): void {
-      if (isFake || over.aborted || roster.size === 1) return;
+      if (over.aborted || roster.size === 1) return;
       host.post({ type: "send", name: JOB_CHANNEL, channel: true, body: encodeValue(value) });
     },
     subscribe(listener): void {
       member.channels.set(JOB_CHANNEL, (body, from) => listener(decodeValue(body)?.value, from));
-      if (!over.aborted && !isFake) host.post({ type: "subscribe", channel: JOB_CHANNEL });
+      if (!over.aborted) host.post({ type: "subscribe", channel: JOB_CHANNEL });
     },
     log: member.log,
   };

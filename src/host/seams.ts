@@ -88,8 +88,6 @@ export interface Platform {
   readonly timers?: Pick<Clock, "after">;
   /** Wraps the promise of a hand-over that has to wait for work. */
   readonly watch?: (handOver: Promise<void>) => Promise<void>;
-  /** The time and the store of jobs, if `clock` stands still. `onWait` is called when one waits for its lead. */
-  readonly jobs?: { readonly clock: Clock; readonly store: Witness; onWait(election: string): void };
   /** Called when a job's work has begun. */
   readonly onWork?: (work: Promise<void>, signal: AbortSignal) => void;
   /** Starts the member's loop on this thread. */

@@ -28,7 +28,7 @@ import { queueWrite } from "./records/contention.ts";
 import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./records/names.ts";
-import { News } from "./schedules/news.ts";
+import { MemberJobs } from "./member/member_jobs.ts";
 import { withPause } from "./schedules/pauses.ts";
 import {
   formatJob,
@@ -293,7 +293,7 @@ class Admin {
       await this.#change(calls, "remove", name, () => ({}));
       // The name goes last, so that a removal that has failed can be repeated.
       await queueWrite(calls.witness, () => dropName(calls, this.#clock, cluster, name, UNENDING));
-      const declared = this.#host && declaredBy(this.#host);
+      const declared = this.#host && MemberJobs.of(this.#host).declared;
       if (declared?.get(name)?.isActive() === false) declared.delete(name);
       // A member that still declares the job may have recorded it again, and found its name listed.
       if (unlessRemoved(await readRecord(calls, cluster, name, UNENDING))) {
@@ -308,7 +308,7 @@ class Admin {
       const control = await next(before);
       return control && { ...control, command };
     };
-    const news = this.#host && News.of(this.#host);
+    const news = this.#host && MemberJobs.of(this.#host).news;
     const watch = news?.watchOf(calls.witness);
     const commands = new CommandStore(calls, this.#cluster);
     const version = watch === undefined

@@ -12,7 +12,8 @@ import { Job } from "./runs/job.ts";
 import { Once } from "./runs/once.ts";
 import { DECLARE, type JobOptions, readJob } from "./options.ts";
 import { unlessAborted } from "../base/waits.ts";
-import { type Declared, declaredBy, type JobStatus, statusFrom } from "./status.ts";
+import { MemberJobs } from "./member/member_jobs.ts";
+import { type Declared, type JobStatus, statusFrom } from "./status.ts";
 
 const FINISHED = { result: Promise.resolve(), isActive: (): boolean => false, whileUnrecorded(): void {} };
 
@@ -57,7 +58,7 @@ export function runOnce(
   if (signal !== undefined && typeof signal?.aborted !== "boolean") {
     throw DECLARE.wrongType("signal", "an AbortSignal", signal);
   }
-  const declared = declaredBy(terms.host);
+  const { declared } = MemberJobs.of(terms.host);
   const earlier = declared.get(name);
   if (earlier?.isActive()) {
     if (earlier.result === undefined) throw DECLARE.wrongType("name", "one that no schedule has", name);

@@ -9,14 +9,15 @@ import { onAbort } from "../base/abort.ts";
 import { ClosedError, describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { soon } from "../base/soon.ts";
-import { COMMAND_POLL } from "./schedules/command_watch.ts";
+import { COMMAND_POLL } from "./member/command_watch.ts";
 import { Firings } from "./schedules/firings.ts";
 import { Job } from "./runs/job.ts";
 import { DECLARE, type JobOptions, readJitter, readJob } from "./options.ts";
-import { warnOfPattern } from "./patterns/warnings.ts";
+import { warnOfPattern } from "./schedules/warnings.ts";
 import { Scheduler } from "./schedules/scheduler.ts";
 import { Starts } from "./schedules/starts.ts";
-import { type Declared, declaredBy } from "./status.ts";
+import { MemberJobs } from "./member/member_jobs.ts";
+import type { Declared } from "./status.ts";
 import type { JobContext } from "./context.ts";
 
 /** What a scheduled job's work is given. */
@@ -127,7 +128,7 @@ export function schedule(
   if (onError !== undefined) DECLARE.callable("onError", onError);
   const starts = new Starts(firings, name, readJitter(options.jitter));
   const poll = DECLARE.number("poll", options.poll ?? COMMAND_POLL, { min: 1000, max: BOUNDS.maxBackoff, unit: "ms" });
-  const declared = declaredBy(host);
+  const { declared } = MemberJobs.of(host);
   if (declared.get(name)?.isActive()) throw DECLARE.wrongType("name", "one that no other job of this member has", name);
   const job = new Job(terms);
   warnOfPattern(job, firings, options.timezone);

@@ -57,9 +57,14 @@ export interface Declared {
   whileUnrecorded(listener: (error: unknown) => void): void;
 }
 
+/** The part of `MemberJobs` that can be read without loading it. */
+export interface JobList {
+  readonly declared: ReadonlyMap<string, Declared>;
+}
+
 /** Returns a member's jobs by name. */
-export function declaredBy(host: JobHost): Map<string, Declared> {
-  return host.jobs as Map<string, Declared>;
+export function declaredBy(host: JobHost | undefined): JobList["declared"] {
+  return (host?.jobs as JobList | undefined)?.declared ?? new Map();
 }
 
 /** Returns the status of a job without a schedule. */
@@ -85,14 +90,12 @@ export function statusFrom(name: string, record: JobRecord | undefined): JobStat
  * @returns Its jobs, sorted by name.
  */
 export function jobsOf(democracy: Democracy): JobStatus[] {
-  const host = jobHostOf(democracy);
-  const jobs = host === undefined ? [] : [...declaredBy(host).values()];
+  const jobs = [...declaredBy(jobHostOf(democracy)).values()];
   return jobs.map((job) => job.status()).sort((one, other) => one.name < other.name ? -1 : 1);
 }
 
 /** Returns what a member has reported about each of its schedules, by name. */
 export function countsOf(democracy: Democracy): [name: string, counts: Readonly<Counts>][] {
-  const host = jobHostOf(democracy);
-  const jobs = host === undefined ? [] : [...declaredBy(host)];
+  const jobs = [...declaredBy(jobHostOf(democracy))];
   return jobs.filter(([, { result }]) => result === undefined).map(([name, { counts }]) => [name, counts]);
 }

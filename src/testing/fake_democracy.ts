@@ -23,7 +23,7 @@ import type { WitnessInfo } from "../ipc/quorum.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
 import { readWitnessChanges } from "./fake_witness.ts";
-import { MemoryWitness } from "./memory_witness.ts";
+import { fakeJobs } from "./fake_jobs.ts";
 import { type AdvanceOptions, checkAdvance } from "./advance.ts";
 import { turn } from "./turn.ts";
 import { VirtualClock } from "./virtual_clock.ts";
@@ -108,10 +108,11 @@ export class FakeDemocracy extends Democracy {
       clock: STOPPED_CLOCK,
       scope: randomBoot(),
       timers: REAL_TIMERS,
-      jobs: { clock, store: new MemoryWitness(clock), onWait },
       onWork: (work, signal) => clock.track(work, signal),
       start: () => ({ ...near, terminate: () => Promise.resolve() }),
     }));
+    const host = jobHostOf(this)!;
+    Object.assign(host, fakeJobs(host, clock), { onWait });
     this.#clock = clock;
     this.#jobs = jobs;
     this.#loop = (): FakeLoop => {

@@ -39,7 +39,7 @@ for (const kind of ["schedule", "once"]) {
       await assertRejects(() => scene[way].cancel("a"), JobError, "it is not running");
       if (kind !== "once") return;
       for (const { state } of scene.calls) assertMatch(state.message, /has failed: The run was cancelled/);
-      assert(scene.members().every((member) => !jobHostOf(member).news?.watchOf(scene.jobs)));
+      assert(scene.members().every((member) => !jobHostOf(member).jobs.news.watchOf(scene.jobs)));
       const again = watched(runOnce(scene.runs[0].member, "a", () => scene.network.sleep(26 * SECOND)));
       await scene.until(() => again.state !== "pending");
       assertEquals(again.state, "resolved");

@@ -87,14 +87,14 @@ class Process {
   #work: { readonly signal: AbortSignal; end(): void } | undefined;
   /** The token that the last claim wanted, and the term then. The lead's token and the wall clock both yield it. */
   #wanted = { token: 0, term: 0 };
+  #mayWrite = false;
   readonly #host = {
     clock: { now: () => this.step.now * TICK, wall: () => this.#wanted.token, jitter: () => 0, after: () => () => {} },
     settings: { id: "", timeout: 0, interval: 0, drift: DRIFT },
     over: new AbortController().signal,
-    // A fake member renews nothing on its own.
-    isFake: true,
+    // It renews nothing on its own.
+    waits: { upkeep: (ms: number) => this.#mayWrite ? ms : Infinity },
     hasRecordLeases: true,
-    news: { watch() {}, unwatch() {} },
   };
   readonly #job: Job;
 
@@ -120,6 +120,7 @@ class Process {
       host: this.#host,
       calls,
       store: new JobStore(this.#host as never, calls as never, "job"),
+      shared: { news: { watch() {}, unwatch() {} } },
       terms: {},
       history: { add() {} },
       enter: () => handle,
@@ -193,9 +194,9 @@ class Process {
   #under({ isLow, time }: Need, write: () => void): void {
     const host = this.#host;
     this.#job.calls.latency.swap = time * TICK / 4;
-    [host.isFake, host.settings.interval] = [false, isLow ? -Infinity : 0];
+    [this.#mayWrite, host.settings.interval] = [true, isLow ? -Infinity : 0];
     write();
-    [host.isFake, host.settings.interval] = [true, 0];
+    [this.#mayWrite, host.settings.interval] = [false, 0];
   }
 
   #leftOfLead(): number {

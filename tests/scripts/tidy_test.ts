@@ -49,6 +49,14 @@ Deno.test("tidy: an import against the layering is found", () => {
   assertEquals(found({ "src/a.ts": `import "../tests/assert.ts";` }), ["layers src/a.ts:1"]);
 });
 
+Deno.test("tidy: the jobs' folders keep their order, also for types", () => {
+  assertEquals(found({ "src/jobs/runs/a.ts": `import "../member/b.ts";\nimport "../options.ts";` }), []);
+  for (const [from, to] of [["runs", "schedules"], ["member", "runs"], ["records", "member"]]) {
+    const path = `src/jobs/${from}/a.ts`;
+    assertEquals(found({ [path]: `import type { B } from "../${to}/b.ts";` }), [`layers ${path}:1`]);
+  }
+});
+
 Deno.test("tidy: tests, bench, demo and simulator share only the harness", () => {
   const shared = {
     "scripts/demo.ts": `import "./demo/a.ts";\nimport "../tests/support/harness/a.ts";`,

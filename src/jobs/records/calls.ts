@@ -18,12 +18,12 @@ import {
 import { LIMITED_ROOM } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import { sleep } from "../../base/waits.ts";
-import type { StoreLog, WaitingJob } from "./store_log.ts";
+import type { Access, StoreLog, WaitingJob } from "./store_log.ts";
 
 /** The first and the longest pause after a failed call, in ms. */
 export const STORE_RETRY = { first: 100, longest: 2000 } as const;
 /** Timeouts for which calls fail before the store counts as away. */
-export const STORE_AWAY = 2;
+const STORE_AWAY = 2;
 /** The ms until a member whose writes fail may try to lead again. */
 const WRITES_AGAIN = 30_000;
 
@@ -32,14 +32,13 @@ type CallKind = "read" | "swap";
 /** Returns the text that is to replace a stored one, or undefined to leave it. */
 type Change = (text: string | undefined) => string | undefined | Promise<string | undefined>;
 
-/** Who hears of the store's health. */
-export interface StoreListener {
-  /** Told after each call whether this member's calls have been failing for long. */
-  onAway(isAway: boolean): void;
+/** The job that hears of the store's health. */
+export interface StoreListener extends WaitingJob {
+  /** Told after each call whether its calls have been failing for long. */
+  setObstacle(cause: object, isAway: boolean): void;
   /** Told of each failure while they have. */
-  onFailure(error: unknown): void;
-  readonly job: WaitingJob;
-  readonly log: StoreLog;
+  readonly onFailure: ((error: unknown) => void) | undefined;
+  readonly storeLog: StoreLog;
 }
 
 /** The time of a member, or of a program without one. */
@@ -67,12 +66,10 @@ export class StoreCalls {
   readonly latency: Record<CallKind, number> = { read: 0, swap: 0 };
   trouble: Trouble | undefined;
   hasWritten = false;
-  /** That of the calls from now on. */
-  priority: Priority = "job";
   readonly #host: CallHost;
   readonly #listener: StoreListener | undefined;
   /** When the first of the failures in a row began, and when the last one ended, in monotonic ms. */
-  readonly #failing = new Map<CallKind, { readonly since: number; readonly last: number }>();
+  readonly #failing = new Map<Access, { readonly since: number; readonly last: number }>();
 
   constructor(host: CallHost, witness: Witness, listener?: StoreListener) {
     this.#host = host;
@@ -86,42 +83,48 @@ export class StoreCalls {
   }
 
   /** Reads once. */
-  async get(key: string, signal: AbortSignal): Promise<string | undefined> {
+  async get(key: string, signal: AbortSignal, priority: Priority = "job"): Promise<string | undefined> {
     const sentAt = this.#host.clock.now();
     try {
-      const text = await this.#call("read", signal, (store) => store.read(key));
-      this.#noteAnswer("read");
+      const text = await this.#call("read", signal, priority, (store) => store.read(key));
+      this.noteAnswer("read");
       return text;
     } catch (error) {
-      if (!signal.aborted) this.#noteFailure("read", sentAt, error);
+      if (!signal.aborted) this.noteFailure("read", sentAt, error);
       throw error;
     }
   }
 
   /** Writes once, and returns what is stored afterwards. That is `next` also if only the answer was lost. */
-  async put(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<string | undefined> {
+  async put(
+    key: string,
+    expected: string | undefined,
+    next: string,
+    signal: AbortSignal,
+    priority: Priority = "job",
+  ): Promise<string | undefined> {
     const sentAt = this.#host.clock.now();
     let failure: { readonly error: unknown } | undefined;
     let text: string | undefined;
     try {
-      if (await this.#call("swap", signal, (store) => store.swap(key, expected, next))) text = next;
+      if (await this.#call("swap", signal, priority, (store) => store.swap(key, expected, next))) text = next;
     } catch (error) {
       failure = { error };
     }
-    text ??= await this.get(key, signal);
+    text ??= await this.get(key, signal, priority);
     if (text === next) this.hasWritten = true;
     else if (text === expected) {
       failure ??= { error: new Error("its swap() returns false, although the record is unchanged") };
     }
-    if (failure === undefined || text === next) this.#noteAnswer("swap");
-    else this.#noteFailure("swap", sentAt, failure.error);
+    if (failure === undefined || text === next) this.noteAnswer("swap");
+    else this.noteFailure("swap", sentAt, failure.error);
     if (text === expected && text !== next) throw failure!.error;
     return text;
   }
 
   /** Reads a text and replaces it with what `change` makes of it, again after each conflict. Returns what is stored then. */
-  async update(key: string, change: Change, signal: AbortSignal): Promise<string | undefined> {
-    return await this.updateFrom(key, await this.get(key, signal), change, signal);
+  async update(key: string, change: Change, signal: AbortSignal, priority?: Priority): Promise<string | undefined> {
+    return await this.updateFrom(key, await this.get(key, signal, priority), change, signal, priority);
   }
 
   /** As `update`, without the first read. `text` is what is believed to be stored. */
@@ -130,11 +133,12 @@ export class StoreCalls {
     text: string | undefined,
     change: Change,
     signal: AbortSignal,
+    priority?: Priority,
   ): Promise<string | undefined> {
     for (;;) {
       const next = await change(text);
       if (next === undefined || next === text) return text;
-      text = await this.put(key, text, next, signal);
+      text = await this.put(key, text, next, signal, priority);
       if (text === next) return text;
     }
   }
@@ -156,49 +160,48 @@ export class StoreCalls {
 
   /** Notes that the job's record has changed, so that another member has made any write that failed here. */
   noteChange(): void {
-    this.#listener?.log.pass(this.#listener.job, "swap");
+    this.#listener?.storeLog.pass(this.#listener, "swap");
   }
 
   /** A slow answer is no failure. Another member would wait as long, and moving the job would only delay it. */
-  #noteAnswer(kind: CallKind): void {
-    this.#failing.delete(kind);
-    this.#listener?.log.pass(this.#listener.job, kind);
+  noteAnswer(access: Access): void {
+    this.#failing.delete(access);
+    this.#listener?.storeLog.pass(this.#listener, access);
     this.review();
   }
 
-  #noteFailure(kind: CallKind, sentAt: number, error: unknown): void {
+  /** Reports the failure if the store is away. The commands count apart, because all jobs share their read. */
+  noteFailure(access: Access, sentAt: number, error: unknown): void {
     const [last, message] = [this.#host.clock.now(), describeFailure(error)];
-    this.trouble = { at: last, what: `failed: ${message}` };
-    this.#failing.set(kind, { since: this.#failing.get(kind)?.since ?? sentAt, last });
-    if (!this.review()) return;
-    this.#listener?.onFailure(error);
-    this.#listener?.log.fail(this.#listener.job, kind, message, this.#failing.get(kind)!.since);
+    const since = this.#failing.get(access)?.since ?? sentAt;
+    if (access !== "commands") this.trouble = { at: last, what: `failed: ${message}` };
+    this.#failing.set(access, { since, last });
+    if (!this.review().some((away) => (away === "commands") === (access === "commands"))) return;
+    this.#listener?.onFailure?.(error);
+    this.#listener?.storeLog.fail(this.#listener, access, message, since);
   }
 
-  /** Tells and returns whether the store is away. */
-  review(): boolean {
+  /** Tells whether the store is away, and returns for what. */
+  review(): Access[] {
     const { clock, settings: { timeout } } = this.#host;
     // A member that does not lead the job has nothing to write, and would never learn that it can again.
     if (clock.now() - (this.#failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) this.#failing.delete("swap");
-    const isAway = [...this.#failing.values()].some(({ since, last }) => last - since >= STORE_AWAY * timeout);
-    this.#listener?.onAway(isAway);
-    return isAway;
+    const away = [...this.#failing].filter(([, { since, last }]) => last - since >= STORE_AWAY * timeout);
+    this.#listener?.setObstacle(this, away.length > 0);
+    return away.map(([access]) => access);
   }
 
   async #call<Result>(
     kind: CallKind,
     signal: AbortSignal,
+    priority: Priority,
     use: (store: CheckedStore) => Promise<Result>,
   ): Promise<Result> {
     const { clock, user, settings: { timeout } } = this.#host;
     const calledAt = clock.now();
     let sentAt = calledAt;
     const onSent = (): void => void (sentAt = clock.now());
-    const answer = await callStore(
-      this.witness,
-      { clock, timeout, signal, priority: this.priority, user, onSent },
-      use,
-    );
+    const answer = await callStore(this.witness, { clock, timeout, signal, priority, user, onSent }, use);
     // A lease must outlast the queue too, but the store is not to blame for that.
     this.latency[kind] = Math.round(clock.now() - calledAt);
     const took = Math.round(clock.now() - sentAt);

@@ -24,7 +24,7 @@ export function isDenial(error: unknown): boolean {
 /** Rejects with a JobError if the store refuses the job for a reason that only a person can cure. */
 export function lastingDenial(democracy: Democracy, name: string, verb: string): Promise<never> {
   return new Promise((_, reject) => {
-    declaredBy(jobHostOf(democracy)!).get(name)?.whileUnrecorded((cause) => {
+    declaredBy(jobHostOf(democracy)).get(name)?.whileUnrecorded((cause) => {
       if (!isDenial(cause)) return;
       reject(new JobError(`Cannot ${verb} the job ${describe(name)}: ${Object(cause).message}`, { cause }));
     });

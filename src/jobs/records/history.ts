@@ -31,7 +31,6 @@ export class History {
   constructor(calls: StoreCalls, throttle: Throttle, cluster: string, name: string, signal: AbortSignal) {
     this.#calls = calls;
     this.#throttle = throttle;
-    calls.priority = "history";
     this.#key = historyKey(cluster, name);
     this.#signal = signal;
   }
@@ -53,7 +52,7 @@ export class History {
         const runs = this.#waiting;
         const withRuns = (text: string | undefined): string =>
           formatHistory(merged(runs, parseHistory(text, this.#key)));
-        this.#text = await this.#calls.updateFrom(this.#key, this.#text, withRuns, this.#signal);
+        this.#text = await this.#calls.updateFrom(this.#key, this.#text, withRuns, this.#signal, "history");
         this.#waiting = this.#waiting.filter((run) => !runs.includes(run));
       }
     } catch {

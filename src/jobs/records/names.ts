@@ -8,11 +8,12 @@
 import type { Clock } from "../../base/clock.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
+import type { Priority } from "../../base/store_calls.ts";
 import { textBytes } from "../../core/message/size.ts";
 import { LIMITED_ROOM } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { StoreCalls } from "./calls.ts";
-import { updateShared } from "./contention.ts";
+import { queueWrite, updateShared } from "./contention.ts";
 import { isText, listOf, parseStored } from "./format.ts";
 import { unlessAborted } from "../../base/waits.ts";
 import { jobKey } from "./record.ts";
@@ -20,13 +21,10 @@ import { jobKey } from "./record.ts";
 const NAMES_FIELD = "democracy-jobs";
 const NAMES_FORMAT = 1;
 
-/** The names that a process is about to add. One write takes many, and its jobs do not spoil each other's swaps. */
-interface Additions {
-  /** One object for each call, so that the failure of one is not taken for the success of another. */
-  readonly waiting: Set<{ readonly name: string }>;
-  last: Promise<unknown>;
-}
+/** One object for each call, so that the failure of one is not taken for the success of another. */
+type Additions = Set<{ readonly name: string }>;
 
+/** The names that a process is about to add, with a member or without, by store and cluster. One write takes many. */
 const additions = new WeakMap<Witness, Map<string, Additions>>();
 
 export function formatNames(names: readonly string[]): string {
@@ -41,15 +39,20 @@ export function parseNames(text: string | undefined, key: string): readonly stri
 }
 
 /** Lists a name. Rejects if a call fails, and with a JobError if there is no room. */
-export function addName(calls: StoreCalls, cluster: string, name: string, signal: AbortSignal): Promise<void> {
+export function addName(
+  calls: StoreCalls,
+  cluster: string,
+  name: string,
+  signal: AbortSignal,
+  priority?: Priority,
+): Promise<void> {
   const clusters = additions.get(calls.witness) ?? new Map<string, Additions>();
-  const own = clusters.get(cluster) ?? { waiting: new Set(), last: Promise.resolve() };
-  additions.set(calls.witness, clusters.set(cluster, own));
-  const { waiting } = own;
+  const waiting = clusters.get(cluster) ?? new Set();
+  additions.set(calls.witness, clusters.set(cluster, waiting));
   const call = { name };
   waiting.add(call);
   const add = async (): Promise<void> => {
-    if (waiting.has(call)) await fill(calls, listKey(cluster, 1), waiting, signal);
+    if (waiting.has(call)) await fill(calls, listKey(cluster, 1), waiting, signal, priority);
     if (!waiting.has(call)) return;
     if (LIMITED_ROOM in calls.witness) {
       throw new JobError(
@@ -58,17 +61,15 @@ export function addName(calls: StoreCalls, cluster: string, name: string, signal
           'jobs another "store"',
       );
     }
-    const last = await lastList(calls, cluster, signal);
+    const last = await lastList(calls, cluster, signal, priority);
     for (let list = Math.max(2, last); waiting.has(call); list++) {
-      await fill(calls, listKey(cluster, list), waiting, signal);
+      await fill(calls, listKey(cluster, list), waiting, signal, priority);
     }
   };
-  // A name that failed is asked for again. Until then it must not take another's room.
-  const added = own.last.then(add).catch((error) => {
-    waiting.delete(call);
-    throw error;
+  // The queue hears of no failure, which may be the end of this job alone. A name that failed must not take another's room.
+  const added = new Promise<void>((resolve, reject) => {
+    void queueWrite(waiting, () => add().finally(() => waiting.delete(call)).then(resolve, reject));
   });
-  own.last = added.catch(() => {});
   return unlessAborted(added, signal);
 }
 
@@ -116,31 +117,42 @@ async function* lists(
 }
 
 /** Returns the number of the last list. It bisects, because finished migrations may have filled thousands. */
-async function lastList(calls: StoreCalls, cluster: string, signal: AbortSignal): Promise<number> {
+async function lastList(calls: StoreCalls, cluster: string, signal: AbortSignal, priority?: Priority): Promise<number> {
   let [present, missing] = [1, Infinity];
   while (missing - present > 1) {
     const list = missing === Infinity ? 2 * present : Math.floor((present + missing) / 2);
-    if (await calls.get(listKey(cluster, list), signal) === undefined) missing = list;
+    if (await calls.get(listKey(cluster, list), signal, priority) === undefined) missing = list;
     else present = list;
   }
   return present;
 }
 
 /** Moves as many of the waiting names to one list as fit. */
-async function fill(calls: StoreCalls, key: string, waiting: Additions["waiting"], signal: AbortSignal): Promise<void> {
-  const text = await calls.update(key, (stored) => {
-    const names = new Set(parseNames(stored, key));
-    const before = names.size;
-    let bytes = textBytes(formatNames([...names]));
-    for (const { name } of waiting) {
-      if (names.has(name)) continue;
-      const more = textBytes(JSON.stringify(name)) + Math.min(1, names.size);
-      if (names.size >= LIMITS.jobs || bytes + more > LIMITS.recordBytes) break;
-      names.add(name);
-      bytes += more;
-    }
-    return names.size === before ? undefined : formatNames([...names]);
-  }, signal);
+async function fill(
+  calls: StoreCalls,
+  key: string,
+  waiting: Additions,
+  signal: AbortSignal,
+  priority?: Priority,
+): Promise<void> {
+  const text = await calls.update(
+    key,
+    (stored) => {
+      const names = new Set(parseNames(stored, key));
+      const before = names.size;
+      let bytes = textBytes(formatNames([...names]));
+      for (const { name } of waiting) {
+        if (names.has(name)) continue;
+        const more = textBytes(JSON.stringify(name)) + Math.min(1, names.size);
+        if (names.size >= LIMITS.jobs || bytes + more > LIMITS.recordBytes) break;
+        names.add(name);
+        bytes += more;
+      }
+      return names.size === before ? undefined : formatNames([...names]);
+    },
+    signal,
+    priority,
+  );
   const listed = new Set(parseNames(text, key));
   for (const call of waiting) if (listed.has(call.name)) waiting.delete(call);
 }

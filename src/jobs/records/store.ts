@@ -5,6 +5,7 @@
  */
 
 import { describe, JobError } from "../../base/errors.ts";
+import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { StoreCalls } from "./calls.ts";
 import { addName } from "./names.ts";
@@ -30,8 +31,7 @@ export interface Version {
 export class JobStore {
   /** The last version that this member has seen, if any. */
   known: Version | undefined;
-  /** Whether `known` may need a repair, so that nothing is to be decided before the next read. */
-  isDoubtful = true;
+  #isDoubtful = true;
   readonly #host: JobHost;
   readonly #calls: StoreCalls;
   readonly #name: string;
@@ -49,8 +49,19 @@ export class JobStore {
     this.#key = jobKey(host.settings.cluster, name);
   }
 
+  /** Whether `known` may be outdated or need a repair, so that nothing is to be decided before the next read. */
+  get isDoubtful(): boolean {
+    return this.#isDoubtful;
+  }
+
+  /** Asks for that read. */
+  doubt(): void {
+    this.#isDoubtful = true;
+  }
+
   /** Reads until the store answers, and repairs the record if need be. */
   read(signal: AbortSignal): Promise<Version> {
+    this.#isDoubtful = true;
     return this.#calls.persist(signal, async () => {
       const sentAt = this.#host.clock.now();
       let version = this.#note(await this.#calls.get(this.#key, signal));
@@ -61,7 +72,7 @@ export class JobStore {
         version = await this.#put(base, next, signal);
         if (isLoss && version.text === next) this.#warnOfLoss(base);
       }
-      this.isDoubtful = false;
+      this.#isDoubtful = false;
       return version;
     });
   }
@@ -72,11 +83,11 @@ export class JobStore {
     this.#unused.delete(next);
     try {
       const version = await this.#put(base, next, signal);
-      this.isDoubtful = this.#repairOf(version) !== undefined;
+      this.#isDoubtful = this.#repairOf(version) !== undefined;
       if (version.text === next) return true;
     } catch (error) {
       if (isRunning(record)) this.withdraw(base, record);
-      this.isDoubtful = true;
+      this.#isDoubtful = true;
       if (signal.aborted || error instanceof JobError) throw error;
     }
     return false;
@@ -84,7 +95,7 @@ export class JobStore {
 
   /** Takes a text that the leader with this token has stored, if it is later than the known one. Returns whether it was. */
   hear(text: string, token: number): boolean {
-    if (this.isDoubtful) return false;
+    if (this.#isDoubtful) return false;
     const [known, heard] = [this.known!.record, parseJob(text, this.#key)];
     const [before, run] = [known?.last, heard.last];
     const latest = this.#host.clock.wall() + MISSED_AFTER;
@@ -104,29 +115,29 @@ export class JobStore {
     this.#unused.set(formatJob(claim), base.record ?? NO_RUN);
     if (this.#unused.size > UNUSED_CLAIMS) this.#unused.delete(this.#unused.keys().next().value!);
     this.#latest = base.record;
-    this.isDoubtful = true;
+    this.#isDoubtful = true;
   }
 
   /**
    * Tries once to write a later state of this member's run. Returns false if another member has taken the job over, and
    * rejects if the outcome is unknown.
    */
-  async amend(record: JobRecord, signal: AbortSignal): Promise<boolean> {
+  async amend(record: JobRecord, signal: AbortSignal, priority?: Priority): Promise<boolean> {
     const next = formatJob(record);
     for (let base = this.known!; base.text !== next;) {
       const isOwn = isRunning(base.record) && isSameRun(base.record!.last, record.last);
       if (!isOwn && !isBehind(base.record, record)) return false;
       const replaced = base;
-      base = await this.#put(base, next, signal);
+      base = await this.#put(base, next, signal, priority);
       if (!isOwn && base.text === next) this.#warnOfLoss(replaced);
     }
     return true;
   }
 
-  async #put(base: Version, next: string, signal: AbortSignal): Promise<Version> {
-    const list = (): Promise<void> => addName(this.#calls, this.#host.settings.cluster, this.#name, signal);
+  async #put(base: Version, next: string, signal: AbortSignal, priority?: Priority): Promise<Version> {
+    const list = (): Promise<void> => addName(this.#calls, this.#host.settings.cluster, this.#name, signal, priority);
     if (base.text === undefined || base.record!.isRemoved) await list();
-    const version = this.#note(await this.#calls.put(this.#key, base.text, next, signal));
+    const version = this.#note(await this.#calls.put(this.#key, base.text, next, signal, priority));
     // The removal may have dropped the name only after the first call.
     if (base.record?.isRemoved) list().catch(() => {});
     return version;

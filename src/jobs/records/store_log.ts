@@ -7,7 +7,6 @@
 import { describe } from "../../base/errors.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import type { Witness } from "../../host/witness.ts";
 
 /** The calls that fail apart: a store may take reads and refuse writes. */
 export type Access = "read" | "swap" | "commands";
@@ -16,15 +15,6 @@ export type Access = "read" | "swap" | "commands";
 export interface WaitingJob {
   readonly name: string;
   readonly signal: AbortSignal;
-}
-
-const storeLogs = new WeakMap<JobHost, WeakMap<Witness, StoreLog>>();
-
-/** Returns what a member's jobs with this store share. */
-export function storeLogOf(host: JobHost, store: Witness): StoreLog {
-  const logs = storeLogs.get(host) ?? new WeakMap<Witness, StoreLog>();
-  if (!logs.has(store)) storeLogs.set(host, logs.set(store, new StoreLog(host)));
-  return logs.get(store)!;
 }
 
 /** The trouble is over once each job has had an answer, so that one locked row does not make the log flap. */

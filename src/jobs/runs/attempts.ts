@@ -53,7 +53,7 @@ export class Attempts {
 
   /** Whether that attempt waits because of the losses before it. */
   waitsAfterLoss(record: JobRecord | undefined): boolean {
-    if (record?.lostAt === undefined || this.#terms.host.isFake) return false;
+    if (record?.lostAt === undefined || this.#terms.host.waits.respite(LAST_ATTEMPT_WAIT) === 0) return false;
     return attemptsIn(record) - thrownIn(record) === JOB_ATTEMPTS - 1 && this.after(record) !== undefined;
   }
 
@@ -83,10 +83,10 @@ export class Attempts {
   }
 
   #waitAfter(thrown: number): number {
-    const { retries, backoff, host: { isFake, settings: { timeout } } } = this.#terms;
+    const { retries, backoff, host: { waits, settings: { timeout } } } = this.#terms;
     const usual = BACKOFF_TIMEOUTS * timeout;
     // On a fake, the three attempts of a plain `runOnce` need no `advance`.
-    if (retries === undefined && backoff === undefined) return isFake ? 0 : usual;
+    if (retries === undefined && backoff === undefined) return waits.respite(usual);
     return Math.min((backoff ?? usual) * 2 ** Math.min(thrown - 1, 64), BOUNDS.maxBackoff);
   }
 }

@@ -13,15 +13,15 @@ import { JOB_PREFIX } from "../../host/seams.ts";
 import { watchForStuck } from "../../host/work/stuck_work.ts";
 import { StoreCalls } from "../records/calls.ts";
 import { History } from "../records/history.ts";
-import { warnOfKilledJob, warnOfSharedKeys } from "../warnings.ts";
+import { warnOfKilledJob, warnOfSharedKeys } from "../member/warnings.ts";
 import type { JobTerms } from "../options.ts";
 import { isRunning } from "../records/record.ts";
 import type { Counts } from "../status.ts";
 import { JobStore } from "../records/store.ts";
-import { Throttle } from "../records/throttle.ts";
+import { MemberJobs } from "../member/member_jobs.ts";
 import type { RunLease } from "./run_lease.ts";
 import type { Fields, Line, LogEvent } from "../../base/log/events.ts";
-import { storeLogOf } from "../records/store_log.ts";
+import type { StoreLog } from "../records/store_log.ts";
 
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
@@ -43,8 +43,8 @@ export class Job {
   readonly name: string;
   readonly calls: StoreCalls;
   readonly store: JobStore;
-  /** A schedule has a place there from its waking until it sleeps again, or its work begins. */
-  readonly throttle: Throttle;
+  readonly shared: MemberJobs;
+  readonly storeLog: StoreLog;
   readonly counts: Counts = { skipped: 0, givenUp: 0, overruns: 0 };
   current: CurrentRun | undefined;
   /** Called when this member has stored a text that its peers may want to know. */
@@ -69,18 +69,14 @@ export class Job {
 
   constructor(terms: JobTerms) {
     const { host, name, store, patience } = this.terms = terms;
-    warnOfSharedKeys(host, store);
+    this.shared = MemberJobs.of(host);
+    warnOfSharedKeys(this.shared, store);
     warnOfKilledJob(host, patience);
     this.host = host;
     this.name = name;
-    this.calls = new StoreCalls(host, store, {
-      job: this,
-      log: storeLogOf(host, store),
-      onAway: (isAway) => this.setObstacle(this.calls, isAway),
-      onFailure: (error) => this.onFailure?.(error),
-    });
+    this.storeLog = this.shared.logOf(store);
+    this.calls = new StoreCalls(host, store, this);
     this.store = new JobStore(host, this.calls, name);
-    this.throttle = (host.throttle ??= new Throttle(host.clock)) as Throttle;
     this.#callOff = onAbort(host.over, () => this.#end(host.over.reason));
   }
 
@@ -94,7 +90,7 @@ export class Job {
     const { host, name, store } = this.terms;
     return this.#history ??= new History(
       new StoreCalls(host, store),
-      this.throttle,
+      this.shared.throttle,
       host.settings.cluster,
       name,
       host.over,
@@ -158,11 +154,11 @@ export class Job {
   /** Takes an event of the job's election. */
   dispatchEvent({ type }: Event): void {
     // The former leader may have written since the last read.
-    if (type === "elected") this.store.isDoubtful = true;
+    if (type === "elected") this.store.doubt();
     this.vacancy();
     this.current?.runLease.review();
     // The news of that run's end may never come.
-    if (this.store.known?.isHeard && isRunning(this.store.known.record)) this.store.isDoubtful = true;
+    if (this.store.known?.isHeard && isRunning(this.store.known.record)) this.store.doubt();
     this.wake();
   }
 
@@ -185,7 +181,7 @@ export class Job {
       this.setObstacle(signal, true);
     };
     const onUnstuck = (): void => this.setObstacle(signal, false);
-    this.throttle.leave(this);
+    this.shared.throttle.leave(this);
     this.#working += 1;
     try {
       await watchForStuck(work, { signal, over, clock, grace: graceMs, onStuck, onUnstuck });
@@ -225,7 +221,7 @@ export class Job {
     return (ms) =>
       new Promise((resolve) => {
         if (wakes !== this.#wakes || this.signal.aborted) return resolve();
-        this.throttle.leave(this);
+        this.shared.throttle.leave(this);
         const end = (): void => {
           cancel();
           this.#sleepers.delete(end);

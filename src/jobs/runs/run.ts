@@ -15,8 +15,7 @@ import type { Job } from "./job.ts";
 import { runIdOf } from "../records/commands.ts";
 import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
-import { COMMAND_POLL } from "../schedules/command_watch.ts";
-import { News } from "../schedules/news.ts";
+import { COMMAND_POLL } from "../member/command_watch.ts";
 import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
 import { logOutcome, runFields } from "./run_log.ts";
@@ -61,7 +60,7 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     task.signal && onAbort(task.signal, () => runLease.abort(task.signal!.reason)),
   ];
   // A `runOnce` takes no command but `cancel`, so only its runner follows them.
-  const news = task.plan === null ? News.of(job.host) : undefined;
+  const news = task.plan === null ? job.shared.news : undefined;
   news?.watch(job, COMMAND_POLL);
   let recorded: Promise<JobRecord | undefined> | undefined;
   try {
@@ -144,7 +143,7 @@ class Run {
     // There the history shares the claim's request. Until then, readers find the last run in the record.
     if (this.#job.calls.isOneObject && !isRunning(base.record)) this.#job.history.add(before?.last ?? null);
     if (!await runLease.claim(base, claim)) return undefined;
-    const holder = this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.host.claims);
+    const holder = this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.shared.claims);
     setHolder(runLease.signal, holder);
     this.#amendClaim();
     this.#job.onStored?.();

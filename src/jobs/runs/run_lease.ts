@@ -150,26 +150,25 @@ export class RunLease {
   /** Aborts the run if it has neither lease, and otherwise writes what is due. Call it when the lead begins, shortens or ends. */
   review(): void {
     if (this.#state !== "held") return;
-    const { clock, isFake } = this.#job.host;
+    const { clock, waits } = this.#job.host;
     this.#cancelTimer?.();
     if (this.#leftOfLease() > 0) this.#lead = this.#handle.token;
     const remaining = this.remaining();
     if (remaining <= 0) return this.expire(this.#whyLost());
-    if (isFake) return;
-    if (this.#writing === undefined && this.#untilWrite() <= 0) {
+    if (this.#writing === undefined && waits.upkeep(this.#untilWrite()) <= 0) {
       this.#writing = this.#write().finally(() => {
         this.#writing = undefined;
         this.review();
       });
     }
-    const wait = Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity);
+    const wait = waits.upkeep(Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity));
     this.#reviewsAt = clock.now() + wait;
     this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
   }
 
   /** As `lose`, with a warning. */
   expire(why: string): void {
-    if (!this.signal.aborted && !this.#job.host.isFake) {
+    if (!this.signal.aborted) {
       this.#job.warn("run-aborted", `is aborted on this member. ${why}`, this.#job.current?.fields);
     }
     this.lose(new Error(why));
@@ -218,21 +217,18 @@ export class RunLease {
   }
 
   async #write(): Promise<void> {
-    const { store, calls, host: { clock, over } } = this.#job;
+    const { store, host: { clock, over } } = this.#job;
     const [sentAt, ms, renewals, record] = [this.#moment(), this.#duration(), ++this.#renewals, this.#record!];
     const lease = this.#nextLease(ms, renewals);
     this.#needsWinner &&= needsWinner(lease);
     if (lease === undefined) this.#lease = undefined;
-    calls.priority = "lease";
     try {
-      if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over)) {
+      if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over, "lease")) {
         return this.expire("Another member has taken the job over");
       }
     } catch {
       this.#writesAt = clock.now() + this.#backoff.next();
       return;
-    } finally {
-      calls.priority = "job";
     }
     this.#backoff.reset();
     this.#isChanged &&= record !== this.#record;

@@ -79,7 +79,6 @@ export class Turns {
     this.#job.calls.review();
     if (store.known !== this.#plannedFor && !store.isDoubtful) this.#planRead();
     if (store.isDoubtful || clock.now() >= this.#readsAt) {
-      store.isDoubtful = true;
       const { text } = await store.read(signal);
       const unanswered = this.#unanswered;
       this.#unanswered = undefined;
@@ -116,8 +115,8 @@ export class Turns {
     const stands = takeoverAfter(base.record, isLeader) - age;
     const takeover = stands > 0 ? stands : this.#untilRunnerHadTime(base);
     // A leader defers too, because members that it cannot reach may be better off.
-    const defers = this.#job.hasObstacle && !this.#job.host.isFake;
-    const deference = defers ? this.#agenda.deference - Math.min(age, step.lateBy ?? Infinity) : 0;
+    const respite = this.#job.host.waits.respite(this.#agenda.deference);
+    const deference = this.#job.hasObstacle ? respite - Math.min(age, step.lateBy ?? Infinity) : 0;
     return Math.max(takeover, deference, isLeader ? 0 : this.#untilBypass(base, step));
   }
 

@@ -8,15 +8,14 @@ import { JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { type Attempt, Attempts, FIRST_ATTEMPT, lostTwiceText, NO_ATTEMPT_LEFT } from "../runs/attempts.ts";
 import { runIdOf } from "../records/commands.ts";
-import type { CommandWatch } from "./command_watch.ts";
+import type { CommandWatch } from "../member/command_watch.ts";
 import type { JobContext } from "../context.ts";
 import { Firings, LONGEST_SLEEP } from "./firings.ts";
 import type { Job } from "../runs/job.ts";
 import { scheduleStatus } from "../listing.ts";
 import { reportLoss, reportSkip, watchOverrun } from "./missed.ts";
-import { News } from "./news.ts";
 import { outsidePauses, pastPauses } from "./pauses.ts";
-import { MOST_AHEAD } from "./peer_clocks.ts";
+import { MOST_AHEAD } from "../member/peer_clocks.ts";
 import type { Control } from "../records/commands.ts";
 import { sleep } from "../../base/waits.ts";
 import {
@@ -90,9 +89,9 @@ export class Scheduler implements Agenda {
     this.#declaredAt = job.host.clock.wall();
     this.#attempts = new Attempts(job.terms, "schedule");
     this.#rotation = new Rotation(job);
-    this.#commands = News.of(job.host).follow(job, terms.poll);
+    this.#commands = job.shared.news.follow(job, terms.poll);
     this.isLossFinal = !terms.rerun;
-    void this.#repeat().finally(() => job.throttle.leave(job));
+    void this.#repeat().finally(() => job.shared.throttle.leave(job));
   }
 
   status(): JobStatus {
@@ -106,7 +105,7 @@ export class Scheduler implements Agenda {
     const turns = new Turns(job, this);
     while (!job.isEnding()) {
       try {
-        const admitted = job.throttle.enter(job);
+        const admitted = job.shared.throttle.enter(job);
         if (admitted !== undefined) await admitted;
         await turns.take(await turns.look());
         this.#trouble?.recover(job.host.clock.now(), `The job ${describe(job.name)} can run again`);
@@ -116,7 +115,7 @@ export class Scheduler implements Agenda {
         const text = `The job ${describe(job.name)} cannot run: ${Object(error).message}`;
         this.#trouble.fail(job.host.clock.now(), { text });
         job.onFailure?.(error);
-        job.store.isDoubtful = true;
+        job.store.doubt();
         await sleep(RECORD_LOOK.others, job.signal, job.host.clock);
       }
     }
@@ -357,12 +356,12 @@ export class Scheduler implements Agenda {
    * the leader cannot answer because it is blocked or of an earlier release.
    */
   #agreesWithLeader(stored: JobRecord, dueFor: number): boolean {
-    const { store: { known }, host, host: { clock } } = this.#job;
+    const { store: { known }, host: { clock } } = this.#job;
     const [{ last }, leader] = [stored, this.#job.leader()];
     const seenAt = clock.wall() - (clock.now() - known!.seenAt);
     if (last && last.runner === leader && seenAt - (last.startedAt + (last.duration ?? 0)) <= MOST_AHEAD) return true;
     return dueFor >= ASKS_AFTER && !isRunning(stored) && this.#job.isFollower() &&
-      News.of(host).clocks.agreesWith(leader!);
+      this.#job.shared.news.clocks.agreesWith(leader!);
   }
 
   /** Reports what a write over `stored` has passed over: its lost run, and the firings up to `until`. */

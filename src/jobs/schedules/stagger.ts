@@ -5,15 +5,14 @@
  */
 
 import type { Job } from "../runs/job.ts";
-import { News } from "./news.ts";
 
 /** In ms: the time for one member's read and write, and the longest delay of a firing. */
 const CLAIM_DELAY = { turn: 50, longest: 500 } as const;
 
 /** Returns the ms by which this member delays the claim of a firing. */
-export function staggerOf({ host, calls }: Job): number {
+export function staggerOf({ host, calls, shared }: Job): number {
   if (!calls.isOneObject) return 0;
   const { id } = host.settings;
-  const order = [...new Set([id, ...News.of(host).leadersIn(calls.witness)])].sort();
+  const order = [...new Set([id, ...shared.news.leadersIn(calls.witness)])].sort();
   return order.indexOf(id) * Math.min(CLAIM_DELAY.turn, CLAIM_DELAY.longest / order.length);
 }

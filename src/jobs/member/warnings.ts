@@ -4,24 +4,23 @@
  * @module
  */
 
-import { DEFAULTS } from "../base/limits.ts";
-import type { JobHost } from "../host/job_host.ts";
-import { OF_ONE_SERVICE } from "../host/seams.ts";
-import type { Witness } from "../host/witness.ts";
-import { jobKey } from "./records/record.ts";
-import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../witness/pm2.ts";
+import { DEFAULTS } from "../../base/limits.ts";
+import type { JobHost } from "../../host/job_host.ts";
+import { OF_ONE_SERVICE } from "../../host/seams.ts";
+import type { Witness } from "../../host/witness.ts";
+import { jobKey } from "../records/record.ts";
+import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../../witness/pm2.ts";
+import type { MemberJobs } from "./member_jobs.ts";
 
 const SHARED_KEYS =
   `This member has no "cluster", so it shares the records under "${jobKey(DEFAULTS.cluster)}" with any other service ` +
   `without one, and skips the jobs that have run there. Set "cluster" to "${DEFAULTS.cluster}" to keep the records, or ` +
   "stop all members and give this service its own name, under which finished jobs run again.";
 
-const warned = new WeakSet<JobHost>();
-
 /** Warns once for each member. Other keys would be no remedy: an upgrade would then run finished jobs again. */
-export function warnOfSharedKeys(host: JobHost, store: Witness): void {
-  if (!host.isUnnamed || OF_ONE_SERVICE in Object(store) || warned.has(host)) return;
-  warned.add(host);
+export function warnOfSharedKeys({ host, warnedOf }: MemberJobs, store: Witness): void {
+  if (!host.isUnnamed || OF_ONE_SERVICE in Object(store) || warnedOf.has("shared keys")) return;
+  warnedOf.add("shared keys");
   host.log("warn", "configuration", SHARED_KEYS);
 }
 

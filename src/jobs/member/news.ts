@@ -5,11 +5,11 @@
  * @module
  */
 
+import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
-import { type CommandNews, CommandWatch } from "./command_watch.ts";
+import { type CommandNews, CommandWatch, type WatchedJob } from "./command_watch.ts";
 import { isText, isWhole, listOf, optional, shaped } from "../records/format.ts";
-import type { Job } from "../runs/job.ts";
 import { PeerClocks } from "./peer_clocks.ts";
 import { sleep } from "../../base/waits.ts";
 
@@ -22,22 +22,24 @@ const COMMAND_REPEATS = [0, 200, 300] as const;
 /** A member with more stores probably creates one for each job. */
 const USUAL_STORES = 3;
 
+/** What the news need of a schedule. */
+interface FollowedJob extends WatchedJob {
+  onStored: (() => void) | undefined;
+  onEnd: (() => void) | undefined;
+  enter(): ElectionHandle;
+}
+
 /** The news of one member. */
 export class News {
   readonly clocks: PeerClocks;
   readonly #host: JobHost;
-  readonly #jobs = new Map<string, Job>();
+  readonly #jobs = new Map<string, FollowedJob>();
   readonly #watches = new Map<Witness, CommandWatch>();
   /** The texts that are still to be told, by job. */
   readonly #untold = new Map<string, string>();
   #hasWarned = false;
 
-  /** Returns a member's news. */
-  static of(host: JobHost): News {
-    return (host.news ??= new News(host)) as News;
-  }
-
-  private constructor(host: JobHost) {
+  constructor(host: JobHost) {
     this.#host = host;
     this.clocks = new PeerClocks(host);
     host.subscribe((value, from) => this.#hear(Object(value), from));
@@ -45,12 +47,12 @@ export class News {
   }
 
   /** Shares a schedule's news until it ends. Returns the watch of its commands. */
-  follow(job: Job, poll: number): CommandWatch {
-    const { name, host } = job;
+  follow(job: FollowedJob, poll: number): CommandWatch {
+    const { name } = job;
     const watch = this.watch(job, poll);
     if (this.#watches.size > USUAL_STORES && !this.#hasWarned) {
       this.#hasWarned = true;
-      host.log(
+      this.#host.log(
         "warn",
         "configuration",
         'Many schedules have a "store" object of their own, and each is polled. Create one, and give it to all',
@@ -67,16 +69,16 @@ export class News {
   }
 
   /** Follows the commands to a job until `unwatch`. */
-  watch(job: Job, poll: number): CommandWatch {
-    const [host, { store }] = [this.#host, job.terms];
+  watch(job: WatchedJob, poll: number): CommandWatch {
+    const [host, store] = [this.#host, job.calls.witness];
     const watch = this.#watches.get(store) ?? new CommandWatch(host, store, (commands) => host.publish({ commands }));
     this.#watches.set(store, watch);
     watch.add(job, poll);
     return watch;
   }
 
-  unwatch(job: Job): void {
-    const { store } = job.terms;
+  unwatch(job: WatchedJob): void {
+    const store = job.calls.witness;
     if (!this.#watches.get(store)?.delete(job)) this.#watches.delete(store);
   }
 
@@ -87,7 +89,7 @@ export class News {
 
   /** Returns the known leaders of the schedules in a store. */
   leadersIn(store: Witness): string[] {
-    return [...this.#jobs.values()].filter(({ terms }) => terms.store === store).flatMap((job) => job.leader() ?? []);
+    return [...this.#jobs.values()].filter(({ calls }) => calls.witness === store).flatMap((job) => job.leader() ?? []);
   }
 
   /** Tells the peers of a command. */
@@ -103,7 +105,7 @@ export class News {
   }
 
   #tell(name: string, text: string): void {
-    if (this.#host.roster.size === 1 || this.#host.isFake) return;
+    if (this.#host.roster.size === 1) return;
     const isIdle = this.#untold.size === 0;
     this.#untold.set(name, text);
     if (isIdle) void this.#send();

@@ -5,18 +5,15 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import type { JobHost } from "../../host/job_host.ts";
-import type { Firings } from "../schedules/firings.ts";
+import type { Firings } from "./firings.ts";
 import type { Job } from "../runs/job.ts";
-import { otherReading } from "./dialects.ts";
-import { hintFor } from "./hints.ts";
-import { intervalIn, isInterval } from "./interval_text.ts";
-import { lineOf } from "./line.ts";
-import { zoneVariable } from "./zones.ts";
+import { otherReading } from "../patterns/dialects.ts";
+import { hintFor } from "../patterns/hints.ts";
+import { intervalIn, isInterval } from "../patterns/interval_text.ts";
+import { lineOf } from "../patterns/line.ts";
+import { zoneVariable } from "../patterns/zones.ts";
 
 const SHOWN_FIRINGS = 3;
-
-const toldOfZone = new WeakSet<JobHost>();
 
 /** Warns of a line that has another meaning, and of a time zone that does not apply. `timezone` is the job's option. */
 export function warnOfPattern(job: Job, firings: Firings, timezone: string | undefined): void {
@@ -36,9 +33,9 @@ export function warnOfPattern(job: Job, firings: Firings, timezone: string | und
 }
 
 function warnOfZoneVariable(job: Job): void {
-  const found = toldOfZone.has(job.host) ? undefined : zoneVariable();
+  const found = job.shared.warnedOf.has("time zone") ? undefined : zoneVariable();
   if (found === undefined) return;
-  toldOfZone.add(job.host);
+  job.shared.warnedOf.add("time zone");
   job.warn(
     "configuration",
     `fires by UTC, like every job that names no time zone, although ${found.variable} is ${describe(found.value)}. ` +

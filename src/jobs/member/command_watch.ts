@@ -6,10 +6,10 @@
  */
 
 import { JobError } from "../../base/errors.ts";
-import { describeFailure } from "../../base/store_calls.ts";
+import type { Log } from "../../base/log/events.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
-import { STORE_AWAY, STORE_RETRY, StoreCalls } from "../records/calls.ts";
+import { STORE_RETRY, StoreCalls } from "../records/calls.ts";
 import {
   type Commands,
   CommandStore,
@@ -19,10 +19,9 @@ import {
   versionOf,
 } from "../records/commands.ts";
 import { queueWrite } from "../records/contention.ts";
-import type { Job } from "../runs/job.ts";
+import type { JobStore } from "../records/store.ts";
 import { sleep } from "../../base/waits.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
-import { storeLogOf } from "../records/store_log.ts";
 
 /** The default time between two polls, in ms. */
 export const COMMAND_POLL = 24_000;
@@ -40,9 +39,21 @@ export interface CommandNews {
   readonly store?: string;
 }
 
+/** What a watch needs of a job. */
+export interface WatchedJob {
+  readonly name: string;
+  readonly signal: AbortSignal;
+  readonly calls: StoreCalls;
+  readonly store: JobStore;
+  readonly current: { cancel(id: string): void } | undefined;
+  readonly log: Log;
+  leader(): string | undefined;
+  wake(): void;
+}
+
 /** A job whose commands are followed. */
 interface Watched {
-  readonly job: Job;
+  readonly job: WatchedJob;
   /** The longest time between two polls that it allows, in ms. */
   readonly poll: number;
   /** As this member obeys it. */
@@ -51,8 +62,6 @@ interface Watched {
   isUnknown: boolean;
   /** As it was stored, by the operator's clock. */
   stored?: Control;
-  /** Since when its commands cannot be read, in monotonic ms. */
-  failingSince?: number;
 }
 
 /** The moment at which a read was sent. */
@@ -92,7 +101,7 @@ export class CommandWatch {
   }
 
   /** Follows the commands to a job, at least every `poll` ms. */
-  add(job: Job, poll: number): void {
+  add(job: WatchedJob, poll: number): void {
     const before = this.#poll;
     this.#shortestPoll = this.#jobs.has(job.name) ? undefined : Math.min(before, poll);
     this.#jobs.set(job.name, { job, poll, control: {}, isUnknown: true });
@@ -105,7 +114,7 @@ export class CommandWatch {
   }
 
   /** Returns whether any job is left. */
-  delete(job: Job): boolean {
+  delete(job: WatchedJob): boolean {
     if (this.#jobs.get(job.name)?.job === job) this.#jobs.delete(job.name);
     this.#shortestPoll = undefined;
     if (this.#jobs.size === 0) this.#timer?.cancel();
@@ -122,32 +131,26 @@ export class CommandWatch {
    * `readSince` or later. If that fails, the record becomes doubtful, so that nothing
    * is decided, and the job's next read shows whether the store is away.
    */
-  async prepare(job: Job, readSince: number): Promise<void> {
+  async prepare(job: WatchedJob, readSince: number): Promise<void> {
     const { clock, settings: { timeout } } = this.#host;
     job.signal.throwIfAborted();
     const own = this.#jobs.get(job.name)!;
     try {
       await this.#learn(own, readSince);
-      own.failingSince = undefined;
-      storeLogOf(this.#host, this.#witness).pass(job, "commands");
-      job.setObstacle(this, false);
+      job.calls.noteAnswer("commands");
     } catch (error) {
       if (job.signal.aborted || error instanceof JobError) throw error;
-      if (clock.now() - (own.failingSince ??= clock.now()) >= STORE_AWAY * timeout) {
-        job.setObstacle(this, true);
-        job.onFailure?.(error);
-        storeLogOf(this.#host, this.#witness).fail(job, "commands", describeFailure(error), own.failingSince);
-      }
-      job.store.isDoubtful = true;
+      job.calls.noteFailure("commands", clock.now(), error);
+      job.store.doubt();
       await sleep(timeout, job.signal, clock);
     }
   }
 
   async #learn(own: Watched, readSince: number): Promise<void> {
-    const { clock, isFake } = this.#host;
+    const { clock, waits } = this.#host;
     const { calls, signal, store } = own.job;
     // Later messages must not keep a job from ever deciding.
-    const [notices, freshSince] = [this.#notices, isFake ? -Infinity : clock.now() - COMMANDS_STALE];
+    const [notices, freshSince] = [this.#notices, clock.now() - waits.upkeep(COMMANDS_STALE)];
     for (;;) {
       signal.throwIfAborted();
       const [latest, { record, seenAt }] = [this.#latest, store.known!];
@@ -234,11 +237,10 @@ export class CommandWatch {
   }
 
   #plan(ms: number, isPoll = true): void {
-    const { clock, isFake } = this.#host;
+    const { clock, waits } = this.#host;
     this.#timer?.cancel();
-    // A test may let years pass, so a fake reads once in each `advance` instead.
-    if (this.#jobs.size === 0 || isFake) return;
-    const cancel = clock.after(ms, () => {
+    if (this.#jobs.size === 0) return;
+    const cancel = clock.after(waits.upkeep(ms), () => {
       this.#plan(this.#poll + (isPoll ? 0 : this.#lag()));
       this.#refresh(clock.now() - (isPoll ? this.#poll : 0))
         .then(() => isPoll && this.#tellOfPoll(), () => this.#plan(isPoll ? STORE_RETRY.longest : HEARD_GAP * 2));
@@ -298,7 +300,7 @@ export class CommandWatch {
       else this.#obey(own, entry);
       if (before === undefined) continue;
       // The job may have been removed.
-      own.job.store.isDoubtful = true;
+      own.job.store.doubt();
       own.job.wake();
     }
   }

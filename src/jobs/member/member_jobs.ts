@@ -1,0 +1,45 @@
+/**
+ * The owner of all that one member's jobs share.
+ *
+ * @module
+ */
+
+import type { JobHost } from "../../host/job_host.ts";
+import type { Witness } from "../../host/witness.ts";
+import { StoreLog } from "../records/store_log.ts";
+import { Throttle } from "../records/throttle.ts";
+import type { Declared, JobList } from "../status.ts";
+import { News } from "./news.ts";
+
+/** The member keeps it, because the npm package has a copy of this module in several entry points. */
+export class MemberJobs implements JobList {
+  readonly host: JobHost;
+  readonly declared = new Map<string, Declared>();
+  /** A schedule has a place there from its waking until it sleeps again, or its work begins. */
+  readonly throttle: Throttle;
+  /** The subjects of the warnings that a member gives only once. */
+  readonly warnedOf = new Set<"shared keys" | "time zone">();
+  /** The number of runs that the member has claimed. */
+  claims = 0;
+  readonly #logs = new WeakMap<Witness, StoreLog>();
+  #news: News | undefined;
+
+  static of(host: JobHost): MemberJobs {
+    return (host.jobs ??= new MemberJobs(host)) as MemberJobs;
+  }
+
+  private constructor(host: JobHost) {
+    this.host = host;
+    this.throttle = new Throttle(host.clock);
+  }
+
+  /** The member listens to its peers' jobs from the first use of this. */
+  get news(): News {
+    return this.#news ??= new News(this.host);
+  }
+
+  logOf(store: Witness): StoreLog {
+    if (!this.#logs.has(store)) this.#logs.set(store, new StoreLog(this.host));
+    return this.#logs.get(store)!;
+  }
+}
