@@ -74,7 +74,6 @@ const JOB_FLOORS = ["schedules", "runs", "member", "rules", "patterns", "records
 function jobsProblem(path: string, target: string): string | undefined {
   const [from, to] = [path, target].map((file) => /^src\/jobs\/(\w+)\//.exec(file)?.[1]);
   if (from === undefined || to === undefined) return undefined;
-  if (from === "runs" && target === "src/jobs/schedules/firings.ts") return undefined;
   return JOB_FLOORS.indexOf(to) >= JOB_FLOORS.indexOf(from)
     ? undefined
     : `imports ${target}: ${from} comes after ${to}`;

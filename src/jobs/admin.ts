@@ -29,7 +29,7 @@ import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./records/names.ts";
 import { MemberJobs } from "./member/member_jobs.ts";
-import { withPause } from "./schedules/pauses.ts";
+import { withPause } from "./rules/pauses.ts";
 import {
   formatJob,
   isRunning,

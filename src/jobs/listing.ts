@@ -7,11 +7,11 @@
 import type { Witness } from "../host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
 import { CommandStore, type Control } from "./records/commands.ts";
-import { Firings } from "./schedules/firings.ts";
+import { Firings } from "./rules/firings.ts";
 import { readNames } from "./records/names.ts";
 import { jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
-import { pastPauses } from "./schedules/pauses.ts";
-import { Starts } from "./schedules/starts.ts";
+import { pastPauses } from "./rules/pauses.ts";
+import { Starts } from "./rules/starts.ts";
 import { type JobStatus, statusFrom } from "./status.ts";
 
 /** The records that are read at once. */

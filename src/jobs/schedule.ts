@@ -10,12 +10,12 @@ import { ClosedError, describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { soon } from "../base/soon.ts";
 import { COMMAND_POLL } from "./member/command_watch.ts";
-import { Firings } from "./schedules/firings.ts";
+import { Firings } from "./rules/firings.ts";
 import { Job } from "./runs/job.ts";
 import { DECLARE, type JobOptions, readJitter, readJob } from "./options.ts";
 import { warnOfPattern } from "./schedules/warnings.ts";
 import { Scheduler } from "./schedules/scheduler.ts";
-import { Starts } from "./schedules/starts.ts";
+import { Starts } from "./rules/starts.ts";
 import { MemberJobs } from "./member/member_jobs.ts";
 import type { Declared } from "./status.ts";
 import type { JobContext } from "./context.ts";
@@ -143,7 +143,8 @@ export function schedule(
   };
   // The member logs its own failure, once for all schedules.
   if (onError !== undefined) onMemberFailure(job, (error) => report(error, new Date(host.clock.wall())));
-  const scheduler = new Scheduler(job, { starts, catchUp, rerun, poll, work, onError: report });
+  const declaredAt = host.clock.wall();
+  const scheduler = new Scheduler(job, { starts, catchUp, declaredAt, rerun, poll, work, onError: report });
   const entry: Declared = {
     store: terms.store,
     counts: job.counts,

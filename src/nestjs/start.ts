@@ -10,7 +10,7 @@ import { describe } from "../base/errors.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import { lastingDenial } from "../jobs/records/denial.ts";
-import { Firings } from "../jobs/schedules/firings.ts";
+import { Firings } from "../jobs/rules/firings.ts";
 import { DECLARE, type JobOptions, readJob } from "../jobs/options.ts";
 import { runOnce } from "../jobs/run_once.ts";
 import { schedule } from "../jobs/schedule.ts";

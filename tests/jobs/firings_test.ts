@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { Cron } from "croner";
 import fc from "fast-check";
-import { Firings } from "../../src/jobs/schedules/firings.ts";
+import { Firings } from "../../src/jobs/rules/firings.ts";
 
 function between(pattern, timezone, from, to) {
   const [firings, times] = [new Firings(pattern, timezone), []];

@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { holderOf } from "../../src/host/holder.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
-import { pausesIn, withPause } from "../../src/jobs/schedules/pauses.ts";
+import { pausesIn, withPause } from "../../src/jobs/rules/pauses.ts";
 import { cluster, logged, refusal, said, SECOND, skew, through } from "./scene.ts";
 
 const CALM = { interval: 300 };

@@ -8,7 +8,8 @@ import type { Witness } from "../../src/host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { addName } from "../../src/jobs/records/names.ts";
-import { formatJob, postponeRetry, recordedError } from "../../src/jobs/records/record.ts";
+import { lastFiring, withPostponed } from "../../src/jobs/records/firing.ts";
+import { formatJob, recordedError } from "../../src/jobs/records/record.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
 import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
 import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
@@ -103,7 +104,7 @@ Deno.test("a pod's record with two long errors, one of a postponed retry, fits i
   } as const;
   const plan = { pattern: "0 */5 8-18 * * MON-FRI", timezone: "America/Los_Angeles", since: at, jitter: 60_000 };
   const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1 };
-  const text = formatJob({ ...record, postponed: postponeRetry(record) });
+  const text = formatJob(withPostponed(record, lastFiring(record)));
   assertLess(new TextEncoder().encode(text).length, largestRecord("").length);
 });
 

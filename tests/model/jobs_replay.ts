@@ -6,7 +6,8 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { formatJob, isRunning, parseJob } from "../../src/jobs/records/record.ts";
+import { formatJob, isRunning, NO_RUN, parseJob, withoutRun } from "../../src/jobs/records/record.ts";
+import { firstAttempt } from "../../src/jobs/rules/attempts.ts";
 import { JobStore } from "../../src/jobs/records/store.ts";
 import type { Job } from "../../src/jobs/runs/job.ts";
 import { run } from "../../src/jobs/runs/run.ts";
@@ -186,7 +187,8 @@ class Process {
     const { lead: { term }, runs } = this.step.world;
     this.#wanted = { token, term };
     const work = ({ signal }: { signal: AbortSignal }) => new Promise<void>((end) => this.#work = { signal, end });
-    const task = { plan: null, at: runs, attempt: 1, used: 1, thrown: 0, work, onError: unlessUnanswered };
+    const before = withoutRun(this.#job.store.known!.record ?? NO_RUN);
+    const task = { attempt: firstAttempt(runs, false), rules: { retries: 0 }, before, work, onError: unlessUnanswered };
     run(this.#job, this.#job.store.known!, task, this.#token()).catch(unlessUnanswered);
   }
 

@@ -9,7 +9,7 @@ import { describe, JobError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { lastingDenial } from "../../jobs/records/denial.ts";
-import { Firings } from "../../jobs/schedules/firings.ts";
+import { Firings } from "../../jobs/rules/firings.ts";
 import { readJitter, readRetryOptions } from "../../jobs/options.ts";
 import { runOnce } from "../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";

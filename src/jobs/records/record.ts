@@ -28,8 +28,6 @@ const JOB_FORMAT = 1;
 const LEASED_FORMAT = 2;
 /** The most that an error's message takes in a record, in bytes. */
 const ERROR_BYTES = 300;
-/** The same for a postponed retry. A Lease has no room for two whole errors of each job. */
-const POSTPONED_ERROR_BYTES = 60;
 const RECORDED_CAUSES = 3;
 const OUTCOMES: readonly unknown[] = ["running", "succeeded", "failed", "lost"];
 /** A firing that has not begun after this many ms is missed. It covers a failover, and clocks that differ. */
@@ -73,32 +71,35 @@ export interface RecordLease {
   readonly leaderWaits?: number;
 }
 
-/** One job's record. Version 0.2.0 drops the optional fields when it writes. */
-export interface JobRecord {
+/** A firing in a record. Read and write it through `firing.ts`. */
+export interface StoredFiring {
+  readonly last: RunInfo | null;
+  /** The attempts that are used up, the last run included, if that is not its `attempt`. */
+  readonly used?: number;
+  /** How many of those have failed. */
+  readonly thrown?: number;
+  /** Set if it is scheduled, although the record's `trigger` may have the same time. */
+  readonly isScheduled?: true;
+  readonly lostAt?: number;
+}
+
+/** One job's record. Earlier versions drop the fields that they do not know when they write. */
+export interface JobRecord extends StoredFiring {
   /** `null` for `runOnce`. */
   readonly plan: Plan | null;
-  readonly last: RunInfo | null;
-  /** The runs in a row that have not succeeded. */
+  /** The runs in a row that have failed or were lost. */
   readonly failures: number;
   readonly lease?: RecordLease;
   /** The `renewals` of a run without a lease. They keep a text from coming back, which a late swap could replace. */
   readonly renewals?: number;
-  /** The attempts that are used up, the last run included, if that is less than its `attempt`. */
-  readonly used?: number;
   /** The skipped firings up to this time have been reported. */
   readonly reported?: number;
   /** Set if a member that may have missed the latest run has written this back after a loss. */
   readonly isRestored?: true;
-  /** How many of the used attempts have failed. A schedule has this only while it may retry. */
-  readonly thrown?: number;
-  /** The last trigger whose run has begun. */
+  /** The time of the triggered firing that has run last. */
   readonly trigger?: number;
-  /** Set if the last run is of a scheduled firing, although `trigger` has the same time. */
-  readonly isScheduled?: true;
-  /** A firing whose retry waits while one of the other kind, scheduled or triggered, is the last run. */
-  readonly postponed?: Pick<JobRecord, "last" | "used" | "thrown" | "isScheduled">;
-  /** When the last run was lost in its fence, or was found to have crashed a second time. */
-  readonly lostAt?: number;
+  /** A firing that waits for another attempt while the last run belongs to another. */
+  readonly postponed?: StoredFiring;
   /** When the job was last removed. Members forget what they remember from before. */
   readonly removedAt?: number;
   /** After a removal, until the next run: the last token. */
@@ -107,36 +108,12 @@ export interface JobRecord {
   readonly isRemoved?: true;
 }
 
-/** Returns the number of attempts that the last firing, or `runOnce`, has used up. */
-export function attemptsIn(record: JobRecord | undefined): number {
-  return record?.used ?? record?.last?.attempt ?? 0;
-}
-
-/** As {@linkcode attemptsIn}, without those that were given up unused, as at a cancel. */
-export function attemptsMade(record: JobRecord): number {
-  return Math.min(attemptsIn(record), record.last!.attempt);
-}
+/** The record of a job that has never run. */
+export const NO_RUN: JobRecord = { plan: null, last: null, failures: 0 };
 
 /** Whether the record shows a run in progress. */
 export function isRunning(record: JobRecord | undefined): boolean {
   return record?.last?.outcome === "running";
-}
-
-/** Whether the last run is an attempt at a triggered firing. */
-export function isTriggered({ last, trigger, isScheduled }: JobRecord): boolean {
-  return trigger !== undefined && last?.at === trigger && !isScheduled;
-}
-
-/** Returns the field `postponed` that keeps the last run's retry. */
-export function postponeRetry(record: JobRecord): JobRecord["postponed"] {
-  const { used, thrown } = record;
-  const last = { ...record.last!, error: errorWithin(record.last!.error, POSTPONED_ERROR_BYTES) };
-  return { last, used, thrown, isScheduled: !isTriggered(record) || undefined };
-}
-
-/** Returns a record whose last run is the postponed one, if there is one. */
-export function postponedIn({ plan, failures, trigger, postponed }: JobRecord): JobRecord | undefined {
-  return postponed && { plan, failures, trigger, ...postponed };
 }
 
 /** Returns the record as the next runner must read it: a run that is still recorded as running was lost. */
@@ -225,7 +202,8 @@ export function recordedError(error: unknown): string {
   return errorWithin(error, ERROR_BYTES);
 }
 
-function errorWithin(error: unknown, bytes: number): string {
+/** As {@linkcode recordedError}, in at most this many bytes. */
+export function errorWithin(error: unknown, bytes: number): string {
   const { message = error } = Object(error);
   const text = typeof message === "object" && message !== null ? "an object was thrown" : String(message);
   const causes = messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES);

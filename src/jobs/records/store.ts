@@ -9,11 +9,10 @@ import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { StoreCalls } from "./calls.ts";
 import { addName } from "./names.ts";
-import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./record.ts";
+import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, NO_RUN, parseJob } from "./record.ts";
 
 /** How many unanswered claims are remembered. A store is taken not to hold back an older one. */
 const UNUSED_CLAIMS = 16;
-const NO_RUN: JobRecord = { plan: null, last: null, failures: 0 };
 
 /** A stored text, and what it says. Both are undefined if there is none. Times are in monotonic ms. */
 export interface Version {

@@ -9,11 +9,12 @@ import { describe } from "../../base/errors.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import { setHolder } from "../../host/holder.ts";
-import { type Attempt, NO_ATTEMPT_LEFT } from "./attempts.ts";
+import { type Attempt, type AttemptRules, describeAttempt } from "../rules/attempts.ts";
+import { type Firing, lastFiring, withFiring } from "../records/firing.ts";
 import { CancelledRun, type JobContext, StoppedRun } from "../context.ts";
 import type { Job } from "./job.ts";
 import { runIdOf } from "../records/commands.ts";
-import { isRunning, type JobRecord, type Plan, recordedError, type RunInfo, withoutRun } from "../records/record.ts";
+import { isRunning, type JobRecord, recordedError, type RunInfo } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
 import { COMMAND_POLL } from "../member/command_watch.ts";
 import { RunHolder } from "./run_holder.ts";
@@ -29,19 +30,16 @@ const OUTCOME_WAIT = 60_000;
 type Ending = Pick<RunInfo, "outcome" | "error"> & { readonly err?: unknown; readonly isReported?: boolean };
 
 /** What to run. */
-export interface Task extends Attempt {
-  readonly plan: Plan | null;
-  readonly at: number | null;
-  /** The trigger that it carries out. */
-  readonly trigger?: number;
-  readonly postponed?: JobRecord["postponed"];
+export interface Task {
+  readonly attempt: Attempt;
+  readonly rules: AttemptRules;
+  /** The record to which the claim adds this run. */
+  readonly before: JobRecord;
   /** Aborts the work. */
   readonly signal?: AbortSignal;
   /** Called once the claim is stored. */
   onBegin?(): void;
   work(context: JobContext): unknown;
-  /** Such as "2 of 3", if the job has retries. */
-  readonly attemptText: string | undefined;
   /** Returns whether the application has been told. */
   onError(error: unknown): boolean;
 }
@@ -60,7 +58,7 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     task.signal && onAbort(task.signal, () => runLease.abort(task.signal!.reason)),
   ];
   // A `runOnce` takes no command but `cancel`, so only its runner follows them.
-  const news = task.plan === null ? job.shared.news : undefined;
+  const news = task.before.plan === null ? job.shared.news : undefined;
   news?.watch(job, COMMAND_POLL);
   let recorded: Promise<JobRecord | undefined> | undefined;
   try {
@@ -129,31 +127,34 @@ class Run {
 
   /** The record says at once what follows a loss, because the process may be killed before the work ends. */
   #amendClaim(): void {
-    if (this.#holder === undefined) return;
-    if (this.#isCancelled) this.runLease.change({ ...this.#claim!, ...NO_ATTEMPT_LEFT });
-    else if (this.#isHandedOver) this.runLease.change({ ...this.#claim!, used: this.#used(true) });
+    if (this.#holder === undefined || !(this.#isCancelled || this.#isHandedOver)) return;
+    const firing = lastFiring(this.#claim)!;
+    const amended: Firing = this.#isCancelled
+      ? { ...firing, state: "cancelled" }
+      : { ...firing, tally: this.#task.attempt.tally };
+    this.runLease.change(withFiring(this.#claim!, amended));
   }
 
   /** Claims the job and does the work. Returns the record with the outcome, unless the claim has failed. */
   async perform(base: Version): Promise<JobRecord | undefined> {
     const { clock } = this.#job.host;
     const { runLease } = this;
-    const before = base.record && withoutRun(base.record);
+    const { before, attempt, rules } = this.#task;
     const claim = this.#claim = this.#claimAfter(before);
     // There the history shares the claim's request. Until then, readers find the last run in the record.
-    if (this.#job.calls.isOneObject && !isRunning(base.record)) this.#job.history.add(before?.last ?? null);
+    if (this.#job.calls.isOneObject && !isRunning(base.record)) this.#job.history.add(before.last);
     if (!await runLease.claim(base, claim)) return undefined;
-    const holder = this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.shared.claims);
-    setHolder(runLease.signal, holder);
+    this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.shared.claims);
+    setHolder(runLease.signal, this.#holder);
     this.#amendClaim();
     this.#job.onStored?.();
-    this.#job.history.add(before?.last ?? null);
+    this.#job.history.add(before.last);
     this.#task.onBegin?.();
-    if (before?.last?.outcome === "lost" && claim.last!.attempt > 1) {
+    if (before.last?.outcome === "lost" && claim.last!.attempt > 1) {
       // A runner that could record its loss has warned of it.
       const level = isRunning(base.record) ? "warn" : "info";
       this.#job.log(level, "run-repeated", `runs again, because ${before.last.error}`, this.fields);
-    } else if (this.#task.trigger === undefined) this.#job.log("debug", "run-started", "begins a run", this.fields);
+    } else if (!attempt.isTriggered) this.#job.log("debug", "run-started", "begins a run", this.fields);
     else this.#job.log("info", "run-started", "begins a run, because it was triggered", this.fields);
     const startedAt = clock.now();
     const { last } = await inRunSpan(this.#job, claim.last!, async (onLost) => {
@@ -162,18 +163,12 @@ class Run {
       const { err, isReported = false, ...ending } = await this.#work(claim.last!);
       callOff?.();
       const last = { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) };
-      logOutcome(this.#job, last, { attemptText: this.#task.attemptText, err, isReported });
+      const attemptText = rules.retries > 0 || last.at === null ? describeAttempt(attempt, rules) : undefined;
+      logOutcome(this.#job, last, { attemptText, err, isReported });
       return { last, err };
     });
-    return {
-      ...claim,
-      thrown: this.#thrownAfter(last),
-      last,
-      failures: last.outcome === "succeeded" ? 0 : claim.failures + 1,
-      used: this.#used(last.outcome === "lost" && this.#isHandedOver),
-      lostAt: last.outcome === "lost" && holder.wasHindered ? Math.floor(clock.wall()) : undefined,
-      ...(holder.isRefusedForGood || (this.#isCancelled && last.outcome === "lost")) && NO_ATTEMPT_LEFT,
-    };
+    const failures = last.outcome === "succeeded" ? 0 : claim.failures + 1;
+    return withFiring({ ...claim, failures }, this.#firingAfter(last));
   }
 
   /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */
@@ -203,48 +198,31 @@ class Run {
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);
   }
 
-  #claimAfter(before: JobRecord | undefined): JobRecord {
-    const { clock, settings: { id } } = this.#job.host;
-    const { plan, at, attempt, thrown, trigger = before?.trigger } = this.#task;
+  #claimAfter(before: JobRecord): JobRecord {
+    const { clock, settings: { id: runner } } = this.#job.host;
+    const { at, number: attempt, isTriggered, tally } = this.#task.attempt;
     const wanted = this.runLease.token ?? Math.floor(clock.wall());
-    const token = tokenAfter(before?.last ?? null, id, Math.max(wanted, (before?.floor ?? 0) + 1));
-    return {
-      plan,
-      last: {
-        at,
-        startedAt: clock.wall(),
-        duration: null,
-        runner: id,
-        attempt,
-        token,
-        outcome: "running",
-        error: null,
-      },
-      failures: before?.failures ?? 0,
-      lease: undefined,
-      used: this.#used(false),
-      thrown: thrown || undefined,
-      reported: (before?.reported ?? 0) > (plan?.since ?? Infinity) ? before!.reported : undefined,
-      trigger,
-      isScheduled: (at === trigger && this.#task.trigger === undefined) || undefined,
-      postponed: this.#task.postponed,
-      removedAt: before?.removedAt,
-    };
+    const token = tokenAfter(before.last, runner, Math.max(wanted, (before.floor ?? 0) + 1));
+    return withFiring({ ...before, isRestored: undefined, isRemoved: undefined, floor: undefined }, {
+      state: "running",
+      run: { at, startedAt: clock.wall(), duration: null, runner, attempt, token, outcome: "running", error: null },
+      isTriggered,
+      tally: { ...tally, losses: tally.losses + 1 },
+    });
   }
 
-  /** Returns the record's field `thrown`. A schedule without retries leaves none that a later release could make. */
-  #thrownAfter({ outcome }: Ending): number | undefined {
-    const { plan, thrown } = this.#task;
-    if (outcome === "succeeded" || (plan !== null && !this.#job.terms.retries)) return undefined;
-    // No release retries a failure that is not counted.
-    if (this.#isCancelled) return 0;
-    return thrown + (outcome === "failed" ? 1 : 0) || undefined;
-  }
-
-  /** Returns the record's field `used`. */
-  #used(isSpared: boolean): number | undefined {
-    const used = this.#task.used - (isSpared ? 1 : 0);
-    return used === this.#task.attempt ? undefined : used;
+  #firingAfter(run: RunInfo): Firing {
+    const { attempt: { tally }, rules } = this.#task;
+    const { wasHindered, isRefusedForGood } = this.#holder!;
+    const firing = { ...lastFiring(this.#claim)!, run };
+    if (run.outcome === "succeeded") return { ...firing, state: "succeeded" };
+    const state = this.#isCancelled ? "cancelled" : isRefusedForGood ? "given up" : "waiting";
+    if (run.outcome === "failed") {
+      const isFinal = run.at !== null && rules.retries === 0;
+      return { ...firing, state: isFinal ? "given up" : state, tally: { ...tally, failures: tally.failures + 1 } };
+    }
+    const lostAt = wasHindered ? Math.floor(this.#job.host.clock.wall()) : undefined;
+    return { ...firing, state, tally: this.#isHandedOver ? tally : firing.tally, lostAt };
   }
 
   async #work({ token, attempt, runner }: RunInfo): Promise<Ending> {

@@ -7,7 +7,8 @@
 import { errorsIn } from "../../base/error_code.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { Firing, Holder, Identity } from "../../host/holder.ts";
-import { isTriggered, type JobRecord } from "../records/record.ts";
+import { lastFiring } from "../records/firing.ts";
+import type { JobRecord } from "../records/record.ts";
 import type { RunLease } from "./run_lease.ts";
 
 /** The errors of `fence` that another transaction has caused. */
@@ -32,7 +33,7 @@ export class RunHolder implements Holder {
 
   /** `record` is the one that has claimed the run. */
   constructor(handle: ElectionHandle, runLease: RunLease, record: JobRecord, claim: number) {
-    const { at, token } = record.last!;
+    const { run: { at, token }, isTriggered } = lastFiring(record)!;
     this.#handle = handle;
     this.#runLease = runLease;
     this.identity = handle.identity;
@@ -40,7 +41,7 @@ export class RunHolder implements Holder {
     this.token = token;
     this.claim = claim;
     if (at === null) this.removedAt = record.removedAt;
-    else this.firing = { at, isTriggered: isTriggered(record) };
+    else this.firing = { at, isTriggered };
   }
 
   onRefused(error: Error, remedy?: string): void {

@@ -1,11 +1,12 @@
 /**
- * The log line for a run's outcome.
+ * The log lines for a run's outcome.
  *
  * @module
  */
 
 import { type Fields, secondsOf } from "../../base/log/events.ts";
 import type { RunInfo } from "../records/record.ts";
+import { LOSS_WAIT } from "../rules/attempts.ts";
 import type { Job } from "./job.ts";
 import { CancelledRun } from "../context.ts";
 
@@ -41,4 +42,11 @@ export function logOutcome(job: Job, run: RunInfo, { attemptText, err, isReporte
       err,
     });
   }
+}
+
+/** Explains the wait that follows a second lost run. */
+export function warnOfSecondLoss(job: Job, { duration, error }: RunInfo): void {
+  const cause = duration === null ? ". If it died, the job may be the cause, as when it runs out of memory" : "";
+  const wait = `waits ${LOSS_WAIT / 1000} s before its last attempt`;
+  job.warn("job-waiting", `${wait}, because a second run was lost: ${error}${cause}`);
 }

@@ -1,5 +1,5 @@
 /**
- * The loop of a job on one member: it follows the record, and does what is due once it is this member's turn.
+ * The loop of a job on one member: it follows the record, and does what `nextStep` says once it is this member's turn.
  *
  * Any member can claim a job, because the swap decides. The election spares the others from trying, and lets the winner
  * take over from a dead runner at once.
@@ -9,45 +9,52 @@
 
 import type { Job } from "./job.ts";
 import { sleep } from "../../base/waits.ts";
-import { LONGEST_SLEEP } from "../schedules/firings.ts";
+import { LONGEST_SLEEP } from "../rules/firings.ts";
 import { formatJob, isRunning, type JobRecord } from "../records/record.ts";
-import { run, type Task } from "./run.ts";
+import type { JobContext } from "../context.ts";
+import { lastFiring } from "../records/firing.ts";
+import type { AttemptRules } from "../rules/attempts.ts";
+import { nextStep, reportsOf } from "../rules/next_step.ts";
+import type { Report, RunStep, Situation, Step, WriteStep } from "../rules/step.ts";
+import { run } from "./run.ts";
+import { warnOfSecondLoss } from "./run_log.ts";
 import type { Version } from "../records/store.ts";
 import { takeoverAfter } from "./takeover.ts";
 
 /** How long a member waits for a leader of the job before it goes on without one, in ms. */
-const VACANCY_WAIT = 2000;
+const TIME_TO_ELECT = 2000;
 /** How long a leader can leave a run unclaimed before any other member claims it, in ms. */
-const LEADER_WAIT = 4000;
+const TIME_TO_CLAIM = 4000;
 /** A follower wakes this many ms after a step is due, which leaves a burst to the leaders. A change of leader wakes it. */
-const FOLLOWER_LAG = 1500;
+const LEADERS_HEAD_START = 1500;
 /** The time that a live member gets to withdraw a claim or record an outcome, in ms. It exceeds its longest retry. */
-const RUNNER_WAIT = 5000;
-
-/** A run that is due, or a change of the record that needs none. */
-export type Step =
-  & ({ readonly task: Task } | { readonly record: JobRecord; onStored?(): void })
-  & {
-    /** The ms since it became due, if that was after the record's last change. */
-    readonly lateBy?: number;
-    /** The ms for which the leader has had reason to act. Without this, a follower leaves the step to the leader. */
-    readonly dueFor?: number;
-  };
+const TIME_TO_RECORD = 5000;
 
 /** What differs between `runOnce` and a schedule. */
 export interface Agenda {
-  /** Whether a run that counts as lost is never made up. */
-  readonly isLossFinal: boolean;
+  readonly rules: AttemptRules;
+  /** Aborts the work. */
+  readonly signal?: AbortSignal;
   /** How long a member that is hindered lets the others go first, in ms. */
   readonly deference: number;
   /** How many ms longer than usual it waits for a leader, before it goes on without one. */
   readonly leaderGrace?: number;
-  /** Reads whatever else `stepAfter` needs. */
-  prepare?(): Promise<void>;
-  /** Returns what to do once a run in the record counts as lost, or the ms until there may be something. */
-  stepAfter(record: JobRecord | undefined): Step | number;
+  /** Reads whatever else `factsFor` needs. */
+  prepare(): Promise<void>;
+  /** Returns its part of the situation. */
+  factsFor(record: JobRecord | undefined, now: number): Pick<Situation, "control" | "calendar" | "isNewCall">;
+  /** Called with each step, whichever member takes it. */
+  review(step: Step, situation: Situation): void;
+  /** Returns the ms for which the leader has had reason to take a step. Without that, a follower leaves it to the leader. */
+  dueFor(step: RunStep | WriteStep, situation: Situation): number | undefined;
   /** Returns the ms from a read or write of this record to the next read. This member's last run ended `ranAgo` ms ago. */
   readsIn(record: JobRecord | undefined, ranAgo: number): number;
+  report?(report: Report, situation: Situation): void;
+  /** Called once this member's claim is stored. */
+  onBegin(step: RunStep): void;
+  work(context: JobContext, at: number | null): unknown;
+  /** Returns whether the application has been told. */
+  onError(error: unknown, at: number | null): boolean;
   /** Called once the outcome of a run on this member is stored. */
   afterRun(record: JobRecord): void;
 }
@@ -65,7 +72,7 @@ export class Turns {
   /** The version whose runner was given time after a failure of the store, and since when. */
   #waited: { readonly base: Version; readonly since: number } | undefined;
   /** A change whose write has failed, and may be stored all the same. */
-  #unanswered: { readonly text: string; onStored?(): void } | undefined;
+  #unanswered: { readonly text: string; onStored(): void } | undefined;
 
   constructor(job: Job, agenda: Agenda) {
     this.#job = job;
@@ -82,10 +89,10 @@ export class Turns {
       const { text } = await store.read(signal);
       const unanswered = this.#unanswered;
       this.#unanswered = undefined;
-      if (text === unanswered?.text) unanswered?.onStored?.();
+      if (text === unanswered?.text) unanswered?.onStored();
       this.#planRead();
     }
-    await this.#agenda.prepare?.();
+    await this.#agenda.prepare();
     return store.known!;
   }
 
@@ -97,27 +104,38 @@ export class Turns {
     const handle = job.stand();
     const untilWoken = job.alarm();
     if (job.store.isDoubtful || job.store.known !== base) return;
-    const step = this.#agenda.stepAfter(base.record);
+    const [{ record, seenAt }, { rules }, now] = [base, this.#agenda, clock.wall()];
+    const facts = this.#agenda.factsFor(record, now);
+    const situation = { record, rules, now, age: clock.now() - seenAt, isLeader: handle.token !== null, ...facts };
+    const step = nextStep(situation);
+    this.#agenda.review(step, situation);
     const token = handle.work.opensIn() === 0 ? handle.token : null;
-    let wait = typeof step === "number" ? step : this.#untilTurn(base, step, token !== null);
-    if (typeof step !== "number") {
-      if (wait <= 0) return await this.#perform(base, step, token);
+    let wait = step.kind === "wait"
+      ? step.ms - (clock.wall() - now)
+      : this.#untilTurn(base, step, situation, token !== null);
+    if (step.kind !== "wait") {
+      if (wait <= 0) return await this.#perform(base, step, situation, token);
       // No event says that `settle` has passed, that a hand-over was called off, or that a lease came back in time.
       if (token === null && handle.known?.id === job.host.settings.id) wait = Math.min(wait, interval);
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
-    } else if (job.isFollower()) wait += FOLLOWER_LAG;
+    } else if (job.isFollower()) wait += LEADERS_HEAD_START;
     await untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
   }
 
-  #untilTurn(base: Version, step: Step, isLeader: boolean): number {
-    const age = this.#job.host.clock.now() - base.seenAt;
-    const stands = takeoverAfter(base.record, isLeader) - age;
-    const takeover = stands > 0 ? stands : this.#untilRunnerHadTime(base);
-    // A leader defers too, because members that it cannot reach may be better off.
-    const respite = this.#job.host.waits.respite(this.#agenda.deference);
-    const deference = this.#job.hasObstacle ? respite - Math.min(age, step.lateBy ?? Infinity) : 0;
-    return Math.max(takeover, deference, isLeader ? 0 : this.#untilBypass(base, step));
+  /** Returns the ms until this member may take a step that is due. */
+  #untilTurn(base: Version, step: RunStep | WriteStep, situation: Situation, isLeader: boolean): number {
+    const untilLeaseEnds = takeoverAfter(base.record, isLeader) - situation.age;
+    return Math.max(
+      untilLeaseEnds > 0 ? untilLeaseEnds : this.#untilRunnerHadTime(base),
+      this.#untilOthersHadTime(Math.min(situation.age, step.kind === "run" ? step.lateBy : Infinity)),
+      isLeader ? 0 : this.#untilLeaderHadTime(base, this.#agenda.dueFor(step, situation)),
+    );
+  }
+
+  /** A hindered member lets the others go first. A leader does too, because those beyond its reach may be better off. */
+  #untilOthersHadTime(lateBy: number): number {
+    return this.#job.hasObstacle ? this.#job.host.waits.respite(this.#agenda.deference) - lateBy : 0;
   }
 
   /**
@@ -127,19 +145,21 @@ export class Turns {
   #untilRunnerHadTime(base: Version): number {
     const { calls: { trouble }, host: { clock, roster, settings: { id } } } = this.#job;
     const [{ record, seenAt }, now] = [base, clock.now()];
-    if (isRunning(record) && trouble !== undefined && now - trouble.at < RUNNER_WAIT && this.#waited?.base !== base) {
+    if (
+      isRunning(record) && trouble !== undefined && now - trouble.at < TIME_TO_RECORD && this.#waited?.base !== base
+    ) {
       // It counts from the store's return, and only once, or a store that keeps failing would prevent a takeover.
       this.#waited = { base, since: now };
     }
-    if (this.#waited?.base === base) return this.#waited.since + RUNNER_WAIT - now;
+    if (this.#waited?.base === base) return this.#waited.since + TIME_TO_RECORD - now;
     const mayKnowMore = record?.isRestored
       ? record.last?.runner !== id
-      : isRunning(record) && this.#agenda.isLossFinal && roster.has(record!.last!.runner);
-    return mayKnowMore ? seenAt + RUNNER_WAIT - now : 0;
+      : isRunning(record) && !this.#agenda.rules.rerun && roster.has(record!.last!.runner);
+    return mayKnowMore ? seenAt + TIME_TO_RECORD - now : 0;
   }
 
   /** Returns the ms until this member may act without the lead. */
-  #untilBypass({ record, seenAt, readAt }: Version, { dueFor }: Step): number {
+  #untilLeaderHadTime({ record, seenAt, readAt }: Version, dueFor: number | undefined): number {
     const job = this.#job;
     const { clock, settle, mayBypass } = job.host;
     if (!mayBypass()) return Infinity;
@@ -147,28 +167,48 @@ export class Turns {
     const isUnclear = dueFor === undefined || record === undefined || record.isRestored;
     const unclaimedFor = isUnclear ? 0 : readAt - Math.max(seenAt, clock.now() - dueFor);
     const grace = this.#agenda.leaderGrace ?? 0;
-    const untilLeaderless = VACANCY_WAIT + grace - (job.vacancy() ?? -Infinity);
-    return unclaimedFor >= LEADER_WAIT + settle + grace ? 0 : untilLeaderless;
+    const untilLeaderless = TIME_TO_ELECT + grace - (job.vacancy() ?? -Infinity);
+    return unclaimedFor >= TIME_TO_CLAIM + settle + grace ? 0 : untilLeaderless;
   }
 
-  async #perform(base: Version, step: Step, token: number | null): Promise<void> {
-    const job = this.#job;
+  async #perform(base: Version, step: RunStep | WriteStep, situation: Situation, token: number | null): Promise<void> {
+    const [job, agenda] = [this.#job, this.#agenda];
     const { store, calls, signal, host: { clock, settings: { timeout } } } = job;
     const { trouble } = calls;
-    if ("task" in step) {
-      const record = await run(job, base, step.task, token);
+    const onStored = (): void => this.#report(step.reports, situation);
+    if (step.kind === "run") {
+      const record = await run(job, base, {
+        attempt: step.attempt,
+        rules: agenda.rules,
+        before: step.record,
+        signal: agenda.signal,
+        onBegin(): void {
+          onStored();
+          agenda.onBegin(step);
+        },
+        work: (context) => agenda.work(context, step.attempt.at),
+        onError: (error) => agenda.onError(error, step.attempt.at),
+      }, token);
       if (record !== undefined) {
         this.#ranAt = clock.now();
-        this.#agenda.afterRun(record);
+        this.#report(reportsOf(lastFiring(record)!, agenda.rules), situation);
+        agenda.afterRun(record);
       }
       if (!job.isEnding()) job.enter().relocateIfAsked();
     } else if (await store.propose(base, step.record, signal)) {
       job.onStored?.();
-      step.onStored?.();
-    } else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored: step.onStored };
+      onStored();
+    } else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored };
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
     if (store.isDoubtful && calls.trouble !== trouble) await sleep(timeout, signal, clock);
+  }
+
+  #report(reports: readonly Report[], situation: Situation): void {
+    for (const report of reports) {
+      if (report.kind === "second loss") warnOfSecondLoss(this.#job, report.firing.run);
+      else this.#agenda.report?.(report, situation);
+    }
   }
 
   #planRead(): void {

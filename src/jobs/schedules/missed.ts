@@ -7,12 +7,15 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { type Firings, LONGEST_SLEEP } from "./firings.ts";
+import { type Firings, LONGEST_SLEEP } from "../rules/firings.ts";
 import type { Job } from "../runs/job.ts";
 import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
 import type { Control, Span } from "../records/commands.ts";
-import { outsidePauses, pastPauses, pausesIn } from "./pauses.ts";
-import type { Starts } from "./starts.ts";
+import { outsidePauses, pastPauses, pausesIn } from "../rules/pauses.ts";
+import { attemptsOf, type Firing } from "../records/firing.ts";
+import type { AttemptRules } from "../rules/attempts.ts";
+import type { Timetable } from "../rules/calendar.ts";
+import type { GivenUpBy } from "../rules/step.ts";
 
 const CATCH_UP_RULES = {
   none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
@@ -22,12 +25,10 @@ const CATCH_UP_RULES = {
 
 /** What may explain why firings never begin. Times are in ms since the Unix epoch. */
 export interface Skip {
-  readonly terms: { readonly starts: Starts; readonly catchUp: keyof typeof CATCH_UP_RULES; readonly poll: number };
+  readonly terms: Timetable & { readonly poll: number };
   readonly control: Control;
   /** The run before them, as it was stored. */
   readonly last: RunInfo | null;
-  /** When this member declared the job. */
-  readonly declaredAt: number;
 }
 
 /** Warns of the firings in a span that were due in no pause, if there are any, and counts them. */
@@ -54,7 +55,7 @@ function reportSpan(job: Job, [since, until]: Span, skip: Skip): void {
 
 /** Names what held the job up when the firing `first` had its last chance. */
 function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, skip: Skip): string {
-  const { terms: { starts, starts: { firings }, catchUp, poll }, control, last, declaredAt } = skip;
+  const { terms: { starts, starts: { firings }, catchUp, poll, declaredAt }, control, last } = skip;
   const start = starts.of(first);
   const limit = catchUp === "none"
     ? start + MISSED_AFTER
@@ -76,7 +77,15 @@ function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, sk
 }
 
 /** Warns that a run that was lost or has failed gets no further attempt, and counts it. */
-export function reportLoss(job: Job, { at, error }: RunInfo, why: string): void {
+export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }: AttemptRules): void {
+  const [{ at, error }, attempts] = [firing.run, attemptsOf(firing)];
+  const why = {
+    limit: rerun ? `after ${attempts === 1 ? "one attempt" : `${attempts} attempts`}` : 'since "rerun" is false',
+    firing: "since its next firing is due",
+    trigger: "since it was triggered again",
+    pause: "since it is paused",
+    cancel: "since it is cancelled",
+  }[by];
   job.counts.givenUp += 1;
   job.warn("firing-given-up", `has given up its firing of ${timeText(at!)} ${why}: ${error}`, {
     at: timeText(at!),

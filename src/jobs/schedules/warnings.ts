@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import type { Firings } from "./firings.ts";
+import type { Firings } from "../rules/firings.ts";
 import type { Job } from "../runs/job.ts";
 import { otherReading } from "../patterns/dialects.ts";
 import { hintFor } from "../patterns/hints.ts";

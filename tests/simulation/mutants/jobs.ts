@@ -34,12 +34,12 @@ export const JOBS: readonly Mutant[] = [
   },
   {
     bug: "a member that is ineligible or has fencing claims a job without the lead",
-    changes: [{ of: "Turns.#untilBypass", without: ["mayBypass", "Infinity"] }],
+    changes: [{ of: "Turns.#untilLeaderHadTime", without: ["mayBypass", "Infinity"] }],
     byTests: "tests/jobs/obstacles_slow_test.ts",
   },
   {
     bug: "a lost firing runs again although rerun is false",
-    changes: [{ of: "Scheduler.#attemptAfter", without: ["rerun", "outcome"] }],
+    changes: [{ of: "hasAttemptLeft", instead: "(real, firing, rules) => real(firing, { ...rules, rerun: true })" }],
     byTests: "tests/jobs/schedule_test.ts",
   },
   {
@@ -75,7 +75,7 @@ export const JOBS: readonly Mutant[] = [
   },
   {
     bug: "a trigger ends a retry",
-    changes: [{ of: "postponeRetry", instead: "() => undefined" }],
+    changes: [{ of: "withPostponed", instead: "(real, record) => real(record, undefined)" }],
     search: { only: "jobs", check: "silence" },
   },
   {

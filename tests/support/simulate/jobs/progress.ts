@@ -5,8 +5,8 @@
  */
 
 import { MISSED_AFTER } from "../../../../src/jobs/records/record.ts";
-import { Firings } from "../../../../src/jobs/schedules/firings.ts";
-import { Starts } from "../../../../src/jobs/schedules/starts.ts";
+import { Firings } from "../../../../src/jobs/rules/firings.ts";
+import { Starts } from "../../../../src/jobs/rules/starts.ts";
 import { describeRun, type History, isActive, type Run } from "./history.ts";
 import { type JobPlan, patternOf, SECOND } from "./plan.ts";
 import { AFTERMATH } from "./safety.ts";

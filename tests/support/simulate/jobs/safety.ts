@@ -5,7 +5,7 @@
  */
 
 import { CancelledRun } from "../../../../src/jobs/context.ts";
-import { isTriggered } from "../../../../src/jobs/records/record.ts";
+import { lastFiring } from "../../../../src/jobs/records/firing.ts";
 import { describeRun, type History, isActive, isSameFiring, type Run } from "./history.ts";
 import { SECOND } from "./plan.ts";
 import { EPOCH, type Life, type Scene, seconds } from "./scene.ts";
@@ -102,7 +102,9 @@ export class Safety {
     const isKnown = (life: Life): boolean => !scene.isFlushed || life === run.life;
     const at = run.at === null ? null : EPOCH + run.at;
     const recorded = this.#history.swapsOf(run.job).flatMap(({ writer, record }) =>
-      isKnown(writer) && record?.last?.at === at && isTriggered(record) === run.isTriggered ? [record.last] : []
+      isKnown(writer) && record?.last?.at === at && lastFiring(record)!.isTriggered === run.isTriggered
+        ? [record.last]
+        : []
     );
     const failures = new Set(recorded.filter(({ outcome }) => outcome === "failed").map(({ startedAt }) => startedAt));
     if (

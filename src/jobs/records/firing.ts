@@ -1,0 +1,108 @@
+/**
+ * The state of a firing that has begun. A `runOnce` is a job with one firing.
+ *
+ * Every release reads that state from the same counters in the record. Only this file knows them.
+ *
+ * @module
+ */
+
+import { errorWithin, type JobRecord, type RunInfo, type StoredFiring } from "./record.ts";
+
+/** The lost runs after which every release gives a firing up. */
+export const MOST_LOSSES = 3;
+/** The most that a postponed firing's error takes, in bytes. A Lease has no room for two whole errors of each job. */
+const POSTPONED_ERROR_BYTES = 60;
+
+/** Where a firing stands. */
+export type FiringState =
+  /** A member has claimed a run, and has recorded no outcome. */
+  | "running"
+  /** Its last run has failed or was lost, and it waits for another attempt. */
+  | "waiting"
+  | "succeeded"
+  /** It gets no further attempt. */
+  | "given up"
+  /** An operator has stopped it. Its run may still be ending. */
+  | "cancelled";
+
+/** The runs that count against a firing's limits. */
+export interface Tally {
+  /** Those that threw or ran out of time. */
+  readonly failures: number;
+  /** Those that were lost. A run counts here from its claim on, because a runner that crashes records nothing. */
+  readonly losses: number;
+}
+
+/** A firing that has begun. */
+export interface Firing {
+  readonly state: FiringState;
+  /** Its latest run. */
+  readonly run: RunInfo;
+  /** The fence keeps the progress of triggered and of scheduled firings apart. */
+  readonly isTriggered: boolean;
+  readonly tally: Tally;
+  /** When its run was lost, in ms since the Unix epoch, if the next one is likely to be lost too. */
+  readonly lostAt?: number;
+}
+
+/** Returns the firing of a record's last run. */
+export function lastFiring(record: JobRecord | undefined): Firing | undefined {
+  return record?.last ? decodeFiring(record, record) : undefined;
+}
+
+/** Returns the firings that wait for another attempt. A record has room for that of its last run, and one more. */
+export function waitingIn(record: JobRecord | undefined): Firing[] {
+  return [lastFiring(record), record?.postponed && decodeFiring(record.postponed, record)]
+    .filter((firing): firing is Firing => firing?.state === "waiting");
+}
+
+/** Returns the record whose last run is that of `firing`. */
+export function withFiring(record: JobRecord, firing: Firing): JobRecord {
+  const { run, isTriggered, lostAt } = firing;
+  const trigger = isTriggered ? run.at! : record.trigger;
+  const isScheduled = (!isTriggered && run.at === trigger) || undefined;
+  return { ...record, last: run, ...countersOf(firing), trigger, isScheduled, lostAt };
+}
+
+/** Returns the record that keeps a waiting firing, or none, while another one runs. */
+export function withPostponed(record: JobRecord, firing: Firing | undefined): JobRecord {
+  if (firing === undefined) return { ...record, postponed: undefined };
+  const last = { ...firing.run, error: errorWithin(firing.run.error, POSTPONED_ERROR_BYTES) };
+  return { ...record, postponed: { last, ...countersOf(firing), isScheduled: !firing.isTriggered || undefined } };
+}
+
+/** Returns the number of a firing's runs that have counted. */
+export function attemptsOf({ run, tally }: Firing): number {
+  return Math.min(tally.failures + tally.losses, run.attempt);
+}
+
+function decodeFiring(stored: StoredFiring, { plan, trigger }: JobRecord): Firing {
+  const run = stored.last!;
+  const used = stored.used ?? run.attempt;
+  // Version 0.2.0 does not tell the failures of a `runOnce` from its lost runs.
+  const failures = stored.thrown ?? (plan === null && run.outcome === "failed" ? used : 0);
+  return {
+    state: stateOf(stored, failures),
+    run,
+    isTriggered: run.at === trigger && !stored.isScheduled,
+    tally: { failures, losses: used - failures },
+    lostAt: stored.lostAt,
+  };
+}
+
+function stateOf({ last, used = 0, thrown }: StoredFiring, failures: number): FiringState {
+  const { outcome } = last!;
+  if (outcome === "running" || outcome === "succeeded") return outcome;
+  if (thrown === 0) return "cancelled";
+  return failures === 0 && (outcome === "failed" || used >= MOST_LOSSES) ? "given up" : "waiting";
+}
+
+/** For every release, a firing has ended if its failed run is not counted as one, or if it has no loss left. */
+function countersOf({ state, run, tally }: Firing): Pick<StoredFiring, "used" | "thrown"> {
+  const attempts = tally.failures + tally.losses;
+  const used = attempts === run.attempt ? undefined : attempts;
+  if (state === "running" || state === "waiting") return { used, thrown: tally.failures || undefined };
+  if (state === "succeeded") return { used, thrown: undefined };
+  if (run.outcome === "failed") return { used, thrown: state === "cancelled" ? 0 : undefined };
+  return { used: MOST_LOSSES, thrown: undefined };
+}

@@ -1,0 +1,98 @@
+/**
+ * Which of a schedule's firings are owed, due or skipped. Times are in ms since the Unix epoch.
+ *
+ * @module
+ */
+
+import type { Control } from "../records/commands.ts";
+import { type JobRecord, MISSED_AFTER, type Plan, unlessRemoved } from "../records/record.ts";
+import { Firings } from "./firings.ts";
+import { outsidePauses, pastPauses } from "./pauses.ts";
+import type { Starts } from "./starts.ts";
+
+/** A schedule, as one member has declared it. */
+export interface Timetable {
+  readonly starts: Starts;
+  readonly catchUp: "none" | "last" | "all";
+  readonly declaredAt: number;
+}
+
+/** A schedule at one moment. */
+export interface Calendar {
+  readonly timetable: Timetable;
+  readonly control: Control;
+  readonly now: number;
+  /** The time that the first owed firing follows. */
+  readonly since: number;
+  /** Earlier firings are too many to make up. */
+  readonly backlogSince: number;
+  /** Earlier firings belonged to the pods of a former lock. Undefined until this member knows when that was taken. */
+  readonly inChargeSince: number | undefined;
+  /** The ms by which this member delays the claim of a firing. */
+  readonly stagger: number;
+}
+
+/** Returns the time that the first owed firing follows, which is `floor` or later. */
+export function owedSince(
+  timetable: Timetable,
+  record: JobRecord | undefined,
+  control: Control,
+  floor: number,
+): number {
+  const removedAt = record?.isRemoved ? record.removedAt ?? 0 : 0;
+  const since = Math.max(removedAt, floor, begunUntil(timetable, unlessRemoved(record)?.plan));
+  return pastPauses(timetable.starts.firings, control, since);
+}
+
+/** Returns the plan that says that the firings up to `since` have begun or are skipped. */
+export function planOf({ starts: { firings: { pattern, timezone }, jitter } }: Timetable, since: number): Plan {
+  return { pattern, timezone, since, jitter: jitter || undefined };
+}
+
+/** Whether a recorded plan has this member's pattern and jitter. */
+export function isPlanOf({ starts: { firings, jitter } }: Timetable, plan: Plan): boolean {
+  return firings.isOf(plan) && (plan.jitter ?? 0) === jitter;
+}
+
+/** Returns the firing that is to begin next, if its time has come. */
+export function dueFiring(calendar: Calendar): number | undefined {
+  const { timetable: { starts, starts: { firings }, catchUp }, control, since, backlogSince, now } = calendar;
+  const at = catchUp === "all"
+    ? firings.after(pastPauses(firings, control, Math.max(since, backlogSince)))
+    : lastOwed(calendar, since, now);
+  if (at === undefined) return undefined;
+  const lateBy = now - starts.of(at);
+  return lateBy < 0 || (catchUp === "none" && lateBy >= MISSED_AFTER) ? undefined : at;
+}
+
+/** Returns the last firing after `since` that should have begun by `until`, and was due in no pause. */
+export function lastOwed(
+  { timetable: { starts }, control }: Calendar,
+  since: number,
+  until: number,
+): number | undefined {
+  const last = starts.last(since, until);
+  if (last === undefined) return undefined;
+  const span = outsidePauses(starts.firings, control, [since, last]).at(-1);
+  return span && (span[1] === last ? last : starts.firings.last(...span));
+}
+
+/** Returns the time up to which the owed firings can no longer begin. */
+export function skippedUntil(calendar: Calendar): number {
+  const { since, now } = calendar;
+  return lastOwed(calendar, since, Math.min(now, (dueFiring(calendar) ?? Infinity) - 1)) ?? since;
+}
+
+/** Returns the ms since the first firing after `since` and up to `at` could have begun. */
+export function overdueFor({ timetable: { starts }, control, now }: Calendar, since: number, at: number): number {
+  const first = starts.firings.after(pastPauses(starts.firings, control, since));
+  return now - Math.max(starts.of(Math.min(at, first)), control.resumedAt ?? 0);
+}
+
+/** A new pattern makes up nothing unless the old one missed a firing. */
+function begunUntil({ starts, declaredAt }: Timetable, plan: Plan | null | undefined): number {
+  if (!plan) return declaredAt;
+  if (starts.firings.isOf(plan)) return plan.since;
+  const missed = Firings.of(plan)?.after(plan.since) ?? Infinity;
+  return Math.max(plan.since, Math.min(declaredAt, missed - 1));
+}

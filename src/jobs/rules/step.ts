@@ -1,0 +1,72 @@
+/**
+ * What `nextStep` is told, and what it answers.
+ *
+ * @module
+ */
+
+import type { Control, Span } from "../records/commands.ts";
+import type { Firing } from "../records/firing.ts";
+import type { JobRecord } from "../records/record.ts";
+import type { Attempt, AttemptRules } from "./attempts.ts";
+import type { Calendar } from "./calendar.ts";
+
+/** All that one member knows of a job at one moment. */
+export interface Situation {
+  readonly record: JobRecord | undefined;
+  readonly control: Control;
+  readonly rules: AttemptRules;
+  /** In ms since the Unix epoch. */
+  readonly now: number;
+  /** The ms since this member first saw the record. */
+  readonly age: number;
+  readonly isLeader: boolean;
+  /** Undefined for a `runOnce`. */
+  readonly calendar?: Calendar;
+  /** Whether the record's firing had ended before this call of `runOnce`, which then begins anew. */
+  readonly isNewCall?: boolean;
+}
+
+/** What the member whose write is stored tells the log, so that the cluster says it once. */
+export type Report =
+  | { readonly kind: "given up"; readonly firing: Firing; readonly by: GivenUpBy }
+  | { readonly kind: "second loss"; readonly firing: Firing }
+  | { readonly kind: "skipped"; readonly span: Span };
+
+/** What has ended a firing's attempts. */
+export type GivenUpBy = "limit" | "firing" | "trigger" | "pause" | "cancel";
+
+/** A record that is yet to be stored. */
+export interface Draft {
+  readonly record: JobRecord;
+  readonly reports: readonly Report[];
+}
+
+/** A run whose time has come. */
+export interface Due {
+  readonly kind: "run";
+  readonly cause: "firing" | "trigger" | "earlier attempt";
+  readonly attempt: Attempt;
+  /** The ms since then. */
+  readonly lateBy: number;
+}
+
+/** A run to claim, on top of the draft. */
+export interface RunStep extends Due, Draft {
+  /** The ms for which the job's leader has had a run to begin. */
+  readonly dueFor: number;
+}
+
+/** A change of the record that needs no run. */
+export interface WriteStep extends Draft {
+  readonly kind: "write";
+}
+
+/** There is nothing to do for `ms`, unless the record or the commands change. */
+export interface Wait {
+  readonly kind: "wait";
+  readonly reason: "next firing" | "backoff" | "second loss" | "pause" | "stagger" | "former lock" | "ended";
+  readonly ms: number;
+}
+
+/** What a job does next. */
+export type Step = RunStep | WriteStep | Wait;
