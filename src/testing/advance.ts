@@ -5,7 +5,10 @@
  */
 
 import { Checks } from "../base/checks.ts";
-import { checkRange, LONGEST_SPAN } from "./ranges.ts";
+import { checkRange } from "./ranges.ts";
+
+/** Ten years, in ms. More is probably a date that was given as a span. */
+const LONGEST_ADVANCE = 3653 * 86_400_000;
 
 /** Options for `advance`. */
 export interface AdvanceOptions {
@@ -21,7 +24,7 @@ export interface AdvanceOptions {
 /** Throws if an argument is invalid. */
 export function checkAdvance(ms: number, options: AdvanceOptions): void {
   const checks = new Checks("advance");
-  checkRange("ms", ms, 0, LONGEST_SPAN);
+  checkRange("ms", ms, 0, LONGEST_ADVANCE);
   checks.object("options", options);
   checks.known(options, ["awaitJobs"]);
   checks.boolean("awaitJobs", options.awaitJobs ?? false);

@@ -25,30 +25,40 @@ import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
 import { readWitnessChanges } from "./fake_witness.ts";
 import { fakeJobs } from "./fake_jobs.ts";
 import { type AdvanceOptions, checkAdvance } from "./advance.ts";
+import { readStart } from "./ranges.ts";
 import { turn } from "./turn.ts";
-import { VirtualClock } from "./virtual_clock.ts";
+import { VIRTUAL_EPOCH, VirtualClock } from "./virtual_clock.ts";
 
 /** The options of a member that apply to a fake. `id` defaults to `"self"`, `weight` to 1. A `witness` is never called. */
-export type FakeOptions = Partial<
-  Pick<
-    Options,
-    | "id"
-    | "source"
-    | "weight"
-    | "eligible"
-    | "metadata"
-    | "interval"
-    | "timeout"
-    | "patience"
-    | "channels"
-    | "signal"
-    | "logger"
-    | "witness"
-    | "outage"
-    | "adaptiveOutage"
-    | "patient"
+export type FakeOptions =
+  & Partial<
+    Pick<
+      Options,
+      | "id"
+      | "source"
+      | "weight"
+      | "eligible"
+      | "metadata"
+      | "interval"
+      | "timeout"
+      | "patience"
+      | "channels"
+      | "signal"
+      | "logger"
+      | "witness"
+      | "outage"
+      | "adaptiveOutage"
+      | "patient"
+    >
   >
->;
+  & {
+    /**
+     * The time at which the clock of its jobs starts, as a date or in ms since the Unix epoch.
+     *
+     * @default 2100-01-01T00:00:00Z
+     */
+    readonly now?: Date | number;
+  };
 
 /** The attributes of a fake peer. By default it is an eligible voter of weight 1 at a made-up address. */
 export type FakePeer = Partial<Omit<MemberInfo, "id" | "boot">>;
@@ -87,13 +97,14 @@ export class FakeDemocracy extends Democracy {
   /**
    * Creates a member that is alone and does not lead.
    *
-   * @param options As for a real member; all are optional.
+   * @param options As for a real member, and `now` for its jobs; all are optional.
    * @throws {TypeError | RangeError} If an option is invalid.
    */
   constructor(options: FakeOptions = {}) {
     const [near, far] = localPorts<LoopCommand, LoopReport>();
     let loop: FakeLoop;
-    const clock = new VirtualClock(1);
+    const { now = VIRTUAL_EPOCH, ...given } = { ...options };
+    const clock = new VirtualClock(1, readStart("now", now));
     const jobs = new Set<string>();
     const onWait = (election: string): void => {
       jobs.add(election);
@@ -104,7 +115,7 @@ export class FakeDemocracy extends Democracy {
       if (command.type === "start") loop = new FakeLoop(command, far);
       else loop.obey(command);
     });
-    super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...options, peers: [], settle: 0 }, {
+    super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...given, peers: [], settle: 0 }, {
       clock: STOPPED_CLOCK,
       scope: randomBoot(),
       timers: REAL_TIMERS,
@@ -248,9 +259,9 @@ export class FakeDemocracy extends Democracy {
   }
 
   /**
-   * Lets time pass for this member's jobs, and for nothing else. Their clock starts at 2100-01-01T00:00:00Z.
+   * Lets time pass for this member's jobs, and for nothing else. Their clock starts at the option `now`.
    *
-   * @param ms The virtual ms, at most 2 ** 31 - 1.
+   * @param ms The virtual ms, at most ten years.
    * @param options `awaitJobs` waits for work that does real I/O.
    * @returns A promise that resolves once the firings in that time have begun, and work that waits for nothing has ended.
    * @throws {TypeError | RangeError} If `ms` is no number in that range, or an option is invalid.

@@ -153,7 +153,7 @@ export class MemoryNetwork {
   /**
    * Lets time pass.
    *
-   * @param ms Virtual ms.
+   * @param ms Virtual ms, at most ten years.
    * @param options `awaitJobs` waits for work that does real I/O.
    * @returns A promise that resolves once that time has passed.
    * @throws {TypeError | RangeError} If `ms` is negative or too large, or an option is invalid.

@@ -13,7 +13,7 @@ import { turn } from "./turn.ts";
  * The start time is fixed so that tokens are reproducible. It lies in the future so that attached views do not treat
  * leases as expired.
  */
-const VIRTUAL_EPOCH = Date.UTC(2100, 0);
+export const VIRTUAL_EPOCH: number = Date.UTC(2100, 0);
 
 interface Timer {
   readonly due: number;
@@ -26,9 +26,11 @@ export class VirtualClock implements Clock {
   readonly #timers: Timer[] = [];
   readonly #random: Random;
   readonly #work = new Set<Promise<unknown>>();
+  readonly #epoch: number;
   #now = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, epoch: number = VIRTUAL_EPOCH) {
+    this.#epoch = epoch;
     this.#random = { word: seed };
   }
 
@@ -37,7 +39,7 @@ export class VirtualClock implements Clock {
   }
 
   wall(): number {
-    return VIRTUAL_EPOCH + Math.floor(this.#now);
+    return this.#epoch + Math.floor(this.#now);
   }
 
   jitter(): number {

@@ -1,7 +1,7 @@
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { ClosedError } from "../../mod.ts";
 import { JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 
 const DAY = 86_400_000;
 
@@ -48,4 +48,37 @@ Deno.test("after a close, runOnce names its job and a schedule does nothing", as
   await fake.close();
   await assertRejects(() => runOnce(fake, "late", () => {}), ClosedError, '"late"');
   assertEquals(schedule(fake, "report", "* * * * *", () => {}).next(), null);
+});
+
+Deno.test("a fake advances by a year in one call", async () => {
+  await using fake = new FakeDemocracy({ now: new Date("2024-01-01") });
+  const firings = [];
+  schedule(fake, "invoices", "0 3 29 2,7,12 *", ({ at }) => firings.push(at.toISOString().slice(0, 13)), {
+    timezone: "Europe/Berlin",
+  });
+  await fake.advance(366 * DAY);
+  assertEquals(firings, ["2024-02-29T02", "2024-07-29T01", "2024-12-29T02"]);
+});
+
+Deno.test("a fake's jobs start at the time that it is given", async () => {
+  const last = Date.UTC(9000, 11, 31);
+  for (const [now, start] of [[undefined, Date.UTC(2100, 0)], [0, 0], [DAY + 0.5, DAY], [new Date(last), last]]) {
+    await using fake = new FakeDemocracy({ now });
+    const firings = [];
+    schedule(fake, "report", "0 12 * * *", ({ at }) => firings.push(at - start));
+    await fake.advance(2 * DAY);
+    assertEquals(firings, [0.5 * DAY, 1.5 * DAY]);
+  }
+});
+
+Deno.test("a start or a span that is no time is refused", async () => {
+  for (const now of ["2027-01-01", null, {}, 1n]) assertThrows(() => new FakeDemocracy({ now }), TypeError, '"now"');
+  for (const now of [new Date(NaN), NaN, -1, Infinity, Date.UTC(9001, 0)]) {
+    assertThrows(() => new FakeDemocracy({ now }), RangeError, '"now"');
+  }
+  for (const time of [new FakeDemocracy(), memoryNetwork()]) {
+    await time.advance(3653 * DAY);
+    for (const ms of ["1", new Date(), undefined]) await assertRejects(() => time.advance(ms), TypeError, '"ms"');
+    for (const ms of [-1, NaN, 3653 * DAY + 1]) await assertRejects(() => time.advance(ms), RangeError, '"ms"');
+  }
 });
