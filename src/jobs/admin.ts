@@ -19,9 +19,13 @@ import {
   type Control,
   type ControlChange,
   type LoggedCommand,
+  retriesToKeep,
   runIdOf,
   versionOf,
 } from "./records/commands.ts";
+import type { JobAdminOptions, JobOperations } from "./controls.ts";
+import { asCancelled, type Firing, type Retriable, roomForRetries, withEnded } from "./records/firing.ts";
+import { AdminError, firingToCancel, firingToRetry, replacedRun, timeIn } from "./refusals.ts";
 import { Checks } from "../base/checks.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
 import { queueWrite } from "./records/contention.ts";
@@ -32,6 +36,7 @@ import { MemberJobs } from "./member/member_jobs.ts";
 import { withPause } from "./rules/pauses.ts";
 import {
   formatJob,
+  isFinished,
   isRunning,
   isSameRun,
   jobKey,
@@ -40,80 +45,7 @@ import {
   type RunInfo,
   unlessRemoved,
 } from "./records/record.ts";
-import { type Declared, declaredBy, type JobStatus } from "./status.ts";
-
-/** Names the jobs of a cluster without joining it. */
-export interface JobAdminOptions {
-  /** The members' `cluster`. */
-  readonly cluster: string;
-  /** The members' `witness`, or the `store` of their jobs. */
-  readonly store: Witness;
-}
-
-/**
- * Lists and controls the jobs of a cluster. A command is stored, so it survives restarts. It takes effect within a second
- * on the members that the commanding member reaches, and otherwise within 25 s. Each method rejects with a `JobError` if
- * the name is unknown, the job cannot do what is asked, or the store fails.
- */
-export interface JobAdmin {
-  /**
-   * Reads every job's record, also of jobs that this process has not declared.
-   *
-   * @returns The jobs, sorted by name.
-   */
-  list(): Promise<JobStatus[]>;
-  /**
-   * Reads a job's recent runs.
-   *
-   * @param name The job's name.
-   * @returns Its last 10 to 20 runs, the newest first.
-   */
-  history(name: string): Promise<RunInfo[]>;
-  /**
-   * Runs a schedule once more, also while it is paused, and never beside another run. Triggers that wait together give one
-   * run, whose `at` is the time of the last.
-   *
-   * @param name The schedule's name.
-   * @returns A promise that resolves once the command is stored.
-   */
-  trigger(name: string): Promise<void>;
-  /**
-   * Lets no firing of a schedule begin. A run in progress goes on.
-   *
-   * @param name The schedule's name.
-   * @returns A promise that resolves once the command is stored.
-   */
-  pause(name: string): Promise<void>;
-  /**
-   * Ends a pause. The firings that fell into it are not made up.
-   *
-   * @param name The schedule's name.
-   * @returns A promise that resolves once the command is stored.
-   */
-  resume(name: string): Promise<void>;
-  /**
-   * Forgets a job, with its history and its pause. A `runOnce` would run again, and a schedule that a member still declares
-   * starts afresh.
-   *
-   * @param name The job's name.
-   * @param options `force` also removes a job that is recorded as running. Use it only if that runner is gone.
-   * @returns A promise that resolves once the job is removed.
-   */
-  remove(name: string, options?: { readonly force?: boolean }): Promise<void>;
-}
-
-/** What {@linkcode jobAdmin} returns. `cancel` is apart, because programs may implement a `JobAdmin` without it. */
-export interface JobControls extends JobAdmin {
-  /**
-   * Ends the run in progress as a `timeLimit` does, but with an `AbortError` and no retry. It never ends a later run.
-   * A run that fails or is lost before the members learn of the command may still be tried again.
-   *
-   * @param name The job's name.
-   * @param run The run that is meant, such as `last` from `list()`. The call rejects if that one has ended.
-   * @returns The run, once the command is stored.
-   */
-  cancel(name: string, run?: { readonly startedAt: number }): Promise<RunInfo>;
-}
+import { type Declared, declaredBy, type GivenUpFiring, type JobStatus } from "./status.ts";
 
 /**
  * Returns the controls of a cluster's jobs.
@@ -135,7 +67,7 @@ export interface JobControls extends JobAdmin {
  * console.log(await admin.history("report"));
  * ```
  */
-export function jobAdmin(source: Democracy | JobAdminOptions): JobControls {
+export function jobAdmin(source: Democracy | JobAdminOptions): JobOperations {
   const admin = new Admin(source);
   return {
     list: () => admin.list(),
@@ -152,6 +84,7 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobControls {
           control.isPaused ? { ...control, isPaused: undefined, exempt: undefined, resumedAt: now } : control,
       ),
     cancel: (name, run) => admin.cancel(name, run),
+    retry: (name, options) => admin.retry(name, options),
     remove: (name, options) => admin.remove(name, options?.force === true),
   };
 }
@@ -159,16 +92,6 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobControls {
 /** Reads the latest commands to a cluster's jobs, whoever gave them. */
 export function recentCommands(source: Democracy | JobAdminOptions): Promise<LoggedCommand[]> {
   return explained("read the commands", () => new Admin(source).log());
-}
-
-/** The failure of a method of `JobAdmin`. The command line turns its reason into an exit code. */
-export class AdminError extends JobError {
-  readonly reason: "unknown" | "refused" | "unreadable" | "store";
-
-  constructor(reason: AdminError["reason"], message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.reason = reason;
-  }
 }
 
 /** A job, and the store that has it. A job that a member has only just declared has no record. */
@@ -229,20 +152,44 @@ class Admin {
       if (meant !== undefined && !Number.isFinite(meant?.startedAt)) {
         throw new AdminError("refused", `the run must be an object with "startedAt" in ms, got ${describe(meant)}`);
       }
-      const { calls, record } = await this.#find(name);
-      if (!isRunning(record)) throw new AdminError("refused", "it is not running");
-      const run = record!.last!;
-      const replaced = (): AdminError => new AdminError("refused", "the job's latest run is another one");
-      if (meant !== undefined && meant.startedAt !== run.startedAt) throw replaced();
+      const [{ calls }, key] = [await this.#find(name), jobKey(this.#cluster, name)];
+      let firing: Firing | undefined;
+      // The next attempt may begin before any member reads a command, so a firing that waits is ended in its record.
+      await calls.update(key, (text) => {
+        const record = text === undefined ? undefined : parseJob(text, key);
+        firing = firingToCancel(record, meant, firing);
+        if (firing.state !== "waiting") return undefined;
+        return formatJob(withEnded(record!, asCancelled(firing), roomForRetries(calls.witness)));
+      }, UNENDING);
+      const { state, run } = firing!;
+      if (state === "waiting") {
+        // This only logs the command, and makes the members read the record sooner.
+        await this.#change(calls, "cancel", name, (control) => control).catch(() => {});
+        return asCancelled(firing!).run;
+      }
       const cancelled = runIdOf(run);
       await this.#change(calls, "cancel", name, async (control) => {
         if (control.cancelled === cancelled) return undefined;
         // A slow command must not replace the one that cancels a later run.
-        if (!isSameRun(run, (await readRecord(calls, this.#cluster, name, UNENDING))?.last ?? null)) throw replaced();
+        if (!isSameRun(run, (await readRecord(calls, this.#cluster, name, UNENDING))?.last ?? null)) {
+          throw replacedRun();
+        }
         return { ...control, cancelled };
       });
       return run;
     });
+  }
+
+  async retry(name: string, options: unknown = {}): Promise<GivenUpFiring> {
+    const at = await explained(`retry the job ${describe(name)}`, () => Promise.resolve(timeIn(options)));
+    let firing: Retriable | undefined;
+    await this.command("retry", name, async (control, _, { calls }) => {
+      const record = await readRecord(calls, this.#cluster, name, UNENDING);
+      // It is chosen once, because a swap whose answer was lost may have been stored, and even carried out.
+      const { id } = firing ??= firingToRetry(record, at, control);
+      return { ...control, retries: [...retriesToKeep(control, record).filter((other) => other !== id), id] };
+    });
+    return { at: firing!.at, isTriggered: firing!.isTriggered, isRetried: true };
   }
 
   trigger(name: string): Promise<void> {
@@ -266,8 +213,16 @@ class Admin {
     return explained(`${verb} the job ${describe(name)}`, async () => {
       const { calls, record } = await this.#find(name);
       const isSchedule = record === undefined ? this.#declared().get(name)?.status().pattern : record.plan;
-      if (!isSchedule) {
-        throw new AdminError("refused", "it has no schedule. To let a job of runOnce run again, remove it");
+      const suitsOnce = verb === "resume" || (verb === "pause" && !isFinished(record));
+      if (!isSchedule && !suitsOnce) {
+        throw new AdminError(
+          "refused",
+          `it has no schedule. ${
+            isFinished(record)
+              ? "To let a job of runOnce run again, remove it"
+              : "A job of runOnce runs again at its next call"
+          }`,
+        );
       }
       await this.#change(calls, verb, name, (control) => change(control, this.#now(), { calls, record }));
     });

@@ -1,33 +1,59 @@
 /**
- * The status of scheduled jobs, and of all the jobs in a store.
+ * The status of one job, and of all the jobs in a store.
  *
  * @module
  */
 
 import type { Witness } from "../host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
-import { CommandStore, type Control } from "./records/commands.ts";
+import { CommandStore, type Control, pendingRetries, pendingTrigger, runIdOf } from "./records/commands.ts";
 import { Firings } from "./rules/firings.ts";
 import { readNames } from "./records/names.ts";
-import { jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
+import { retriableIn, waitingIn } from "./records/firing.ts";
+import { isFinished, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
 import { pastPauses } from "./rules/pauses.ts";
 import { Starts } from "./rules/starts.ts";
-import { type JobStatus, statusFrom } from "./status.ts";
+import type { JobStatus } from "./status.ts";
 
 /** The records that are read at once. */
 const LISTING_READS = 8;
 
-/** Returns the status at `now` of a schedule whose firings after `since` have not begun. `begun` is its last trigger. */
+/** Returns a job's status without its schedule. */
+export function statusFrom(name: string, record: JobRecord | undefined, control: Control): JobStatus {
+  const { failures = 0, last = null } = record ?? {};
+  const [[waiting], retried] = [waitingIn(record), pendingRetries(control, record).map(({ id }) => id)];
+  const givenUp = retriableIn(record).map(({ id, at, isTriggered }) => ({
+    at,
+    isTriggered,
+    isRetried: retried.includes(id),
+  }));
+  return {
+    name,
+    pattern: null,
+    timezone: null,
+    next: null,
+    overdueSince: null,
+    failures,
+    last,
+    isPaused: control.isPaused === true && !isFinished(record),
+    isTriggered: pendingTrigger(control, record) !== undefined,
+    ...isRunning(record) && (last!.isCancelled || runIdOf(last!) === control.cancelled) && { isCancelling: true },
+    ...waiting && { waiting: waiting.run },
+    ...givenUp.length > 0 && { givenUp },
+  };
+}
+
+/** Returns the status at `now` of a schedule whose firings after `since` have not begun. */
 export function scheduleStatus(
   recorded: JobStatus,
   starts: Starts,
   control: Control,
-  { since, now, begun }: { readonly since: number; readonly now: number; readonly begun: number | undefined },
+  since: number,
+  now: number,
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
-  const { isPaused, trigger } = control;
-  const status = { ...recorded, pattern, timezone, isTriggered: trigger !== undefined && trigger !== begun };
-  if (isPaused) return { ...status, isPaused };
+  const status = { ...recorded, pattern, timezone };
+  if (control.isPaused) return status;
   const [oldest, next] = [firings.after(pastPauses(firings, control, since)), firings.after(Math.max(since, now))];
   const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
   return { ...status, next: next === Infinity ? null : next, overdueSince };
@@ -53,12 +79,13 @@ export async function listJobs(
     const now = wall();
     const record = await readRecord(calls, cluster, name, signal);
     if (record?.isRemoved) return undefined;
-    const status = statusFrom(name, record);
+    const control = isFinished(record) ? {} : await commands.controlOf(name, latest, signal);
+    const status = statusFrom(name, record, control);
     if (!record?.plan) return status;
     const { pattern, timezone, since, jitter = 0 } = record.plan;
-    const [firings, control] = [Firings.of(record.plan), await commands.controlOf(name, latest, signal)];
-    if (firings === undefined) return { ...status, pattern, timezone, isPaused: control.isPaused === true };
-    return scheduleStatus(status, new Starts(firings, name, jitter), control, { since, now, begun: record.trigger });
+    const firings = Firings.of(record.plan);
+    if (firings === undefined) return { ...status, pattern, timezone };
+    return scheduleStatus(status, new Starts(firings, name, jitter), control, since, now);
   };
   const jobs: JobStatus[] = [];
   for (let from = 0; from < names.length; from += LISTING_READS) {

@@ -5,10 +5,11 @@
  */
 
 export { JobError } from "../base/errors.ts";
-export { type JobAdmin, jobAdmin, type JobAdminOptions, type JobControls } from "./admin.ts";
+export { jobAdmin } from "./admin.ts";
+export type { JobAdmin, JobAdminOptions, JobControls, JobOperations } from "./controls.ts";
 export type { JobOptions } from "./options.ts";
 export type { RunInfo } from "./records/record.ts";
 export { runOnce, type RunOnceOptions } from "./run_once.ts";
 export { type FiringContext, type Schedule, schedule, type ScheduleOptions } from "./schedule.ts";
-export { jobsOf, type JobStatus } from "./status.ts";
+export { type GivenUpFiring, jobsOf, type JobStatus } from "./status.ts";
 export type { JobContext } from "./context.ts";

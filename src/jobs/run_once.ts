@@ -13,7 +13,7 @@ import { Once } from "./runs/once.ts";
 import { DECLARE, type JobOptions, readJob } from "./options.ts";
 import { unlessAborted } from "../base/waits.ts";
 import { MemberJobs } from "./member/member_jobs.ts";
-import { type Declared, type JobStatus, statusFrom } from "./status.ts";
+import type { Declared, JobStatus } from "./status.ts";
 
 const FINISHED = { result: Promise.resolve(), isActive: (): boolean => false, whileUnrecorded(): void {} };
 
@@ -28,7 +28,8 @@ export interface RunOnceOptions extends JobOptions {
  * work runs again only if it throws, or if its run is lost before the outcome is recorded: its runner dies, loses
  * its lease, or closes and runs out of `patience`.
  *
- * If this member has a pending call with the same name, the second call shares its result.
+ * While an operator has paused the job, the call waits. If this member has a pending call with the same name, the
+ * second call shares its result.
  *
  * @param democracy The member.
  * @param name Stands for this work for good, at most 60 bytes.
@@ -72,14 +73,15 @@ export function runOnce(
       cause,
     });
   };
-  const settled = new Once(job, work, signal).untilSettled();
+  const once = new Once(job, work, signal);
+  const settled = once.untilSettled();
   const stopped = unlessAborted(settled, signal).catch(explain).finally(() => {
     callOff?.();
     void job.stop(undefined);
   });
   // The caller's promise gets no handler here, so that a failure that nobody awaits is still reported.
   const result = stopped.then();
-  const status = (): JobStatus => statusFrom(name, job.store.known?.record);
+  const status = (): JobStatus => once.status();
   declared.set(name, {
     store: terms.store,
     counts: job.counts,

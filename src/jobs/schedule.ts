@@ -35,13 +35,14 @@ export interface ScheduleOptions extends JobOptions {
    */
   readonly timezone?: string;
   /**
-   * Which missed firings are made up: none that is more than 10 s late, the last one, or all of the last 1000.
+   * Which missed firings are made up: none that is more than 10 s late, the last one, or all of the last 1000. With
+   * `"all"`, a firing also waits until the one before it has succeeded or used up its attempts.
    *
    * @default "last"
    */
   readonly catchUp?: "none" | "last" | "all";
   /**
-   * Whether a firing is run again if its run is lost, in up to three attempts. Otherwise it is given up.
+   * Whether a firing is run again if its run is lost, until the third crash. Otherwise it is given up.
    *
    * @default true
    */
@@ -87,8 +88,9 @@ export interface Schedule {
 }
 
 /**
- * Runs each firing of a cron pattern on one member, and one after the other. A firing runs again only if its run is lost
- * before the outcome is recorded: its runner dies, loses its lease, or closes and runs out of `patience`.
+ * Runs each firing of a cron pattern on one member, and one after the other. A firing runs again only if it has failed
+ * and has `retries` left, if an operator retries it, or if its run is lost before the outcome is recorded: its runner dies,
+ * loses its lease, or closes and runs out of `patience`.
  *
  * If members have different patterns, the job follows that of its leader. After a change of the pattern, a firing that
  * was due before the change runs late only if one of the old pattern was missed too. After a run that throws, the job

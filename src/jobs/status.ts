@@ -7,7 +7,7 @@
 import type { Democracy } from "../api/democracy.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import type { JobRecord, RunInfo } from "./records/record.ts";
+import type { RunInfo } from "./records/record.ts";
 
 /** The state of one job. Times are in ms since the Unix epoch. */
 export interface JobStatus {
@@ -24,7 +24,7 @@ export interface JobStatus {
    * overdue until the next run.
    */
   readonly overdueSince: number | null;
-  /** The number of runs in a row that have failed or were lost. */
+  /** The number of runs in a row that have failed or were lost. A cancelled run does not count. */
   readonly failures: number;
   /** Its latest run on any member, or `null` if there has been none. */
   readonly last: RunInfo | null;
@@ -32,13 +32,29 @@ export interface JobStatus {
   readonly isPaused: boolean;
   /** Whether an operator has triggered a run that has not begun. */
   readonly isTriggered: boolean;
+  /** Set if an operator has cancelled the run in progress, and it has not ended yet. */
+  readonly isCancelling?: true;
+  /** The last run of a firing, or of a `runOnce`, that waits for another attempt. */
+  readonly waiting?: RunInfo;
+  /** The firings that `retry` can run again, the latest first, if there are any. */
+  readonly givenUp?: readonly GivenUpFiring[];
+}
+
+/** A firing that has used up its attempts, was ended by a later one, or was cancelled. */
+export interface GivenUpFiring {
+  /** When it was due or triggered, in ms since the Unix epoch. */
+  readonly at: number;
+  /** Whether an operator had triggered it. */
+  readonly isTriggered: boolean;
+  /** Whether an operator has retried it, and that run has not begun. */
+  readonly isRetried: boolean;
 }
 
 /** What this member has reported about a job. */
 export interface Counts {
   /** Firings that never began. */
   skipped: number;
-  /** Firings that began, and whose last attempt was lost or whose retries were cut short. */
+  /** Firings that began, and were reported as given up. */
   givenUp: number;
   /** Runs that lasted past their next firing. */
   overruns: number;
@@ -65,22 +81,6 @@ export interface JobList {
 /** Returns a member's jobs by name. */
 export function declaredBy(host: JobHost | undefined): JobList["declared"] {
   return (host?.jobs as JobList | undefined)?.declared ?? new Map();
-}
-
-/** Returns the status of a job without a schedule. */
-export function statusFrom(name: string, record: JobRecord | undefined): JobStatus {
-  const { failures = 0, last = null } = record ?? {};
-  return {
-    name,
-    pattern: null,
-    timezone: null,
-    next: null,
-    overdueSince: null,
-    failures,
-    last,
-    isPaused: false,
-    isTriggered: false,
-  };
 }
 
 /**

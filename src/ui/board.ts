@@ -7,7 +7,7 @@
 import type { Democracy } from "../api/democracy.ts";
 import { jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import type { JobControls } from "../jobs/admin.ts";
+import type { JobControls } from "../jobs/controls.ts";
 import { wordsOf } from "../jobs/patterns/words.ts";
 import { unlessAborted } from "../base/waits.ts";
 import type { LoggedCommand } from "../jobs/records/commands.ts";

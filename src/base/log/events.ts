@@ -59,6 +59,7 @@ export type LogEvent =
   | "run-unrecorded"
   | "firing-skipped"
   | "firing-given-up"
+  | "job-catching-up"
   | "job-waiting";
 
 /** The facts of a line. `err` is whatever was thrown, and `duration` is in ms. */

@@ -5,7 +5,9 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import { AdminError, type JobAdmin, jobAdmin, type JobControls } from "../../jobs/admin.ts";
+import { jobAdmin } from "../../jobs/admin.ts";
+import type { JobAdmin, JobControls } from "../../jobs/controls.ts";
+import { AdminError } from "../../jobs/refusals.ts";
 import { timeOf } from "../../sidecar/iso_time.ts";
 import { sidecarJobOf } from "../../sidecar/jobs.ts";
 import type { Environment } from "../settings/settings.ts";

@@ -16,6 +16,8 @@ import {
   type Control,
   type ControlChange,
   type Entry,
+  pendingRetries,
+  pendingTrigger,
   versionOf,
 } from "../records/commands.ts";
 import { queueWrite } from "../records/contention.ts";
@@ -154,9 +156,10 @@ export class CommandWatch {
     for (;;) {
       signal.throwIfAborted();
       const [latest, { record, seenAt }] = [this.#latest, store.known!];
-      // An older member drops the record's `trigger`, so only later commands show that this one is still to run.
-      const isTriggered = own.control.trigger !== undefined && own.control.trigger !== record?.trigger;
-      const sentAt = Math.max(readSince, isTriggered ? seenAt : -Infinity);
+      // A retry can replace the record's `trigger` and an older member drops it, so only later commands show which has run.
+      const isAsked = pendingTrigger(own.control, record) !== undefined ||
+        pendingRetries(own.control, record).length > 0;
+      const sentAt = Math.max(readSince, isAsked ? seenAt : -Infinity);
       if (latest === undefined || !this.#hasReadSince({ sentAt, notices }) || this.#confirmedAt < freshSince) {
         await this.#refresh(-Infinity, calls);
       } else if (own.isUnknown) await this.#lookUp(own, calls);

@@ -65,6 +65,8 @@ export class StoreCalls {
   /** How long the last answer of each kind took, in ms. */
   readonly latency: Record<CallKind, number> = { read: 0, swap: 0 };
   trouble: Trouble | undefined;
+  /** When a call last failed while the store was away, in monotonic ms. */
+  awayAt = -Infinity;
   hasWritten = false;
   readonly #host: CallHost;
   readonly #listener: StoreListener | undefined;
@@ -175,6 +177,7 @@ export class StoreCalls {
     const [last, message] = [this.#host.clock.now(), describeFailure(error)];
     const since = this.#failing.get(access)?.since ?? sentAt;
     if (access !== "commands") this.trouble = { at: last, what: `failed: ${message}` };
+    this.awayAt = last;
     this.#failing.set(access, { since, last });
     if (!this.review().some((away) => (away === "commands") === (access === "commands"))) return;
     this.#listener?.onFailure?.(error);

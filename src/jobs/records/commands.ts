@@ -12,7 +12,8 @@ import { hashOf } from "../../core/util/hash.ts";
 import type { StoreCalls } from "./calls.ts";
 import { updateShared } from "./contention.ts";
 import { isText, isTime, isTrue, isWhole, listOf, optional, parseIfKind, parseStored, shaped } from "./format.ts";
-import { jobKey, type RunInfo } from "./record.ts";
+import { type Retriable, retriableIn } from "./firing.ts";
+import { isRunning, jobKey, type JobRecord, type RunInfo } from "./record.ts";
 
 const COMMANDS_FIELD = "democracy-commands";
 const COMMANDS_FORMAT = 1;
@@ -36,6 +37,10 @@ export interface Control {
   readonly exempt?: number;
   /** The {@linkcode runIdOf} of the last run that was cancelled. */
   readonly cancelled?: string;
+  /** The ids of the firings that are to run again. One counts while the job's record lists it. Version 0.4.0 drops this. */
+  readonly retries?: readonly string[];
+  /** Rises with each change, and is about its time. */
+  readonly serial?: number;
 }
 
 /** An operator's command, as the page lists it. */
@@ -70,6 +75,24 @@ export interface Commands {
 /** Tells a run from all others of its job. The token implies the runner. */
 export function runIdOf({ token, at, attempt, startedAt }: RunInfo): string {
   return [token, at, attempt, startedAt].join("-");
+}
+
+/** Returns the time of the trigger whose run has not begun, if there is one. */
+export function pendingTrigger({ trigger }: Control, record: JobRecord | undefined): number | undefined {
+  return trigger === record?.trigger ? undefined : trigger;
+}
+
+/** Returns the firings whose retry has not begun, the earliest first. */
+export function pendingRetries({ retries }: Control, record: JobRecord | undefined): Retriable[] {
+  return retries === undefined ? [] : retriableIn(record).filter(({ id }) => retries.includes(id)).reverse();
+}
+
+/** Returns the ids of those, and of the one whose run is claimed, because a claim can be withdrawn. */
+export function retriesToKeep(control: Control, record: JobRecord | undefined): string[] {
+  const claimed = isRunning(record)
+    ? control.retries?.findLast((id) => id.startsWith(`${record!.last!.at}-`))
+    : undefined;
+  return [...new Set(pendingRetries(control, record).map(({ id }) => id).concat(claimed ?? []))];
 }
 
 /** Returns the serial of the latest change, or 0. */
@@ -128,6 +151,7 @@ export class CommandStore {
         trigger,
         exempt,
         cancelled,
+        retries: control.retries,
       };
       return await this.#with(command ? withLogged(before, command) : before, [entry], signal);
     };
@@ -213,6 +237,7 @@ function parseCommands(text: string | undefined, key: string): Commands {
     trigger: optional(isTime),
     exempt: optional(isTime),
     cancelled: optional(isText),
+    retries: optional(listOf(isText)),
   });
   const log = optional(listOf(shaped({ name: isText, verb: isText, at: isTime })));
   const kind = { field: COMMANDS_FIELD, newest: COMMANDS_FORMAT };

@@ -6,7 +6,9 @@
  * @module
  */
 
-import { errorWithin, type JobRecord, type RunInfo, type StoredFiring } from "./record.ts";
+import { LIMITED_ROOM } from "../../host/seams.ts";
+import type { Witness } from "../../host/witness.ts";
+import { errorWithin, isSameRun, type JobRecord, type RunInfo, type StoredEnd, type StoredFiring } from "./record.ts";
 
 /** The lost runs after which every release gives a firing up. */
 export const MOST_LOSSES = 3;
@@ -20,7 +22,7 @@ export type FiringState =
   /** Its last run has failed or was lost, and it waits for another attempt. */
   | "waiting"
   | "succeeded"
-  /** It gets no further attempt. */
+  /** It gets no further attempt, unless an operator retries it. */
   | "given up"
   /** An operator has stopped it. Its run may still be ending. */
   | "cancelled";
@@ -31,6 +33,8 @@ export interface Tally {
   readonly failures: number;
   /** Those that were lost. A run counts here from its claim on, because a runner that crashes records nothing. */
   readonly losses: number;
+  /** Those that were lost because the store was away. They are not among `losses`. */
+  readonly outages: number;
 }
 
 /** A firing that has begun. */
@@ -45,6 +49,16 @@ export interface Firing {
   readonly lostAt?: number;
 }
 
+/** A firing that was given up or cancelled. */
+export interface Retriable {
+  /** A firing that is retried and given up again has another id, so that no command is carried out twice. */
+  readonly id: string;
+  readonly at: number;
+  readonly isTriggered: boolean;
+  /** The number of its last run. */
+  readonly attempt: number;
+}
+
 /** Returns the firing of a record's last run. */
 export function lastFiring(record: JobRecord | undefined): Firing | undefined {
   return record?.last ? decodeFiring(record, record) : undefined;
@@ -54,6 +68,39 @@ export function lastFiring(record: JobRecord | undefined): Firing | undefined {
 export function waitingIn(record: JobRecord | undefined): Firing[] {
   return [lastFiring(record), record?.postponed && decodeFiring(record.postponed, record)]
     .filter((firing): firing is Firing => firing?.state === "waiting");
+}
+
+/** Returns the firings that an operator can retry, the latest first. */
+export function retriableIn(record: JobRecord | undefined): Retriable[] {
+  return (record?.givenUp ?? [])
+    .map((end) => ({ id: end.join("-"), at: end[0], attempt: end[1], isTriggered: end[3] === true }))
+    .sort((one, other) => other.at - one.at);
+}
+
+/** Returns how many firings of a job can be retried. The fence keeps the progress of 16, and a Lease has little room. */
+export function roomForRetries(store: Witness): number {
+  return LIMITED_ROOM in store ? 4 : 16;
+}
+
+/** Returns the record in which a firing that runs again can no longer be retried. */
+export function withoutRetriable(record: JobRecord, at: number | null, isTriggered: boolean): JobRecord {
+  const others = record.givenUp?.filter((end) => end[0] !== at || (end[3] === true) !== isTriggered);
+  return { ...record, givenUp: others?.length ? others : undefined };
+}
+
+/** Returns the record in which one of its firings is given up or cancelled. At most `room` firings can be retried. */
+export function withEnded(record: JobRecord, firing: Firing, room: number): JobRecord {
+  const { run, run: { at, attempt, startedAt }, isTriggered } = firing;
+  const isLast = isSameRun(run, record.last) && isTriggered === lastFiring(record)!.isTriggered;
+  const ended = isLast ? withFiring(record, firing) : withPostponed(record, undefined);
+  if (at === null) return ended;
+  const end: StoredEnd = isTriggered ? [at, attempt, startedAt, true] : [at, attempt, startedAt];
+  return { ...ended, givenUp: [...record.givenUp ?? [], end].slice(-room) };
+}
+
+/** Returns the firing once an operator has stopped it. */
+export function asCancelled(firing: Firing): Firing {
+  return { ...firing, state: "cancelled", run: { ...firing.run, isCancelled: true } };
 }
 
 /** Returns the record whose last run is that of `firing`. */
@@ -68,7 +115,8 @@ export function withFiring(record: JobRecord, firing: Firing): JobRecord {
 export function withPostponed(record: JobRecord, firing: Firing | undefined): JobRecord {
   if (firing === undefined) return { ...record, postponed: undefined };
   const last = { ...firing.run, error: errorWithin(firing.run.error, POSTPONED_ERROR_BYTES) };
-  return { ...record, postponed: { last, ...countersOf(firing), isScheduled: !firing.isTriggered || undefined } };
+  const { used, thrown = 0, outages } = countersOf(firing);
+  return { ...record, postponed: { last, used, thrown, isScheduled: !firing.isTriggered || undefined, outages } };
 }
 
 /** Returns the number of a firing's runs that have counted. */
@@ -85,24 +133,24 @@ function decodeFiring(stored: StoredFiring, { plan, trigger }: JobRecord): Firin
     state: stateOf(stored, failures),
     run,
     isTriggered: run.at === trigger && !stored.isScheduled,
-    tally: { failures, losses: used - failures },
+    tally: { failures, losses: used - failures, outages: stored.outages ?? 0 },
     lostAt: stored.lostAt,
   };
 }
 
-function stateOf({ last, used = 0, thrown }: StoredFiring, failures: number): FiringState {
-  const { outcome } = last!;
+function stateOf({ last, used = 0 }: StoredFiring, failures: number): FiringState {
+  const { outcome, isCancelled } = last!;
+  if (isCancelled) return "cancelled";
   if (outcome === "running" || outcome === "succeeded") return outcome;
-  if (thrown === 0) return "cancelled";
   return failures === 0 && (outcome === "failed" || used >= MOST_LOSSES) ? "given up" : "waiting";
 }
 
 /** For every release, a firing has ended if its failed run is not counted as one, or if it has no loss left. */
-function countersOf({ state, run, tally }: Firing): Pick<StoredFiring, "used" | "thrown"> {
+function countersOf({ state, run, tally }: Firing): Pick<StoredFiring, "used" | "thrown" | "outages"> {
   const attempts = tally.failures + tally.losses;
-  const used = attempts === run.attempt ? undefined : attempts;
-  if (state === "running" || state === "waiting") return { used, thrown: tally.failures || undefined };
-  if (state === "succeeded") return { used, thrown: undefined };
-  if (run.outcome === "failed") return { used, thrown: state === "cancelled" ? 0 : undefined };
-  return { used: MOST_LOSSES, thrown: undefined };
+  const [used, outages] = [attempts === run.attempt ? undefined : attempts, tally.outages || undefined];
+  if (state === "running" || state === "waiting") return { used, thrown: tally.failures || undefined, outages };
+  if (state === "succeeded") return { used, thrown: undefined, outages: undefined };
+  if (run.outcome === "failed") return { used, thrown: run.at === null ? 0 : undefined, outages };
+  return { used: Math.max(attempts, MOST_LOSSES), thrown: undefined, outages };
 }

@@ -38,7 +38,8 @@ export class History {
   /** Adds a run that has ended, unless the history has it. Also repeats a write that has failed. */
   add(run: RunInfo | null): void {
     if (run === null) return;
-    if (!isSameRun(run, this.#latest)) this.#waiting = [run, ...this.#waiting].slice(0, HISTORY_RUNS);
+    const isKnown = isSameRun(run, this.#latest) && run.isCancelled === this.#latest!.isCancelled;
+    if (!isKnown) this.#waiting = merged([run], this.#waiting);
     this.#latest = run;
     if (!this.#isWriting && this.#waiting.length > 0) void this.#write();
   }

@@ -13,6 +13,7 @@ import {
   isTime,
   isTrue,
   isWhole,
+  listOf,
   optional,
   orNull,
   parseIfKind,
@@ -51,6 +52,8 @@ export interface RunInfo {
   readonly outcome: "running" | "succeeded" | "failed" | "lost";
   /** The start of the error's message, or `null`. */
   readonly error: string | null;
+  /** Set if an operator has cancelled it, or the attempts that would have followed it. */
+  readonly isCancelled?: true;
 }
 
 /** A schedule, and the time up to which its firings have begun or are skipped. */
@@ -81,7 +84,11 @@ export interface StoredFiring {
   /** Set if it is scheduled, although the record's `trigger` may have the same time. */
   readonly isScheduled?: true;
   readonly lostAt?: number;
+  readonly outages?: number;
 }
+
+/** The last run of a firing that was given up or cancelled. It is short, because 200 records share a Lease. */
+export type StoredEnd = readonly [at: number, attempt: number, startedAt: number, isTriggered?: true];
 
 /** One job's record. Earlier versions drop the fields that they do not know when they write. */
 export interface JobRecord extends StoredFiring {
@@ -100,6 +107,10 @@ export interface JobRecord extends StoredFiring {
   readonly trigger?: number;
   /** A firing that waits for another attempt while the last run belongs to another. */
   readonly postponed?: StoredFiring;
+  /** The latest firings that an operator can retry, in the order in which they ended. */
+  readonly givenUp?: readonly StoredEnd[];
+  /** Set while missed firings are made up, once that has been reported. */
+  readonly isCatchingUp?: true;
   /** When the job was last removed. Members forget what they remember from before. */
   readonly removedAt?: number;
   /** After a removal, until the next run: the last token. */
@@ -114,6 +125,11 @@ export const NO_RUN: JobRecord = { plan: null, last: null, failures: 0 };
 /** Whether the record shows a run in progress. */
 export function isRunning(record: JobRecord | undefined): boolean {
   return record?.last?.outcome === "running";
+}
+
+/** Whether it is the record of a `runOnce` that has succeeded. */
+export function isFinished(record: JobRecord | undefined): boolean {
+  return record?.plan === null && record.last?.outcome === "succeeded";
 }
 
 /** Returns the record as the next runner must read it: a run that is still recorded as running was lost. */
@@ -166,6 +182,7 @@ export const isRun: Check = shaped({
   token: isWhole,
   outcome: (value) => OUTCOMES.includes(value),
   error: orNull(isText),
+  isCancelled: optional(isTrue),
 });
 
 const JOB_CHECKS: Record<keyof JobRecord, Check> = {
@@ -180,11 +197,22 @@ const JOB_CHECKS: Record<keyof JobRecord, Check> = {
   thrown: optional(isWhole),
   trigger: optional(isTime),
   isScheduled: optional(isTrue),
-  postponed: optional(shaped({ last: isRun, used: optional(isWhole), thrown: isWhole, isScheduled: optional(isTrue) })),
+  postponed: optional(
+    shaped({
+      last: isRun,
+      used: optional(isWhole),
+      thrown: isWhole,
+      isScheduled: optional(isTrue),
+      outages: optional(isWhole),
+    }),
+  ),
   lostAt: optional(isTime),
   removedAt: optional(isTime),
   floor: optional(isWhole),
   isRemoved: optional(isTrue),
+  outages: optional(isWhole),
+  givenUp: optional(listOf((end) => Array.isArray(end) && isTime(end[0]) && isWhole(end[1]) && isTime(end[2]))),
+  isCatchingUp: optional(isTrue),
 };
 
 /** Throws a JobError unless the text is a job's record. */

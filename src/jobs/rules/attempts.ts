@@ -6,10 +6,14 @@
 
 import { BOUNDS } from "../../base/limits.ts";
 import type { JobTerms } from "../options.ts";
-import { type Firing, MOST_LOSSES, type Tally } from "../records/firing.ts";
+import { type Firing, MOST_LOSSES, type Retriable, roomForRetries, type Tally } from "../records/firing.ts";
 
 /** The ms before the last attempt after lost ones. */
 export const LOSS_WAIT = 30_000;
+/** The runs that a firing can lose because the store is away. The job itself may be what overloads the store. */
+export const MOST_OUTAGES = 20;
+/** The longest backoff while another firing waits for its turn, in ms. */
+const HOLDING_BACKOFF = 60_000;
 const BACKOFF_TIMEOUTS = 2;
 
 /** A job's options on attempts. Times are in ms. */
@@ -25,6 +29,8 @@ export interface AttemptRules {
   readonly growth: number;
   /** The wait before the last attempt after lost ones. */
   readonly lossWait: number;
+  /** How many of the firings that were given up can be retried. */
+  readonly retriable: number;
 }
 
 /** A run that is yet to be claimed. */
@@ -38,7 +44,10 @@ export interface Attempt {
 }
 
 /** Returns a job's rules. Without `retries`, the failures and the losses of a `runOnce` share one limit. */
-export function rulesOf({ retries, backoff, host }: JobTerms, schedule?: { readonly rerun: boolean }): AttemptRules {
+export function rulesOf(
+  { retries, backoff, host, store }: JobTerms,
+  schedule?: { readonly rerun: boolean },
+): AttemptRules {
   const usual = BACKOFF_TIMEOUTS * host.settings.timeout;
   const isPlain = retries === undefined && backoff === undefined;
   return {
@@ -48,23 +57,34 @@ export function rulesOf({ retries, backoff, host }: JobTerms, schedule?: { reado
     backoff: isPlain ? host.waits.respite(usual) : backoff ?? usual,
     growth: isPlain ? 1 : 2,
     lossWait: host.waits.respite(LOSS_WAIT),
+    retriable: roomForRetries(store),
   };
 }
 
 /** Returns the first attempt at a firing. */
 export function firstAttempt(at: number | null, isTriggered: boolean): Attempt {
-  return { at, isTriggered, number: 1, tally: { failures: 0, losses: 0 } };
+  return { at, isTriggered, number: 1, tally: { failures: 0, losses: 0, outages: 0 } };
 }
 
-/** Returns the next attempt at a waiting firing. */
-export function attemptAfter({ run, isTriggered, tally }: Firing, rules: AttemptRules): Attempt {
-  return { at: run.at, isTriggered, number: Math.min(run.attempt + 1, rules.attempts), tally };
+/** Returns the attempt that an operator's retry begins. The firing has all its attempts again. */
+export function retryOf({ at, isTriggered, attempt }: Retriable): Attempt {
+  return { ...firstAttempt(at, isTriggered), number: attempt + 1 };
+}
+
+/** Returns the next attempt at a waiting firing. Without `retries`, only an operator's retry has a number above 3. */
+export function attemptAfter({ run: { at, attempt }, isTriggered, tally }: Firing, rules: AttemptRules): Attempt {
+  const isCapped = rules.attempts === MOST_LOSSES && attempt === MOST_LOSSES;
+  return { at, isTriggered, number: isCapped ? attempt : attempt + 1, tally };
 }
 
 /** Whether a firing waits, and is within its limits. */
-export function hasAttemptLeft({ state, run, tally: { failures, losses } }: Firing, rules: AttemptRules): boolean {
+export function hasAttemptLeft(
+  { state, run, tally: { failures, losses, outages } }: Firing,
+  rules: AttemptRules,
+): boolean {
   if (state !== "waiting" || failures + losses >= rules.attempts) return false;
-  return run.outcome === "failed" ? failures <= rules.retries : rules.rerun && losses < MOST_LOSSES;
+  if (run.outcome === "failed") return failures <= rules.retries;
+  return rules.rerun && losses < MOST_LOSSES && outages < MOST_OUTAGES;
 }
 
 /** Whether its last attempt waits, so that a process that the job has killed can restart, or a locked row is freed. */
@@ -73,9 +93,12 @@ export function waitsAfterLoss(firing: Firing, rules: AttemptRules): boolean {
     hasAttemptLeft(firing, rules);
 }
 
-/** Returns the ms between a firing's failed run and its next attempt. */
-export function backoffOf({ tally }: Firing, { backoff, growth }: AttemptRules): number {
-  return Math.min(backoff * growth ** Math.min(tally.failures - 1, 64), BOUNDS.maxBackoff);
+/** Returns the ms between a firing's failed run and its next attempt. `isHolding` says that another one waits. */
+export function backoffOf({ tally }: Firing, { backoff, growth }: AttemptRules, isHolding: boolean): number {
+  return Math.min(
+    backoff * growth ** Math.min(tally.failures - 1, 64),
+    isHolding ? HOLDING_BACKOFF : BOUNDS.maxBackoff,
+  );
 }
 
 /** Returns a text such as "2 of 3". */

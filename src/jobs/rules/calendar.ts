@@ -77,6 +77,11 @@ export function lastOwed(
   return span && (span[1] === last ? last : starts.firings.last(...span));
 }
 
+/** Whether a firing has become due since `time`, outside any pause, and has not begun. */
+export function hasFiredSince({ timetable: { starts }, control, since, now }: Calendar, time: number): boolean {
+  return outsidePauses(starts.firings, control, [Math.max(since, time), now]).length > 0;
+}
+
 /** Returns the time up to which the owed firings can no longer begin. */
 export function skippedUntil(calendar: Calendar): number {
   const { since, now } = calendar;

@@ -4,18 +4,21 @@
  * @module
  */
 
-import { runIdOf } from "../records/commands.ts";
-import { type Firing, lastFiring, waitingIn, withFiring, withPostponed } from "../records/firing.ts";
-import { isRunning, type JobRecord, MISSED_AFTER, NO_RUN, unlessRemoved, withoutRun } from "../records/record.ts";
+import { pendingRetries, pendingTrigger } from "../records/commands.ts";
+import { type Firing, waitingIn } from "../records/firing.ts";
+import { type JobRecord, MISSED_AFTER, NO_RUN, unlessRemoved } from "../records/record.ts";
+import { type Attempt, attemptAfter, backoffOf, firstAttempt, retryOf, waitsAfterLoss } from "./attempts.ts";
 import {
-  attemptAfter,
-  type AttemptRules,
-  backoffOf,
-  firstAttempt,
-  hasAttemptLeft,
-  waitsAfterLoss,
-} from "./attempts.ts";
-import { dueFiring, isPlanOf, lastOwed, overdueFor, planOf, skippedUntil } from "./calendar.ts";
+  type Calendar,
+  dueFiring,
+  hasFiredSince,
+  isPlanOf,
+  lastOwed,
+  overdueFor,
+  planOf,
+  skippedUntil,
+} from "./calendar.ts";
+import { endRun, endWaiting, makeRoom } from "./endings.ts";
 import type { Draft, Due, Report, RunStep, Situation, Step, Wait } from "./step.ts";
 
 /** How often a member looks whether the former lock has been taken, in ms. */
@@ -33,106 +36,110 @@ export function nextStep(situation: Situation): Step {
       return { kind: "write", record: { ...stored, plan, isRemoved: undefined }, reports: [] };
     }
   }
-  const record = withoutRun(stored);
-  const draft = { record, reports: record === stored ? [] : reportsOf(lastFiring(record)!, situation.rules) };
-  const ending = stopped(draft, situation) ?? secondCrash(record, situation);
-  if (ending !== undefined) return { kind: "write", ...ending };
-  const next = nextRun(record, situation);
+  const draft = endWaiting(endRun(stored, situation), situation);
+  // The wait after a second loss counts from this write.
+  if (draft.reports.some(({ kind }) => kind === "second loss")) return { kind: "write", ...draft };
+  const next = calendar === undefined
+    ? nextOfOnce(draft.record, situation)
+    : nextOfSchedule(draft.record, calendar, situation);
   if (next.kind === "run") return begin(next, draft, situation);
-  if (next.reason === "second loss" || next.reason === "stagger") return next;
   const changed = withPlan(draft, situation);
   return changed.record === stored ? next : { kind: "write", ...changed };
 }
 
-/** Returns what is reported once the end of a firing's run is stored. */
-export function reportsOf(firing: Firing, rules: AttemptRules): Report[] {
-  if (firing.run.outcome !== "lost") return [];
-  if (waitsAfterLoss(firing, rules)) return [{ kind: "second loss", firing }];
-  return hasAttemptLeft(firing, rules) ? [] : [{ kind: "given up", firing, by: "limit" }];
+function nextOfOnce(record: JobRecord, situation: Situation): Due | Wait {
+  const waiting = waitingIn(record);
+  if (waiting.length === 0 && record.last !== null && !situation.isNewCall) return waitFor("ended", Infinity);
+  if (situation.control.isPaused) return waitFor("pause", Infinity);
+  return waiting.length > 0
+    ? again(waiting, false, situation)
+    : due("firing", firstAttempt(null, false), situation.age);
 }
 
-/** Ends a firing's attempts in a pause, or after a cancel that its runner did not learn of. */
-function stopped({ record, reports }: Draft, { control, rules }: Situation): Draft | undefined {
-  const isCancelled = ({ run }: Firing): boolean => runIdOf(run) === control.cancelled;
-  const waiting = waitingIn(record).filter((firing) => hasAttemptLeft(firing, rules));
-  const firing = waiting.slice(0, waiting[0]?.run.outcome === "lost" ? 1 : 2)
-    .find((each) => isCancelled(each) || (control.isPaused && each.run.at !== control.exempt));
-  if (firing === undefined) return undefined;
-  const state = isCancelled(firing) ? "cancelled" : "given up";
-  return {
-    record: firing.run === record.last ? withFiring(record, { ...firing, state }) : withPostponed(record, undefined),
-    reports: [...reports, { kind: "given up", firing, by: isCancelled(firing) ? "cancel" : "pause" }],
-  };
-}
-
-function secondCrash(record: JobRecord, { record: stored, rules, now }: Situation): Draft | undefined {
-  if (!isRunning(stored)) return undefined;
-  const firing = { ...lastFiring(record)!, lostAt: Math.floor(now) };
-  if (waitsAfterLoss(firing, rules)) return { record: withFiring(record, firing), reports: reportsOf(firing, rules) };
-}
-
-/** Chooses the next run. The first rule that applies wins. */
-function nextRun(record: JobRecord, situation: Situation): Due | Wait {
-  const { control: { isPaused, trigger }, calendar, rules, now, age } = situation;
-  const waiting = waitingIn(record).filter((firing) => hasAttemptLeft(firing, rules));
-  const lost = waiting.find(({ run }) => run.outcome === "lost");
-  if (lost !== undefined) return again([lost], situation);
-  if (calendar === undefined) {
-    if (waiting.length > 0) return again(waiting, situation);
-    if (record.last !== null && !situation.isNewCall) return waitFor("ended", Infinity);
-    return { kind: "run", cause: "firing", attempt: firstAttempt(null, false), lateBy: age };
-  }
-  if (trigger !== undefined && trigger !== record.trigger) {
-    return { kind: "run", cause: "trigger", attempt: firstAttempt(trigger, true), lateBy: Math.max(0, now - trigger) };
-  }
-  const { timetable: { starts }, since, stagger } = calendar;
+/** The first rule that applies wins. */
+function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situation): Due | Wait {
+  const { timetable: { starts, catchUp }, control: { isPaused, exempt }, since, stagger, now } = calendar;
+  const waiting = waitingIn(record);
+  // 1. A pause postpones every firing but one that was triggered during it.
+  const ready = waiting.filter(({ run, isTriggered }) => !isPaused || (isTriggered && run.at === exempt));
+  // 2. A lost run is made up before anything else begins.
+  const lost = ready.filter(({ run }) => run.outcome === "lost");
+  if (lost.length > 0) return again(lost, false, situation);
+  // 3. An operator's trigger or retry begins, once the record has room for it.
+  const asked = askedFor(record, situation);
+  const command = asked.find((each) => hasRoom(each, waiting, situation));
+  if (command !== undefined) return command;
+  // 4. The next firing begins. It ends the retries of earlier ones, except that with "all" it waits for them.
   const at = isPaused ? undefined : dueFiring(calendar);
-  if (at !== undefined) {
+  if (at !== undefined && (catchUp !== "all" || waiting.length === 0)) {
     const lateBy = now - starts.of(at);
-    if (lateBy < stagger) return waitFor("stagger", stagger - lateBy);
-    return { kind: "run", cause: "firing", attempt: firstAttempt(at, false), lateBy };
+    return lateBy < stagger ? waitFor("stagger", stagger - lateBy) : due("firing", firstAttempt(at, false), lateBy);
   }
+  // 5. A failed run is tried again after its backoff. A firing that is skipped or delayed also ends those retries.
   const idle = isPaused ? waitFor("pause", Infinity) : waitFor("next firing", starts.next(since, now) - now);
-  const failed = waiting.filter(({ run, isTriggered }) => isTriggered || starts.firings.after(run.at!) > now);
+  const failed = ready.filter(({ run, isTriggered }) =>
+    catchUp === "all" || isTriggered || !hasFiredSince(calendar, run.startedAt)
+  );
   if (failed.length === 0) return idle;
-  const next = again(failed, situation);
+  const next = again(failed, at !== undefined || asked.length > 0, situation);
   return next.kind === "wait" && idle.ms < next.ms ? idle : next;
 }
 
+/** Returns the runs that operators have asked for, in their order. */
+function askedFor(record: JobRecord, { control, now, age }: Situation): Due[] {
+  const at = pendingTrigger(control, record);
+  const retries = control.isPaused
+    ? []
+    : pendingRetries(control, record).map((each) => due("retry", retryOf(each), age));
+  return at === undefined ? retries : [due("trigger", firstAttempt(at, true), Math.max(0, now - at)), ...retries];
+}
+
+/** A record keeps one waiting firing beside its last run, and its `trigger` can mark only one of the two. */
+function hasRoom({ cause, attempt }: Due, waiting: readonly Firing[], { control }: Situation): boolean {
+  const hasTriggered = waiting.some(({ isTriggered }) => isTriggered);
+  if (cause === "trigger") return hasTriggered || waiting.length < 2;
+  // While a trigger is among the commands, only that mark keeps it from running twice.
+  return waiting.length < 2 && !(attempt.isTriggered && (hasTriggered || control.trigger !== undefined));
+}
+
 /** Returns the earliest next attempt of some firings. `age` keeps a runner's wrong clock from prolonging the wait. */
-function again(firings: readonly Firing[], { rules, now, age }: Situation): Due | Wait {
+function again(firings: readonly Firing[], isHolding: boolean, { rules, now, age }: Situation): Due | Wait {
   const lateByOf = (firing: Firing): number => {
     const { run: { outcome, startedAt, duration }, lostAt } = firing;
-    if (outcome === "lost") return waitsAfterLoss(firing, rules) ? Math.max(age, now - lostAt!) - rules.lossWait : age;
-    return Math.max(age, now - (startedAt + (duration ?? 0))) - backoffOf(firing, rules);
+    if (outcome === "failed") {
+      return Math.max(age, now - startedAt - (duration ?? 0)) - backoffOf(firing, rules, isHolding);
+    }
+    return waitsAfterLoss(firing, rules) ? Math.max(age, now - lostAt!) - rules.lossWait : age;
   };
   const firing = firings.reduce((first, each) => lateByOf(each) > lateByOf(first) ? each : first);
   const lateBy = lateByOf(firing);
   if (lateBy < 0) return waitFor(firing.run.outcome === "lost" ? "second loss" : "backoff", -lateBy);
-  return { kind: "run", cause: "earlier attempt", attempt: attemptAfter(firing, rules), lateBy };
+  return due("earlier attempt", attemptAfter(firing, rules), lateBy);
 }
 
-/** Makes room for a run in the record, and moves the plan past the firings that it skips. */
-function begin(due: Due, { record, reports }: Draft, { calendar, rules }: Situation): RunStep {
-  const { cause, attempt: { at, isTriggered }, lateBy } = due;
-  if (calendar === undefined) return { record: { ...record, plan: null }, reports, dueFor: lateBy, ...due };
-  const waiting = waitingIn(record).filter((firing) => hasAttemptLeft(firing, rules));
-  const kept = cause === "firing" ? undefined : waiting.find((firing) => firing.isTriggered !== isTriggered);
-  const ended: Report[] = cause === "earlier attempt"
-    ? []
-    : waiting.filter((firing) => firing !== kept).map((firing) => ({ kind: "given up", firing, by: cause }));
-  // A triggered run replaces the last one in the record, which may be why firings were skipped.
-  const since = cause === "firing" ? at! : cause === "trigger" ? skippedUntil(calendar) : calendar.since;
+/** Moves the plan past the firings that a run begins or skips. */
+function begin(next: Due, draft: Draft, { calendar, control, rules, now }: Situation): RunStep {
+  const { cause, attempt: { at }, lateBy } = next;
+  const dueFor = Math.min(lateBy, now - (control.serial ?? 0));
+  if (calendar === undefined) {
+    return { record: { ...draft.record, plan: null }, reports: draft.reports, dueFor, ...next };
+  }
+  const { record, reports } = makeRoom(next, draft, rules.retriable);
+  const isFiring = cause === "firing";
+  // An operator's run replaces the last one in the record, which may be why firings were skipped.
+  const since = isFiring ? at! : cause === "earlier attempt" ? calendar.since : skippedUntil(calendar);
   const reported = Math.max(calendar.since, record.reported ?? 0);
+  const passed: Report[] = [{ kind: "skipped", span: [reported, isFiring ? since - 1 : since] }];
+  const isCatchingUp = isFiring
+    ? (calendar.timetable.catchUp === "all" && hasFiredSince(calendar, since)) || undefined
+    : record.isCatchingUp;
+  if (isCatchingUp && !record.isCatchingUp) passed.push({ kind: "catching up", span: [since - 1, now] });
+  const plan = planOf(calendar.timetable, since);
   return {
-    record: {
-      ...withPostponed(record, kept),
-      plan: planOf(calendar.timetable, since),
-      reported: reported > since ? reported : undefined,
-    },
-    reports: [...ended, ...reports, { kind: "skipped", span: [reported, cause === "firing" ? since - 1 : since] }],
-    dueFor: cause === "firing" ? overdueFor(calendar, reported, since) : lateBy,
-    ...due,
+    record: { ...record, plan, reported: reported > since ? reported : undefined, isCatchingUp },
+    reports: [...reports, ...passed],
+    dueFor: isFiring ? overdueFor(calendar, reported, since) : dueFor,
+    ...next,
   };
 }
 
@@ -150,6 +157,10 @@ function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, n
     record: { ...record, plan: planOf(timetable, since), isRestored: undefined, reported: tooLate ?? record.reported },
     reports: tooLate === undefined ? reports : [...reports, { kind: "skipped", span: [reported, tooLate] }],
   };
+}
+
+function due(cause: Due["cause"], attempt: Attempt, lateBy: number): Due {
+  return { kind: "run", cause, attempt, lateBy };
 }
 
 function waitFor(reason: Wait["reason"], ms: number): Wait {

@@ -20,6 +20,8 @@ export interface Situation {
   /** The ms since this member first saw the record. */
   readonly age: number;
   readonly isLeader: boolean;
+  /** Whether the store was away just now, which explains a run that has no outcome. */
+  readonly wasStoreAway: boolean;
   /** Undefined for a `runOnce`. */
   readonly calendar?: Calendar;
   /** Whether the record's firing had ended before this call of `runOnce`, which then begins anew. */
@@ -29,11 +31,11 @@ export interface Situation {
 /** What the member whose write is stored tells the log, so that the cluster says it once. */
 export type Report =
   | { readonly kind: "given up"; readonly firing: Firing; readonly by: GivenUpBy }
-  | { readonly kind: "second loss"; readonly firing: Firing }
-  | { readonly kind: "skipped"; readonly span: Span };
+  | { readonly kind: "second loss" | "cancelled"; readonly firing: Firing }
+  | { readonly kind: "skipped" | "catching up"; readonly span: Span };
 
 /** What has ended a firing's attempts. */
-export type GivenUpBy = "limit" | "firing" | "trigger" | "pause" | "cancel";
+export type GivenUpBy = "limit" | "firing" | "trigger";
 
 /** A record that is yet to be stored. */
 export interface Draft {
@@ -44,7 +46,7 @@ export interface Draft {
 /** A run whose time has come. */
 export interface Due {
   readonly kind: "run";
-  readonly cause: "firing" | "trigger" | "earlier attempt";
+  readonly cause: "firing" | "trigger" | "retry" | "earlier attempt";
   readonly attempt: Attempt;
   /** The ms since then. */
   readonly lateBy: number;

@@ -11,25 +11,22 @@ import { type AttemptRules, hasAttemptLeft, rulesOf } from "../rules/attempts.ts
 import type { RunStep, Situation, Step, WriteStep } from "../rules/step.ts";
 import { attemptsOf, lastFiring } from "../records/firing.ts";
 import type { JobContext } from "../context.ts";
+import { statusFrom } from "../listing.ts";
+import type { JobStatus } from "../status.ts";
 import type { Job } from "./job.ts";
 import { StoreCalls } from "../records/calls.ts";
 import { CommandStore, type Control } from "../records/commands.ts";
-import {
-  isRunning,
-  isSameRun,
-  type JobRecord,
-  MISSED_AFTER,
-  type RunInfo,
-  unlessRemoved,
-  withoutRun,
-} from "../records/record.ts";
+import { isRunning, isSameRun, type JobRecord, MISSED_AFTER, type RunInfo, unlessRemoved } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
+import { takeoverAfter } from "./takeover.ts";
 import { type Agenda, Turns } from "./turns.ts";
 
 /** A wait that is worth a warning, in ms. */
 const LONG_WAIT = 60_000;
 /** Time for the short outage after a crash, and for the election that follows it, in ms. */
 const RECOVERY_WAIT = DEFAULTS.shortOutage + 5000;
+/** The commands get the time of this many answers of a slow store. */
+const ANSWERS_FOR_COMMANDS = 4;
 
 /** One call of `runOnce` on one member. */
 export class Once implements Agenda {
@@ -41,16 +38,19 @@ export class Once implements Agenda {
   readonly #work: (context: JobContext) => unknown;
   /** The last run of a failure from before this call, which does not count against it. */
   #earlier: RunInfo | null = null;
-  readonly #calledAt: number;
+  /** When the call began, or was last held by a pause, in monotonic ms. */
+  #waitsSince: number;
   #cause: unknown;
   #hasWarned = false;
   #control: Control = {};
+  #reading: Promise<void> | undefined;
+  #isHeld = false;
 
   constructor(job: Job, work: (context: JobContext) => unknown, signal: AbortSignal | undefined) {
     this.#job = job;
     this.#work = work;
     this.signal = signal;
-    this.#calledAt = job.host.clock.now();
+    this.#waitsSince = job.host.clock.now();
     const { interval, timeout, stallTimeout } = job.host.settings;
     this.deference = interval;
     // Only a lead outlasts a long block, because a lease in the record is renewed on this thread.
@@ -74,17 +74,32 @@ export class Once implements Agenda {
     }
   }
 
-  /** Looks for a cancel that the last runner did not learn of. */
+  status(): JobStatus {
+    const { name, store, shared, terms, current } = this.#job;
+    const control = current && shared.news.watchOf(terms.store)?.controlOf(name);
+    return statusFrom(name, store.known?.record, control ?? this.#control);
+  }
+
+  /** Looks for a pause, and for a cancel that the last runner did not learn of. */
   async prepare(): Promise<void> {
-    const { host, name, terms, signal, store } = this.#job;
+    const { host, calls, store } = this.#job;
     const { record } = store.known!;
-    if (!record?.last || !hasAttemptLeft(lastFiring(withoutRun(record))!, this.rules)) return;
-    if (this.#job.isFollower() && isRunning(record)) return;
-    const commands = new CommandStore(new StoreCalls(host, terms.store), host.settings.cluster);
-    const read = commands.read(signal).then((latest) => commands.controlOf(name, latest, signal))
-      .then(({ cancelled }) => void (this.#control = { cancelled }), () => {});
-    // Commands that cannot be read must not hold up a migration.
-    await endsWithin(read, host.settings.timeout, host.clock);
+    if (record?.last?.outcome === "succeeded") return;
+    if (this.#job.isFollower() && takeoverAfter(record, false) === Infinity) return;
+    this.#reading ??= this.#readCommands().catch(() => {}).finally(() => this.#reading = undefined);
+    // Commands that cannot be read hold up only a migration that an operator has stopped.
+    if (record?.last?.isCancelled) await this.#reading;
+    else await endsWithin(this.#reading, host.settings.timeout + ANSWERS_FOR_COMMANDS * calls.latency.read, host.clock);
+  }
+
+  async #readCommands(): Promise<void> {
+    const { host, name, terms, signal } = this.#job;
+    const calls = new StoreCalls(host, terms.store);
+    const commands = new CommandStore(calls, host.settings.cluster);
+    this.#control = await calls.persist(
+      signal,
+      async () => commands.controlOf(name, await commands.read(signal), signal),
+    );
   }
 
   readsIn(): number {
@@ -96,6 +111,12 @@ export class Once implements Agenda {
   }
 
   review(step: Step): void {
+    const isHeld = step.kind === "wait" && step.reason === "pause";
+    if (isHeld && !this.#isHeld) {
+      this.#job.warn("job-waiting", 'waits, because it is paused. To let it run, "resume" it');
+    }
+    if (isHeld) this.#waitsSince = this.#job.host.clock.now();
+    this.#isHeld = isHeld;
     // The member that took the job over may be unable to run it at all.
     if (step.kind === "run" && step.lateBy > MISSED_AFTER) this.#job.setObstacle(this, false);
   }
@@ -131,7 +152,7 @@ export class Once implements Agenda {
   #reviewWait({ record }: Version): void {
     const job = this.#job;
     const { clock, whyNobody, isCutOff } = job.host;
-    if (this.#hasWarned || job.isEnding() || clock.now() - this.#calledAt < LONG_WAIT) return;
+    if (this.#hasWarned || job.isEnding() || clock.now() - this.#waitsSince < LONG_WAIT) return;
     const isLed = job.enter().leader() !== null || record?.lease !== undefined;
     if (isLed && !isRunning(record)) return;
     this.#hasWarned = true;
@@ -151,7 +172,8 @@ export class Once implements Agenda {
       const options = this.#cause === undefined ? undefined : { cause: this.#cause };
       const attempts = attemptsOf(lastFiring(record)!);
       const times = attempts <= 1 ? "" : ` ${attempts} times`;
-      throw new JobError(`The job ${name} has failed${times}: ${last!.error}`, options);
+      const ending = last!.isCancelled && !last!.error?.includes("cancelled") ? ". It was then cancelled" : "";
+      throw new JobError(`The job ${name} has failed${times}: ${last!.error}${ending}`, options);
     }
     return last?.outcome === "succeeded";
   }

@@ -9,12 +9,14 @@ import { describe } from "../../base/errors.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import { setHolder } from "../../host/holder.ts";
-import { type Attempt, type AttemptRules, describeAttempt } from "../rules/attempts.ts";
-import { type Firing, lastFiring, withFiring } from "../records/firing.ts";
+import { type AttemptRules, describeAttempt } from "../rules/attempts.ts";
+import { withOutcome } from "../rules/endings.ts";
+import type { Due } from "../rules/step.ts";
+import { asCancelled, type Firing, lastFiring, withFiring } from "../records/firing.ts";
 import { CancelledRun, type JobContext, StoppedRun } from "../context.ts";
 import type { Job } from "./job.ts";
 import { runIdOf } from "../records/commands.ts";
-import { isRunning, type JobRecord, recordedError, type RunInfo } from "../records/record.ts";
+import { isFinished, isRunning, type JobRecord, recordedError, type RunInfo } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
 import { COMMAND_POLL } from "../member/command_watch.ts";
 import { RunHolder } from "./run_holder.ts";
@@ -30,8 +32,7 @@ const OUTCOME_WAIT = 60_000;
 type Ending = Pick<RunInfo, "outcome" | "error"> & { readonly err?: unknown; readonly isReported?: boolean };
 
 /** What to run. */
-export interface Task {
-  readonly attempt: Attempt;
+export interface Task extends Pick<Due, "cause" | "attempt"> {
   readonly rules: AttemptRules;
   /** The record to which the claim adds this run. */
   readonly before: JobRecord;
@@ -57,7 +58,7 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     onAbort(over, () => runLease.lose(over.reason)),
     task.signal && onAbort(task.signal, () => runLease.abort(task.signal!.reason)),
   ];
-  // A `runOnce` takes no command but `cancel`, so only its runner follows them.
+  // A `runOnce` reads its commands before each attempt, and follows them during one.
   const news = task.before.plan === null ? job.shared.news : undefined;
   news?.watch(job, COMMAND_POLL);
   let recorded: Promise<JobRecord | undefined> | undefined;
@@ -95,6 +96,8 @@ class Run {
   #claim: JobRecord | undefined;
   /** Whether a hand-over waits for it. A loss is then not the work's fault, and uses up no attempt. */
   #isHandedOver = false;
+  /** Whether it was lost for that reason. */
+  #wasStoreAway = false;
   #holder: RunHolder | undefined;
 
   constructor(job: Job, handle: ElectionHandle, runLease: RunLease, task: Task) {
@@ -129,9 +132,7 @@ class Run {
   #amendClaim(): void {
     if (this.#holder === undefined || !(this.#isCancelled || this.#isHandedOver)) return;
     const firing = lastFiring(this.#claim)!;
-    const amended: Firing = this.#isCancelled
-      ? { ...firing, state: "cancelled" }
-      : { ...firing, tally: this.#task.attempt.tally };
+    const amended: Firing = this.#isCancelled ? asCancelled(firing) : { ...firing, tally: this.#task.attempt.tally };
     this.runLease.change(withFiring(this.#claim!, amended));
   }
 
@@ -139,7 +140,7 @@ class Run {
   async perform(base: Version): Promise<JobRecord | undefined> {
     const { clock } = this.#job.host;
     const { runLease } = this;
-    const { before, attempt, rules } = this.#task;
+    const { before, cause, attempt, rules } = this.#task;
     const claim = this.#claim = this.#claimAfter(before);
     // There the history shares the claim's request. Until then, readers find the last run in the record.
     if (this.#job.calls.isOneObject && !isRunning(base.record)) this.#job.history.add(before.last);
@@ -150,7 +151,8 @@ class Run {
     this.#job.onStored?.();
     this.#job.history.add(before.last);
     this.#task.onBegin?.();
-    if (before.last?.outcome === "lost" && claim.last!.attempt > 1) {
+    if (cause === "retry") this.#job.log("info", "run-started", "begins a run, because it was retried", this.fields);
+    else if (cause === "earlier attempt" && before.last?.outcome === "lost" && before.last.at === attempt.at) {
       // A runner that could record its loss has warned of it.
       const level = isRunning(base.record) ? "warn" : "info";
       this.#job.log(level, "run-repeated", `runs again, because ${before.last.error}`, this.fields);
@@ -167,8 +169,9 @@ class Run {
       logOutcome(this.#job, last, { attemptText, err, isReported });
       return { last, err };
     });
-    const failures = last.outcome === "succeeded" ? 0 : claim.failures + 1;
-    return withFiring({ ...claim, failures }, this.#firingAfter(last));
+    const firing = this.#firingAfter(last);
+    const failures = firing.state === "succeeded" ? 0 : claim.failures + (firing.state === "cancelled" ? 0 : 1);
+    return withOutcome({ ...claim, failures }, firing, rules);
   }
 
   /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */
@@ -191,8 +194,7 @@ class Run {
     if (isStored) {
       this.#job.onStored?.();
       // No later run will replace the success of a `runOnce` in its record.
-      const isFinal = record.plan === null && record.last!.outcome === "succeeded";
-      if (!isFinal && !calls.isOneObject) this.#job.history.add(record.last);
+      if (!isFinished(record) && !calls.isOneObject) this.#job.history.add(record.last);
       return record;
     }
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);
@@ -212,15 +214,14 @@ class Run {
   }
 
   #firingAfter(run: RunInfo): Firing {
-    const { attempt: { tally }, rules } = this.#task;
+    const { tally } = this.#task.attempt;
     const { wasHindered, isRefusedForGood } = this.#holder!;
     const firing = { ...lastFiring(this.#claim)!, run };
     if (run.outcome === "succeeded") return { ...firing, state: "succeeded" };
-    const state = this.#isCancelled ? "cancelled" : isRefusedForGood ? "given up" : "waiting";
-    if (run.outcome === "failed") {
-      const isFinal = run.at !== null && rules.retries === 0;
-      return { ...firing, state: isFinal ? "given up" : state, tally: { ...tally, failures: tally.failures + 1 } };
-    }
+    if (this.#isCancelled) return asCancelled(firing);
+    const state = isRefusedForGood ? "given up" : "waiting";
+    if (run.outcome === "failed") return { ...firing, state, tally: { ...tally, failures: tally.failures + 1 } };
+    if (this.#wasStoreAway) return { ...firing, state, tally: { ...tally, outages: tally.outages + 1 } };
     const lostAt = wasHindered ? Math.floor(this.#job.host.clock.wall()) : undefined;
     return { ...firing, state, tally: this.#isHandedOver ? tally : firing.tally, lostAt };
   }
@@ -238,6 +239,7 @@ class Run {
     if (this.#cutShort !== undefined) thrown = { error: this.#cutShort };
     // Work that was told to stop may have returned early.
     else if (signal.aborted || thrown?.error instanceof StoppedRun) {
+      this.#wasStoreAway = signal.aborted ? runLease.wasStoreAway : runLease.isStoreAway();
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
       return {
         outcome: "lost",

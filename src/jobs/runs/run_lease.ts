@@ -48,6 +48,8 @@ export interface RunLeaseOwner {
 export class RunLease {
   /** The token of the lead under which the run begins, or `null` if it begins under a lease in the record. */
   readonly token: number | null;
+  /** Whether the leases have ended because the store was away. */
+  wasStoreAway = false;
   readonly #job: RunLeaseOwner;
   readonly #handle: ElectionHandle;
   readonly #aborted = new AbortController();
@@ -154,7 +156,10 @@ export class RunLease {
     this.#cancelTimer?.();
     if (this.#leftOfLease() > 0) this.#lead = this.#handle.token;
     const remaining = this.remaining();
-    if (remaining <= 0) return this.expire(this.#whyLost());
+    if (remaining <= 0) {
+      this.wasStoreAway = !this.signal.aborted && this.isStoreAway();
+      return this.expire(this.#whyLost());
+    }
     if (this.#writing === undefined && waits.upkeep(this.#untilWrite()) <= 0) {
       this.#writing = this.#write().finally(() => {
         this.#writing = undefined;
@@ -164,6 +169,11 @@ export class RunLease {
     const wait = waits.upkeep(Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity));
     this.#reviewsAt = clock.now() + wait;
     this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
+  }
+
+  /** Whether the store keeps it from renewing its leases. A lead under a former lock rests on that store too. */
+  isStoreAway(): boolean {
+    return !this.#wasBlocked() && (!this.#job.host.hasRecordLeases || this.#storeTrouble() !== undefined);
   }
 
   /** As `lose`, with a warning. */
@@ -244,15 +254,25 @@ export class RunLease {
     return Math.ceil(Math.max(needed, this.#lease?.ms ?? 0));
   }
 
+  #wasBlocked(): boolean {
+    const { clock, settings: { timeout } } = this.#job.host;
+    return clock.now() - this.#reviewsAt > timeout;
+  }
+
+  /** Continues "its store". */
+  #storeTrouble(): string | undefined {
+    const { calls: { trouble }, host: { clock } } = this.#job;
+    const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();
+    return isRecent ? trouble.what : this.#writing === undefined ? undefined : "did not answer in time";
+  }
+
   #whyLost(): string {
-    const { calls: { trouble }, host: { clock, settings: { timeout } } } = this.#job;
-    if (clock.now() - this.#reviewsAt > timeout) {
+    if (this.#wasBlocked()) {
       const limit = this.#needsWinner ? 'See "stallTimeout"' : '"stallTimeout" does not cover a run without a lead';
       return `The job's lease has ended while the main thread was blocked, or the process was paused. ${limit}`;
     }
     if (!this.#job.host.hasRecordLeases) return "This member has lost the job's lead, which a former lock requires";
-    const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();
-    const store = isRecent ? trouble.what : this.#writing === undefined ? undefined : "did not answer in time";
+    const store = this.#storeTrouble();
     return store === undefined
       ? "The job's lease has ended at once. That follows a pause of the process, a main thread that is blocked for " +
         '"stallTimeout", or the quick restart of a fixed voter that the quorum needs'

@@ -28,7 +28,7 @@ export function runFields({ at, attempt, token }: RunInfo): Fields {
 /** Logs a run that has ended on this member. */
 export function logOutcome(job: Job, run: RunInfo, { attemptText, err, isReported }: OutcomeDetails): void {
   const fields: Fields = { ...runFields(run), duration: run.duration };
-  const firing = run.at === null ? "" : ` for ${fields.at}`;
+  const firing = forFiring(run);
   const level = isReported ? "info" : "warn";
   if (run.outcome === "succeeded") {
     job.log("info", "run-succeeded", `has succeeded${firing} in ${secondsOf(run.duration!)}`, fields);
@@ -44,9 +44,18 @@ export function logOutcome(job: Job, run: RunInfo, { attemptText, err, isReporte
   }
 }
 
+/** Logs the cancel of a run that had ended before its runner learned of it. */
+export function logCancel(job: Job, run: RunInfo): void {
+  job.log("info", "run-cancelled", `makes no further attempt${forFiring(run)}, since it is cancelled`, runFields(run));
+}
+
 /** Explains the wait that follows a second lost run. */
 export function warnOfSecondLoss(job: Job, { duration, error }: RunInfo): void {
   const cause = duration === null ? ". If it died, the job may be the cause, as when it runs out of memory" : "";
   const wait = `waits ${LOSS_WAIT / 1000} s before its last attempt`;
   job.warn("job-waiting", `${wait}, because a second run was lost: ${error}${cause}`);
+}
+
+function forFiring({ at }: RunInfo): string {
+  return at === null ? "" : ` for ${new Date(at).toISOString()}`;
 }

@@ -14,10 +14,11 @@ import { formatJob, isRunning, type JobRecord } from "../records/record.ts";
 import type { JobContext } from "../context.ts";
 import { lastFiring } from "../records/firing.ts";
 import type { AttemptRules } from "../rules/attempts.ts";
-import { nextStep, reportsOf } from "../rules/next_step.ts";
+import { reportsOf } from "../rules/endings.ts";
+import { nextStep } from "../rules/next_step.ts";
 import type { Report, RunStep, Situation, Step, WriteStep } from "../rules/step.ts";
 import { run } from "./run.ts";
-import { warnOfSecondLoss } from "./run_log.ts";
+import { logCancel, warnOfSecondLoss } from "./run_log.ts";
 import type { Version } from "../records/store.ts";
 import { takeoverAfter } from "./takeover.ts";
 
@@ -29,6 +30,8 @@ const TIME_TO_CLAIM = 4000;
 const LEADERS_HEAD_START = 1500;
 /** The time that a live member gets to withdraw a claim or record an outcome, in ms. It exceeds its longest retry. */
 const TIME_TO_RECORD = 5000;
+/** A run that is taken over within this many ms of an outage of the store was lost to that outage. */
+const AFTER_OUTAGE = 30_000;
 
 /** What differs between `runOnce` and a schedule. */
 export interface Agenda {
@@ -104,14 +107,12 @@ export class Turns {
     const handle = job.stand();
     const untilWoken = job.alarm();
     if (job.store.isDoubtful || job.store.known !== base) return;
-    const [{ record, seenAt }, { rules }, now] = [base, this.#agenda, clock.wall()];
-    const facts = this.#agenda.factsFor(record, now);
-    const situation = { record, rules, now, age: clock.now() - seenAt, isLeader: handle.token !== null, ...facts };
+    const situation = this.#situationAt(base);
     const step = nextStep(situation);
     this.#agenda.review(step, situation);
     const token = handle.work.opensIn() === 0 ? handle.token : null;
     let wait = step.kind === "wait"
-      ? step.ms - (clock.wall() - now)
+      ? step.ms - (clock.wall() - situation.now)
       : this.#untilTurn(base, step, situation, token !== null);
     if (step.kind !== "wait") {
       if (wait <= 0) return await this.#perform(base, step, situation, token);
@@ -121,6 +122,20 @@ export class Turns {
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
     } else if (job.isFollower()) wait += LEADERS_HEAD_START;
     await untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
+  }
+
+  #situationAt({ record, seenAt }: Version): Situation {
+    const { calls, host: { clock } } = this.#job;
+    const now = clock.wall();
+    return {
+      record,
+      rules: this.#agenda.rules,
+      now,
+      age: clock.now() - seenAt,
+      isLeader: this.#job.enter().token !== null,
+      wasStoreAway: clock.now() - calls.awayAt < AFTER_OUTAGE,
+      ...this.#agenda.factsFor(record, now),
+    };
   }
 
   /** Returns the ms until this member may take a step that is due. */
@@ -178,6 +193,7 @@ export class Turns {
     const onStored = (): void => this.#report(step.reports, situation);
     if (step.kind === "run") {
       const record = await run(job, base, {
+        cause: step.cause,
         attempt: step.attempt,
         rules: agenda.rules,
         before: step.record,
@@ -207,6 +223,7 @@ export class Turns {
   #report(reports: readonly Report[], situation: Situation): void {
     for (const report of reports) {
       if (report.kind === "second loss") warnOfSecondLoss(this.#job, report.firing.run);
+      else if (report.kind === "cancelled") logCancel(this.#job, report.firing.run);
       else this.#agenda.report?.(report, situation);
     }
   }

@@ -13,7 +13,7 @@ import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
 import type { Control, Span } from "../records/commands.ts";
 import { outsidePauses, pastPauses, pausesIn } from "../rules/pauses.ts";
 import { attemptsOf, type Firing } from "../records/firing.ts";
-import type { AttemptRules } from "../rules/attempts.ts";
+import { type AttemptRules, MOST_OUTAGES } from "../rules/attempts.ts";
 import type { Timetable } from "../rules/calendar.ts";
 import type { GivenUpBy } from "../rules/step.ts";
 
@@ -39,18 +39,32 @@ export function reportSkip(job: Job, span: Span, skip: Skip): void {
 function reportSpan(job: Job, [since, until]: Span, skip: Skip): void {
   const { starts: { firings }, catchUp } = skip.terms;
   const first = firings.after(since);
-  let count = 0;
-  let next = first;
-  for (; next <= until && count < LIMITS.missedFirings; next = firings.after(next)) count += 1;
+  const found = countIn(firings, [since, until]);
+  const count = Math.min(found, LIMITS.missedFirings);
   job.counts.skipped += count;
   const span = `from ${timeText(first)} to ${timeText(firings.last(since, until)!)}`;
   const which = count === 1
     ? `its firing of ${timeText(first)}`
-    : `${next <= until ? "more than " : ""}${count} firings, ${span}`;
+    : `${found > count ? "more than " : ""}${count} firings, ${span}`;
   job.warn("firing-skipped", `has skipped ${which}, because ${causeOf(job, first, skip)}. ${CATCH_UP_RULES[catchUp]}`, {
     at: timeText(first),
     count,
   });
+}
+
+/** Warns that the firings in a span are made up. A job that comes back under an old name would repeat them. */
+export function reportCatchUp(job: Job, span: Span, firings: Firings, control: Control): void {
+  const count = outsidePauses(firings, control, span).reduce((sum, part) => sum + countIn(firings, part), 0);
+  const at = timeText(firings.after(span[0]));
+  const advice = 'If their work is done, as under another name, "pause" and then "remove" the job';
+  job.warn("job-catching-up", `begins to make up ${count} firings, from ${at} on. ${advice}`, { at, count });
+}
+
+/** Stops counting beyond the most that are ever made up. */
+function countIn(firings: Firings, [since, until]: Span): number {
+  let count = 0;
+  for (let at = firings.after(since); at <= until && count <= LIMITS.missedFirings; at = firings.after(at)) count += 1;
+  return count;
 }
 
 /** Names what held the job up when the firing `first` had its last chance. */
@@ -78,19 +92,26 @@ function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, sk
 
 /** Warns that a run that was lost or has failed gets no further attempt, and counts it. */
 export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }: AttemptRules): void {
-  const [{ at, error }, attempts] = [firing.run, attemptsOf(firing)];
+  const [{ at, outcome, error }, attempts] = [firing.run, attemptsOf(firing)];
+  const after = firing.tally.outages >= MOST_OUTAGES
+    ? `${MOST_OUTAGES} outages of its store`
+    : attempts === 1
+    ? "one attempt"
+    : `${attempts} attempts`;
   const why = {
-    limit: rerun ? `after ${attempts === 1 ? "one attempt" : `${attempts} attempts`}` : 'since "rerun" is false',
+    limit: rerun || outcome === "failed" ? `after ${after}` : 'since "rerun" is false',
     firing: "since its next firing is due",
     trigger: "since it was triggered again",
-    pause: "since it is paused",
-    cancel: "since it is cancelled",
   }[by];
   job.counts.givenUp += 1;
-  job.warn("firing-given-up", `has given up its firing of ${timeText(at!)} ${why}: ${error}`, {
-    at: timeText(at!),
-    reason: error,
-  });
+  job.warn(
+    "firing-given-up",
+    `has given up its firing of ${timeText(at!)} ${why}: ${error}. To finish it, "retry" it`,
+    {
+      at: timeText(at!),
+      reason: error,
+    },
+  );
 }
 
 /** Calls the work for the firing `at`. Warns if that lasts past the next firing, and counts it. */

@@ -9,20 +9,20 @@ import { LIMITS } from "../../base/limits.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 import { sleep } from "../../base/waits.ts";
 import type { JobContext } from "../context.ts";
-import { scheduleStatus } from "../listing.ts";
+import { scheduleStatus, statusFrom } from "../listing.ts";
 import type { CommandWatch } from "../member/command_watch.ts";
 import { MOST_AHEAD } from "../member/peer_clocks.ts";
 import type { Control } from "../records/commands.ts";
-import { lastFiring } from "../records/firing.ts";
-import { isRunning, type JobRecord, MISSED_AFTER, unlessRemoved, withoutRun } from "../records/record.ts";
-import { type AttemptRules, hasAttemptLeft, rulesOf } from "../rules/attempts.ts";
+import { waitingIn } from "../records/firing.ts";
+import { isRunning, type JobRecord, MISSED_AFTER, unlessRemoved } from "../records/record.ts";
+import { type AttemptRules, rulesOf } from "../rules/attempts.ts";
 import { isPlanOf, owedSince, type Timetable } from "../rules/calendar.ts";
 import { LONGEST_SLEEP } from "../rules/firings.ts";
 import type { Report, RunStep, Situation, Step, WriteStep } from "../rules/step.ts";
 import type { Job } from "../runs/job.ts";
 import { type Agenda, Turns } from "../runs/turns.ts";
-import { type JobStatus, statusFrom } from "../status.ts";
-import { reportGivenUp, reportSkip, watchOverrun } from "./missed.ts";
+import type { JobStatus } from "../status.ts";
+import { reportCatchUp, reportGivenUp, reportSkip, watchOverrun } from "./missed.ts";
 import { Rotation } from "./rotation.ts";
 import { staggerOf } from "./stagger.ts";
 
@@ -69,8 +69,8 @@ export class Scheduler implements Agenda {
 
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
-    const times = { since: this.#sinceIn(known?.record), now: clock.wall(), begun: known?.record?.trigger };
-    return scheduleStatus(statusFrom(name, known?.record), this.#terms.starts, this.#control, times);
+    const recorded = statusFrom(name, known?.record, this.#control);
+    return scheduleStatus(recorded, this.#terms.starts, this.#control, this.#sinceIn(known?.record), clock.wall());
   }
 
   async #repeat(): Promise<void> {
@@ -106,9 +106,7 @@ export class Scheduler implements Agenda {
     const mayStepIn = this.#job.isFollower() && !isRunning(record) &&
       starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner[0] <= job.host.clock.wall();
     // The last run may have been cancelled since the last poll.
-    const last = record && lastFiring(withoutRun(record));
-    const mayRepeat = !job.isFollower() && last && hasAttemptLeft(last, this.rules) &&
-      (last.run.outcome === "lost" || last.isTriggered || starts.firings.after(last.run.at!) > job.host.clock.wall());
+    const mayRepeat = !job.isFollower() && (isRunning(record) || waitingIn(record).length > 0);
     return this.#commands.prepare(job, mayRepeat || (mayStepIn && !this.#control.isPaused) ? readAt : -Infinity);
   }
 
@@ -160,7 +158,12 @@ export class Scheduler implements Agenda {
   }
 
   report(report: Report, { record, control }: Situation): void {
-    if (report.kind === "given up") reportGivenUp(this.#job, report.firing, report.by, this.rules);
+    // Any other job that throws only has to wait for its next firing, and the failure has its own line.
+    const needsEachFiring = this.rules.retries > 0 || this.#terms.catchUp === "all";
+    if (report.kind === "given up" && (needsEachFiring || report.firing.run.outcome === "lost")) {
+      reportGivenUp(this.#job, report.firing, report.by, this.rules);
+    }
+    if (report.kind === "catching up") reportCatchUp(this.#job, report.span, this.#terms.starts.firings, control);
     if (report.kind === "skipped") {
       reportSkip(this.#job, report.span, { terms: this.#terms, control, last: record!.last });
     }
@@ -180,7 +183,7 @@ export class Scheduler implements Agenda {
   }
 
   afterRun(record: JobRecord): void {
-    if (record.last!.outcome !== "lost") this.#rotation.afterRun(record);
+    if (record.last!.outcome !== "lost" && !record.last!.isCancelled) this.#rotation.afterRun(record);
   }
 
   get #control(): Control {

@@ -1,0 +1,99 @@
+/**
+ * What an operator can ask of a cluster's jobs.
+ *
+ * @module
+ */
+
+import type { Witness } from "../host/witness.ts";
+import type { RunInfo } from "./records/record.ts";
+import type { GivenUpFiring, JobStatus } from "./status.ts";
+
+/** Names the jobs of a cluster without joining it. */
+export interface JobAdminOptions {
+  /** The members' `cluster`. */
+  readonly cluster: string;
+  /** The members' `witness`, or the `store` of their jobs. */
+  readonly store: Witness;
+}
+
+/**
+ * Lists and controls the jobs of a cluster. A command is stored, so it survives restarts. It takes effect within a second
+ * on the members that the commanding member reaches, and otherwise within 25 s. Each method rejects with a `JobError` if
+ * the name is unknown, the job cannot do what is asked, or the store fails.
+ */
+export interface JobAdmin {
+  /**
+   * Reads every job's record, also of jobs that this process has not declared.
+   *
+   * @returns The jobs, sorted by name.
+   */
+  list(): Promise<JobStatus[]>;
+  /**
+   * Reads a job's recent runs.
+   *
+   * @param name The job's name.
+   * @returns Its last 10 to 20 runs, the newest first.
+   */
+  history(name: string): Promise<RunInfo[]>;
+  /**
+   * Runs a schedule once more, also while it is paused, and never beside another run. Triggers that wait together give one
+   * run, whose `at` is the time of the last.
+   *
+   * @param name The schedule's name.
+   * @returns A promise that resolves once the command is stored.
+   */
+  trigger(name: string): Promise<void>;
+  /**
+   * Lets no run begin, unless it is triggered. A run in progress goes on. A firing that has begun gets its further attempts
+   * after `resume`, and the calls of a `runOnce` wait until then.
+   *
+   * @param name The job's name.
+   * @returns A promise that resolves once the command is stored.
+   */
+  pause(name: string): Promise<void>;
+  /**
+   * Ends a pause. The firings that fell into it are not made up.
+   *
+   * @param name The job's name.
+   * @returns A promise that resolves once the command is stored.
+   */
+  resume(name: string): Promise<void>;
+  /**
+   * Forgets a job, with its history and its pause. A `runOnce` would run again, and a schedule that a member still declares
+   * starts afresh.
+   *
+   * @param name The job's name.
+   * @param options `force` also removes a job that is recorded as running. Use it only if that runner is gone.
+   * @returns A promise that resolves once the job is removed.
+   */
+  remove(name: string, options?: { readonly force?: boolean }): Promise<void>;
+}
+
+/** Adds `cancel`. It is apart, because programs may implement a `JobAdmin` without it. */
+export interface JobControls extends JobAdmin {
+  /**
+   * Ends the run in progress as a `timeLimit` does, but with an `AbortError` and no retry. It never ends a later run.
+   * A run that fails or is lost before the members learn of the command may still be tried again. Between two attempts,
+   * it ends the firing or the `runOnce` at once.
+   *
+   * @param name The job's name.
+   * @param run The run that is meant, such as `last` or `waiting` from `list()`. The call rejects if another has
+   * followed it.
+   * @returns The run, once the command is stored.
+   */
+  cancel(name: string, run?: { readonly startedAt: number }): Promise<RunInfo>;
+}
+
+/** What `jobAdmin` returns. `retry` is apart, because programs may implement `JobControls` without it. */
+export interface JobOperations extends JobControls {
+  /**
+   * Runs a firing that was given up or cancelled again, with all its attempts. It keeps its `at`, so the fence resumes it.
+   * No other firing runs again. While the job is paused, the retry waits.
+   *
+   * @param name The schedule's name.
+   * @param options `at` chooses one of the status's `givenUp`, as a Date or in ms since the Unix epoch. The default is the
+   * latest.
+   * @returns The firing, once the command is stored.
+   */
+  retry(name: string, options?: { readonly at?: Date | number }): Promise<GivenUpFiring>;
+}

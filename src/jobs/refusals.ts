@@ -1,0 +1,76 @@
+/**
+ * Finds the firing that an operator means, or says why the command is refused.
+ *
+ * @module
+ */
+
+import { describe, JobError } from "../base/errors.ts";
+import type { Control } from "./records/commands.ts";
+import { type Firing, lastFiring, type Retriable, retriableIn, waitingIn } from "./records/firing.ts";
+import { isTime } from "./records/format.ts";
+import { isRunning, type JobRecord } from "./records/record.ts";
+
+/** The failure of a method of `JobAdmin`. The command line turns its reason into an exit code. */
+export class AdminError extends JobError {
+  readonly reason: "unknown" | "refused" | "unreadable" | "store";
+
+  constructor(reason: AdminError["reason"], message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.reason = reason;
+  }
+}
+
+/** Returns the firing that runs, or else one that waits. After a conflict, only the one `chosen` before will do. */
+export function firingToCancel(
+  record: JobRecord | undefined,
+  meant: { readonly startedAt: number } | undefined,
+  chosen: Firing | undefined,
+): Firing {
+  const unfinished = unfinishedIn(record);
+  if (unfinished.length === 0) throw new AdminError("refused", "it is not running, and waits for no further attempt");
+  const firing = unfinished.find(({ run }) =>
+    run.startedAt === (meant ?? run).startedAt && run.at === (chosen?.run ?? run).at
+  );
+  if (firing === undefined) throw replacedRun();
+  return firing;
+}
+
+/** Returns the refusal to cancel a run that another has followed. */
+export function replacedRun(): AdminError {
+  return new AdminError("refused", "the job's latest run is another one");
+}
+
+/** Returns the firing of the time `at`, or the latest one. A scheduled and a triggered one of one time take turns. */
+export function firingToRetry(record: JobRecord | undefined, at: number | undefined, { retries }: Control): Retriable {
+  const [all, unfinished] = [retriableIn(record), unfinishedIn(record)];
+  const matches = all.filter((firing) => firing.at === (at ?? all[0]!.at));
+  const firing = matches.find(({ id }) => !retries?.includes(id)) ?? matches[0];
+  if (firing !== undefined) return firing;
+  const timeOf = (ms: number): string => new Date(ms).toISOString();
+  const busy = unfinished.find(({ run }) => run.at === (at ?? run.at));
+  if (busy !== undefined) {
+    const state = busy.state === "waiting"
+      ? "waits for another attempt. To run it now, cancel it first"
+      : "is still running";
+    throw new AdminError("refused", `its firing of ${timeOf(busy.run.at!)} ${state}`);
+  }
+  const which = at === undefined ? "no firing" : `no firing of ${timeOf(at)}`;
+  const others = all.length === 0 ? "" : `. These are: ${all.map((each) => timeOf(each.at)).join(", ")}`;
+  throw new AdminError("refused", `${which} is recorded as given up or cancelled${others}`);
+}
+
+/** Returns the option `at` of a retry in ms. A slip must not choose the latest firing instead. */
+export function timeIn(options: unknown): number | undefined {
+  const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
+  const { at } = Object(options);
+  if (tagOf(options) !== "[object Object]" || (at === undefined && Object.keys(options!).some((key) => key !== "at"))) {
+    throw new AdminError("refused", `the options must be an object with "at", got ${describe(options)}`);
+  }
+  const ms = tagOf(at) === "[object Date]" ? at.getTime() : at;
+  if (ms === undefined || isTime(ms)) return ms;
+  throw new AdminError("refused", `"at" must be a valid Date, or ms since the Unix epoch, got ${describe(at)}`);
+}
+
+function unfinishedIn(record: JobRecord | undefined): Firing[] {
+  return isRunning(record) ? [lastFiring(record)!, ...waitingIn(record)] : waitingIn(record);
+}
