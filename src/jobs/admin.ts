@@ -196,12 +196,14 @@ class Admin {
     let trigger: number | undefined;
     return this.command("trigger", name, async (control, now, { calls }) => {
       const latest = Math.max(
-        control.trigger ?? 0,
+        control.trigger ?? control.lastTrigger ?? 0,
         (await readRecord(calls, this.#cluster, name, UNENDING))?.trigger ?? 0,
       );
       trigger ??= Math.max(now, latest + 1);
       // A swap whose answer was lost may have been stored, and even carried out.
-      return latest >= trigger ? undefined : { ...control, trigger, exempt: control.isPaused && trigger };
+      return latest >= trigger
+        ? undefined
+        : { ...control, trigger, lastTrigger: trigger, exempt: control.isPaused && trigger };
     });
   }
 

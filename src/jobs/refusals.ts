@@ -32,6 +32,10 @@ export function firingToCancel(
     run.startedAt === (meant ?? run).startedAt && run.at === (chosen?.run ?? run).at
   );
   if (firing === undefined) throw replacedRun();
+  // The runner would write the firing back.
+  if (firing.state === "waiting" && isRunning(record)) {
+    throw new AdminError("refused", "another of its firings is running. Cancel that one first, or wait for its end");
+  }
   return firing;
 }
 

@@ -88,7 +88,7 @@ Deno.test("a pause holds over restarts and older members' writes, allows a trigg
   assertEquals(said(scene, /report/), []);
 });
 
-Deno.test("a run that is lost during a pause is given up", async () => {
+Deno.test("a run that is lost during a pause is made up after it", async () => {
   await using scene = await scheduled("10 0 * * * *", { ms: 1e6 });
   await scene.until(() => scene.runs.length === 1);
   await scene.admin.pause("report");
@@ -96,9 +96,10 @@ Deno.test("a run that is lost during a pause is given up", async () => {
   assertEquals(scene.runs[0].signal.aborted, false);
   await scene.kill([scene.runs[0].member]);
   await scene.run(5 * SECOND);
+  assertEquals(scene.runs.length, 1);
   await jobAdmin(scene.members()[0]).resume("report");
   await scene.run(5 * SECOND);
-  assertEquals([scene.runs.length, said(scene, /given up .* since it is paused/).length], [1, 1]);
+  assertEquals([scene.runs.map(({ attempt }) => attempt), said(scene, /given up/)], [[1, 2], []]);
 });
 
 Deno.test("a pause survives a flush of the store", async () => {

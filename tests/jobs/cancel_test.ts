@@ -5,7 +5,7 @@ import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreCalls } from "../../src/jobs/records/calls.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
-import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
+import { cluster, logged, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
 
 const FOR_EVER = 1e7;
 
@@ -112,7 +112,7 @@ Deno.test("a cancel that arrives after its run has failed ends the retry that a 
   };
   schedule(member, "a", "10 0 * * * *", work, { store: slow(100), retries: 1, backoff: 40 * SECOND });
   await scene.run(60 * SECOND);
-  assertEquals([attempts, said(scene, /given up .* since it is cancelled/).length], [[1, 1], 1]);
+  assertEquals([attempts, jobsOf(member)[0].givenUp.length], [[1, 1], 1]);
 });
 
 Deno.test("work that ignores a cancel has its patience, and the next firing runs on another member", async () => {

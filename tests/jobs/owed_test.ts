@@ -34,7 +34,7 @@ async function play({ pattern = EVERY_10_S, firstTakes = 0, fails = () => false,
   }
   await runUntil(scene, end);
   const reports = said(scene, /has skipped|given up/).join("\n").replace(
-    /2100-01-01T00:|\.\d+Z|The job "report" has /g,
+    /2100-01-01T00:|\.\d+Z|The job "report" has |\. To finish it.*/g,
     "",
   );
   return { runs: runs.join(" "), reports, status: (await acts.list())[0] };
@@ -97,14 +97,14 @@ for (const at of [12, 10]) {
       { 12: "trigger", 14: "close", 16: "start" },
       70,
     );
-    assertEquals([runs, reports], [`10:1 t${at}:1 10:2 t${at}:2 10:3 t${at}:3`, ""]);
+    assertEquals(runs, `10:1 t${at}:1 10:2 t${at}:2 10:3 t${at}:3`);
+    assertEquals(reports, [10, at].map((at) => `given up its firing of 00:${at} after 3 attempts: refused`).join("\n"));
   });
 }
 
 for (
   const [why, options, steps, ran, ended] of [
     ["it was triggered again", {}, { 14: "trigger" }, " t14:1 10:2", [12]],
-    ["it is paused", {}, { 14: "pause", 16: "resume" }, "", [12, 10]],
     ["its next firing is due", { pattern: "10,15 0 * * * *" }, {}, " 15:1", [12, 10]],
   ]
 ) {

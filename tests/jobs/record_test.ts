@@ -1,7 +1,9 @@
 import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { readdirSync } from "node:fs";
 import { LIMITED_ROOM } from "../../src/host/seams.ts";
 import { readJobs } from "../../src/jobs/listing.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { lastFiring, withFiring } from "../../src/jobs/records/firing.ts";
 import { formatNames, parseNames } from "../../src/jobs/records/names.ts";
 import { formatJob, parseJob, recordedError } from "../../src/jobs/records/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
@@ -24,6 +26,20 @@ Deno.test("records of format 1 open whole, and are written back as they were", a
     ["migration-42", null, 0, "succeeded"],
     ["report", "0 3 * * *", 2, "failed"],
   ]);
+});
+
+Deno.test("each firing that a release has stored encodes back to itself", () => {
+  const fixtures = new URL("../releases/fixtures/", import.meta.url);
+  const states = new Set();
+  for (const file of readdirSync(fixtures, { recursive: true }).filter((name) => /records.*json$/.test(name))) {
+    JSON.parse(Deno.readTextFileSync(new URL(file, fixtures)), (_, text) => {
+      const record = text?.startsWith?.('{"democracy-job":') && parseJob(text, file);
+      if (!record?.last) return;
+      states.add(lastFiring(record).state);
+      assertEquals(formatJob(withFiring(record, lastFiring(record))), text.trim());
+    });
+  }
+  assert(states.has("running") && states.has("succeeded"));
 });
 
 Deno.test("a record that cannot be read, or is of the other kind, is left as it is and stops the job", async () => {

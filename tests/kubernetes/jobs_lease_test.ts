@@ -8,7 +8,8 @@ import type { Witness } from "../../src/host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { addName } from "../../src/jobs/records/names.ts";
-import { lastFiring, withPostponed } from "../../src/jobs/records/firing.ts";
+import { LIMITED_ROOM } from "../../src/host/seams.ts";
+import { lastFiring, roomForRetries, withFiring, withPostponed } from "../../src/jobs/records/firing.ts";
 import { formatJob, recordedError } from "../../src/jobs/records/record.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
 import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
@@ -103,8 +104,9 @@ Deno.test("a pod's record with two long errors, one of a postponed retry, fits i
     error,
   } as const;
   const plan = { pattern: "0 */5 8-18 * * MON-FRI", timezone: "America/Los_Angeles", since: at, jitter: 60_000 };
-  const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1 };
-  const text = formatJob(withPostponed(record, lastFiring(record)));
+  const givenUp = Array(roomForRetries({ [LIMITED_ROOM]: true })).fill([at, 3, at]);
+  const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1, givenUp };
+  const text = formatJob(withFiring(withPostponed(record, lastFiring(record)), lastFiring(record)));
   assertLess(new TextEncoder().encode(text).length, largestRecord("").length);
 });
 

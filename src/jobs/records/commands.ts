@@ -33,6 +33,8 @@ export interface Control {
   readonly resumedAt?: number;
   /** When a run was asked for, until it is known to have begun. */
   readonly trigger?: number;
+  /** The last trigger, also after that. A retry can lower the one in the record. */
+  readonly lastTrigger?: number;
   /** The last trigger since the pause. Only its run gets further attempts meanwhile. */
   readonly exempt?: number;
   /** The {@linkcode runIdOf} of the last run that was cancelled. */
@@ -151,6 +153,7 @@ export class CommandStore {
         trigger,
         exempt,
         cancelled,
+        lastTrigger: control.lastTrigger,
         retries: control.retries,
       };
       return await this.#with(command ? withLogged(before, command) : before, [entry], signal);
@@ -235,6 +238,7 @@ function parseCommands(text: string | undefined, key: string): Commands {
     earlierPauses: optional(listOf((span) => Array.isArray(span) && isTime(span[0]) && isTime(span[1]))),
     resumedAt: optional(isTime),
     trigger: optional(isTime),
+    lastTrigger: optional(isTime),
     exempt: optional(isTime),
     cancelled: optional(isText),
     retries: optional(listOf(isText)),

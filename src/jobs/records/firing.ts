@@ -12,8 +12,8 @@ import { errorWithin, isSameRun, type JobRecord, type RunInfo, type StoredEnd, t
 
 /** The lost runs after which every release gives a firing up. */
 export const MOST_LOSSES = 3;
-/** The most that a postponed firing's error takes, in bytes. A Lease has no room for two whole errors of each job. */
-const POSTPONED_ERROR_BYTES = 60;
+/** The most bytes of each error in a record with several firings. A Lease has no room for two whole ones of each job. */
+const SHORT_ERROR_BYTES = { postponed: 60, last: 150 } as const;
 
 /** Where a firing stands. */
 export type FiringState =
@@ -108,13 +108,14 @@ export function withFiring(record: JobRecord, firing: Firing): JobRecord {
   const { run, isTriggered, lostAt } = firing;
   const trigger = isTriggered ? run.at! : record.trigger;
   const isScheduled = (!isTriggered && run.at === trigger) || undefined;
-  return { ...record, last: run, ...countersOf(firing), trigger, isScheduled, lostAt };
+  const last = record.postponed && record.givenUp ? withErrorOf(run, SHORT_ERROR_BYTES.last) : run;
+  return { ...record, last, ...countersOf(firing), trigger, isScheduled, lostAt };
 }
 
 /** Returns the record that keeps a waiting firing, or none, while another one runs. */
 export function withPostponed(record: JobRecord, firing: Firing | undefined): JobRecord {
   if (firing === undefined) return { ...record, postponed: undefined };
-  const last = { ...firing.run, error: errorWithin(firing.run.error, POSTPONED_ERROR_BYTES) };
+  const last = withErrorOf(firing.run, SHORT_ERROR_BYTES.postponed);
   const { used, thrown = 0, outages } = countersOf(firing);
   return { ...record, postponed: { last, used, thrown, isScheduled: !firing.isTriggered || undefined, outages } };
 }
@@ -122,6 +123,10 @@ export function withPostponed(record: JobRecord, firing: Firing | undefined): Jo
 /** Returns the number of a firing's runs that have counted. */
 export function attemptsOf({ run, tally }: Firing): number {
   return Math.min(tally.failures + tally.losses, run.attempt);
+}
+
+function withErrorOf(run: RunInfo, bytes: number): RunInfo {
+  return { ...run, error: run.error && errorWithin(run.error, bytes) };
 }
 
 function decodeFiring(stored: StoredFiring, { plan, trigger }: JobRecord): Firing {

@@ -44,7 +44,7 @@ export function endRun(stored: JobRecord, { control, rules, now, wasStoreAway }:
   }
   if (wasStoreAway) {
     const losses = Math.max(0, tally.losses - 1);
-    firing = { ...firing, tally: { ...tally, losses, outages: tally.outages + 1 } };
+    firing = { ...firing, state: "waiting", tally: { ...tally, losses, outages: tally.outages + 1 } };
   } else firing = { ...firing, lostAt: Math.floor(now) };
   const record = withOutcome(lost, firing, rules);
   return { record, reports: reportsOf(lastFiring(record)!, rules) };

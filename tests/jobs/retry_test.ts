@@ -1,0 +1,197 @@
+/** A firing that has begun can always be finished. */
+
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { holderOf } from "../../src/host/holder.ts";
+import { LIMITED_ROOM } from "../../src/host/seams.ts";
+import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { fleet } from "../witness/fleet.ts";
+import { cluster, logged, refusal, said, SECOND, through, watched } from "./scene.ts";
+
+const MINUTE = 60 * SECOND;
+
+/** A job of each minute, whose runs are noted as "MINUTE#ATTEMPT", with a "t" if the fence is told of a trigger. */
+function minutely(options, fails = () => true) {
+  const [warnings, runs] = [[], []];
+  const logger = { debug() {}, info() {}, warn: (line) => warnings.push(line), error() {} };
+  const fake = new FakeDemocracy({ now: 0, logger });
+  const work = (run) => {
+    const name = `${holderOf(run).firing.isTriggered ? "t" : ""}${run.at / MINUTE}#${run.attempt}`;
+    runs.push(name);
+    if (job.fails(name)) throw new Error("broken");
+  };
+  const job = {
+    ...jobAdmin(fake),
+    fake,
+    warnings,
+    fails,
+    declare: () => job.handle = schedule(fake, "a", "* * * * *", work, options),
+    ranIn: (ms) => fake.advance(ms).then(() => runs.splice(0).join(" ")),
+    [Symbol.asyncDispose]: () => fake.close(),
+  };
+  job.declare();
+  return job;
+}
+
+Deno.test("firings that are made up keep their retries and their order, and are announced once", async () => {
+  await using job = minutely({ catchUp: "all", retries: 2 }, (name) => /^1#|^2#1/.test(name));
+  await job.ranIn(SECOND);
+  await job.handle.stop();
+  await job.ranIn(3 * MINUTE);
+  job.declare();
+  assertEquals(await job.ranIn(MINUTE), "1#1 1#2 1#3 2#1 2#2 3#1 4#1");
+  assertMatch(said(job, /make up/).join("\n"), /^.* 3 firings, from 1970-01-01T00:01:00.000Z on.*$/);
+  assertMatch(said(job, /given up/).join("\n"), /^.*T00:01:00.000Z after 3 attempts: broken.*"retry".*$/);
+});
+
+Deno.test("retries run the chosen firings once each, under their time and kind, and no other", async () => {
+  await using job = minutely();
+  await job.ranIn(2 * MINUTE);
+  await job.trigger("a");
+  assertEquals(await job.ranIn(MINUTE), "t2#1 3#1");
+  job.fails = () => false;
+  await job.trigger("a");
+  assertEquals(await job.ranIn(MINUTE), "t3#1 4#1");
+  await job.pause("a");
+  assertEquals(await job.retry("a"), { at: 3 * MINUTE, isTriggered: false, isRetried: true });
+  for (const at of [undefined, 2 * MINUTE, new Date(2 * MINUTE)]) await job.retry("a", { at });
+  assertEquals((await job.list())[0].givenUp.map(({ isRetried }) => isRetried), [true, true, true, false]);
+  assertEquals(await job.ranIn(SECOND), "");
+  await job.resume("a");
+  assertEquals(await job.ranIn(MINUTE), "t2#2 2#2 3#2 5#1");
+  await assertRejects(() => job.retry("a", { at: 3 * MINUTE }), JobError, "1970-01-01T00:01:00.000Z");
+});
+
+Deno.test("a retry has all attempts again, and one that fails needs another command", async () => {
+  await using job = minutely({ retries: 1, backoff: 0 });
+  assertEquals(await job.ranIn(MINUTE), "1#1 1#2");
+  for (const runs of ["1#3 1#4", "1#5 1#6"]) {
+    await job.retry("a");
+    assertEquals(await job.ranIn(0), runs);
+  }
+  assertEquals(await job.ranIn(30 * SECOND), "");
+});
+
+Deno.test("a trigger has a new time, also after the retry of an earlier one", async () => {
+  await using job = minutely();
+  for (const verb of ["trigger", "trigger", "retry", "trigger"]) {
+    await job[verb]("a", { at: 1 });
+    await job.ranIn(0);
+  }
+  assertEquals((await job.list())[0].givenUp.map(({ at }) => at), [3, 2, 1]);
+});
+
+Deno.test("a postponed firing cannot be cancelled beside a run, which would bring it back", async () => {
+  await using fake = new FakeDemocracy({ now: 0 });
+  const [admin, { promise, resolve }] = [jobAdmin(fake), Promise.withResolvers()];
+  schedule(fake, "a", "* * * * *", ({ at }) => at > MINUTE ? promise : refusal(), { retries: 1, onError() {} });
+  await fake.advance(MINUTE + 1);
+  await admin.trigger("a");
+  await fake.advance(0);
+  const [{ waiting }] = await admin.list();
+  await assertRejects(() => admin.cancel("a", waiting), JobError, "another of its firings is running");
+  resolve();
+  await fake.advance(0);
+  await admin.cancel("a", waiting);
+  await fake.advance(10 * SECOND);
+  assertEquals((await admin.history("a")).map(({ outcome }) => outcome), ["succeeded", "failed"]);
+});
+
+Deno.test("a record keeps 16 firings for a retry, and 4 in a Lease", async () => {
+  for (const [marks, room] of [[{}, 16], [{ [LIMITED_ROOM]: true }, 4]]) {
+    const texts = {};
+    const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
+    await using job = minutely({ store: { read: (key) => Promise.resolve(texts[key]), swap, ...marks } });
+    await job.ranIn(20 * MINUTE);
+    assertEquals(jobsOf(job.fake)[0].givenUp.map(({ at }) => 20 - at / MINUTE), [...Array(room).keys()]);
+  }
+});
+
+Deno.test("a retry is refused with its reason", async () => {
+  await using job = minutely({ retries: 1 });
+  await assertRejects(() => job.retry("a"), JobError, "no firing is recorded");
+  await job.ranIn(MINUTE);
+  await assertRejects(() => job.retry("a"), JobError, "waits for another attempt");
+  await job.ranIn(5 * SECOND);
+  for (
+    const slip of [MINUTE, new Date(MINUTE), null, { time: MINUTE }, { at: null }, { at: "1" }, { at: new Date(NaN) }]
+  ) {
+    await assertRejects(() => job.retry("a", slip), JobError, '"at"');
+  }
+  await runOnce(job.fake, "once", refusal).catch(() => {});
+  await assertRejects(() => job.retry("once"), JobError, "at its next call");
+  assertEquals(await job.ranIn(SECOND), "");
+});
+
+Deno.test("a cancel between attempts holds before any member has polled, and a retry undoes it", async () => {
+  await using scene = await cluster(2, { interval: 300 });
+  const [admin, attempts] = [jobAdmin({ cluster: "billing", store: scene.witness }), []];
+  const work = ({ attempt }) => attempts.push(attempt) === 1 && refusal();
+  for (const member of scene.members()) schedule(member, "a", "10 0 * * * *", work, { retries: 5 });
+  await scene.until(() => attempts.length === 1);
+  await scene.run(1900);
+  await admin.cancel("a", (await admin.list())[0].waiting);
+  await scene.run(10 * SECOND);
+  assertEquals([attempts, (await admin.list())[0].waiting, said(scene, /given up/)], [[1], undefined, []]);
+  await admin.retry("a");
+  await scene.run(25 * SECOND);
+  const history = (await admin.history("a")).map(({ outcome, isCancelled }) => [outcome, isCancelled]);
+  assertEquals(history, [["succeeded", undefined], ["failed", true]]);
+});
+
+Deno.test("a cancelled run is pending until it ends, and is no failure", async () => {
+  await using fake = new FakeDemocracy();
+  const [admin, { promise, resolve }] = [jobAdmin(fake), Promise.withResolvers()];
+  schedule(fake, "a", "* * * * *", () => promise, { onError() {} });
+  await fake.advance(MINUTE);
+  await admin.cancel("a");
+  assertEquals((await admin.list())[0].isCancelling, true);
+  resolve();
+  await fake.advance(SECOND);
+  const [{ isCancelling, failures, last, givenUp }] = await admin.list();
+  assertEquals([isCancelling, failures, last.outcome, last.isCancelled, givenUp.length], [
+    undefined,
+    0,
+    "failed",
+    true,
+    1,
+  ]);
+});
+
+for (const size of [1, 3]) {
+  Deno.test(`a firing outlasts five outages of the store, with ${size} members`, async () => {
+    await using scene = fleet({ discovery: false, interval: 300, outage: 6000 });
+    let isAway = false;
+    const [witness, runs] = [scene.through(() => !isAway), []];
+    for (let count = 0; count < size; count++) {
+      const member = scene.start({ witness });
+      schedule(member, "a", "10 0 * * * *", logged(scene, runs, member, 1e7), { patience: 0 });
+    }
+    for (let outages = 1; outages <= 5; outages++) {
+      await scene.until(() => runs.length === outages, 30 * SECOND);
+      isAway = true;
+      await scene.until(() => runs.at(-1).signal.aborted);
+      await scene.run(5 * SECOND);
+      isAway = false;
+    }
+    await scene.until(() => runs.length === 6, 30 * SECOND);
+  });
+}
+
+for (const delay of [0, 1500]) {
+  Deno.test(`a paused runOnce waits and says why, if its store takes ${delay} ms`, async () => {
+    await using scene = await cluster(1, { interval: 300 });
+    const [member, runs] = [scene.leader(), []];
+    const store = through(scene, (call, args) => scene.network.sleep(delay).then(() => scene.jobs[call](...args)));
+    const admin = jobAdmin({ cluster: "billing", store: scene.witness });
+    const first = watched(runOnce(member, "a", refusal, { retries: 0 }));
+    await scene.until(() => first.state !== "pending");
+    await admin.pause("a");
+    const call = watched(runOnce(member, "a", logged(scene, runs, member), { store }));
+    await scene.run(70 * SECOND);
+    assertEquals([runs, jobsOf(member)[0].isPaused, (await admin.list())[0].isPaused], [[], true, true]);
+    assertMatch(said(scene, /"a" .*wait/).join("\n"), /^.*because it is paused.*$/);
+    await admin.resume("a");
+    await scene.until(() => call.state === "resolved", 20 * SECOND);
+  });
+}
