@@ -37,7 +37,9 @@ function isDocTest({ path, language, ignored }: Block): boolean {
 
 Deno.test("every example is a doc test or is read by a test, and every test finds its example", async () => {
   const [blocks, requested] = [await docBlocks(), requestedBlocks()];
-  const untested = new Set(blocks.filter((block) => !["sh", "text"].includes(block.language) && !isDocTest(block)));
+  const untested = new Set(
+    blocks.filter((block) => !["sh", "text", "mermaid"].includes(block.language) && !isDocTest(block)),
+  );
   for (const { language, beginning } of requested) {
     const found = blocks.filter((block) => block.language === language && block.text.startsWith(beginning));
     assertEquals(found.length, 1, `a test expects one ${language} block that starts with ${beginning}`);
