@@ -1,12 +1,14 @@
 /** The documentation matches the code: paths, options, events, metrics and drop reasons. */
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { existsSync } from "node:fs";
 import { ROOT } from "../support/harness/process.ts";
 import { EVENT_NAMES } from "../../src/base/message_name.ts";
 import { Counters, SUSPICIOUS } from "../../src/ipc/counters.ts";
+import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { DURATIONS, NUMBERS } from "../../src/metrics/catalogue.ts";
 import { resolveOptions } from "../../src/options/options.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { readPages } from "../doc_pages.ts";
 
 const PAGES = await readPages();
@@ -23,15 +25,23 @@ Deno.test("every project file that the documentation names exists", () => {
   assertEquals([...paths].filter((path) => !existsSync(`${ROOT}/${path}`)), [], "these documented paths do not exist");
 });
 
+/** The options that a function lists when it refuses an unknown one. */
+function optionsOf(take: (options: never) => unknown): string[] {
+  const { message } = assertThrows(() => take({ zzzzzzzzzzzzzzzz: 1 } as never), TypeError, "expected one of ");
+  return message.split("expected one of ")[1]!.split(", ");
+}
+
 Deno.test("every option is documented, and no other", () => {
-  // This error lists all options, and the compiler checks that the library's list is complete.
-  let known = "";
-  try {
-    resolveOptions(JSON.parse('{"zzzzzzzzzzzzzzzz": 1}'));
-  } catch (error) {
-    known = /expected one of (.*)$/u.exec(String(error))?.[1] ?? "";
-  }
-  assertEquals(rowsOf("docs/options.md", "Reference"), known.split(", ").sort());
+  assertEquals(rowsOf("docs/options.md", "Reference"), optionsOf(resolveOptions).sort());
+});
+
+Deno.test("every option of jobs is documented, and no other", async () => {
+  await using fake = new FakeDemocracy();
+  const known = new Set([
+    ...optionsOf((options) => runOnce(fake, "job", () => {}, options)),
+    ...optionsOf((options) => schedule(fake, "job", "@daily", () => {}, options)),
+  ]);
+  assertEquals(rowsOf("docs/jobs.md", "Options"), [...known].sort());
 });
 
 Deno.test("every event is documented, and no other", () => {
