@@ -7,7 +7,7 @@
 import type { Democracy } from "../api/democracy.ts";
 import { jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
-import type { JobControls } from "../jobs/controls.ts";
+import type { JobOperations } from "../jobs/controls.ts";
 import { wordsOf } from "../jobs/patterns/words.ts";
 import { unlessAborted } from "../base/waits.ts";
 import type { LoggedCommand } from "../jobs/records/commands.ts";
@@ -42,7 +42,7 @@ export class Board {
   readonly #voters: SharedReading<string[]> | undefined;
   /** Each history with the last run that its job had then. The least recently shown comes first. */
   readonly #histories = new Map<string, { readonly last: string; readonly runs: SharedReading<RunInfo[]> }>();
-  #admin: Promise<JobControls> | undefined;
+  #admin: Promise<JobOperations> | undefined;
 
   constructor(source: Democracy | PageStore) {
     this.#source = source;
@@ -95,33 +95,27 @@ export class Board {
     return { all: judge(jobs), commands: await recentCommands(this.#source) };
   }
 
-  /** Stores a command. `startedAt` names the run to cancel. Rejects with a JobError if it is refused. */
-  async command(deed: JobDeed, name: string, startedAt: number): Promise<void> {
+  /** Stores a command. `time` names the run to cancel, or the firing to retry. Rejects with a JobError if refused. */
+  async command(deed: JobDeed, name: string, time: number): Promise<void> {
     const admin = await this.#load();
-    await (deed === "cancel" ? admin.cancel(name, { startedAt }) : admin[deed](name));
+    if (deed === "cancel") await admin.cancel(name, { startedAt: time });
+    else if (deed === "retry") await admin.retry(name, { at: time });
+    else await admin[deed](name);
     this.#jobs.expire();
+    // A cancel between attempts may change a run that is not the last.
+    if (deed === "cancel") this.#histories.delete(name);
   }
 
   /** Loads on demand, so that a member whose page nobody opens never loads the parser of patterns. */
-  #load(): Promise<JobControls> {
+  #load(): Promise<JobOperations> {
     return this.#admin ??= import("../jobs/admin.ts").then(({ jobAdmin }) => jobAdmin(this.#source));
   }
 
   async #report({ job, state }: Judged, listError: string | null): Promise<JobReport> {
-    const { name, pattern, timezone, next, overdueSince, failures, last, isTriggered } = job;
+    const { timezone, last, isPaused: _, ...shown } = job;
+    const { name, pattern } = job;
     const words = pattern === null ? "Once" : wordsOf(pattern, timezone ?? "UTC");
-    const report = {
-      name,
-      state,
-      pattern,
-      words,
-      next,
-      overdueSince,
-      failures,
-      isTriggered,
-      runs: [],
-      historyError: null,
-    };
+    const report = { state, words, runs: [], historyError: null, ...shown };
     if (last === null) return report;
     if (listError !== null) return { ...report, runs: [last], historyError: listError };
     const { value = [], error } = await this.#historyOf(name, last).get();

@@ -13,7 +13,7 @@ import { Site } from "./site.ts";
 /** Options for {@linkcode page}. */
 export interface PageOptions {
   /**
-   * Whether everybody who can open the page may trigger, pause and resume jobs, and cancel their runs.
+   * Whether everybody who can open the page may trigger, pause and resume jobs, cancel runs and retry firings.
    *
    * @default false
    */

@@ -14,6 +14,7 @@ const COMMAND_NOTES: ReadonlyMap<string, string> = new Map([
   ["pause", "was paused"],
   ["resume", "was resumed"],
   ["cancel", "was told to cancel its run"],
+  ["retry", "was told to retry a firing"],
   ["remove", "was removed"],
 ]);
 
@@ -41,8 +42,9 @@ function commandNote({ name, verb, at }: LoggedCommand): Note {
   return { kind: "note", at, id: name, text: COMMAND_NOTES.get(verb) ?? verb, tone: "plain" };
 }
 
-function failureNote(name: string, { startedAt, duration, outcome, attempt, runner, error }: RunReport): Note {
-  const what = outcome === "lost" ? "lost a run" : `failed on ${runner}`;
+function failureNote(name: string, run: RunReport): Note {
+  const { startedAt, duration, outcome, attempt, runner, error, isCancelled } = run;
+  const what = isCancelled ? "was cancelled" : outcome === "lost" ? "lost a run" : `failed on ${runner}`;
   const text = `${what}${attempt > 1 ? ` in attempt ${attempt}` : ""}${error ? `: ${error}` : ""}`;
-  return { kind: "note", at: startedAt + (duration ?? 0), id: name, text, tone: "bad" };
+  return { kind: "note", at: startedAt + (duration ?? 0), id: name, text, tone: isCancelled ? "plain" : "bad" };
 }

@@ -5,7 +5,7 @@
  */
 
 import type { JobStatus } from "../jobs/status.ts";
-import { FAULTS, isRetry, type JobState } from "./page/overview.ts";
+import { FAULTS, isFailing, isHeldUp, isRetry, type JobState, shownOutcome } from "./page/overview.ts";
 
 /** A job and its state. */
 export interface Judged {
@@ -15,20 +15,22 @@ export interface Judged {
 
 const BY_NAME = new Intl.Collator("en", { numeric: true });
 
-export function jobStateOf({ isPaused, pattern, overdueSince, failures, last }: JobStatus): JobState {
+export function jobStateOf(job: JobStatus): JobState {
+  const { isPaused, pattern, overdueSince, last, waiting } = job;
   if (isPaused) return "paused";
   const isRunning = last?.outcome === "running";
-  if (overdueSince !== null) return isRunning ? "hung" : "overdue";
+  if (overdueSince !== null) return isRunning ? "hung" : isHeldUp(job) ? "failing" : "overdue";
   if (isRetry(last)) return "retrying";
-  if (failures > 0) return "failing";
+  if (isFailing(job)) return "failing";
   if (isRunning) return "running";
-  if (last === null) return "waiting";
+  if (last === null || waiting) return "waiting";
+  if (shownOutcome(last) === "cancelled") return "cancelled";
   return pattern === null ? "done" : "ok";
 }
 
 /** Healthy schedules share one rank, so that a row does not move whenever its job runs. */
 function rankOf(state: JobState): number {
-  const first: readonly JobState[] = [...FAULTS, "retrying", "paused"];
+  const first: readonly JobState[] = [...FAULTS, "retrying", "paused", "cancelled"];
   return first.includes(state) ? first.indexOf(state) : first.length + Number(state === "done");
 }
 

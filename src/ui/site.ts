@@ -11,7 +11,7 @@ import { jobHostOf } from "../host/job_host.ts";
 import { Board, isMember, type PageStore } from "./board.ts";
 import { type HeaderOf, whyCrossSite } from "./cross_site.ts";
 import { MemberPage } from "./member_page.ts";
-import { JOB_DEEDS } from "./page/overview.ts";
+import { DEED_TIMES, JOB_DEEDS } from "./page/overview.ts";
 import { jobsResponse, mountedResponse, textResponse } from "./respond.ts";
 
 /** What the page needs of a request. It never reads a body, which a body parser may have consumed. */
@@ -72,14 +72,15 @@ export class Site {
     if (refusal !== undefined) return textResponse(403, refusal);
     const [deed, name] = [JOB_DEEDS.find((each) => each === query.get("deed")), query.get("job")];
     if (deed === undefined || !name) {
-      return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause, resume or cancel');
+      return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause, resume, cancel or retry');
     }
-    const started = query.get("started") ?? "";
-    if (deed === "cancel" && !/^\d+$/u.test(started)) {
-      return textResponse(400, 'A cancel needs "started", the start of its run in ms');
+    const timed = DEED_TIMES[deed];
+    const time = timed && query.get(timed.field);
+    if (timed && !/^\d+$/u.test(time ?? "")) {
+      return textResponse(400, `A ${deed} needs "${timed.field}", ${timed.meaning} in ms`);
     }
     try {
-      await this.#board.command(deed, name, Number(started));
+      await this.#board.command(deed, name, Number(time));
     } catch (error) {
       const text = error instanceof Error ? error.message : String(error);
       const isRefused = ["unknown", "refused"].includes(Object(error).reason);

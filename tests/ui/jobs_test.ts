@@ -1,15 +1,17 @@
 /** Tests what the page says of jobs, and what that costs the store. */
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { jobAdmin } from "../../src/jobs/admin.ts";
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
 import { jobTextsOf } from "../../src/ui/page/job_words.ts";
 import type { JobReport } from "../../src/ui/page/overview.ts";
 import { type Findings, verdictOf } from "../../src/ui/page/verdict.ts";
 import { SharedReading } from "../../src/ui/readings.ts";
+import { quiet } from "../support/harness/members.ts";
 import { LoggedStore, MARKUP, overviewFrom, troubledCluster } from "./troubled_cluster.ts";
 
 const RUN = { at: 0, startedAt: 1000, duration: 1500, runner: "m1", attempt: 1, token: 1, error: null };
@@ -26,6 +28,11 @@ async function tenants(count: number): Promise<LoggedStore> {
     store.texts.set(jobKey("shop", name), formatJob({ plan, last, failures }));
   }
   return store;
+}
+
+async function post(handler, query: string): Promise<number> {
+  const options = { method: "POST", headers: { "x-democracy-page": "1" } };
+  return (await handler(new Request(`http://app.example/?part=command&${query}`, options))).status;
 }
 
 const THOUSAND = await tenants(1000);
@@ -174,8 +181,43 @@ Deno.test("the page cancels only the run that it names", async () => {
   const handler = page(cluster.democracy, { actions: true });
   const { startedAt } = (await overviewFrom(handler, "find=stuck")).jobs[0].runs[0];
   for (const [started, status] of [["", 400], [startedAt - 1, 409], [startedAt, 200]]) {
-    const url = `http://app.example/?part=command&deed=cancel&job=stuck&started=${started}`;
-    const response = await handler(new Request(url, { method: "POST", headers: { "x-democracy-page": "1" } }));
-    assertEquals(response.status, status);
+    assertEquals(await post(handler, `deed=cancel&job=stuck&started=${started}`), status);
   }
+});
+
+Deno.test("the page cancels a firing between attempts, which is no fault, and retries only the one it names", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  const handler = page(fake, { actions: true });
+  const work = ({ attempt }) => attempt === 1 && Promise.reject(new Error("no"));
+  schedule(fake, "a", "@yearly", work, { retries: 1, backoff: 60_000 });
+  await post(handler, "deed=trigger&job=a");
+  await fake.advance(5000);
+  const [failing] = (await overviewFrom(handler)).jobs;
+  assertMatch(jobTextsOf(failing, 0).pending, /^The firing of .* waits for attempt 2$/u);
+  const { at, startedAt } = failing.waiting;
+  assertEquals(await post(handler, `deed=cancel&job=a&started=${startedAt}`), 200);
+  const { jobs: [cancelled], faults, notes } = await overviewFrom(handler);
+  assertEquals([cancelled.state, jobTextsOf(cancelled, 0).error, faults], ["cancelled", "", []]);
+  assert(notes.every(({ tone }) => tone === "plain"));
+  for (const [time, status] of [["", 400], ["1e3", 400], ["9".repeat(400), 409], [at - 1, 409], [at, 200]]) {
+    assertEquals(await post(handler, `deed=retry&job=a&at=${time}`), status);
+  }
+  await fake.advance(5000);
+  const [{ state, runs, givenUp }] = (await overviewFrom(handler)).jobs;
+  assertEquals([state, runs[0].at, runs[1].isCancelled, givenUp], ["ok", at, true, undefined]);
+});
+
+Deno.test("a job whose firings wait behind another's retries is failing, and a runOnce can be paused", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  const handler = page(fake, { actions: true });
+  const fail = () => Promise.reject(new Error("no"));
+  schedule(fake, "a", "* * * * *", fail, { retries: 9, catchUp: "all" });
+  runOnce(fake, "b", fail).catch(() => {});
+  await fake.advance(200_000);
+  await post(handler, "deed=pause&job=b");
+  const { jobs, now } = await overviewFrom(handler);
+  assertEquals(jobs.map((job) => [job.state, jobTextsOf(job, now).next]), [
+    ["failing", "Due 1 min 20 s ago"],
+    ["paused", "Calls wait until resumed"],
+  ]);
 });

@@ -81,3 +81,26 @@ export function setAttribute(element: Element, name: string, value: string | und
     if (element.getAttribute(name) !== null) element.removeAttribute(name);
   } else if (element.getAttribute(name) !== value) element.setAttribute(name, value);
 }
+
+/** Replaces the children, and gives the focus back, which an element loses when it moves. */
+export function rearrange(parent: Element, children: readonly Element[]): void {
+  const focused = page().activeElement;
+  parent.replaceChildren(...children);
+  focused?.focus({ preventScroll: true });
+}
+
+/** Asks in the browser's own dialog. */
+export function isConfirmed(question: string): boolean {
+  return Reflect.get(globalThis, "confirm")(question);
+}
+
+/** Ignores presses until `work` has ended. It uses aria-disabled, because a disabled button would lose focus. */
+export function onPress(button: Element, work: () => Promise<void>): void {
+  button.addEventListener("click", async (event) => {
+    const isRepeat = Number(Reflect.get(event, "detail")) > 1;
+    if (isRepeat || button.getAttribute("aria-disabled") === "true") return;
+    setAttribute(button, "aria-disabled", "true");
+    await work();
+    setAttribute(button, "aria-disabled", undefined);
+  });
+}

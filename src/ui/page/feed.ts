@@ -6,7 +6,7 @@
 
 import { type News, readNews, readStory, type Story } from "./change.ts";
 import { page } from "./dom.ts";
-import type { Overview } from "./overview.ts";
+import { DEED_TIMES, type JobDeed, type Overview } from "./overview.ts";
 
 /** How long the server has to answer, in ms. It may wait for the list and then for the histories. */
 const SERVER_TIMEOUT = 25_000;
@@ -65,9 +65,10 @@ export async function askJobs(find: string, offset: number): Promise<Overview | 
   }
 }
 
-/** Triggers, pauses or resumes a job. Resolves with an error message on failure. */
-export async function commandJob(deed: string, job: string, startedAt?: number): Promise<string | undefined> {
-  const query = { deed, job, ...startedAt !== undefined && { started: String(startedAt) } };
+/** Sends a command to a job. Resolves with an error message on failure. */
+export async function commandJob(deed: JobDeed, job: string, time?: number): Promise<string | undefined> {
+  const timed = DEED_TIMES[deed];
+  const query = { deed, job, ...timed && { [timed.field]: String(time) } };
   try {
     const response = await fetch(urlOf("command", query), {
       method: "POST",

@@ -4,9 +4,10 @@
  * @module
  */
 
-import { type Element, html, setAttribute, setText } from "./dom.ts";
-import { jobTextsOf, lengthOf, runTextsOf } from "./job_words.ts";
-import type { JobDeed, JobReport } from "./overview.ts";
+import { type Element, html, isConfirmed, onPress, setAttribute, setText } from "./dom.ts";
+import { cancelQuestion, jobTextsOf, lengthOf, runTextsOf } from "./job_words.ts";
+import { type JobDeed, type JobReport, type RunReport, shownOutcome } from "./overview.ts";
+import { RetryList } from "./retry_list.ts";
 
 /** A run gets its button after this many ms. So a press that is meant for one run misses the next, and short runs move no row. */
 const CANCEL_AFTER = 5000;
@@ -19,6 +20,7 @@ export class JobRow {
     nextDate: html("p", { class: "quiet" }),
     trigger: html("p"),
     last: html("span", { class: "quiet" }),
+    pending: html("p", { class: "job-pending" }),
     error: html("p", { class: "job-error" }),
   };
   readonly #words = html("p", { class: "quiet" });
@@ -27,16 +29,18 @@ export class JobRow {
   readonly #runs = html("ol", { class: "runs numbers", hidden: "" });
   readonly #trigger = html("button", { type: "button" }, "Run now");
   readonly #pause = html("button", { type: "button" });
-  readonly #cancel = html("button", { type: "button", class: "job-cancel" }, "Cancel run");
+  readonly #cancel = html("button", { type: "button", class: "job-cancel" });
   readonly #buttons = html("div", { class: "job-buttons" }, this.#trigger, this.#pause, this.#cancel);
+  readonly #retries: RetryList;
   #bars: readonly Element[] = [];
   #drawn = "";
   #isPaused = false;
-  /** The start of the run that the button cancels. */
-  #startedAt: number | undefined;
+  /** The run that the button cancels. */
+  #cancellable: RunReport | undefined;
 
-  constructor(name: string, act: (deed: JobDeed, startedAt?: number) => Promise<void>) {
-    const { badge, next, nextDate, trigger, last, error } = this.#texts;
+  constructor(name: string, act: (deed: JobDeed, time?: number) => Promise<void>) {
+    const { badge, next, nextDate, trigger, last, pending, error } = this.#texts;
+    this.#retries = new RetryList((at) => act("retry", at));
     this.#opener.append(html("span", { class: "unseen" }, `Runs of ${name}`), this.#strip, last);
     this.item = html(
       "li",
@@ -46,7 +50,9 @@ export class JobRow {
       this.#opener,
       this.#buttons,
       error,
+      pending,
       this.#runs,
+      this.#retries.element,
     );
     this.#opener.addEventListener("click", () => {
       this.#runs.hidden = !this.#runs.hidden;
@@ -55,8 +61,10 @@ export class JobRow {
     setAttribute(this.#trigger, "aria-label", `Run now: ${name}`);
     onPress(this.#trigger, () => act("trigger"));
     onPress(this.#pause, () => act(this.#isPaused ? "resume" : "pause"));
-    setAttribute(this.#cancel, "aria-label", `Cancel run: ${name}`);
-    onPress(this.#cancel, () => act("cancel", this.#startedAt));
+    onPress(this.#cancel, async () => {
+      const run = this.#cancellable;
+      if (run && isConfirmed(cancelQuestion(name, run))) await act("cancel", run.startedAt);
+    });
   }
 
   /** Renders the job at time `at`. */
@@ -67,14 +75,15 @@ export class JobRow {
     setText(this.#words, job.words);
     setAttribute(this.#words, "title", job.pattern ?? undefined);
     this.#isPaused = job.state === "paused";
-    const label = this.#isPaused ? "Resume" : "Pause";
-    setText(this.#pause, label);
-    setAttribute(this.#pause, "aria-label", `${label}: ${job.name}`);
-    const [last] = job.runs;
-    this.#startedAt = last?.startedAt;
-    this.#cancel.hidden = last?.outcome !== "running" || at - last.startedAt < CANCEL_AFTER;
-    this.#trigger.hidden = this.#pause.hidden = job.pattern === null;
+    labelButton(this.#pause, this.#isPaused ? "Resume" : "Pause", job.name);
+    const isRunning = job.runs[0]?.outcome === "running";
+    const run = this.#cancellable = isRunning && !job.isCancelling ? job.runs[0] : job.waiting;
+    labelButton(this.#cancel, run === job.waiting ? "Cancel attempts" : "Cancel run", job.name);
+    this.#cancel.hidden = run === undefined || at - run.startedAt < CANCEL_AFTER;
+    this.#trigger.hidden = job.pattern === null;
+    this.#pause.hidden = job.state === "done";
     this.#buttons.hidden = !hasActions || (this.#pause.hidden && this.#cancel.hidden);
+    this.#retries.show(job, hasActions);
     this.#list(job);
     const lengths = job.runs.map((run) => lengthOf(run, at) ?? 0);
     const longest = Math.max(1, ...lengths);
@@ -88,24 +97,18 @@ export class JobRow {
     if (facts === this.#drawn) return;
     this.#drawn = facts;
     this.#bars = runs.map((run) =>
-      html("i", { "data-outcome": run.outcome, title: runTextsOf(run).filter(Boolean).join(" · ") })
+      html("i", { "data-outcome": shownOutcome(run), title: runTextsOf(run).filter(Boolean).join(" · ") })
     );
     this.#strip.replaceChildren(...[...this.#bars].reverse());
     const lines = runs.map((run) =>
-      html("li", { "data-outcome": run.outcome }, ...runTextsOf(run).map((text) => html("span", {}, text)))
+      html("li", { "data-outcome": shownOutcome(run) }, ...runTextsOf(run).map((text) => html("span", {}, text)))
     );
     const note = historyError ?? (runs.length === 0 ? "No run is recorded." : null);
     this.#runs.replaceChildren(...lines, ...note === null ? [] : [html("li", { class: "runs-note" }, note)]);
   }
 }
 
-/** Ignores presses until `work` has ended. It uses aria-disabled, because a disabled button would lose focus. */
-function onPress(button: Element, work: () => Promise<void>): void {
-  button.addEventListener("click", async (event) => {
-    const isRepeat = Number(Reflect.get(event, "detail")) > 1;
-    if (isRepeat || button.getAttribute("aria-disabled") === "true") return;
-    setAttribute(button, "aria-disabled", "true");
-    await work();
-    setAttribute(button, "aria-disabled", undefined);
-  });
+function labelButton(button: Element, label: string, name: string): void {
+  setText(button, label);
+  setAttribute(button, "aria-label", `${label}: ${name}`);
 }

@@ -5,13 +5,14 @@
  */
 
 import { formatDuration } from "./layout.ts";
-import type { JobReport, JobState, RunReport } from "./overview.ts";
+import { type FiringReport, type JobReport, type JobState, type RunReport, shownOutcome } from "./overview.ts";
 
 const STATE_LABELS: Readonly<Record<JobState, string>> = {
   hung: "Hung",
   overdue: "Overdue",
   failing: "Failing",
   paused: "Paused",
+  cancelled: "Cancelled",
   retrying: "Retrying",
   running: "Running",
   ok: "OK",
@@ -23,9 +24,11 @@ const STATE_LABELS: Readonly<Record<JobState, string>> = {
 export function jobTextsOf(
   job: JobReport,
   at: number,
-): Readonly<Record<"badge" | "next" | "nextDate" | "trigger" | "last" | "error", string>> {
+): Readonly<Record<"badge" | "next" | "nextDate" | "trigger" | "last" | "pending" | "error", string>> {
   const { state, next, overdueSince, failures, runs } = job;
-  const failed = failures > 0 ? runs.find(({ outcome }) => outcome !== "running") : undefined;
+  const failed = failures > 0 && state !== "cancelled"
+    ? runs.find((run) => ["failed", "lost"].includes(shownOutcome(run)))
+    : undefined;
   const streak = failures > 1 ? `${failures} failed attempts in a row: ` : "";
   const date = state === "paused" ? null : overdueSince ?? next;
   return {
@@ -34,12 +37,39 @@ export function jobTextsOf(
     nextDate: date === null ? "" : dateOf(date),
     trigger: job.isTriggered ? "Triggered, not yet begun" : "",
     last: lastOf(runs[0], at),
+    pending: pendingOf(job).join("\n"),
     error: failed === undefined ? "" : `${streak}${errorOf(failed)}`,
   };
 }
 
+function pendingOf({ state, isCancelling, waiting, givenUp = [] }: JobReport): string[] {
+  const until = state === "paused" ? "waits until the job is resumed" : "has not yet begun";
+  const subject = typeof waiting?.at === "number" ? `The firing of ${dateOf(waiting.at)}` : "The job";
+  return [
+    ...(isCancelling ? ["Cancelling: the run has not yet ended"] : []),
+    ...(waiting ? [`${subject} waits for attempt ${waiting.attempt + 1}`] : []),
+    ...givenUp.filter(({ isRetried }) => isRetried).map(({ at }) => `The retry of ${dateOf(at)} ${until}`),
+  ];
+}
+
+/** Names a firing that can be retried. */
+export function givenUpTextOf({ at, isTriggered, isRetried }: FiringReport): string {
+  return `${dateOf(at)}${isTriggered ? " · triggered" : ""}${isRetried ? " · retry pending" : ""}`;
+}
+
+/** What the page asks before it cancels a run, or the attempts that would follow it. */
+export function cancelQuestion(name: string, { at, startedAt, outcome }: RunReport): string {
+  const what = outcome === "running"
+    ? `the run of ${name} that began ${dateOf(startedAt)}`
+    : `the remaining attempts of ${name}${at === null ? "" : ` for ${dateOf(at)}`}`;
+  const sequel = at === null
+    ? "Its next call runs it again, unless it is paused."
+    : "That firing runs again only if you retry it.";
+  return `Cancel ${what}?\n\nIts work so far is not undone. ${sequel}`;
+}
+
 function firingOf({ state, pattern, next, overdueSince }: JobReport, at: number): string {
-  if (pattern === null) return "";
+  if (pattern === null) return state === "paused" ? "Calls wait until resumed" : "";
   if (state === "paused") return "No firing until resumed";
   if (overdueSince !== null) return `Due ${wholeSeconds(at - overdueSince)} ago`;
   if (next === null) return "No further firing";
@@ -64,7 +94,8 @@ export function lengthOf({ outcome, startedAt, duration }: RunReport, at: number
 
 /** Returns a run's start, outcome, duration, runner and error. */
 export function runTextsOf(run: RunReport): readonly string[] {
-  const { startedAt, outcome, attempt, duration, runner } = run;
+  const { startedAt, attempt, duration, runner } = run;
+  const outcome = shownOutcome(run);
   const ending = attempt > 1 ? `${outcome}, attempt ${attempt}` : outcome;
   return [dateOf(startedAt), ending, duration === null ? "" : formatDuration(duration), runner, errorOf(run)];
 }
@@ -80,7 +111,7 @@ function roughly(ms: number): string {
 }
 
 /** Includes the day, because a firing can be months away, and the zone, because a schedule has its own. */
-function dateOf(at: number): string {
+export function dateOf(at: number): string {
   return new Date(at).toLocaleString(undefined, {
     month: "short",
     day: "numeric",

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { byId, page, setAttribute, setText } from "./dom.ts";
+import { byId, page, rearrange, setAttribute, setText } from "./dom.ts";
 import { askJobs, commandJob } from "./feed.ts";
 import { JobRow } from "./job_row.ts";
 import { wholeSeconds } from "./job_words.ts";
@@ -20,6 +20,7 @@ const DEEDS_DONE: Readonly<Record<JobDeed, string>> = {
   pause: "is paused",
   resume: "is resumed",
   cancel: "is told to cancel its run",
+  retry: "is told to retry the firing",
 };
 
 export class Jobs {
@@ -68,8 +69,8 @@ export class Jobs {
     this.#show(overview);
   }
 
-  async #act(deed: JobDeed, name: string, startedAt?: number): Promise<void> {
-    const trouble = await commandJob(deed, name, startedAt);
+  async #act(deed: JobDeed, name: string, time?: number): Promise<void> {
+    const trouble = await commandJob(deed, name, time);
     const delay = this.overview?.voters
       ? " The members learn of it within 25 s by default."
       : " Members that this one cannot reach learn of it within 25 s by default.";
@@ -95,11 +96,8 @@ export class Jobs {
   #arrange(names: readonly string[]): void {
     if (JSON.stringify(names) === JSON.stringify([...this.#rows.keys()])) return;
     const rowOf = (name: string): JobRow =>
-      this.#rows.get(name) ?? new JobRow(name, (deed, startedAt) => this.#act(deed, name, startedAt));
+      this.#rows.get(name) ?? new JobRow(name, (deed, time) => this.#act(deed, name, time));
     this.#rows = new Map(names.map((name) => [name, rowOf(name)]));
-    // An element loses the focus when it moves.
-    const focused = page().activeElement;
-    this.#list.replaceChildren(...[...this.#rows.values()].map(({ item }) => item));
-    focused?.focus({ preventScroll: true });
+    rearrange(this.#list, [...this.#rows.values()].map(({ item }) => item));
   }
 }

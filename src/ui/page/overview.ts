@@ -7,27 +7,42 @@
 import type { Note } from "./trace.ts";
 
 /** What the buttons do. */
-export const JOB_DEEDS = ["trigger", "pause", "resume", "cancel"] as const;
+export const JOB_DEEDS = ["trigger", "pause", "resume", "cancel", "retry"] as const;
 
 export type JobDeed = typeof JOB_DEEDS[number];
+
+/** The deeds that must name their target, so that a page that is out of date hits no other. */
+export const DEED_TIMES: Readonly<Partial<Record<JobDeed, { readonly field: string; readonly meaning: string }>>> = {
+  cancel: { field: "started", meaning: "the start of its run" },
+  retry: { field: "at", meaning: "the time of its firing" },
+};
 
 /** The states of a job that need attention, the worst first. */
 export const FAULTS = ["hung", "overdue", "failing"] as const;
 
 export type Fault = typeof FAULTS[number];
-export type JobState = Fault | "paused" | "retrying" | "running" | "ok" | "waiting" | "done";
+export type JobState = Fault | "paused" | "cancelled" | "retrying" | "running" | "ok" | "waiting" | "done";
 
 /** How many jobs are shown at once. Only their histories are read. */
 export const JOBS_SHOWN = 20;
 
 /** What the page shows of a run. See `RunInfo`. */
 export interface RunReport {
+  readonly at: number | null;
   readonly startedAt: number;
   readonly duration: number | null;
   readonly runner: string;
   readonly attempt: number;
   readonly outcome: string;
   readonly error: string | null;
+  readonly isCancelled?: true;
+}
+
+/** See `GivenUpFiring`. */
+export interface FiringReport {
+  readonly at: number;
+  readonly isTriggered: boolean;
+  readonly isRetried: boolean;
 }
 
 /** What the page shows of a job. See `JobStatus`. */
@@ -41,6 +56,9 @@ export interface JobReport {
   readonly overdueSince: number | null;
   readonly failures: number;
   readonly isTriggered: boolean;
+  readonly isCancelling?: true;
+  readonly waiting?: RunReport;
+  readonly givenUp?: readonly FiringReport[];
   /** The newest first. */
   readonly runs: readonly RunReport[];
   /** Why `runs` has only the last run, or null. */
@@ -76,6 +94,23 @@ export interface Overview {
 /** Whether the run is a later attempt that is in progress. */
 export function isRetry(run: RunReport | null | undefined): boolean {
   return run?.outcome === "running" && run.attempt > 1;
+}
+
+/** Returns the outcome for people. Programs get "failed" or "lost" for a cancelled run. */
+export function shownOutcome({ outcome, isCancelled }: RunReport): string {
+  return isCancelled && (outcome === "failed" || outcome === "lost") ? "cancelled" : outcome;
+}
+
+type JobHealth = Pick<JobReport, "failures" | "waiting"> & { readonly last: RunReport | null };
+
+/** Whether the job has failed, and neither another attempt nor an operator's cancel has followed. */
+export function isFailing({ failures, last }: JobHealth): boolean {
+  return failures > 0 && !isRetry(last) && !last?.isCancelled;
+}
+
+/** Whether a failed firing waits for another attempt, which explains why later ones are overdue. */
+export function isHeldUp(job: JobHealth): boolean {
+  return job.waiting !== undefined && isFailing(job);
 }
 
 /** The advice for jobs that are overdue and not running. A store does not record who declares a job. */

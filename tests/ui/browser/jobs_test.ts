@@ -6,7 +6,35 @@ import { page as pageOf } from "../../../src/ui/mod.ts";
 import { MARKUP, troubledCluster } from "../troubled_cluster.ts";
 import { browserTest, contrasts, openPage, overflow } from "./chromium.ts";
 
-const TEXTS = ["#verdict-title", "#verdict-summary", ".job-error", "[data-state=paused] .job-badge", ".job-badge"];
+const TEXTS = [
+  "#verdict-title",
+  "#verdict-summary",
+  ".job-error",
+  ".job-pending",
+  "[data-state=paused] .job-badge",
+  ".job-badge",
+];
+
+/** The job "stuck" is paused, and still running. */
+async function cancelAndRetry(page, press, democracy): Promise<void> {
+  const commands: string[] = [];
+  page.on("request", (request) => request.method() === "POST" && commands.push(request.url()));
+  for (const answer of ["dismiss", "accept"]) {
+    page.once("dialog", (dialog) => dialog[answer]());
+    await press("Cancel run");
+  }
+  await page.getByText("Cancelling: the run has not yet ended").waitFor();
+  assertEquals(commands.length, 1);
+  await page.locator("#log").getByText("was told to cancel its run").waitFor();
+  await democracy.advance(26_000);
+  await page.locator("#log").getByText("The run was cancelled").waitFor();
+  assertEquals(await page.getByRole("button", { name: "Cancel run" }).count(), 0);
+  await page.locator(".strip [data-outcome=cancelled]").waitFor();
+  await page.locator(".job", { hasText: "stuck" }).getByText("1 firing can be retried").press("Enter");
+  await press("Retry: stuck");
+  await page.getByText(/The retry of .* waits until the job is resumed/u).waitFor();
+  assertEquals([await page.locator(":focus").innerText(), await overflow(page)], ["Retry", 0]);
+}
 
 browserTest("a mounted page shows what is wrong with the jobs, and its buttons work", async (browser) => {
   await using cluster = await troubledCluster();
@@ -51,11 +79,7 @@ browserTest("a mounted page shows what is wrong with the jobs, and its buttons w
     await democracy.advance(2000);
     assertEquals(cluster.runs, ["yearly"]);
     await page.getByText("Members that this one cannot reach learn of it within 25 s by default.").waitFor();
-    await press("Cancel run");
-    await page.locator("#log").getByText("was told to cancel its run").waitFor();
-    await democracy.advance(26_000);
-    await page.locator("#log").getByText("The run was cancelled").waitFor();
-    assertEquals(await page.getByRole("button", { name: "Cancel run" }).count(), 0);
+    await cancelAndRetry(page, press, democracy);
     await page.locator("#jobs-filter").fill("year");
     await page.locator(".job").nth(1).waitFor({ state: "detached" });
     assertEquals(await page.locator(".job h3").allInnerTexts(), ["yearly"]);
@@ -63,7 +87,8 @@ browserTest("a mounted page shows what is wrong with the jobs, and its buttons w
 
     await page.goto(`${origin}/view/`);
     await verdict("1 job is failing");
-    assertEquals(await page.getByRole("button", { name: /^(Run now|Pause|Resume)/u }).count(), 0);
+    await page.locator(".job summary").first().click();
+    assertEquals(await page.getByRole("button", { name: /^(Run now|Pause|Resume|Retry)/u }).count(), 0);
     for (const colorScheme of ["light", "dark"] as const) {
       await page.emulateMedia({ colorScheme });
       for (const [selector, contrast] of await contrasts(page, TEXTS)) assertGreater(contrast, 4.5, selector);
