@@ -165,7 +165,7 @@ export const JOB_NUMBERS: readonly NumberMetric[] = [
     name: "democracy.job.failures",
     kind: "gauge",
     unit: "{run}",
-    description: "Runs of that job that have failed in a row; 0 after a success",
+    description: "Runs of that job that have failed in a row, not counting cancels; 0 after a success",
     read: byJob(({ failures }) => failures),
   },
   {

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
-import { schedule } from "../../src/jobs/mod.ts";
+import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";
@@ -55,6 +55,19 @@ Deno.test("the metrics count skipped firings, firings that are given up, and run
     'missed_total{democracy_job="a",democracy_reason="given-up"} 1',
     'overruns_total{democracy_job="a"} 1',
   ]);
+});
+
+Deno.test("cancelled runs raise no metric that an alert could read", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  const work = ({ signal }) => new Promise((end) => signal.addEventListener("abort", end));
+  schedule(fake, "a", "* * * * *", work, { retries: 2, catchUp: "all" });
+  for (const _ of [1, 2, 3]) {
+    await fake.advance(61_000);
+    await jobAdmin(fake).cancel("a");
+  }
+  await fake.advance(30_000);
+  const values = new PrometheusText(fake).render().match(/(?<=^democracy_job_(?!duration)\S+ ).*/gmu);
+  assertEquals(values, Array(5).fill("0"));
 });
 
 Deno.test("importing the metrics, the sidecar or the page does not load the parser of patterns", async () => {
