@@ -73,8 +73,9 @@ Examples:
   democracy status --witness local:billing
   DEMOCRACY_WITNESS="$DATABASE_URL" democracy status --cluster billing`,
   jobs: `
-trigger, pause, resume and cancel are stored, and the members act on them within 25 s, unless their "poll" is raised.
-cancel ends the run in progress, with no retry. After remove, a job that runs once would run again.
+trigger, pause, resume, cancel and retry are stored. Members act on them within 25 s, unless their "poll" is raised.
+cancel ends the run in progress, or the wait for another attempt. After remove, a job that runs once would run again.
+retry runs a firing again that was given up or cancelled: the latest, unless --at names another.
 Exits with 0 on success, 1 if the action is refused, 3 if there is no such job or none at all, 65 if a record is damaged,
 and 69 if the store refuses or does not answer.
 

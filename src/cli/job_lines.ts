@@ -8,39 +8,70 @@ import { escapeUnprintable } from "../base/printable.ts";
 import type { RunInfo } from "../jobs/records/record.ts";
 import type { JobStatus } from "../jobs/status.ts";
 import { formatDuration } from "../ui/page/layout.ts";
-import { isRetry, UNDECLARED_HINT } from "../ui/page/overview.ts";
+import { isFailing, isHeldUp, isRetry, shownOutcome, UNDECLARED_HINT } from "../ui/page/overview.ts";
+
+/** How many of a job's firings one line names. */
+const FIRINGS_NAMED = 3;
 
 /**
- * Returns a summary, a line for each job and one for each error, or nothing if there are no jobs. `now` is in Unix ms.
+ * Returns a summary, and a line for each job with its notes below, or nothing if there are no jobs. `now` is in Unix ms.
  * Control characters are escaped, so that a name or an error cannot forge a line.
  */
 export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
   if (jobs.length === 0) return [];
   const overdue = jobs.filter(({ overdueSince }) => overdueSince !== null).length;
-  const failing = jobs.filter(({ failures, last }) => failures > 0 && !isRetry(last)).length;
+  const failing = jobs.filter(isFailing).length;
   const paused = jobs.filter(({ isPaused }) => isPaused).length;
   const width = Math.max(...jobs.map(({ name }) => escapeUnprintable(name).length));
   const lines = jobs.flatMap((job) => [
     `  ${escapeUnprintable(job.name).padEnd(width)}  ${factsOf(job, now).join("; ")}`,
-    ...(job.last?.error ? [`  ${"".padEnd(width)}  error: ${job.last.error}`] : []),
+    ...[...job.last?.error ? [`error: ${job.last.error}`] : [], ...firingNotes(job)]
+      .map((note) => `  ${"".padEnd(width)}  ${note}`),
   ]);
   const summary = `jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`;
   return [paused === 0 ? summary : `${summary}, paused: ${paused}`, ...lines.map(escapeUnprintable), ...hintsFor(jobs)];
 }
 
-/** Returns one line of advice if any job is overdue and not running. */
+/** Returns one line of advice if any job is overdue for no visible reason. */
 export function hintsFor(jobs: readonly JobStatus[]): string[] {
-  const isUnattended = jobs.some(({ overdueSince, last }) => overdueSince !== null && last?.outcome !== "running");
+  const isUnattended = jobs.some((job) =>
+    job.overdueSince !== null && job.last?.outcome !== "running" && !isHeldUp(job)
+  );
   return isUnattended ? [UNDECLARED_HINT] : [];
 }
 
-function factsOf(job: JobStatus, now: number): string[] {
-  const { last, failures, overdueSince, next, pattern, timezone, isPaused } = job;
-  const firing = next === null || isPaused ? "no next firing" : `next at ${instantOf(next)}`;
+/** Says which firings wait for another attempt, and which `retry` takes. */
+export function firingNotes({ waiting, givenUp = [] }: JobStatus): string[] {
+  const firing = typeof waiting?.at === "number" ? `the firing for ${instantOf(waiting.at)} ` : "";
+  return [
+    ...(waiting ? [`${firing}waits for attempt ${waiting.attempt + 1}`] : []),
+    ...namedFirings("retry pending", givenUp.filter(({ isRetried }) => isRetried)),
+    ...namedFirings("can be retried", givenUp.filter(({ isRetried }) => !isRetried)),
+  ];
+}
+
+function namedFirings(label: string, firings: NonNullable<JobStatus["givenUp"]>): string[] {
+  const named = firings.slice(0, FIRINGS_NAMED)
+    .map(({ at, isTriggered }) => `${instantOf(at)}${isTriggered ? " (triggered)" : ""}`);
+  const more = firings.length > named.length ? ` and ${firings.length - named.length} more (see --json)` : "";
+  return named.length === 0 ? [] : [`${label}: ${named.join(", ")}${more}`];
+}
+
+/** Returns the words in capitals that begin a job's state. */
+export function marksOf({ isPaused, isTriggered, isCancelling, overdueSince }: JobStatus, now: number): string[] {
   return [
     ...(isPaused ? ["PAUSED"] : []),
-    ...(job.isTriggered ? ["TRIGGERED"] : []),
+    ...(isTriggered ? ["TRIGGERED"] : []),
+    ...(isCancelling ? ["CANCELLING"] : []),
     ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
+  ];
+}
+
+function factsOf(job: JobStatus, now: number): string[] {
+  const { last, failures, next, pattern, timezone, isPaused } = job;
+  const firing = next === null || isPaused ? "no next firing" : `next at ${instantOf(next)}`;
+  return [
+    ...marksOf(job, now),
     last === null ? "has not run" : runOf(last, now),
     ...(failures > 1 ? [`${failures} failed attempts in a row`] : []),
     pattern === null ? "runs once" : `${firing} (${pattern}, ${timezone ?? "UTC"})`,
@@ -49,7 +80,7 @@ function factsOf(job: JobStatus, now: number): string[] {
 
 /** Returns a run's outcome, or which attempt it is if it is a retry in progress. */
 export function outcomeOf(run: RunInfo): string {
-  return isRetry(run) ? `retrying, attempt ${run.attempt}` : run.outcome;
+  return isRetry(run) ? `retrying, attempt ${run.attempt}` : shownOutcome(run);
 }
 
 function runOf(run: RunInfo, now: number): string {

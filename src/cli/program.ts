@@ -178,10 +178,10 @@ function addJobs(program: Command, environment: Environment, start: Start): void
   const command = add(
     program,
     "jobs",
-    "lists, triggers, pauses, resumes, cancels or removes the jobs in a store, without joining",
+    "lists, triggers, pauses, resumes, cancels, retries or removes the jobs in a store, without joining",
   )
     .addArgument(
-      new Argument("[action]", "what to do; trigger, pause and resume need a schedule").choices(JOB_ACTIONS).default(
+      new Argument("[action]", "what to do; trigger and retry need a schedule").choices(JOB_ACTIONS).default(
         "list",
       ).argParser(parseAction),
     )
@@ -189,6 +189,7 @@ function addJobs(program: Command, environment: Environment, start: Start): void
   for (const option of optionsOf(JOBS_SETTINGS)) command.addOption(option);
   command.option("--force", "lets remove forget a job that is recorded as running");
   command.option("--started <time>", "lets cancel end only the run that began then, as list and history print it");
+  command.option("--at <time>", "the firing to retry, as list and the log print it, or in Unix ms");
   command.action((action, name: string | undefined, flags) =>
     start(async () => {
       misspeltVariables(environment).forEach(complain);

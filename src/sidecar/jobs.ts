@@ -8,34 +8,49 @@ import type { JobStatus } from "../jobs/status.ts";
 import { timeOf, unixTimeOf } from "./iso_time.ts";
 
 type LastRun = NonNullable<JobStatus["last"]>;
+type SidecarRun = Omit<LastRun, "at" | "startedAt"> & { readonly at: string | null; readonly startedAt: string | null };
+type SidecarFiring = Omit<NonNullable<JobStatus["givenUp"]>[number], "at"> & { readonly at: string | null };
 
 /** A job in `GET /state`, with ISO 8601 times. */
-export type SidecarJob = Omit<JobStatus, "next" | "overdueSince" | "last"> & {
+export type SidecarJob = Omit<JobStatus, "next" | "overdueSince" | "last" | "waiting" | "givenUp"> & {
   readonly next: string | null;
   readonly overdueSince: string | null;
-  readonly last:
-    | Omit<LastRun, "at" | "startedAt"> & { readonly at: string | null; readonly startedAt: string | null }
-    | null;
+  readonly last: SidecarRun | null;
+  readonly waiting?: SidecarRun;
+  readonly givenUp?: readonly SidecarFiring[];
 };
 
 /** Converts a job for `GET /state`. */
-export function sidecarJobOf(job: JobStatus): SidecarJob {
+export function sidecarJobOf({ waiting, givenUp, ...job }: JobStatus): SidecarJob {
   const { next, overdueSince, last } = job;
   return {
     ...job,
     next: timeOf(next),
     overdueSince: timeOf(overdueSince),
-    last: last && { ...last, at: timeOf(last.at), startedAt: timeOf(last.startedAt) },
+    last: last && sidecarRunOf(last),
+    ...waiting && { waiting: sidecarRunOf(waiting) },
+    ...givenUp && { givenUp: givenUp.map((firing) => ({ ...firing, at: timeOf(firing.at) })) },
   };
 }
 
 /** Converts it back. */
-export function jobStatusOf(job: SidecarJob): JobStatus {
+export function jobStatusOf({ waiting, givenUp, ...job }: SidecarJob): JobStatus {
   const { next, overdueSince, last } = job;
   return {
     ...job,
     next: unixTimeOf(next),
     overdueSince: unixTimeOf(overdueSince),
-    last: last && { ...last, at: unixTimeOf(last.at), startedAt: unixTimeOf(last.startedAt) ?? NaN },
+    last: last && runInfoOf(last),
+    ...waiting && { waiting: runInfoOf(waiting) },
+    ...givenUp && { givenUp: givenUp.map((firing) => ({ ...firing, at: unixTimeOf(firing.at) ?? NaN })) },
   };
+}
+
+/** Gives a run ISO 8601 times. */
+export function sidecarRunOf(run: LastRun): SidecarRun {
+  return { ...run, at: timeOf(run.at), startedAt: timeOf(run.startedAt) };
+}
+
+function runInfoOf(run: SidecarRun): LastRun {
+  return { ...run, at: unixTimeOf(run.at), startedAt: unixTimeOf(run.startedAt) ?? NaN };
 }

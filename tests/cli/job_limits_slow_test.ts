@@ -27,7 +27,7 @@ Deno.test("the time of a triggered run has no fraction", () => {
   assertEquals(timeOf(new Date("2030-01-31T02:00:00.987Z")), "2030-01-31T02:00:00Z");
 });
 
-Deno.test("a cancelled command gets SIGTERM, and is not retried", UNIX, async () => {
+Deno.test("a cancelled command gets SIGTERM, and a pause holds its next start", UNIX, async () => {
   await using stage = new JobStage();
   const member = stage.job(
     'trap "sleep 0.5; echo cleaned; exit 0" TERM; echo began; sleep 600 & wait',
@@ -35,7 +35,15 @@ Deno.test("a cancelled command gets SIGTERM, and is not retried", UNIX, async ()
     "10ms",
   );
   await stage.runnerAmong([member]);
-  assertEquals(await stage.codes(stage.start("jobs", "cancel", "work")), [0], stage.output);
+  const order = async (action) =>
+    assertEquals(await stage.codes(stage.start("jobs", action, "work")), [0], stage.output);
+  await order("pause");
+  await order("cancel");
   assertEquals([(await member.ended).code, stage.log], [70, ["began", "cleaned"]], stage.output);
   assertStringIncludes(member.stderr, "The command is cancelled: it gets SIGTERM");
+  const restarted = stage.job("echo mended");
+  await stage.until("it says why it waits", () => restarted.stderr.includes("paused"));
+  assertEquals(stage.log.length, 2);
+  await order("resume");
+  assertEquals([await stage.codes(restarted), stage.log.at(-1)], [[0], "mended"], stage.output);
 });

@@ -3,12 +3,16 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { firingMeantBy } from "../../src/cli/jobs/firing_time.ts";
 import { run } from "../../src/cli/program.ts";
+import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { formatNames } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey, type RunInfo } from "../../src/jobs/records/record.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
 import { local } from "../../src/witness/local.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
+import { quiet } from "../support/harness/members.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
 const FAILED: RunInfo = {
@@ -131,7 +135,10 @@ Deno.test("the exit code of jobs tells its failures apart", async () => {
   const cases: [string[], number, string][] = [
     [["trigger", "reprot"], 3, 'Did you mean "report"?'],
     [["trigger", "report", "--witness", "local:other"], 3, "has no jobs"],
-    [["pause", "seed"], 1, "it has no schedule"],
+    [["trigger", "seed"], 1, "it has no schedule"],
+    [["retry", "seed"], 1, "Cannot retry"],
+    [["rerun", "report"], 2, "jobs retry NAME"],
+    [["cancel", "report", "--at", String(AT)], 2, '--at needs "retry"'],
     [["remove", "seed"], 1, "with --force"],
     [["history", "report"], 65, "billing/jobs-history/report"],
     [["--witness-directory", import.meta.filename!], 69, "not a directory"],
@@ -200,6 +207,10 @@ Deno.test("an overdue job has a hint, and each receipt says what follows", async
     ["resume report", "is not paused"],
     ["pause report", "is paused"],
     ["resume report", "is resumed"],
+    ["pause seed", "is paused"],
+    ["cancel seed", "runs it again, unless it is paused"],
+    ["list", "PAUSED, CANCELLING"],
+    ["resume seed", "is resumed"],
     ["remove seed --force", "so it will run again at its next call"],
     ["remove report", "a member that declares it records it again\n"],
   ];
@@ -217,4 +228,69 @@ Deno.test("jobs cancel names its run, and with --started refuses any other", asy
   assertEquals(JSON.parse((await jobs("cancel", "seed", "--json")).stdout).startedAt, "2020-01-01T03:00:00.007Z");
   assertStringIncludes((await jobs("cancel", "report")).stderr, "it is not running");
   assertEquals((await jobs("pause", "report", "--started", "2020-01-01T03:00:00Z")).code, 2);
+});
+
+/** Records a "report" that fails at each minute up to the fourth, and when it is triggered 250 ms after the first. */
+async function failing(directory: string, options = {}) {
+  const texts = {};
+  const store = {
+    read: (key) => Promise.resolve(texts[key]),
+    swap: (key, expected, next) => Promise.resolve(texts[key] === expected && Boolean(texts[key] = next)),
+  };
+  await using network = memoryNetwork();
+  const member = network.join({ cluster: "billing", source: "127.0.0.1:7000", peers: [], logger: quiet });
+  const job = schedule(member, "report", "* * * * *", () => Promise.reject(new Error("no")), { store, ...options });
+  const hour = job.next().toISOString().slice(0, 13);
+  await network.advance(60_250);
+  await jobAdmin(member).trigger("report");
+  await network.advance(181_000);
+  return { hour, jobs: await recorded(directory, texts) };
+}
+
+Deno.test("jobs retry says which firing it takes, and refuses a time that could be misread", async () => {
+  using folder = temporaryFolder();
+  const { jobs, hour } = await failing(folder.cwd);
+  assertStringIncludes(
+    (await jobs()).stdout,
+    `can be retried: ${hour}:04:00Z, ${hour}:03:00Z, ${hour}:02:00Z and 2 more`,
+  );
+  assertMatch((await jobs("retry", "report")).stdout, /^the scheduled firing .*:04:00Z will run again; a running/u);
+  await jobs("pause", "report");
+  const unclear = ["", "1893456000", "20300131", "2030-01-31", "2030-01-31T02:00:00", "2030-02-30T02:00:00Z"];
+  const cases = [
+    [`${hour}:02:00Z`, 0, ':02:00Z will run again; the job is paused, so it waits for "resume"'],
+    [`${hour}:01:00.250Z`, 0, "the triggered firing"],
+    [`${hour}:01:00Z`, 2, `give ${hour}:01:00.250Z or ${hour}:01:00.000Z`],
+    [`${hour}:09:00Z`, 1, "Cannot retry"],
+    ...unclear.map((time) => [time, 2, "--at needs a time in UTC"]),
+  ];
+  for (const [time, expected, text] of cases) {
+    const { code, stdout, stderr } = await jobs("retry", "report", "--at", time);
+    assertStringIncludes(stdout + stderr, text);
+    assertEquals(code, expected, time);
+  }
+  const firing = { at: `${hour}:04:00.000Z`, isTriggered: false };
+  const { stdout } = await jobs("retry", "report", "--json", "--at", String(Date.parse(firing.at)));
+  assertEquals(JSON.parse(stdout), { cluster: "billing", name: "report", action: "retry", ...firing });
+  assertEquals(JSON.parse((await jobs("--json")).stdout)[0].givenUp[0], { isRetried: true, ...firing });
+  assertMatch((await jobs()).stdout, /retry pending: \S+:04:00Z, \S+:02:00Z, \S+:01:00Z \(triggered\)\n/u);
+});
+
+Deno.test("jobs cancels a firing between attempts, and shows it as cancelled except in JSON's outcome", async () => {
+  using folder = temporaryFolder();
+  const { jobs, hour } = await failing(folder.cwd, { retries: 1, backoff: 10_000 });
+  assertStringIncludes((await jobs()).stdout, `report: the firing for ${hour}:04:00Z waits for attempt 2`);
+  const [{ waiting }] = JSON.parse((await jobs("--json")).stdout);
+  const { stdout } = await jobs("cancel", "report", "--started", waiting.startedAt);
+  assertStringIncludes(stdout, `for ${hour}:04:00Z is cancelled after attempt 1`);
+  assertMatch((await jobs()).stdout, /^report .* cancelled/mu);
+  assertMatch((await jobs("history", "report")).stdout, /ERROR\n\S+ +cancelled/u);
+  const status = await call(["--witness", "local:billing", "--witness-directory", folder.cwd], {}, "status");
+  assertMatch(status.stdout, /failing: 0[^]*cancelled on[^]*can be retried/u);
+  const [{ outcome, isCancelled }] = JSON.parse((await jobs("history", "report", "--json")).stdout);
+  assertEquals([outcome, isCancelled], ["failed", true]);
+});
+
+Deno.test("a whole second names the triggered firing within it", () => {
+  assertEquals(firingMeantBy("2020-01-01T03:00:00Z", [{ at: AT + 1000 }, { at: AT + 999 }]), AT + 999);
 });

@@ -1,5 +1,6 @@
 import { assert, assertEquals, assertGreater, assertMatch, assertRejects } from "@std/assert";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
+import { jobStatusOf, sidecarJobOf } from "../../src/sidecar/jobs.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { withSidecar } from "./serving.ts";
 
@@ -23,4 +24,11 @@ Deno.test("/state lists the member's jobs with ISO 8601 times, and has no such f
       ...["0 0 1 1 *", "Asia/Tokyo", yearly.next()?.toISOString()],
     ]);
   });
+});
+
+Deno.test("firings that wait or were given up have ISO 8601 times too, which status reads back", () => {
+  const job = { next: null, overdueSince: null, last: null, waiting: { at: 1, startedAt: 2 }, givenUp: [{ at: 3 }] };
+  const sent = sidecarJobOf(job);
+  for (const time of [sent.waiting.at, sent.waiting.startedAt, sent.givenUp[0].at]) assertMatch(time, ISO);
+  assertEquals(jobStatusOf(sent), job);
 });

@@ -6,15 +6,18 @@
 
 import { describe } from "../../base/errors.ts";
 import { jobAdmin } from "../../jobs/admin.ts";
-import type { JobAdmin, JobControls } from "../../jobs/controls.ts";
+import type { JobAdmin, JobOperations } from "../../jobs/controls.ts";
 import { AdminError } from "../../jobs/refusals.ts";
+import type { RunInfo } from "../../jobs/records/record.ts";
+import type { JobStatus } from "../../jobs/status.ts";
 import { timeOf } from "../../sidecar/iso_time.ts";
-import { sidecarJobOf } from "../../sidecar/jobs.ts";
+import { sidecarJobOf, sidecarRunOf } from "../../sidecar/jobs.ts";
 import type { Environment } from "../settings/settings.ts";
 import { UNAVAILABLE } from "../http/sidecar_client.ts";
 import { instantOf } from "../job_lines.ts";
 import { complain, say } from "../terminal.ts";
 import { openOutside, UNREADABLE } from "../witness/outside_store.ts";
+import { firingMeantBy } from "./firing_time.ts";
 import type { JobsRequest } from "./request.ts";
 import { jobTable, runTable } from "./tables.ts";
 
@@ -23,12 +26,13 @@ const NO_SUCH_JOB = 3;
 /** The exit code for an action that the job does not allow. */
 const ACTION_REFUSED = 1;
 
+const BEGINS_SOON = "a running member that declares the job begins it within 25 s by default, or after its current run";
+
 /** What follows the job's name once an action is stored. */
 const ACTION_RECEIPTS = {
-  trigger:
-    "is triggered; a running member that declares the job begins it within 25 s by default, or after its current run",
+  trigger: `is triggered; ${BEGINS_SOON}`,
   pause:
-    "is paused; running members learn of that within 25 s by default, and may begin a firing until then; a current run goes on",
+    "is paused; running members learn of that within 25 s by default, and may begin a run until then; a current run goes on",
   resume: "is resumed; running members learn of that within 25 s by default",
   remove: "is removed; a member that declares it records it again",
 } as const;
@@ -47,7 +51,7 @@ export async function operateJobs(request: JobsRequest, environment: Environment
   }
 }
 
-async function carryOut(admin: JobControls, cluster: string, request: JobsRequest): Promise<number> {
+async function carryOut(admin: JobOperations, cluster: string, request: JobsRequest): Promise<number> {
   const { action, name, force } = request;
   const asJson = request.values.json === true;
   if (action === "list") {
@@ -59,23 +63,56 @@ async function carryOut(admin: JobControls, cluster: string, request: JobsReques
   }
   if (action === "history") {
     const runs = await admin.history(name);
-    if (asJson) {
-      say(JSON.stringify(runs.map((run) => ({ ...run, at: timeOf(run.at), startedAt: timeOf(run.startedAt) }))));
-    } else if (runs.length > 0) say(...runTable(runs, Date.now()));
+    if (asJson) say(JSON.stringify(runs.map(sidecarRunOf)));
+    else if (runs.length > 0) say(...runTable(runs, Date.now()));
     else say(`the job ${describe(name)} has not run`);
     return 0;
   }
   if (action === "cancel") {
-    const { startedAt, runner } = await admin.cancel(name, await runMeantBy(admin, request));
-    const receipt = `the run of the job ${describe(name)} that began at ${instantOf(startedAt)} is cancelled; ` +
-      `its runner ${describe(runner)} learns of that within 25 s by default`;
-    say(asJson ? JSON.stringify({ cluster, name, action, startedAt: timeOf(startedAt) }) : receipt);
+    const run = await admin.cancel(name, await runMeantBy(admin, request));
+    say(
+      asJson ? JSON.stringify({ cluster, name, action, startedAt: timeOf(run.startedAt) }) : cancelReceipt(name, run),
+    );
+    return 0;
+  }
+  if (action === "retry") {
+    say(await retryFiring(admin, cluster, request));
     return 0;
   }
   const receipt = asJson ? "" : await receiptOf(admin, action, name);
   await (action === "remove" ? admin.remove(name, { force }) : admin[action](name));
   say(asJson ? JSON.stringify({ cluster, name, action }) : `the job ${describe(name)} ${receipt}`);
   return 0;
+}
+
+function cancelReceipt(name: string, { at, startedAt, runner, outcome, attempt }: RunInfo): string {
+  const job = `the job ${describe(name)}`;
+  const receipt = outcome === "running"
+    ? `the run of ${job} that began at ${instantOf(startedAt)} is cancelled; ` +
+      `its runner ${describe(runner)} learns of that within 25 s by default`
+    : `${at === null ? job : `the firing of ${job} for ${instantOf(at)}`} is cancelled after attempt ${attempt}`;
+  return at === null ? `${receipt}; its next call runs it again, unless it is paused` : receipt;
+}
+
+/** Resolves with the receipt. */
+async function retryFiring(admin: JobOperations, cluster: string, request: JobsRequest): Promise<string> {
+  const { action, name, at: time, values } = request;
+  const job = await listedJob(admin, name);
+  const options = time === undefined ? {} : { at: firingMeantBy(time, job?.givenUp ?? []) };
+  const { at, isTriggered } = await admin.retry(name, options);
+  if (values.json === true) return JSON.stringify({ cluster, name, action, at: timeOf(at), isTriggered });
+  const firing = `the ${isTriggered ? "triggered" : "scheduled"} firing of the job ${describe(name)}`;
+  const outlook = job?.isPaused ? 'the job is paused, so it waits for "resume"' : BEGINS_SOON;
+  return `${firing} for ${instantOf(at)} will run again; ${outlook}`;
+}
+
+/** Another job's damaged record must not stop the action, which reports its own failures. */
+async function listedJob(admin: JobAdmin, name: string): Promise<JobStatus | undefined> {
+  const jobs = await admin.list().catch((error) => {
+    if (error instanceof AdminError && error.reason === "unreadable") return [];
+    throw error;
+  });
+  return jobs.find((job) => job.name === name);
 }
 
 /** The tables print whole seconds, and the history has the rest. */
@@ -88,12 +125,7 @@ async function runMeantBy(admin: JobAdmin, { name, started }: JobsRequest): Prom
 /** Call it before the action, which changes what it reads. */
 async function receiptOf(admin: JobAdmin, action: keyof typeof ACTION_RECEIPTS, name: string): Promise<string> {
   if (action !== "resume" && action !== "remove") return ACTION_RECEIPTS[action];
-  // Another job's damaged record must not stop the action, which reports its own failures.
-  const jobs = await admin.list().catch((error) => {
-    if (error instanceof AdminError && error.reason === "unreadable") return [];
-    throw error;
-  });
-  const job = jobs.find((each) => each.name === name);
+  const job = await listedJob(admin, name);
   if (action === "resume") {
     return job?.isPaused === false ? "is not paused; nothing has changed" : ACTION_RECEIPTS.resume;
   }

@@ -12,16 +12,17 @@ import { type Environment, RECORD_SETTINGS, type Values } from "../settings/sett
 import { UsageError } from "../usage_error.ts";
 import { parseBoolean, type Warn } from "../settings/values.ts";
 import { isStore, parseWitness } from "../witness/choice.ts";
+import { parseFiringTime } from "./firing_time.ts";
 
 const PRINTED_TIME = /^[\d-]{10}T[\d:]{8}(\.\d{3})?Z$/u;
 
 /** The first argument. */
-export const JOB_ACTIONS = ["list", "history", "trigger", "pause", "resume", "cancel", "remove"] as const;
+export const JOB_ACTIONS = ["list", "history", "trigger", "pause", "resume", "cancel", "retry", "remove"] as const;
 
 /** One of {@linkcode JOB_ACTIONS}. */
 export type JobAction = typeof JOB_ACTIONS[number];
 
-/** The settings. `--force` and `--started` are none, because a variable must not set them for every call. */
+/** The settings. `--force`, `--started` and `--at` are none, because a variable must not set them for every call. */
 export const JOBS_SETTINGS: readonly Setting[] = [
   {
     name: "witness",
@@ -47,6 +48,8 @@ export interface JobsRequest {
   readonly force: boolean;
   /** The start of the run to cancel, as the tables or the JSON have it. */
   readonly started: string | undefined;
+  /** The firing to retry, in the same form. */
+  readonly at: string | undefined;
   /** The settings, with the jobs' store as `witness`. */
   readonly values: Values;
 }
@@ -54,6 +57,7 @@ export interface JobsRequest {
 /** Returns advice for a first argument that is no action. It may be a job's name, or another word for an action. */
 export function actionHint(word: string): string {
   if (["stop", "kill", "abort"].includes(word)) return 'To end a run, use "democracy jobs cancel NAME".';
+  if (["rerun", "redo", "replay"].includes(word)) return 'To run a firing again, use "democracy jobs retry NAME".';
   return ["run", "start", "exec", "fire"].includes(word)
     ? 'To run a job now, use "democracy jobs trigger NAME".'
     : 'To see the runs of a job, use "democracy jobs history NAME".';
@@ -85,6 +89,8 @@ export function readJobsRequest(
   if (started !== undefined && !(PRINTED_TIME.test(started) && Date.parse(started) >= 0)) {
     throw new UsageError('--started needs a time as "list" prints it, such as 2030-01-31T02:00:00Z');
   }
+  if (flags.at !== undefined && action !== "retry") throw new UsageError('--at needs "retry"');
+  const at = flags.at === undefined ? undefined : parseFiringTime(flags.at as string);
   const given = readSettings(
     JOBS_SETTINGS,
     flags.witness === true ? { ...flags, witness: undefined } : flags,
@@ -99,7 +105,7 @@ export function readJobsRequest(
       "Cannot find the jobs: pass the members' --witness or --store, or set DEMOCRACY_WITNESS or DEMOCRACY_STORE",
     );
   }
-  return { action, name: name ?? "", force, started, values };
+  return { action, name: name ?? "", force, started, at, values };
 }
 
 function withStoreAsWitness(values: Values): Values {

@@ -8,11 +8,12 @@ import { escapeUnprintable } from "../../base/printable.ts";
 import type { RunInfo } from "../../jobs/records/record.ts";
 import type { JobStatus } from "../../jobs/status.ts";
 import { formatDuration } from "../../ui/page/layout.ts";
-import { hintsFor, instantOf, outcomeOf } from "../job_lines.ts";
+import { shownOutcome } from "../../ui/page/overview.ts";
+import { firingNotes, hintsFor, instantOf, marksOf, outcomeOf } from "../job_lines.ts";
 
 const NO_VALUE = "-";
 
-/** Returns a row for each job, and below them the errors of their last runs and any advice. */
+/** Returns a row for each job, and below them their last errors, their unfinished firings and any advice. */
 export function jobTable(jobs: readonly JobStatus[], now: number): string[] {
   const rows = jobs.map((job) => [
     job.name,
@@ -23,9 +24,11 @@ export function jobTable(jobs: readonly JobStatus[], now: number): string[] {
     job.last === null ? NO_VALUE : lengthOf(job.last, now),
     job.last?.runner ?? NO_VALUE,
   ]);
-  const errors = jobs.flatMap(({ name, last }) => last?.error ? [escapeUnprintable(`${name}: ${last.error}`)] : []);
+  const remarks = jobs.flatMap((job) =>
+    [...job.last?.error ? [job.last.error] : [], ...firingNotes(job)].map((note) => `${job.name}: ${note}`)
+  );
   const table = aligned([["NAME", "STATE", "SCHEDULE", "NEXT", "LAST RUN", "TOOK", "RUNNER"], ...rows]);
-  const notes = [...errors, ...hintsFor(jobs)];
+  const notes = [...remarks.map(escapeUnprintable), ...hintsFor(jobs)];
   return notes.length === 0 ? table : [...table, "", ...notes];
 }
 
@@ -33,7 +36,7 @@ export function jobTable(jobs: readonly JobStatus[], now: number): string[] {
 export function runTable(runs: readonly RunInfo[], now: number): string[] {
   const rows = runs.map((run) => [
     instantOf(run.startedAt),
-    run.outcome,
+    shownOutcome(run),
     lengthOf(run, now),
     String(run.attempt),
     run.at === null ? NO_VALUE : instantOf(run.at),
@@ -43,11 +46,10 @@ export function runTable(runs: readonly RunInfo[], now: number): string[] {
   return aligned([["STARTED", "OUTCOME", "TOOK", "ATTEMPT", "DUE", "RUNNER", "ERROR"], ...rows]);
 }
 
-function stateOf({ isPaused, isTriggered, overdueSince, last, failures }: JobStatus, now: number): string {
+function stateOf(job: JobStatus, now: number): string {
+  const { last, failures } = job;
   return [
-    ...(isPaused ? ["PAUSED"] : []),
-    ...(isTriggered ? ["TRIGGERED"] : []),
-    ...(overdueSince === null ? [] : [`OVERDUE by ${formatDuration(now - overdueSince)}`]),
+    ...marksOf(job, now),
     last === null ? "has not run" : outcomeOf(last),
     ...(failures > 1 ? [`${failures} failed attempts in a row`] : []),
   ].join(", ");

@@ -358,7 +358,7 @@ export const UI_SETTINGS: readonly Setting[] = [
   {
     name: "actions",
     value: "[boolean]",
-    help: "adds buttons that trigger, pause, resume and cancel",
+    help: "adds buttons that trigger, pause, resume, cancel and retry",
     parse: parseBoolean,
   },
 ];
