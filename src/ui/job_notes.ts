@@ -45,6 +45,6 @@ function commandNote({ name, verb, at }: LoggedCommand): Note {
 function failureNote(name: string, run: RunReport): Note {
   const { startedAt, duration, outcome, attempt, runner, error, isCancelled } = run;
   const what = isCancelled ? "was cancelled" : outcome === "lost" ? "lost a run" : `failed on ${runner}`;
-  const text = `${what}${attempt > 1 ? ` in attempt ${attempt}` : ""}${error ? `: ${error}` : ""}`;
+  const text = `${what}${attempt > 1 ? ` in attempt ${attempt}` : ""}${error && !isCancelled ? `: ${error}` : ""}`;
   return { kind: "note", at: startedAt + (duration ?? 0), id: name, text, tone: isCancelled ? "plain" : "bad" };
 }

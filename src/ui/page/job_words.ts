@@ -80,6 +80,7 @@ function lastOf(run: RunReport | undefined, at: number): string {
   if (run === undefined) return "No run yet";
   if (run.outcome === "running") return `Running for ${roughly(at - run.startedAt)}`;
   const age = roughly(at - run.startedAt);
+  if (shownOutcome(run) === "cancelled") return `Cancelled, began ${age} ago`;
   return run.duration === null ? `Began ${age} ago` : `Took ${formatDuration(run.duration)}, ${age} ago`;
 }
 

@@ -27,7 +27,8 @@ async function cancelAndRetry(page, press, democracy): Promise<void> {
   assertEquals(commands.length, 1);
   await page.locator("#log").getByText("was told to cancel its run").waitFor();
   await democracy.advance(26_000);
-  await page.locator("#log").getByText("The run was cancelled").waitFor();
+  await page.locator("#log").getByText("was cancelled").waitFor();
+  await page.getByText("Cancelled, began").waitFor();
   assertEquals(await page.getByRole("button", { name: "Cancel run" }).count(), 0);
   await page.locator(".strip [data-outcome=cancelled]").waitFor();
   await page.locator(".job", { hasText: "stuck" }).getByText("1 firing can be retried").press("Enter");
