@@ -24,7 +24,7 @@ import {
   versionOf,
 } from "./records/commands.ts";
 import type { JobAdminOptions, JobOperations } from "./controls.ts";
-import { asCancelled, type Firing, type Retriable, roomForRetries, withEnded } from "./records/firing.ts";
+import { asCancelled, type Firing, type Retriable, withEnded } from "./records/firing.ts";
 import { AdminError, firingToCancel, firingToRetry, replacedRun, timeIn } from "./refusals.ts";
 import { Checks } from "../base/checks.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
@@ -159,7 +159,7 @@ class Admin {
         const record = text === undefined ? undefined : parseJob(text, key);
         firing = firingToCancel(record, meant, firing);
         if (firing.state !== "waiting") return undefined;
-        return formatJob(withEnded(record!, asCancelled(firing), roomForRetries(calls.witness)));
+        return formatJob(withEnded(record!, asCancelled(firing)));
       }, UNENDING);
       const { state, run } = firing!;
       if (state === "waiting") {

@@ -6,7 +6,7 @@
 
 import { describe, JobError } from "../base/errors.ts";
 import type { Control } from "./records/commands.ts";
-import { type Firing, lastFiring, type Retriable, retriableIn, waitingIn } from "./records/firing.ts";
+import { type Firing, isIdAt, lastFiring, type Retriable, retriableIn, waitingIn } from "./records/firing.ts";
 import { isTime } from "./records/format.ts";
 import { isRunning, type JobRecord } from "./records/record.ts";
 
@@ -49,9 +49,13 @@ export function firingToRetry(record: JobRecord | undefined, at: number | undefi
   const [all, unfinished] = [retriableIn(record), unfinishedIn(record)];
   const matches = all.filter((firing) => firing.at === (at ?? all[0]!.at));
   const firing = matches.find(({ id }) => !retries?.includes(id)) ?? matches[0];
-  if (firing !== undefined) return firing;
+  // A command that is given twice must not go on to an older firing.
+  const retried = at === undefined
+    ? unfinished.find(({ run }) => retries?.some((id) => isIdAt(id, run.at)))
+    : undefined;
+  if (firing !== undefined && retried === undefined) return firing;
   const timeOf = (ms: number): string => new Date(ms).toISOString();
-  const busy = unfinished.find(({ run }) => run.at === (at ?? run.at));
+  const busy = retried ?? unfinished.find(({ run }) => run.at === (at ?? run.at));
   if (busy !== undefined) {
     const state = busy.state === "waiting"
       ? "waits for another attempt. To run it now, cancel it first"

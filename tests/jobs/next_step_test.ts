@@ -58,7 +58,7 @@ const SCHEDULE = [
   ["a deploy has lowered the retries",           { last: failed(), retries: 0 },                          "write, 3600 given up by limit"],
   ["more retries revive nothing",                { last: givenUp(), retries: 9 },                         "wait 3500: next firing"],
   ["last: the next firing ends the retries",     { last: failed(), now: 7200 },                           "run 7200#1, 3600 given up by firing"],
-  ["none: so does one that is skipped",          { last: failed(), now: 7300, catchUp: "none" },          "write, skipped"],
+  ["none: so does one that is skipped",          { last: failed(), now: 7300, catchUp: "none" },          "write, 3600 given up by firing, skipped"],
   ["all: the next firing waits",                 { last: failed(), now: 7200, catchUp: "all" },           "run 3600#2"],
   ["all: also for a triggered one",              { last: failed(TRIGGERED), now: 7200, catchUp: "all" },  "run t3650#2"],
   ["all: the backoff is then a minute",          { last: failed({ ranAt: 7190 }), now: 7200, catchUp: "all" }, "wait 50: backoff"],
@@ -120,7 +120,7 @@ function situationOf(row, isOnce) {
   const { last = done(), postponed, retried, cancels, catchUp = "last", rerun = true, retries = 2, isCatchingUp } = row;
   const timetable = { starts: HOURLY, catchUp, declaredAt: 0 };
   let record = { ...NO_RUN, plan: isOnce ? null : planOf(timetable, 3_600_000), isCatchingUp };
-  if (retried) record = withEnded(record, retried, 16);
+  if (retried) record = withEnded(record, retried);
   record = "record" in row ? row.record : parseJob(formatJob(withPostponed(withFiring(record, last), postponed)), "");
   const commands = { retries: retriableIn(record).map(({ id }) => id), cancelled: cancels && runIdOf(cancels.run) };
   const [control, now, terms] = [{ ...commands, ...row.control }, (row.now ?? 3700) * 1000, { host: HOST, store: {} }];

@@ -105,7 +105,7 @@ for (const at of [12, 10]) {
 for (
   const [why, options, steps, ran, ended] of [
     ["it was triggered again", {}, { 14: "trigger" }, " t14:1 10:2", [12]],
-    ["its next firing is due", { pattern: "10,15 0 * * * *" }, {}, " 15:1", [12, 10]],
+    ["its next firing is due", { pattern: "10,15 0 * * * *" }, {}, " 15:1", [10, 12]],
   ]
 ) {
   Deno.test(`retries that end since ${why} are reported`, async () => {

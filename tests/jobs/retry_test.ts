@@ -4,9 +4,10 @@ import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { holderOf } from "../../src/host/holder.ts";
 import { LIMITED_ROOM } from "../../src/host/seams.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { lastFiring } from "../../src/jobs/records/firing.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { fleet } from "../witness/fleet.ts";
-import { cluster, logged, refusal, said, SECOND, through, watched } from "./scene.ts";
+import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
 
@@ -103,8 +104,59 @@ Deno.test("a record keeps 16 firings for a retry, and 4 in a Lease", async () =>
     const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
     await using job = minutely({ store: { read: (key) => Promise.resolve(texts[key]), swap, ...marks } });
     await job.ranIn(20 * MINUTE);
+    job.fails = () => false;
+    await job.ranIn(MINUTE);
     assertEquals(jobsOf(job.fake)[0].givenUp.map(({ at }) => 20 - at / MINUTE), [...Array(room).keys()]);
   }
+});
+
+Deno.test("later failures do not push out a firing whose retry is pending", async () => {
+  await using job = minutely();
+  await job.ranIn(16 * MINUTE);
+  await job.pause("a");
+  await job.retry("a", { at: MINUTE });
+  for (let count = 0; count < 3; count++) await job.trigger("a").then(() => job.ranIn(SECOND));
+  await job.resume("a");
+  assertEquals(await job.ranIn(SECOND), "1#2");
+});
+
+Deno.test("a retry that is given twice does not go on to an older firing", async () => {
+  await using job = minutely({ retries: 1 });
+  await job.ranIn(2.5 * MINUTE);
+  await job.retry("a");
+  assertEquals(await job.ranIn(SECOND), "2#3");
+  await assertRejects(() => job.retry("a"), JobError, "T00:02:00.000Z waits");
+});
+
+for (const [verb, retries, runs] of [["retry", 0, [1, 2]], ["cancel", 1, [1]]]) {
+  Deno.test(`a ${verb} holds if the store goes back to the record before it`, async () => {
+    await using scene = await cluster(1, { interval: 300 });
+    const [member, attempts, key] = [scene.leader(), [], "billing/jobs/a"];
+    const work = ({ attempt }) => attempts.push(attempt) === 1 && refusal();
+    schedule(member, "a", "10 0 * * * *", work, { retries, backoff: 10 * SECOND });
+    await scene.until(() => attempts.length === 1);
+    await scene.run(SECOND);
+    const before = await scene.jobs.read(key);
+    await jobAdmin(member)[verb]("a");
+    await scene.run(SECOND);
+    await scene.jobs.swap(key, await scene.jobs.read(key), before);
+    await scene.run(20 * SECOND);
+    assertEquals([attempts, said(scene, /older record/).length], [runs, 1]);
+  });
+}
+
+Deno.test("one failed call does not turn a crash into an outage", async () => {
+  await using scene = await cluster(3, { interval: 300 });
+  const runs = [];
+  for (const member of scene.members()) {
+    let calls = 0;
+    const store = through(scene, () => calls++ === 0 ? refusal() : undefined);
+    schedule(member, "a", "10 0 * * * *", logged(scene, runs, member, 1e7), { store, patience: 0 });
+  }
+  await scene.until(() => runs.length === 1);
+  await scene.kill([runs[0].member]);
+  await scene.until(() => runs.length === 2);
+  assertEquals(lastFiring(await recordOf(scene, "a")).tally, { failures: 0, losses: 2, outages: 0 });
 });
 
 Deno.test("a retry is refused with its reason", async () => {
@@ -178,11 +230,15 @@ for (const size of [1, 3]) {
   });
 }
 
-for (const delay of [0, 1500]) {
-  Deno.test(`a paused runOnce waits and says why, if its store takes ${delay} ms`, async () => {
+for (const delay of [0, 3000]) {
+  Deno.test(`a paused runOnce waits and says why, if its commands take ${delay} ms`, async () => {
     await using scene = await cluster(1, { interval: 300 });
     const [member, runs] = [scene.leader(), []];
-    const store = through(scene, (call, args) => scene.network.sleep(delay).then(() => scene.jobs[call](...args)));
+    const store = through(
+      scene,
+      (call, args) =>
+        scene.network.sleep(args[0].endsWith("commands") ? delay : 0).then(() => scene.jobs[call](...args)),
+    );
     const admin = jobAdmin({ cluster: "billing", store: scene.witness });
     const first = watched(runOnce(member, "a", refusal, { retries: 0 }));
     await scene.until(() => first.state !== "pending");

@@ -104,7 +104,7 @@ Deno.test("a pod's record with two long errors, one of a postponed retry, fits i
     error,
   } as const;
   const plan = { pattern: "0 */5 8-18 * * MON-FRI", timezone: "America/Los_Angeles", since: at, jitter: 60_000 };
-  const givenUp = Array(roomForRetries({ [LIMITED_ROOM]: true })).fill([at, 3, at]);
+  const givenUp = Array(roomForRetries({ [LIMITED_ROOM]: true }) + 1).fill([at, 3, at]);
   const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1, givenUp };
   const text = formatJob(withFiring(withPostponed(record, lastFiring(record)), lastFiring(record)));
   assertLess(new TextEncoder().encode(text).length, largestRecord("").length);

@@ -3,7 +3,7 @@ import { context, propagation, SpanStatusCode, trace } from "@opentelemetry/api"
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { NodeTracerProvider } from "npm:@opentelemetry/sdk-trace-node@^2";
 import { termsOf } from "../../src/base/store_calls.ts";
-import { runOnce, schedule } from "../../src/jobs/mod.ts";
+import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 
 const logger = { debug() {}, info() {}, warn() {}, error() {} };
@@ -85,4 +85,13 @@ Deno.test("a run that is lost exports its span, although its work never returns"
   await network.advance(65_000);
   await member.close();
   assertEquals(sdk.spans.map(({ attributes }) => attributes["democracy.job.outcome"]), ["lost"]);
+});
+
+Deno.test("the span of a cancelled run is no error", async () => {
+  using sdk = startSdk();
+  await using fake = new FakeDemocracy({ logger });
+  schedule(fake, "report", "* * * * *", () => jobAdmin(fake).cancel("report"));
+  await fake.advance(61_000);
+  const [{ status, events, attributes }] = sdk.spans;
+  assertEquals([status.code, events, attributes["democracy.job.outcome"]], [SpanStatusCode.UNSET, [], "failed"]);
 });

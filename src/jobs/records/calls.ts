@@ -177,9 +177,9 @@ export class StoreCalls {
     const [last, message] = [this.#host.clock.now(), describeFailure(error)];
     const since = this.#failing.get(access)?.since ?? sentAt;
     if (access !== "commands") this.trouble = { at: last, what: `failed: ${message}` };
-    this.awayAt = last;
     this.#failing.set(access, { since, last });
     if (!this.review().some((away) => (away === "commands") === (access === "commands"))) return;
+    this.awayAt = last;
     this.#listener?.onFailure?.(error);
     this.#listener?.storeLog.fail(this.#listener, access, message, since);
   }

@@ -12,7 +12,7 @@ import { hashOf } from "../../core/util/hash.ts";
 import type { StoreCalls } from "./calls.ts";
 import { updateShared } from "./contention.ts";
 import { isText, isTime, isTrue, isWhole, listOf, optional, parseIfKind, parseStored, shaped } from "./format.ts";
-import { type Retriable, retriableIn } from "./firing.ts";
+import { isIdAt, type Retriable, retriableIn } from "./firing.ts";
 import { isRunning, jobKey, type JobRecord, type RunInfo } from "./record.ts";
 
 const COMMANDS_FIELD = "democracy-commands";
@@ -91,9 +91,7 @@ export function pendingRetries({ retries }: Control, record: JobRecord | undefin
 
 /** Returns the ids of those, and of the one whose run is claimed, because a claim can be withdrawn. */
 export function retriesToKeep(control: Control, record: JobRecord | undefined): string[] {
-  const claimed = isRunning(record)
-    ? control.retries?.findLast((id) => id.startsWith(`${record!.last!.at}-`))
-    : undefined;
+  const claimed = isRunning(record) ? control.retries?.findLast((id) => isIdAt(id, record!.last!.at)) : undefined;
   return [...new Set(pendingRetries(control, record).map(({ id }) => id).concat(claimed ?? []))];
 }
 

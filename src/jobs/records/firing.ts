@@ -77,25 +77,30 @@ export function retriableIn(record: JobRecord | undefined): Retriable[] {
     .sort((one, other) => other.at - one.at);
 }
 
+/** Whether the id of a {@linkcode Retriable} is that of a firing of this time. */
+export function isIdAt(id: string, at: number | null): boolean {
+  return id.startsWith(`${at}-`);
+}
+
 /** Returns how many firings of a job can be retried. The fence keeps the progress of 16, and a Lease has little room. */
 export function roomForRetries(store: Witness): number {
   return LIMITED_ROOM in store ? 4 : 16;
 }
 
-/** Returns the record in which a firing that runs again can no longer be retried. */
-export function withoutRetriable(record: JobRecord, at: number | null, isTriggered: boolean): JobRecord {
-  const others = record.givenUp?.filter((end) => end[0] !== at || (end[3] === true) !== isTriggered);
+/** Returns the record in which some firings can no longer be retried. */
+export function withoutRetriable(record: JobRecord, dropped: readonly Retriable[]): JobRecord {
+  const others = record.givenUp?.filter((end) => !dropped.some(({ id }) => id === end.join("-")));
   return { ...record, givenUp: others?.length ? others : undefined };
 }
 
-/** Returns the record in which one of its firings is given up or cancelled. At most `room` firings can be retried. */
-export function withEnded(record: JobRecord, firing: Firing, room: number): JobRecord {
+/** Returns the record in which one of its firings is given up or cancelled, and can be retried. */
+export function withEnded(record: JobRecord, firing: Firing): JobRecord {
   const { run, run: { at, attempt, startedAt }, isTriggered } = firing;
   const isLast = isSameRun(run, record.last) && isTriggered === lastFiring(record)!.isTriggered;
   const ended = isLast ? withFiring(record, firing) : withPostponed(record, undefined);
   if (at === null) return ended;
   const end: StoredEnd = isTriggered ? [at, attempt, startedAt, true] : [at, attempt, startedAt];
-  return { ...ended, givenUp: [...record.givenUp ?? [], end].slice(-room) };
+  return { ...ended, givenUp: [...record.givenUp ?? [], end] };
 }
 
 /** Returns the firing once an operator has stopped it. */

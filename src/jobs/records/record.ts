@@ -107,7 +107,7 @@ export interface JobRecord extends StoredFiring {
   readonly trigger?: number;
   /** A firing that waits for another attempt while the last run belongs to another. */
   readonly postponed?: StoredFiring;
-  /** The latest firings that an operator can retry, in the order in which they ended. */
+  /** The latest firings that an operator can retry. */
   readonly givenUp?: readonly StoredEnd[];
   /** Set while missed firings are made up, once that has been reported. */
   readonly isCatchingUp?: true;

@@ -8,6 +8,7 @@ import { describe, JobError } from "../../base/errors.ts";
 import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { StoreCalls } from "./calls.ts";
+import { lastFiring, retriableIn } from "./firing.ts";
 import { addName } from "./names.ts";
 import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, NO_RUN, parseJob } from "./record.ts";
 
@@ -185,6 +186,13 @@ function isBehind(stored: JobRecord | undefined, later: JobRecord): boolean {
   if (later.last === null || (stored.plan === null) !== (later.plan === null)) return false;
   if (stored.last === null) return true;
   if (stored.last.token !== later.last.token) return stored.last.token < later.last.token;
-  if (isSameRun(stored.last, later.last)) return isRunning(stored) && !isRunning(later);
-  return (stored.plan?.since ?? 0) < (later.plan?.since ?? 0);
+  const { run, isTriggered } = lastFiring(later)!;
+  if (isSameRun(stored.last, run)) {
+    const lacksCancel = run.isCancelled === true && !stored.last.isCancelled && stored.last.duration === run.duration;
+    return !isRunning(later) && (isRunning(stored) || lacksCancel);
+  }
+  const lacksRetry = retriableIn(stored)
+    .some((firing) => firing.at === run.at && firing.isTriggered === isTriggered && firing.attempt < run.attempt);
+  const [since, laterSince] = [stored.plan?.since ?? 0, later.plan?.since ?? 0];
+  return since < laterSince || (since === laterSince && lacksRetry);
 }

@@ -4,11 +4,12 @@
  * @module
  */
 
-import { runIdOf } from "../records/commands.ts";
+import { pendingRetries, runIdOf } from "../records/commands.ts";
 import {
   asCancelled,
   type Firing,
   lastFiring,
+  retriableIn,
   waitingIn,
   withEnded,
   withFiring,
@@ -17,12 +18,17 @@ import {
 } from "../records/firing.ts";
 import { isRunning, type JobRecord, withoutRun } from "../records/record.ts";
 import { type AttemptRules, hasAttemptLeft, waitsAfterLoss } from "./attempts.ts";
+import { hasFiredSince } from "./calendar.ts";
 import type { Draft, Due, GivenUpBy, Report, Situation } from "./step.ts";
 
-/** Returns the record with the firing whose run has just ended. One that has no attempt left is given up. */
+/**
+ * Returns the record with the firing whose run has just ended. One that has no attempt left is given up. One that comes as
+ * given up cannot be retried, because the fence would refuse it again.
+ */
 export function withOutcome(record: JobRecord, firing: Firing, rules: AttemptRules): JobRecord {
-  if (firing.state === "succeeded" || hasAttemptLeft(firing, rules)) return withFiring(record, firing);
-  return withEnded(record, firing.state === "waiting" ? { ...firing, state: "given up" } : firing, rules.retriable);
+  if (firing.state === "cancelled") return withEnded(record, firing);
+  if (firing.state !== "waiting" || hasAttemptLeft(firing, rules)) return withFiring(record, firing);
+  return withEnded(record, { ...firing, state: "given up" });
 }
 
 /** Returns what is reported once that record is stored. */
@@ -36,7 +42,7 @@ export function endRun(stored: JobRecord, { control, rules, now, wasStoreAway }:
   if (!isRunning(stored)) return { record: stored, reports: [] };
   const lost = withoutRun(stored);
   const { state, tally } = lastFiring(stored)!;
-  let firing = lastFiring(lost)!;
+  let firing: Firing = { ...lastFiring(lost)!, state: "waiting" };
   if (state === "cancelled" || runIdOf(firing.run) === control.cancelled) {
     firing = asCancelled(firing);
     const record = withOutcome({ ...lost, failures: stored.failures }, firing, rules);
@@ -44,36 +50,49 @@ export function endRun(stored: JobRecord, { control, rules, now, wasStoreAway }:
   }
   if (wasStoreAway) {
     const losses = Math.max(0, tally.losses - 1);
-    firing = { ...firing, state: "waiting", tally: { ...tally, losses, outages: tally.outages + 1 } };
+    firing = { ...firing, tally: { ...tally, losses, outages: tally.outages + 1 } };
   } else firing = { ...firing, lostAt: Math.floor(now) };
   const record = withOutcome(lost, firing, rules);
   return { record, reports: reportsOf(lastFiring(record)!, rules) };
 }
 
-/** Ends the firings whose runner did not learn of a cancel, or had higher limits. */
-export function endWaiting(draft: Draft, { control, rules }: Situation): Draft {
+/** Ends the firings whose runner did not learn of a cancel or had higher limits, and those whose time has passed. */
+export function endWaiting(draft: Draft, situation: Situation): Draft {
   for (const firing of waitingIn(draft.record)) {
-    if (runIdOf(firing.run) === control.cancelled) {
-      const record = withEnded(draft.record, asCancelled(firing), rules.retriable);
+    if (runIdOf(firing.run) === situation.control.cancelled) {
+      const record = withEnded(draft.record, asCancelled(firing));
       draft = { record, reports: [...draft.reports, { kind: "cancelled", firing }] };
-    } else if (!hasAttemptLeft(firing, rules)) draft = giveUp(draft, firing, "limit", rules.retriable);
+    } else if (!hasAttemptLeft(firing, situation.rules)) draft = giveUp(draft, firing, "limit");
+    else if (isSuperseded(firing, situation)) draft = giveUp(draft, firing, "firing");
   }
   return draft;
 }
 
 /** A new firing ends all that wait, and a new trigger ends a triggered one. Any other is postponed. */
-export function makeRoom({ cause, attempt: { at, isTriggered } }: Due, draft: Draft, room: number): Draft {
+export function makeRoom({ cause, attempt }: Due, draft: Draft, { control, rules }: Situation): Draft {
+  const isOwn = (at: number | null, isTriggered: boolean): boolean =>
+    at === attempt.at && isTriggered === attempt.isTriggered;
   let kept: Firing | undefined;
   for (const firing of waitingIn(draft.record)) {
-    if (cause === "firing" || (cause === "trigger" && firing.isTriggered)) draft = giveUp(draft, firing, cause, room);
-    else if (firing.run.at !== at || firing.isTriggered !== isTriggered) kept = firing;
+    if (cause === "firing" || (cause === "trigger" && firing.isTriggered)) draft = giveUp(draft, firing, cause);
+    else if (!isOwn(firing.run.at, firing.isTriggered)) kept = firing;
   }
-  return { record: withoutRetriable(withPostponed(draft.record, kept), at, isTriggered), reports: draft.reports };
+  const retried = pendingRetries(control, draft.record).map(({ id }) => id);
+  const dropped = retriableIn(draft.record).filter(({ id, at, isTriggered }, index) =>
+    isOwn(at, isTriggered) || (index >= rules.retriable && !retried.includes(id))
+  );
+  return { record: withoutRetriable(withPostponed(draft.record, kept), dropped), reports: draft.reports };
 }
 
-function giveUp({ record, reports }: Draft, firing: Firing, by: GivenUpBy, room: number): Draft {
+/** Unless all firings are made up, the retries of a scheduled one end when the next is due, even if that is skipped. */
+function isSuperseded({ run, isTriggered }: Firing, { calendar, control }: Situation): boolean {
+  if (calendar === undefined || calendar.timetable.catchUp === "all" || control.isPaused) return false;
+  return run.outcome === "failed" && !isTriggered && hasFiredSince(calendar, run.startedAt);
+}
+
+function giveUp({ record, reports }: Draft, firing: Firing, by: GivenUpBy): Draft {
   return {
-    record: withEnded(record, { ...firing, state: "given up" }, room),
+    record: withEnded(record, { ...firing, state: "given up" }),
     reports: [...reports, { kind: "given up", firing, by }],
   };
 }

@@ -75,13 +75,10 @@ function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situat
     const lateBy = now - starts.of(at);
     return lateBy < stagger ? waitFor("stagger", stagger - lateBy) : due("firing", firstAttempt(at, false), lateBy);
   }
-  // 5. A failed run is tried again after its backoff. A firing that is skipped or delayed also ends those retries.
+  // 5. A failed run is tried again after its backoff.
   const idle = isPaused ? waitFor("pause", Infinity) : waitFor("next firing", starts.next(since, now) - now);
-  const failed = ready.filter(({ run, isTriggered }) =>
-    catchUp === "all" || isTriggered || !hasFiredSince(calendar, run.startedAt)
-  );
-  if (failed.length === 0) return idle;
-  const next = again(failed, at !== undefined || asked.length > 0, situation);
+  if (ready.length === 0) return idle;
+  const next = again(ready, at !== undefined || asked.length > 0, situation);
   return next.kind === "wait" && idle.ms < next.ms ? idle : next;
 }
 
@@ -118,13 +115,14 @@ function again(firings: readonly Firing[], isHolding: boolean, { rules, now, age
 }
 
 /** Moves the plan past the firings that a run begins or skips. */
-function begin(next: Due, draft: Draft, { calendar, control, rules, now }: Situation): RunStep {
+function begin(next: Due, draft: Draft, situation: Situation): RunStep {
+  const { calendar, control, now } = situation;
   const { cause, attempt: { at }, lateBy } = next;
   const dueFor = Math.min(lateBy, now - (control.serial ?? 0));
   if (calendar === undefined) {
     return { record: { ...draft.record, plan: null }, reports: draft.reports, dueFor, ...next };
   }
-  const { record, reports } = makeRoom(next, draft, rules.retriable);
+  const { record, reports } = makeRoom(next, draft, situation);
   const isFiring = cause === "firing";
   // An operator's run replaces the last one in the record, which may be why firings were skipped.
   const since = isFiring ? at! : cause === "earlier attempt" ? calendar.since : skippedUntil(calendar);

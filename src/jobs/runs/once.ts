@@ -86,15 +86,16 @@ export class Once implements Agenda {
     const { record } = store.known!;
     if (record?.last?.outcome === "succeeded") return;
     if (this.#job.isFollower() && takeoverAfter(record, false) === Infinity) return;
-    this.#reading ??= this.#readCommands().catch(() => {}).finally(() => this.#reading = undefined);
-    // Commands that cannot be read hold up only a migration that an operator has stopped.
-    if (record?.last?.isCancelled) await this.#reading;
+    // Commands that cannot be read do not hold up a first run or a takeover.
+    const mustKnow = Boolean(record?.last) && !isRunning(record);
+    this.#reading ??= this.#readCommands(mustKnow ? calls : new StoreCalls(host, calls.witness))
+      .catch(() => {}).finally(() => this.#reading = undefined);
+    if (mustKnow) await this.#reading;
     else await endsWithin(this.#reading, host.settings.timeout + ANSWERS_FOR_COMMANDS * calls.latency.read, host.clock);
   }
 
-  async #readCommands(): Promise<void> {
-    const { host, name, terms, signal } = this.#job;
-    const calls = new StoreCalls(host, terms.store);
+  async #readCommands(calls: StoreCalls): Promise<void> {
+    const { host, name, signal } = this.#job;
     const commands = new CommandStore(calls, host.settings.cluster);
     this.#control = await calls.persist(
       signal,

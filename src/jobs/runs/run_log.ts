@@ -44,7 +44,7 @@ export function logOutcome(job: Job, run: RunInfo, { attemptText, err, isReporte
   }
 }
 
-/** Logs the cancel of a run that had ended before its runner learned of it. */
+/** Logs the cancel of a run that had already ended. */
 export function logCancel(job: Job, run: RunInfo): void {
   job.log("info", "run-cancelled", `makes no further attempt${forFiring(run)}, since it is cancelled`, runFields(run));
 }

@@ -6,6 +6,7 @@
 
 import { ACTIVE_SPAN, outerOf, telemetry, type TraceContext } from "../../base/tracing.ts";
 import type { RunInfo } from "../records/record.ts";
+import { CancelledRun } from "../context.ts";
 import type { Job } from "./job.ts";
 
 interface Span {
@@ -54,7 +55,8 @@ export function inRunSpan<Ending extends { readonly last: RunInfo; readonly err:
   };
   return context.with(outer.setValue(ACTIVE_SPAN, span), () => perform((error) => end("lost", error))).then(
     (ending) => {
-      end(ending.last.outcome, ending.last.error, ending.err);
+      if (ending.err instanceof CancelledRun) end(ending.last.outcome, null);
+      else end(ending.last.outcome, ending.last.error, ending.err);
       return ending;
     },
   );

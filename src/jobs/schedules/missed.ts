@@ -12,7 +12,7 @@ import type { Job } from "../runs/job.ts";
 import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
 import type { Control, Span } from "../records/commands.ts";
 import { outsidePauses, pastPauses, pausesIn } from "../rules/pauses.ts";
-import { attemptsOf, type Firing } from "../records/firing.ts";
+import { attemptsOf, type Firing, retriableIn } from "../records/firing.ts";
 import { type AttemptRules, MOST_OUTAGES } from "../rules/attempts.ts";
 import type { Timetable } from "../rules/calendar.ts";
 import type { GivenUpBy } from "../rules/step.ts";
@@ -53,11 +53,15 @@ function reportSpan(job: Job, [since, until]: Span, skip: Skip): void {
 }
 
 /** Warns that the firings in a span are made up. A job that comes back under an old name would repeat them. */
-export function reportCatchUp(job: Job, span: Span, firings: Firings, control: Control): void {
+export function reportCatchUp(
+  job: Job,
+  span: Span,
+  firings: Firings,
+  control: Control,
+): void {
   const count = outsidePauses(firings, control, span).reduce((sum, part) => sum + countIn(firings, part), 0);
   const at = timeText(firings.after(span[0]));
-  const advice = 'If their work is done, as under another name, "pause" and then "remove" the job';
-  job.warn("job-catching-up", `begins to make up ${count} firings, from ${at} on. ${advice}`, { at, count });
+  job.warn("job-catching-up", `begins to make up ${count} firings, from ${at} on`, { at, count });
 }
 
 /** Stops counting beyond the most that are ever made up. */
@@ -103,10 +107,12 @@ export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }
     firing: "since its next firing is due",
     trigger: "since it was triggered again",
   }[by];
+  const isRetriable = retriableIn(job.store.known?.record).some((each) => each.at === at);
+  const ending = isRetriable ? `${why}: ${error}. To finish it, "retry" it` : `for good: ${error}`;
   job.counts.givenUp += 1;
   job.warn(
     "firing-given-up",
-    `has given up its firing of ${timeText(at!)} ${why}: ${error}. To finish it, "retry" it`,
+    `has given up its firing of ${timeText(at!)} ${ending}`,
     {
       at: timeText(at!),
       reason: error,

@@ -14,12 +14,13 @@ import type { CommandWatch } from "../member/command_watch.ts";
 import { MOST_AHEAD } from "../member/peer_clocks.ts";
 import type { Control } from "../records/commands.ts";
 import { waitingIn } from "../records/firing.ts";
-import { isRunning, type JobRecord, MISSED_AFTER, unlessRemoved } from "../records/record.ts";
+import { isRunning, isSameRun, type JobRecord, MISSED_AFTER, type RunInfo, unlessRemoved } from "../records/record.ts";
 import { type AttemptRules, rulesOf } from "../rules/attempts.ts";
 import { isPlanOf, owedSince, type Timetable } from "../rules/calendar.ts";
 import { LONGEST_SLEEP } from "../rules/firings.ts";
 import type { Report, RunStep, Situation, Step, WriteStep } from "../rules/step.ts";
 import type { Job } from "../runs/job.ts";
+import { logCancel } from "../runs/run_log.ts";
 import { type Agenda, Turns } from "../runs/turns.ts";
 import type { JobStatus } from "../status.ts";
 import { reportCatchUp, reportGivenUp, reportSkip, watchOverrun } from "./missed.ts";
@@ -57,6 +58,8 @@ export class Scheduler implements Agenda {
   #trouble: TroubleLog | undefined;
   /** The time in the future that this member has last warned of. */
   #warnedOf: number | undefined;
+  /** The run whose next attempt the last step has waited for. */
+  #awaited: RunInfo | null = null;
 
   constructor(job: Job, terms: ScheduleTerms) {
     this.#job = job;
@@ -140,6 +143,9 @@ export class Scheduler implements Agenda {
     if (isLeader && trigger !== undefined && trigger === record?.trigger && !isRunning(record)) {
       this.#commands.confirm(job.name, trigger);
     }
+    // An operator cancels a waiting firing in its record, so no member's write reports that.
+    if (isLeader && record?.last?.isCancelled && isSameRun(record.last, this.#awaited)) logCancel(job, record.last);
+    this.#awaited = step.kind === "wait" ? waitingIn(record)[0]?.run ?? null : null;
     this.#rotation.review(isPaused ? 0 : now - starts.of(starts.firings.after(since)));
     if (isLeader && step.kind === "wait" && since - now > MISSED_AFTER && since !== this.#warnedOf) {
       this.#warnedOf = since;
