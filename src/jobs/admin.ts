@@ -24,7 +24,7 @@ import {
   versionOf,
 } from "./records/commands.ts";
 import type { JobAdminOptions, JobOperations } from "./controls.ts";
-import { asCancelled, type Firing, type Retriable, withEnded } from "./records/firing.ts";
+import { asCancelled, type Firing, type Retriable, roomForRetries, withEnded } from "./records/firing.ts";
 import { AdminError, firingToCancel, firingToRetry, replacedRun, timeIn } from "./refusals.ts";
 import { Checks } from "../base/checks.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
@@ -187,7 +187,11 @@ class Admin {
       const record = await readRecord(calls, this.#cluster, name, UNENDING);
       // It is chosen once, because a swap whose answer was lost may have been stored, and even carried out.
       const { id } = firing ??= firingToRetry(record, at, control);
-      return { ...control, retries: [...retriesToKeep(control, record).filter((other) => other !== id), id] };
+      const others = retriesToKeep(control, record).filter((other) => other !== id);
+      if (others.length >= roomForRetries(calls.witness)) {
+        throw new AdminError("refused", `${others.length} retries have yet to run`);
+      }
+      return { ...control, retries: [...others, id] };
     });
     return { at: firing!.at, isTriggered: firing!.isTriggered, isRetried: true };
   }

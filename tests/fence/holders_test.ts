@@ -107,7 +107,7 @@ const SCENES = {
     await assertRejects(() => db.commit(run), FencedError, "no longer kept");
     await end(undefined, 5000);
     assertEquals([runs.length, warnings.length, errors], [1, 1, []]);
-    assertStringIncludes(warnings[0], "after one attempt");
+    assertStringIncludes(warnings[0], "for good");
   },
 
   async "a flush neither restarts a runOnce, nor brings back what a removal has ended"(db) {

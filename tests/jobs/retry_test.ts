@@ -120,6 +120,24 @@ Deno.test("later failures do not push out a firing whose retry is pending", asyn
   assertEquals(await job.ranIn(SECOND), "1#2");
 });
 
+Deno.test("at most 16 retries are pending", async () => {
+  await using job = minutely();
+  await job.ranIn(17 * MINUTE);
+  await job.pause("a");
+  for (let minute = 1; minute <= 16; minute++) await job.retry("a", { at: minute * MINUTE });
+  await assertRejects(() => job.retry("a"), JobError, "16 retries");
+});
+
+Deno.test("a runOnce that cannot read its commands says so, and sees another member's success", async () => {
+  await using scene = await cluster(2, { interval: 300 });
+  const [one, other] = scene.members();
+  const store = through(scene, (_, [key]) => key.endsWith("commands") ? refusal() : undefined);
+  const call = watched(runOnce(one, "a", refusal, { store }));
+  await scene.until(() => said(scene, /commands/).length > 0, 20 * SECOND);
+  void runOnce(other, "a", () => {});
+  await scene.until(() => call.state === "resolved", 20 * SECOND);
+});
+
 Deno.test("a retry that is given twice does not go on to an older firing", async () => {
   await using job = minutely({ retries: 1 });
   await job.ranIn(2.5 * MINUTE);

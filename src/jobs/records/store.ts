@@ -191,7 +191,7 @@ function isBehind(stored: JobRecord | undefined, later: JobRecord): boolean {
     const lacksCancel = run.isCancelled === true && !stored.last.isCancelled && stored.last.duration === run.duration;
     return !isRunning(later) && (isRunning(stored) || lacksCancel);
   }
-  const lacksRetry = retriableIn(stored)
+  const lacksRetry = stored.last.startedAt <= run.startedAt && retriableIn(stored)
     .some((firing) => firing.at === run.at && firing.isTriggered === isTriggered && firing.attempt < run.attempt);
   const [since, laterSince] = [stored.plan?.since ?? 0, later.plan?.since ?? 0];
   return since < laterSince || (since === laterSince && lacksRetry);

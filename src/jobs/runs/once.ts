@@ -43,7 +43,8 @@ export class Once implements Agenda {
   #cause: unknown;
   #hasWarned = false;
   #control: Control = {};
-  #reading: Promise<void> | undefined;
+  /** The read of the commands in progress, and the record that was known when it began. */
+  #reading: { readonly after: Version; readonly done: Promise<void> } | undefined;
   #isHeld = false;
 
   constructor(job: Job, work: (context: JobContext) => unknown, signal: AbortSignal | undefined) {
@@ -83,19 +84,29 @@ export class Once implements Agenda {
   /** Looks for a pause, and for a cancel that the last runner did not learn of. */
   async prepare(): Promise<void> {
     const { host, calls, store } = this.#job;
-    const { record } = store.known!;
+    const version = store.known!;
+    const { record } = version;
     if (record?.last?.outcome === "succeeded") return;
     if (this.#job.isFollower() && takeoverAfter(record, false) === Infinity) return;
+    const { after, done } = this.#reading ??= { after: version, done: this.#readCommands().catch(() => {}) };
+    const isAnswered = await endsWithin(
+      done,
+      host.settings.timeout + ANSWERS_FOR_COMMANDS * calls.latency.read,
+      host.clock,
+    );
+    if (isAnswered) {
+      this.#reading = undefined;
+      calls.noteAnswer("commands");
+    }
     // Commands that cannot be read do not hold up a first run or a takeover.
-    const mustKnow = Boolean(record?.last) && !isRunning(record);
-    this.#reading ??= this.#readCommands(mustKnow ? calls : new StoreCalls(host, calls.witness))
-      .catch(() => {}).finally(() => this.#reading = undefined);
-    if (mustKnow) await this.#reading;
-    else await endsWithin(this.#reading, host.settings.timeout + ANSWERS_FOR_COMMANDS * calls.latency.read, host.clock);
+    if (!record?.last || isRunning(record)) return;
+    if (!isAnswered) calls.noteFailure("commands", host.clock.now(), new Error("no answer in time"));
+    if (!isAnswered || after !== version) store.doubt();
   }
 
-  async #readCommands(calls: StoreCalls): Promise<void> {
-    const { host, name, signal } = this.#job;
+  async #readCommands(): Promise<void> {
+    const { host, name, terms, signal } = this.#job;
+    const calls = new StoreCalls(host, terms.store);
     const commands = new CommandStore(calls, host.settings.cluster);
     this.#control = await calls.persist(
       signal,
