@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { checkAccounts } from "../../support/simulate/jobs/accounts.ts";
+import { checkCompletion } from "../../support/simulate/jobs/completion.ts";
 import { History } from "../../support/simulate/jobs/history.ts";
 import { SECOND } from "../../support/simulate/jobs/plan.ts";
 import { checkNoneMissed, checkNoStarving, checkNoWait, hasRecovered } from "../../support/simulate/jobs/progress.ts";
@@ -12,6 +13,7 @@ const PERIOD = 5 * SECOND;
 const PLAN = {
   period: PERIOD,
   rerun: true,
+  catchUp: "all",
   patience: 0,
   spread: 0,
   slowness: 0,
@@ -19,6 +21,15 @@ const PLAN = {
   jitter: 0,
   faultsEnd: 0,
   flushAt: Infinity,
+};
+
+const ENDINGS = {
+  success: { outcome: "succeeded", result: "returned" },
+  failure: { outcome: "failed", result: "threw" },
+  crash: { mark: "crashedAt", isTakenOver: true },
+  shutdown: { mark: "closedAt" },
+  outage: { mark: "troubledAt" },
+  isolation: { mark: "troubledAt", isTakenOver: true },
 };
 
 function lifeOf(name) {
@@ -37,9 +48,9 @@ class Script {
   fail = (check) => this.failed.push(check);
   count() {}
 
-  begin({ token = this.history.runs.length, lease = SECOND, ...rest } = {}) {
+  begin({ token = this.history.runs.length, lease = SECOND, attempt = 1, ...rest } = {}) {
     const from = this.now;
-    const context = { token, signal: { aborted: false }, remaining: () => from + lease - this.now };
+    const context = { token, attempt, signal: { aborted: false }, remaining: () => from + lease - this.now };
     const run = {
       job: "tick",
       at: from,
@@ -52,7 +63,7 @@ class Script {
       ...rest,
     };
     this.safety.begins(run);
-    this.history.runs.push(run);
+    this.history.addRun(run);
     return run;
   }
 
@@ -60,8 +71,34 @@ class Script {
     this.begin({ to: this.now, result: "returned", ...run });
   }
 
-  write(last?) {
-    this.history.swaps.push({ job: "tick", time: this.now, writer: this.a, record: { last, plan: { since: EPOCH } } });
+  write(last = null, writer = this.a, trigger?) {
+    this.history.addSwap({ job: "tick", time: this.now, writer, record: { last, trigger, plan: { since: EPOCH } } });
+  }
+
+  /** Plays one whole attempt, on a new member. */
+  attempt(ending, { at = PERIOD, isTriggered = false, attempt = 1 } = {}) {
+    const { outcome = "lost", result, mark, isTakenOver } = ENDINGS[ending];
+    const life = lifeOf(ending);
+    const last = { at: EPOCH + at, startedAt: this.now, outcome: "running" };
+    this.write(last, life, isTriggered ? last.at : undefined);
+    this.finish({ at, isTriggered, attempt, life, result });
+    if (mark) life[mark] = this.now;
+    this.write({ ...last, outcome }, isTakenOver ? this.b : life);
+  }
+
+  /** Plays attempts and commands, a second apart. They concern the firing of `PERIOD`, except `later` and `trigger`. */
+  play(story, firing?) {
+    const { retries, cancels, claims, pauses } = this.history;
+    for (const word of story.match(/\S+/gu) ?? []) {
+      const [verb, answer = "accepted"] = word.split(":");
+      const command = { from: this.now += SECOND, to: this.now, answer: answer === "unanswered" ? undefined : answer };
+      if (verb === "retry") retries.push({ ...command, at: PERIOD, isTriggered: false });
+      else if (verb === "cancel") cancels.push({ ...command, claim: claims.at(-1) });
+      else if (verb === "pause") pauses.push({ from: 0, to: PERIOD });
+      else if (verb === "later") this.attempt("success", { at: 2 * PERIOD });
+      else if (verb === "trigger") this.attempt("success", { at: this.now + 1, isTriggered: true });
+      else this.attempt(verb, firing);
+    }
   }
 
   recover({ firings = 4, late = 0, writes = 2, step = PERIOD, result = "returned", settled = "a" }) {
@@ -108,24 +145,68 @@ testCheck("token", "a token was not minted", [5, 6], (script, token) => {
   script.begin({ token });
 });
 
-for (const final of ["succeeded", "failed"]) {
-  testCheck("repeat", `a firing begins that has ${final}`, ["lost", final], (script, outcome) => {
-    script.write({ at: EPOCH, outcome });
-    script.begin({ life: script.b });
+for (
+  const [fault, stories, plan] of [
+    ["its success", ["crash", "success"]],
+    ["its success and a retry", ["failure retry", "success retry"]],
+    ["its last failure", ["failure", "failure failure"], { retries: 1 }],
+    ["a loss without rerun", ["crash retry", "crash"], { rerun: false }],
+    ["a refused retry", ["failure retry:unanswered", "failure retry:refused"]],
+    ["the series of its retry", ["crash retry failure", "crash retry failure failure"], { retries: 1 }],
+    ["the series of two pending retries", ["failure retry failure retry", "failure retry retry failure"]],
+    ["a cancel between attempts", ["crash cancel retry", "crash cancel"]],
+    ["a later firing", ["crash later retry", "crash later"]],
+  ]
+) {
+  testCheck("repeat", `a firing begins after ${fault}`, stories, (script, story) => {
+    Object.assign(script.plan, plan);
+    script.play(`${story} success`);
+  });
+}
+
+for (const [what, change] of [["time", { at: 2 * PERIOD }], ["kind", { isTriggered: true }]]) {
+  testCheck("repeat", `a retry changes the ${what} of a firing`, [{}, change], (script, firing) => {
+    script.play("failure retry");
+    script.play("success", { attempt: 2, ...firing });
   });
 }
 
 testCheck("repeat", "a member repeats its own firing after a flush", ["b", "a"], (script, runner) => {
+  script.write({ at: EPOCH, outcome: "running" });
   script.write({ at: EPOCH, outcome: "succeeded" });
   script.isFlushed = true;
+  script.write({ at: EPOCH, startedAt: 1, outcome: "running" }, script[runner]);
   script.begin({ life: script[runner] });
 });
 
-testCheck("repeat", "a firing begins twice without rerun", [true, false], (script, rerun) => {
-  script.plan.rerun = rerun;
-  script.finish();
-  script.begin();
+testCheck("paused", "a paused runOnce begins", [0, SECOND], (script, now) => {
+  script.history.heldSince = 0;
+  script.now = now;
+  script.begin({ job: "migration", at: null });
 });
+
+for (
+  const [fault, stories, plan, firing] of [
+    ["is skipped", ["pause", ""]],
+    ["has retries left", ["failure failure", "failure"]],
+    ["is given up in a pause", ["pause crash success", "pause crash"], { catchUp: "last" }],
+    ["is given up at a refused cancel", ["failure cancel", "failure cancel:refused"]],
+    ["is given up after two crashes", ["crash crash isolation", "crash failure crash"]],
+    ["is charged for a shutdown", ["crash crash crash", "crash crash shutdown"]],
+    ["is given up after 19 outages", ["outage ".repeat(20), "outage ".repeat(19)]],
+    ["is charged for an outage of all", ["crash crash crash", "crash crash isolation"], { siege: ["outage"] }],
+    ["is not retried", ["crash cancel retry:unanswered", "crash cancel retry"]],
+    ["does not get all attempts anew", ["failure cancel retry failure failure", "failure cancel retry failure"]],
+    ["is lost, and replaced", ["pause crash trigger", "crash trigger"], { catchUp: "last" }, { isTriggered: true }],
+    ["was triggered, and is given up", ["pause failure trigger", "pause failure"], {}, { isTriggered: true }],
+  ]
+) {
+  testCheck("undone", `a firing ${fault}`, stories, (script, story) => {
+    Object.assign(script.plan, { retries: 1 }, plan);
+    script.play(`${story} later`, firing);
+    checkCompletion(script, script.history);
+  });
+}
 
 testCheck("unfinished", "runOnce resolves without a success", ["returned", "threw"], (script, result) => {
   script.finish({ job: "migration", at: null, result });
@@ -195,4 +276,12 @@ testAccount("no run follows a trigger", [EPOCH, undefined], (script, trigger) =>
   script.finish({ at: PERIOD });
   script.history.triggers.push(0);
   script.history.swaps[0].record.trigger = trigger;
+});
+
+testCheck("undone", "a claim is neither withdrawn nor made up", [true, false], (script, isWithdrawn) => {
+  script.plan.catchUp = "last";
+  script.write({ at: EPOCH + PERIOD, outcome: "running" });
+  if (isWithdrawn) script.write();
+  script.play("later");
+  checkCompletion(script, script.history);
 });

@@ -79,6 +79,26 @@ export const JOBS: readonly Mutant[] = [
     search: { only: "jobs", check: "silence" },
   },
   {
+    bug: "a lost run gives its firing up, with a warning",
+    changes: [{ of: "hasAttemptLeft", instead: "(real, firing, rules) => real(firing, { ...rules, rerun: false })" }],
+    search: { only: "jobs", check: "undone" },
+  },
+  {
+    bug: "a retry is accepted, and never carried out",
+    changes: [{ of: "pendingRetries", instead: "() => []" }],
+    search: { only: "jobs", check: "undone" },
+  },
+  {
+    bug: "a retry is carried out again and again",
+    changes: [{ of: "withoutRetriable", instead: "(real, record) => record" }],
+    search: { only: "jobs", check: "repeat" },
+  },
+  {
+    bug: "a retried trigger runs as a scheduled firing",
+    changes: [{ of: "retryOf", instead: "(real, firing) => real({ ...firing, isTriggered: false })" }],
+    search: { only: "jobs", check: "repeat" },
+  },
+  {
     bug: "a run succeeds without its work",
     changes: [{ of: "Run.#work", without: ["#limit", "work"] }],
     search: { only: "jobs", check: "unfinished" },

@@ -44,6 +44,10 @@ export type Check =
   | "cut-off"
   /** A `runOnce` resolves although its work has not succeeded. */
   | "unfinished"
+  /** A firing stays unfinished without a cause. */
+  | "undone"
+  /** A `runOnce` begins although it is paused. */
+  | "paused"
   /** A firing is lost without a warning. */
   | "silence"
   /** A steady run takes more than two writes. */

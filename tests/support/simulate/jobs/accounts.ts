@@ -5,8 +5,7 @@
  */
 
 import { type Firing, type History, isSameFiring, type Swap } from "./history.ts";
-import { AFTERMATH } from "./safety.ts";
-import { EPOCH, type Scene, seconds } from "./scene.ts";
+import { AFTERMATH, EPOCH, type Scene, seconds } from "./scene.ts";
 
 const REPORT = /"tick" has (?:skipped|given up) (?:its firing of|\d+ firings, from) (\S+Z)(?: to (\S+Z))?/u;
 /** A healthy store answers within this many ms. */
@@ -14,14 +13,8 @@ const ANSWER = 10;
 
 /** Call it once the schedule is steady again. */
 export function checkAccounts(scene: Scene, history: History): void {
-  const { period } = scene.plan;
-  const runs = history.runsOf("tick");
   const records = history.swapsOf("tick").filter(({ record }) => record !== undefined);
-  const first = (Math.floor((records[0]!.record!.plan!.since - EPOCH) / period) + 1) * period;
-  for (let at = first; at < runs.at(-1)!.at!; at += period) {
-    checkFiring(scene, history, records, { at, isTriggered: false });
-  }
-  for (const run of runs) if (run.isTriggered && run.context.attempt === 1) checkFiring(scene, history, records, run);
+  for (const firing of history.firings(scene.plan.period)) checkFiring(scene, history, records, firing);
   if (scene.isFlushed) return;
   const claimed = records.findLast(({ record }, place) => record!.trigger !== records[place - 1]?.record?.trigger);
   const ignored = history.triggers.find((time) => time > (claimed?.time ?? -Infinity));
@@ -32,12 +25,10 @@ function checkFiring(scene: Scene, history: History, records: readonly Swap[], f
   const { retries, spread, flushAt } = scene.plan;
   const at = firing.at!;
   const runs = history.runsOf("tick").filter((run) => isSameFiring(run, firing));
-  const wasPaused = (margin: number): boolean =>
-    history.pauses.some(({ from, to }) => at >= from - margin && at <= to + margin);
   const results = runs.flatMap(({ result }) => result ?? []);
   if (results.includes("returned") || results.length > retries) return;
-  if (runs.some(({ cancelledAt }) => cancelledAt !== undefined)) return;
-  if (runs.length === 0 && wasPaused(spread / 2)) return scene.count("paused firing");
+  if (history.claimsOf(firing).some((claim) => history.cancelsOf(claim).length > 0)) return;
+  if (runs.length === 0 && history.wasPaused(at, spread / 2)) return scene.count("paused firing");
   scene.count("lost firing");
   if (history.warnings.some((text) => reports(text, at))) return;
   const place = records.findLastIndex((swap) => owes(swap, firing, retries));

@@ -40,6 +40,7 @@ export class Faults {
     const random = this.#random;
     if (plan.slowness > 0) return await this.#slowDown();
     if (plan.hasHangingWriter) return await this.#hangWrites();
+    if (plan.siege !== undefined) return await this.#besiege();
     if (plan.flushAt < Infinity) void this.#flush();
     for (;;) {
       await scene.sleep(random.exponential(plan.pace));
@@ -137,6 +138,30 @@ export class Faults {
     await this.#wait(this.#duration());
     scene.network.set({ loss: 0 });
     scene.line("network", "loses nothing");
+  }
+
+  async #besiege(): Promise<void> {
+    const scene = this.#scene;
+    const random = this.#random;
+    this.#pending += 1;
+    for (; !scene.isPeaceful; await this.#wait(random.whole(SECOND, 5 * SECOND))) {
+      const run = this.#history.runsOf("tick").find(isActive);
+      const runner = this.#members.up().find((member) => member === run?.life);
+      if (runner === undefined) continue;
+      const kind = random.pick(scene.plan.siege!);
+      scene.count(kind);
+      await (kind === "outage" ? this.#cutOff(runner) : this.#replace(runner, kind, 0));
+    }
+    this.#pending -= 1;
+  }
+
+  /** The store is away for all. A runner that reached its voters would not need it. */
+  async #cutOff(runner: Member): Promise<void> {
+    const { network } = this.#scene;
+    const ms = this.#random.whole(15 * SECOND, 25 * SECOND);
+    network.partition([runner.democracy]);
+    await this.#impose({ kind: "away", calls: "calls", victim: undefined, share: 1, ms: 0 }, ms);
+    network.heal();
   }
 
   #slowDown(): Promise<void> {

@@ -6,8 +6,9 @@
 
 import type { JobContext, RunInfo } from "../../../../src/jobs/mod.ts";
 import type { JobName } from "./plan.ts";
-import { type Life, seconds } from "./scene.ts";
-import type { JobRecord } from "../../../../src/jobs/records/record.ts";
+import { EPOCH, type Life, seconds } from "./scene.ts";
+import { lastFiring } from "../../../../src/jobs/records/firing.ts";
+import { isSameRun, type JobRecord } from "../../../../src/jobs/records/record.ts";
 
 /** One call of a job's work. */
 export interface Run {
@@ -41,20 +42,121 @@ export interface Swap {
   readonly isTroubled: boolean;
 }
 
+/** One attempt, from the write that claims it. */
+export interface Claim extends Firing {
+  readonly job: JobName;
+  readonly time: number;
+  readonly life: Life;
+  readonly info: RunInfo;
+  /** Undefined if the work was never called, as when the store's answer was lost. */
+  run?: Run;
+  /** When the record ceased to show it as running, and who wrote that. */
+  endedAt: number;
+  endedBy?: Life;
+  outcome?: RunInfo["outcome"];
+}
+
+/** From an operator's call until it has settled. Without an answer, it may be stored or not. */
+export interface Command {
+  readonly from: number;
+  to: number;
+  answer?: "accepted" | "refused";
+}
+
+/** What the operator has not named is undefined until the command is accepted. */
+export type Retry = Command & Partial<Firing>;
+
 export class History {
   readonly runs: Run[] = [];
   readonly swaps: Swap[] = [];
+  readonly claims: Claim[] = [];
   readonly warnings: string[] = [];
   /** From the call of `pause` until a `resume` has resolved. */
   readonly pauses: { readonly from: number; to: number }[] = [];
   /** When each `trigger` that has resolved was called. */
   readonly triggers: number[] = [];
-  /** The runs that `cancel` was called for. */
-  readonly cancels: RunInfo[] = [];
+  readonly cancels: (Command & { readonly claim: Claim })[] = [];
+  readonly retries: Retry[] = [];
+  /** When the pause of the `runOnce` was accepted, until `resume` is called. */
+  heldSince = Infinity;
   /** The tokens that `fencing` has handed out. */
   readonly minted = new Set<number>();
   /** The members whose `runOnce` has resolved or rejected. */
   readonly settled = new Set<Life>();
+
+  addSwap(swap: Swap): void {
+    this.swaps.push(swap);
+    const { job, time, writer, record } = swap;
+    if (record === undefined) return;
+    const info = record.last;
+    const known = this.claims.findLast((claim) => isSameRun(claim.info, info));
+    const latest = this.claims.findLast((claim) => claim.job === job);
+    const goesBack = info === null || (known !== undefined && known !== latest);
+    // A member withdraws a claim under which no work has begun.
+    if (goesBack && latest?.life === writer && latest.run === undefined) {
+      this.claims.splice(this.claims.indexOf(latest), 1);
+      if (info?.outcome === "running") known!.endedAt = Infinity;
+      return;
+    }
+    if (info === null) return;
+    if (known !== undefined && info.outcome !== "running") known.outcome = info.outcome;
+    if (latest?.endedAt === Infinity && (latest !== known || info.outcome !== "running")) {
+      latest.endedAt = time;
+      latest.endedBy = writer;
+    }
+    if (known !== undefined) return;
+    const at = info.at === null ? null : info.at - EPOCH;
+    const { isTriggered } = lastFiring(record)!;
+    this.claims.push({ job, at, isTriggered, time, life: writer, info, endedAt: Infinity });
+  }
+
+  addRun(run: Run): void {
+    this.runs.push(run);
+    const claim = this.claimFor(run);
+    if (claim !== undefined) claim.run = run;
+  }
+
+  /** Returns the claim of a run that begins. */
+  claimFor(run: Run): Claim | undefined {
+    return this.claimsOf(run).findLast(({ life }) => life === run.life);
+  }
+
+  claimsOf(firing: Firing): Claim[] {
+    return this.claims.filter((claim) => isSameFiring(claim, firing));
+  }
+
+  /** Returns the retries that may have taken a firing. */
+  retriesOf(firing: Firing): Retry[] {
+    return this.retries.filter(({ at = firing.at, isTriggered = firing.isTriggered, answer }) =>
+      answer !== "refused" && isSameFiring({ at, isTriggered }, firing)
+    );
+  }
+
+  /** Returns the cancels that may have taken an attempt. */
+  cancelsOf(claim: Claim): Command[] {
+    return this.cancels.filter((cancel) => cancel.claim === claim && cancel.answer !== "refused");
+  }
+
+  /** Returns the scheduled firings before that of the last run, and the triggered ones. */
+  firings(period: number): Firing[] {
+    const { since } = this.swapsOf("tick").find(({ record }) => record !== undefined)!.record!.plan!;
+    const [first, last] = [(Math.floor((since - EPOCH) / period) + 1) * period, this.runsOf("tick").at(-1)!.at!];
+    const firings: Firing[] = this.claims.filter((claim) => claim.isTriggered && this.claimsOf(claim)[0] === claim);
+    for (let at = first; at < last; at += period) firings.push({ at, isTriggered: false });
+    return firings;
+  }
+
+  /** Returns the last attempt of each firing that has begun, does not run, and is not done. */
+  unfinished(): Claim[] {
+    return this.claims.filter((claim) => {
+      const all = this.claimsOf(claim);
+      return claim.at !== null && claim.endedAt < Infinity && claim === all.at(-1) && !all.some(isDone);
+    });
+  }
+
+  wasPaused(time: number, margin: number): boolean {
+    return this.pauses.some(({ from, to }) => time >= from - margin && time <= to + margin);
+  }
 
   runsOf(job: JobName): Run[] {
     return this.runs.filter((run) => run.job === job);
@@ -68,6 +170,14 @@ export class History {
 /** Whether the work is going on. */
 export function isActive({ to, life }: Run): boolean {
   return to === Infinity && life.crashedAt === Infinity;
+}
+
+export function isDone({ run }: Claim): boolean {
+  return run?.result === "returned";
+}
+
+export function describeFiring({ at, isTriggered }: Firing): string {
+  return at === null ? "the migration" : `the ${isTriggered ? "triggered " : ""}firing of ${seconds(at)}`;
 }
 
 export function isSameFiring(one: Firing, other: Firing): boolean {

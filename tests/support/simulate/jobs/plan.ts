@@ -44,6 +44,8 @@ export interface JobPlan {
   readonly slowness: number;
   /** Whether the only fault is that the writes of one member hang. */
   readonly hasHangingWriter: boolean;
+  /** If set, work lasts until the faults end, and the only faults are these, which hit one of its runs after another. */
+  readonly siege?: readonly ("crash" | "close" | "outage")[];
   readonly retries: number;
   readonly backoff: number;
   readonly jitter: number;
@@ -84,7 +86,7 @@ export function jobPlanOf(seed: number): JobPlan {
     jitter: random.pick([0, 0, 1, 8]) * SECOND,
     commandPace: random.pick([Infinity, 2, 6]) * SECOND,
   };
-  if (random.chance(0.84)) return plan;
+  if (random.chance(0.84)) return random.chance(0.08) ? withSiege(plan, random) : plan;
   const calm: JobPlan = {
     ...plan,
     faults: [],
@@ -103,6 +105,23 @@ export function jobPlanOf(seed: number): JobPlan {
     spread: Math.min(plan.spread, 3000),
     period: 20 * SECOND,
     retries: 0,
+  };
+}
+
+/** Random faults rarely hit one firing often enough to reach its limits. */
+function withSiege(plan: JobPlan, random: Random): JobPlan {
+  return {
+    ...plan,
+    siege: random.pick([["crash"], ["outage"], ["outage"], ["crash", "close"], ["crash", "close", "outage"]] as const),
+    size: Math.min(plan.size, 3),
+    voters: "shared",
+    period: 20 * SECOND,
+    jitter: SECOND,
+    rerun: true,
+    faults: [],
+    faultsEnd: random.pick([150, 150, 150, 700]) * SECOND,
+    flushAt: Infinity,
+    commandPace: Infinity,
   };
 }
 

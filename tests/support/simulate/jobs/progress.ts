@@ -9,8 +9,7 @@ import { Firings } from "../../../../src/jobs/rules/firings.ts";
 import { Starts } from "../../../../src/jobs/rules/starts.ts";
 import { describeRun, type History, isActive, type Run } from "./history.ts";
 import { type JobPlan, patternOf, SECOND } from "./plan.ts";
-import { AFTERMATH } from "./safety.ts";
-import { EPOCH, type Life, type Scene, seconds } from "./scene.ts";
+import { AFTERMATH, EPOCH, type Life, type Scene, seconds } from "./scene.ts";
 
 /** Allowed after the faults: a run's end, a lease in the record, two outages of the voters, and the backlog. */
 const RECOVERY = 90 * SECOND;

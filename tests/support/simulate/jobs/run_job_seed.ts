@@ -8,6 +8,7 @@ import type { Outcome } from "../run_seed.ts";
 import { Random } from "../world/random.ts";
 import type { Spectator } from "../world/spectator.ts";
 import { checkAccounts } from "./accounts.ts";
+import { checkCompletion } from "./completion.ts";
 import { withEntropyOf } from "../../harness/entropy.ts";
 import { Faults } from "./faults.ts";
 import { History } from "./history.ts";
@@ -35,7 +36,7 @@ async function play(scene: Scene): Promise<Outcome> {
   const safety = new Safety(scene, history);
   const store = new Store(
     scene,
-    (job, writer, record, isTroubled) => history.swaps.push({ job, time: scene.now, writer, record, isTroubled }),
+    (job, writer, record, isTroubled) => history.addSwap({ job, time: scene.now, writer, record, isTroubled }),
   );
   const members = new Members(scene, store, history, safety);
   const faults = new Faults(scene, members, store, history);
@@ -50,7 +51,9 @@ async function play(scene: Scene): Promise<Outcome> {
       if (!scene.isPeaceful || !hasRecovered(scene, history, members.up()) || !faults.areOver) continue;
       if (!operator.isDone) continue;
       checkAccounts(scene, history);
+      checkCompletion(scene, history);
       checkNoneMissed(scene, history);
+      await operator.repair();
       scene.isOver = true;
     }
   };

@@ -5,13 +5,10 @@
  */
 
 import { CancelledRun } from "../../../../src/jobs/context.ts";
-import { lastFiring } from "../../../../src/jobs/records/firing.ts";
-import { describeRun, type History, isActive, isSameFiring, type Run } from "./history.ts";
+import { describeRun, type History, isActive, type Run } from "./history.ts";
 import { SECOND } from "./plan.ts";
-import { EPOCH, type Life, type Scene, seconds } from "./scene.ts";
-
-/** For how long a fault of the store may still affect a member: a write lands late, or a call waits for its limit. */
-export const AFTERMATH: number = 20 * SECOND;
+import { whyNotAgain } from "./repeats.ts";
+import { AFTERMATH, type Life, type Scene, seconds } from "./scene.ts";
 
 export class Safety {
   readonly #scene: Scene;
@@ -41,8 +38,10 @@ export class Safety {
     if (scene.plan.hasFencing && !this.#history.minted.has(run.context.token)) {
       scene.fail("token", `${describeRun(run)} has the token ${run.context.token}, which was not minted`);
     }
-    this.#checkRepeat(run, earlier);
+    const objection = whyNotAgain(scene, this.#history, run);
+    if (objection !== undefined) scene.fail("repeat", `${describeRun(run)} begins, though ${objection}`);
     if (scene.isFlushed) return;
+    this.#checkHold(run);
     for (const other of earlier) this.#checkOverlap(run, other);
     if (earlier.length > 0) this.#checkToken(run, earlier.at(-1)!);
   }
@@ -68,13 +67,10 @@ export class Safety {
 
   #checkCancel(run: Run): void {
     const { now, plan } = this.#scene;
-    const { token, attempt } = run.context;
     run.cancelledAt = now;
     run.promised = Math.min(run.promised, now + plan.patience);
     this.#scene.count("cancelled run");
-    const isMeant = this.#history.cancels.some((meant) =>
-      meant.at === EPOCH + run.at! && meant.token === token && meant.attempt === attempt
-    );
+    const isMeant = this.#history.cancels.some(({ claim }) => claim.run === run);
     if (!isMeant) this.#scene.fail("cut-off", `${describeRun(run)} is ended by the cancel of another run`);
   }
 
@@ -96,31 +92,10 @@ export class Safety {
     this.#scene.fail("token", `${describeRun(run)} has the token ${token}, after ${last} of ${describeRun(before)}`);
   }
 
-  #checkRepeat(run: Run, earlier: readonly Run[]): void {
-    const scene = this.#scene;
-    // After a flush, a member can know only what it has done itself.
-    const isKnown = (life: Life): boolean => !scene.isFlushed || life === run.life;
-    const at = run.at === null ? null : EPOCH + run.at;
-    const recorded = this.#history.swapsOf(run.job).flatMap(({ writer, record }) =>
-      isKnown(writer) && record?.last?.at === at && lastFiring(record)!.isTriggered === run.isTriggered
-        ? [record.last]
-        : []
-    );
-    const failures = new Set(recorded.filter(({ outcome }) => outcome === "failed").map(({ startedAt }) => startedAt));
-    if (
-      recorded.some(({ outcome }) => outcome === "succeeded") || (at !== null && failures.size > scene.plan.retries)
-    ) {
-      scene.fail("repeat", `${describeRun(run)} begins, though its last outcome was recorded`);
-    }
-    // A runner that crashes or lacks its store may not have recorded the cancel.
-    const isCancelled = earlier.some((other) =>
-      isSameFiring(other, run) && other.life.crashedAt > (other.cancelledAt ?? Infinity) + SECOND &&
-      other.life.troubledAt < other.from - AFTERMATH
-    );
-    if (isCancelled && !scene.isFlushed) scene.fail("repeat", `${describeRun(run)} begins, though it was cancelled`);
-    const twin = earlier.find((other) => isSameFiring(other, run) && isKnown(other.life) && other.result !== "threw");
-    if (run.at !== null && !scene.plan.rerun && twin !== undefined) {
-      scene.fail("repeat", `${describeRun(run)} begins after ${describeRun(twin)}, though rerun is false`);
-    }
+  /** A member that cannot read the commands runs the migration anyway. */
+  #checkHold(run: Run): void {
+    const { job, from, life } = run;
+    if (job !== "migration" || from < this.#history.heldSince + SECOND || life.troubledAt > from - AFTERMATH) return;
+    this.#scene.fail("paused", `${describeRun(run)} begins, though it is paused`);
   }
 }

@@ -12,6 +12,8 @@ import { type JobPlan, SECOND } from "./plan.ts";
 
 /** The wall time at which a memory network begins. */
 export const EPOCH: number = Date.UTC(2100, 0);
+/** For how long a fault of the store may still affect a member: a write lands late, or a call waits for its limit. */
+export const AFTERMATH: number = 20 * SECOND;
 
 /** One start of a member. Times are in virtual ms, and Infinity until they have come. */
 export interface Life {

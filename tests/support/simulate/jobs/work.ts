@@ -22,13 +22,13 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
     const isTriggered = holderOf(context)!.firing?.isTriggered === true;
     const run: Run = { job, at, isTriggered, life, context, from: scene.now, to: Infinity, promised: 0 };
     const ms = durationOf(scene, at);
-    const isDeaf = scene.random.work.chance(0.25);
+    const isDeaf = scene.random.work.chance(0.25) && scene.plan.siege === undefined;
     const throws = !scene.isPeaceful &&
       scene.random.work.chance(job !== "tick" ? 0.25 : scene.plan.retries > 0 ? 0.4 : 0.05);
     scene.count("run");
     scene.line(life.name, `BEGINS ${describeRun(run)}, attempt ${attempt}, token ${token}, for ${seconds(ms)}`);
     safety.begins(run);
-    history.runs.push(run);
+    history.addRun(run);
     await new Promise<void>((end) => {
       void scene.sleep(ms).then(end);
       signal.addEventListener("abort", () => {
@@ -47,13 +47,14 @@ export function workOf(scene: Scene, history: History, safety: Safety, life: Lif
   };
 }
 
-function durationOf({ plan, random: { work: random }, isPeaceful }: Scene, at: number | null): number {
+function durationOf({ plan, random: { work: random }, isPeaceful, now }: Scene, at: number | null): number {
   // Every other steady run fills most of the period, so that a needless renewal shows in their cost.
   if (isPeaceful) {
     return (at ?? 0) % (2 * plan.period) === 0 && clocksAgree(plan) && plan.jitter === 0
       ? 0.7 * plan.period
       : random.whole(1, 100);
   }
+  if (plan.siege !== undefined && at !== null) return plan.faultsEnd - now;
   if (random.chance(at === null ? 0.7 : plan.longShare)) return random.whole(2 * SECOND, 30 * SECOND);
   return random.whole(1, 1500);
 }
