@@ -1,8 +1,9 @@
-/** Gives the jobs of releases the records that today's runs write under a lease, and after a cancel. */
+/** Gives the jobs of releases the records that today's runs write under a lease, and after a cancel or a retry. */
 
 import { assertEquals } from "@std/assert";
 import { pathToFileURL } from "node:url";
 import { quiet } from "../support/harness/members.ts";
+import { holderOf } from "../../src/host/holder.ts";
 import * as today from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { skipIf } from "../tools.ts";
@@ -14,10 +15,10 @@ const DECLARE = {
   runOnce: ({ runOnce }, member, work, store) => runOnce(member, "a", work, { store }).catch(() => {}),
 };
 
-async function loadRelease(commit) {
+async function loadRelease(commit, ...more) {
   using tree = await treeOf(commit, "src");
-  const load = (folder) => import(pathToFileURL(`${tree.cwd}/src/${folder}/mod.ts`).href);
-  return { ...await load("jobs"), ...await load("testing") };
+  const load = (path) => import(pathToFileURL(`${tree.cwd}/src/${path}.ts`).href);
+  return Object.assign({}, ...await Promise.all(["jobs/mod", "testing/mod", ...more].map(load)));
 }
 
 /** Returns the texts of a run that is cut off from its election for a while. */
@@ -84,4 +85,110 @@ Deno.test(skipIf(await whyNoHistory(), "0.3.0 retries no cancelled run, and stil
     await fake.advance(SECOND);
     assertEquals(attempts, [1]);
   }
+});
+
+/** One job on one store, which passes between members of today and of a release. Each has a network of its own version. */
+class Handovers {
+  /** What the work does. */
+  work = () => Promise.reject(new Error("no luck"));
+  runs = [];
+  admin;
+  #texts = new Map();
+  #network;
+  #member;
+
+  /** Crashes the last member, and starts one of this version. */
+  async start(version) {
+    const now = this.#network?.now ?? 0;
+    await this[Symbol.asyncDispose]();
+    this.#network = version.memoryNetwork();
+    await this.#network.advance(now);
+    [this.#member] = this.#network.cluster(1, { logger: quiet });
+    const texts = this.#texts;
+    const store = {
+      read: (key) => Promise.resolve(texts.get(key)),
+      swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
+    };
+    const work = (run) => {
+      this.runs.push({ at: run.at.getTime(), isTriggered: version.holderOf(run).firing.isTriggered === true });
+      return this.work();
+    };
+    version.schedule(this.#member, "a", "0 3 29 2 *", work, {
+      store,
+      retries: 1,
+      backoff: 10 * SECOND,
+      catchUp: "all",
+    });
+    this.admin = version.jobAdmin(this.#member);
+    await this.pass(60);
+  }
+
+  pass(seconds) {
+    return this.#network.advance(seconds * SECOND);
+  }
+
+  async give(verb, seconds, ...rest) {
+    await this.admin[verb]("a", ...rest);
+    await this.pass(seconds);
+  }
+
+  async [Symbol.asyncDispose]() {
+    await this.#network?.crash(this.#member);
+  }
+}
+
+Deno.test(skipIf(await whyNoHistory(), "0.4.0 shares a store with retries and cancels"), async ({ step }) => {
+  const [old, current] = [await loadRelease("0353c7dd", "host/holder"), { ...today, memoryNetwork, holderOf }];
+  const afterFailure = (name, play) =>
+    step(name, async () => {
+      await using job = new Handovers();
+      await job.start(current);
+      await job.give("trigger", 3);
+      await play(job);
+    });
+
+  await afterFailure("a firing that is cancelled between attempts stays so, and can be read", async (job) => {
+    await job.give("cancel", 0);
+    for (const version of [old, current]) {
+      await job.start(version);
+      const [[{ last }], history] = [await job.admin.list(), await job.admin.history("a")];
+      assertEquals([job.runs.length, last.outcome, history.length], [1, "failed", 1]);
+    }
+  });
+
+  for (const [stage, seconds] of [["is pending", 0], ["has begun", 3], ["has failed", 20]]) {
+    for (const writes of [false, true]) {
+      await afterFailure(
+        `a retry that ${stage} is not repeated${writes ? " after an old trigger" : ""}`,
+        async (job) => {
+          await job.pass(20);
+          if (seconds === 0) await job.give("pause", 1);
+          await job.give("retry", seconds);
+          await job.start(old);
+          if (writes) await job.give("trigger", 20);
+          await job.start(current);
+          await job.give("resume", 60);
+          const isLost = writes && seconds === 0;
+          assertEquals(job.runs.filter(({ at }) => at === job.runs[0].at).length, isLost ? 2 : 4);
+        },
+      );
+    }
+  }
+
+  await afterFailure(
+    "a retried trigger keeps its kind when it is taken over, and repeats no later one",
+    async (job) => {
+      await job.pass(20);
+      job.work = () => {};
+      await job.give("trigger", 3);
+      job.work = () => new Promise(() => {});
+      await job.give("retry", 3);
+      job.work = () => {};
+      const retried = { at: job.runs[0].at, isTriggered: true };
+      for (const version of [old, current]) {
+        await job.start(version);
+        assertEquals(job.runs.slice(3), [retried, retried]);
+      }
+    },
+  );
 });
