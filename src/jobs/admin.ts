@@ -161,8 +161,8 @@ class Admin {
         if (firing.state !== "waiting") return undefined;
         return formatJob(withEnded(record!, asCancelled(firing)));
       }, UNENDING);
-      const { state, run } = firing!;
-      if (state === "waiting") {
+      const { run } = firing!;
+      if (run.outcome !== "running") {
         // This only logs the command, and makes the members read the record sooner.
         await this.#change(calls, "cancel", name, (control) => control).catch(() => {});
         return asCancelled(firing!).run;
@@ -230,6 +230,8 @@ class Admin {
           }`,
         );
       }
+      // A pause keeps a `runOnce` from recording itself, and others need its name to resume it.
+      if (!isSchedule && record === undefined) await addName(calls, this.#cluster, name, UNENDING);
       await this.#change(calls, verb, name, (control) => change(control, this.#now(), { calls, record }));
     });
   }

@@ -6,7 +6,15 @@
 
 import { describe, JobError } from "../base/errors.ts";
 import type { Control } from "./records/commands.ts";
-import { type Firing, isIdAt, lastFiring, type Retriable, retriableIn, waitingIn } from "./records/firing.ts";
+import {
+  asCancelled,
+  type Firing,
+  isIdAt,
+  lastFiring,
+  type Retriable,
+  retriableIn,
+  waitingIn,
+} from "./records/firing.ts";
 import { isTime } from "./records/format.ts";
 import { isRunning, type JobRecord } from "./records/record.ts";
 
@@ -26,6 +34,11 @@ export function firingToCancel(
   meant: { readonly startedAt: number } | undefined,
   chosen: Firing | undefined,
 ): Firing {
+  // A swap whose answer was lost may have ended it.
+  const hasEnded = retriableIn(record).some(({ at, attempt }) =>
+    at === chosen?.run.at && attempt === chosen.run.attempt
+  );
+  if (hasEnded) return asCancelled(chosen!);
   const unfinished = unfinishedIn(record);
   if (unfinished.length === 0) throw new AdminError("refused", "it is not running, and waits for no further attempt");
   const firing = unfinished.find(({ run }) =>

@@ -269,3 +269,26 @@ for (const delay of [0, 3000]) {
     await scene.until(() => call.state === "resolved", 20 * SECOND);
   });
 }
+
+Deno.test("anyone can resume a runOnce that was paused before its first run", async () => {
+  await using scene = await cluster(1, { interval: 300 });
+  const member = scene.start({ eligible: false });
+  const call = watched(runOnce(member, "a", () => {}));
+  await jobAdmin(member).pause("a");
+  void runOnce(scene.leader(), "a", () => {});
+  await scene.run(10 * SECOND);
+  assertEquals(call.state, "pending");
+  await jobAdmin({ cluster: "billing", store: scene.witness }).resume("a");
+  await scene.until(() => call.state === "resolved", 5 * SECOND);
+});
+
+Deno.test("a cancel between attempts succeeds if its answer is lost and the next firing begins", async () => {
+  await using scene = await cluster(1, { interval: 300 });
+  schedule(scene.leader(), "a", "10,12 0 * * * *", refusal, { retries: 1, backoff: MINUTE });
+  await scene.run(11 * SECOND - scene.network.now);
+  const unanswered = (args) => scene.jobs.swap(...args).then(() => scene.network.sleep(2 * SECOND)).then(refusal);
+  const store = through(scene, (call, args) => call === "swap" ? unanswered(args) : undefined);
+  const call = watched(jobAdmin({ cluster: "billing", store }).cancel("a"));
+  await scene.until(() => call.state !== "pending");
+  assertEquals([call.state, jobsOf(scene.leader())[0].waiting.at % MINUTE], ["resolved", 12 * SECOND]);
+});
