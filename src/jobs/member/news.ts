@@ -127,7 +127,9 @@ export class News {
   }
 
   #hear({ records, commands, clock }: Record<string, unknown>, from: string): void {
-    this.clocks.hear(Object(clock), from);
+    if (this.clocks.hear(Object(clock), from)) {
+      for (const job of this.#jobs.values()) if (job.leader() === from) job.wake();
+    }
     if (shaped({ version: isWhole, store: optional(isText) })(commands)) {
       for (const watch of this.#watches.values()) watch.hear(commands as CommandNews, from);
     }

@@ -33,12 +33,14 @@ export class PeerClocks {
     return this.#verdicts.get(id)!.agrees;
   }
 
-  /** Takes a question or an answer. */
-  hear({ of, time }: Record<string, unknown>, from: string): void {
+  /** Takes a question or an answer. Returns whether it has just learned that its clock agrees with the peer's. */
+  hear({ of, time }: Record<string, unknown>, from: string): boolean {
     const { clock, publish, settings: { id } } = this.#host;
     if (of === id) publish({ clock: { time: Math.floor(clock.wall()) } });
-    if (!isTime(time) || !this.#verdicts.has(from)) return;
+    const before = this.#verdicts.get(from);
+    if (!isTime(time) || before === undefined) return false;
     const agrees = clock.wall() - Number(time) <= MOST_AHEAD;
     this.#verdicts.set(from, { agrees, until: clock.now() + CLOCK_QUESTION.holds });
+    return agrees && !before.agrees;
   }
 }
