@@ -106,8 +106,7 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
   return {
     dialect,
     isOpen,
-    // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
-    isOfPostgresJs3: connection?.unsafe?.("").canceller !== undefined,
+    sessionEnd: sessionEndOf(connection),
     async run(sql, values = []): Promise<string[]> {
       let count = 0;
       const text = dialect === "mysql" || numbersValues ? sql : sql.replaceAll("?", () => `$${++count}`);
@@ -126,6 +125,13 @@ function adapterOf(tx: Foreign): Adapter {
     `"tx" must be a transaction of ${names.join(", ")}, got ${describe(tx)}. For another ` +
       "library, pass a function that returns the rows of a statement: fence((sql, values) => tx.query(sql, values), context)",
   ));
+}
+
+function sessionEndOf(connection: Foreign): Transaction["sessionEnd"] {
+  if (connection?.escapeLiteral !== undefined) return "survives";
+  if (connection?.unsafe === undefined) return "unknown";
+  // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
+  return connection.unsafe("").canceller === undefined ? "survives" : "commits";
 }
 
 /** Tells the database by how a query builder writes names and parameters. */

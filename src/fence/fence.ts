@@ -122,7 +122,7 @@ function checkOptions(options: FenceOptions): void {
 }
 
 function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceOptions): number | undefined {
-  if (!tx.isOfPostgresJs3) return idleTimeout;
+  if (tx.sessionEnd !== "commits") return idleTimeout;
   if (idleTimeout !== undefined) throw new TypeError(OLD_POSTGRES_JS);
   holder.identity.warnOnce(OLD_POSTGRES_JS);
   return NO_IDLE_LIMIT;

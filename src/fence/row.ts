@@ -9,7 +9,8 @@ export interface Transaction {
   readonly dialect: "postgres" | "mysql";
   /** Set if its library vouches for it. */
   readonly isOpen?: boolean;
-  readonly isOfPostgresJs3: boolean;
+  /** What its driver does if Postgres ends the session. One that "commits" sends the remaining statements in a new one. */
+  readonly sessionEnd: "survives" | "unknown" | "commits";
   /** Runs a statement that has a `?` for each value. Resolves to the last column of each row. */
   run(sql: string, values?: readonly string[]): Promise<string[]>;
 }
