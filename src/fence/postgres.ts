@@ -7,14 +7,11 @@
 import { StateError } from "../base/errors.ts";
 import { createSchema, createTable, CREATION_LOCK } from "../witness/postgres/creation.ts";
 import { SQLSTATE, toRun } from "../witness/postgres/errors.ts";
+import { FENCE_COLUMNS, FENCE_NAME, FENCE_TABLE } from "../witness/postgres/fence_table.ts";
 import { literal, OWN } from "../witness/postgres/names.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
 
-const FENCE_NAME = { schema: OWN.schema, table: "democracy_fence" };
-const FENCE_TABLE = `${FENCE_NAME.schema}.${FENCE_NAME.table}`;
-const FENCE_COLUMNS = "(cluster text, election text, token bigint NOT NULL, member text NOT NULL, " +
-  "claim bigint NOT NULL, tx bigint NOT NULL, progress text NOT NULL, PRIMARY KEY (cluster, election))";
 const IDLE_TIMEOUT = 10_000;
 const IDLE_SETTING = "'idle_in_transaction_session_timeout'";
 
