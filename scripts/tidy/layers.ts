@@ -94,7 +94,7 @@ const ROOM =
 const ABOUT: Readonly<Record<string, readonly string[]>> = {
   "scripts/bench": ["tests/support/kubernetes"],
   "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
-  "tests/fence": ["tests/nestjs", "tests/recipes", "tests/stores"],
+  "tests/fence": ["tests/nestjs", "tests/recipes", "tests/releases", "tests/stores"],
   "tests/jobs": ["tests/witness"],
   "tests/kernel": ["scripts/tidy"],
   "tests/kubernetes": ["tests/support/kubernetes"],

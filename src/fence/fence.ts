@@ -4,9 +4,8 @@
  * @module
  */
 
-import { describe } from "../base/errors.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { type Holder, holderOf } from "../host/holder.ts";
-import { JOB_PREFIX } from "../host/seams.ts";
 import type { LeadContext } from "../host/work/lead_tasks.ts";
 import { LIBRARY_CONFLICTS, type RunStatement, transactionOf } from "./adapters.ts";
 import { FENCE, FencedError, hasCode, SAVE } from "./errors.ts";
@@ -14,6 +13,7 @@ import { MYSQL_FENCE } from "./mysql.ts";
 import { POSTGRES_FENCE } from "./postgres.ts";
 import { checkProgress, formatSaved, parseSaved, progressIn, type Saved, withProgress } from "./progress.ts";
 import type { HeldRow, RowValues, Transaction } from "./row.ts";
+import { describeHolder, Waiter } from "./waiter.ts";
 
 const FENCE_TABLES = { postgres: POSTGRES_FENCE, mysql: MYSQL_FENCE };
 const SHARED_ROWS = 'This member fences without the option "cluster", so another such service on the database would ' +
@@ -25,12 +25,11 @@ const NO_IDLE_LIMIT = 2 ** 31 - 1;
 /** Options for {@linkcode fence}. */
 export interface FenceOptions {
   /**
-   * Postgres ends the transaction, and its connection, after this many ms without a statement. A frozen process blocks its
-   * successor for that long. A stricter `idle_in_transaction_session_timeout` stays. MySQL has no such option.
-   * A process that freezes within a statement, as while it streams rows, is not idle. Postgres 17 can limit that with
-   * `transaction_timeout`.
+   * Postgres ends the transaction, and its connection, after this many ms without a statement, even if nobody waits for
+   * the row. Lower it where a successor cannot end the session of a frozen process, as under Kysely or a function. A
+   * stricter `idle_in_transaction_session_timeout` stays. MySQL has no such option.
    *
-   * @default 10_000
+   * @default 300_000
    */
   readonly idleTimeout?: number;
   /**
@@ -56,15 +55,21 @@ export interface Fence<Progress = unknown> {
 }
 
 /**
- * Call this first in a transaction. Once that has committed, no fenced transaction of an earlier leader or run commits. It
- * locks one row, so run the fenced transactions of one election or job one after another.
+ * Await this first in a transaction. Once that has committed, no fenced transaction of an earlier leader or run commits.
+ * Until then one can, so read the data that you rely on after this call. Await every statement before the transaction
+ * ends, because one that follows a rollback commits by itself.
  *
- * It ignores the work's signal, so work that is ending in a hand-over can still commit. A schedule keeps the progress of
- * 16 scheduled and 16 triggered firings, and a firing that is no later than one that was dropped is refused. Rows are
- * never deleted. You may delete that of a job or an election that no process will use again.
+ * It locks one row, so run the fenced transactions of one election or job one after another. In Postgres, it ends the
+ * session of an earlier leader or run that has the row, once that transaction is 10 s old, if driver and role allow it.
  *
- * In Postgres, the first call creates the table in its transaction. Until that ends, other first calls wait, and so does
- * a witness that has no table yet.
+ * The work's signal only ends a wait, and the call then rejects with its reason. If the row is free, work that was
+ * cancelled or is being handed over can still commit, unless it checks its signal.
+ *
+ * A schedule keeps the progress of 16 scheduled and 16 triggered firings, and a firing that is no later than one that was
+ * dropped is refused. Rows are never deleted. You may delete that of a job or an election that no process will use again.
+ *
+ * If Postgres lacks the table, the first call creates it in its transaction. Until that ends, other calls wait, and so
+ * does a witness that has no table yet.
  *
  * @param tx An open transaction of `pg`, `postgres`, `mysql2`, Prisma, Drizzle, Kysely, Knex or TypeORM, or a function that
  * runs a statement in one.
@@ -91,8 +96,10 @@ export async function fence<Progress = unknown>(
   checkOptions(options);
   if (holder.identity.isUnnamed) holder.identity.warnOnce(SHARED_ROWS);
   const transaction = transactionOf(tx, options.dialect);
-  const row = await takeRow(transaction, holder, idleTimeoutFor(transaction, holder, options));
+  const since = SYSTEM_CLOCK.now();
+  const row = await takeRow(transaction, holder, context.signal, idleTimeoutFor(transaction, holder, options));
   if (typeof row === "number") throw await refuse(transaction, holder, row);
+  if (row.idleTimeout !== undefined) holder.idleLimit = { ms: row.idleTimeout, since };
   const write = async (next: Saved): Promise<void> => {
     if (await row.write(formatSaved(next))) return;
     throw new TypeError(SAVE.message('the transaction of its "fence" has ended. Call "fence" in each transaction'));
@@ -128,17 +135,25 @@ function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceO
   return NO_IDLE_LIMIT;
 }
 
-async function takeRow(tx: Transaction, holder: Holder, idleTimeout: number | undefined): Promise<HeldRow | number> {
+async function takeRow(
+  tx: Transaction,
+  holder: Holder,
+  signal: AbortSignal,
+  idleTimeout: number | undefined,
+): Promise<HeldRow | number> {
   const table = FENCE_TABLES[tx.dialect];
   const { identity: { cluster, member }, election = "", token, claim } = holder;
   const values: RowValues = { key: [cluster, election], holder: [String(token), member, String(claim)] };
+  const waiter = new Waiter(holder, signal);
   try {
-    const row = await table.take(tx, values, idleTimeout);
+    const row = await table.take(tx, values, waiter, idleTimeout);
+    waiter.onAdmitted();
     holder.setConflict?.();
     return row;
   } catch (error) {
+    if (signal.aborted && error === signal.reason) await table.fail(tx);
     // The error stays as it is, for an application that retries its transactions.
-    if (hasCode(error, [...table.conflicts, ...LIBRARY_CONFLICTS])) holder.setConflict?.(error);
+    if (hasCode(error, [...table.conflicts, ...LIBRARY_CONFLICTS])) holder.setConflict?.(error, waiter.awaitsTable);
     throw error;
   }
 }
@@ -147,19 +162,16 @@ async function takeRow(tx: Transaction, holder: Holder, idleTimeout: number | un
 async function refuse(tx: Transaction, holder: Holder, storedToken?: number): Promise<FencedError> {
   const table = FENCE_TABLES[tx.dialect];
   const { identity: { cluster }, election = "", token } = holder;
-  const whose = election.startsWith(JOB_PREFIX)
-    ? `the job ${describe(election.slice(JOB_PREFIX.length))}`
-    : `the leader of ${describe(election || cluster)}`;
   const rival = storedToken === token ? "another process or a later run" : "a later leader or run";
   const reason = storedToken === undefined
     ? "so many later firings have committed that the progress of this one is no longer kept"
     : `${rival} has committed with the token ${storedToken}`;
-  const message = `The fence refuses ${whose} with the token ${token}: ${reason}`;
+  const message = `The fence refuses ${describeHolder(holder)} with the token ${token}: ${reason}`;
   const error = new FencedError(message, token, storedToken ?? token);
   const remedy = "If this repeats, give each service its own cluster name, or if a clock was ahead, stop all members " +
     `and set the token to 0 in the row of ${table.name} with the cluster ${JSON.stringify(cluster)} and the election ` +
     JSON.stringify(election);
-  await table.fail?.(tx);
+  await table.fail(tx);
   holder.onRefused(error, storedToken === undefined ? undefined : remedy);
   return error;
 }

@@ -9,12 +9,20 @@ import { Buffer } from "node:buffer";
 import { StateError } from "../base/errors.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
+import type { Waiter } from "./waiter.ts";
 
 const MYSQL_FENCE_CREATION = "CREATE TABLE democracy_fence (cluster VARBINARY(255) NOT NULL, " +
   "election VARBINARY(255) NOT NULL, token BIGINT NOT NULL, `member` VARBINARY(64) NOT NULL, claim BIGINT NOT NULL, " +
   "tx VARBINARY(255) NOT NULL, progress MEDIUMBLOB NOT NULL, PRIMARY KEY (cluster, election)) ENGINE=InnoDB;";
 const IDLE_ADVICE = "So that a frozen process cannot block its successor, set idle_write_transaction_timeout in " +
   "MariaDB, or wait_timeout in MySQL";
+const BLOCKED_REMEDY = `${IDLE_ADVICE}. To free the row now, have an administrator KILL the session that this ` +
+  "shows: SELECT blocking_pid FROM sys.innodb_lock_waits WHERE locked_table LIKE '%democracy_fence%'";
+
+const LOCK_SQL = "INSERT INTO democracy_fence (cluster, election, token, `member`, claim, tx, progress) " +
+  "VALUES (UNHEX(?), UNHEX(?), -1, '', 0, '', '') ON DUPLICATE KEY UPDATE token = token";
+const SETTINGS_SQL = "SELECT CONCAT_WS(' ', @@innodb_lock_wait_timeout, @@innodb_rollback_on_timeout + 0, @@version)";
+const LOCK_TIMEOUT = "1205";
 
 const OF_KEY = "cluster = UNHEX(?) AND election = UNHEX(?)";
 const TRANSACTION_ID = "CONCAT(CONNECTION_ID(), UNHEX(?))";
@@ -22,9 +30,9 @@ const TRANSACTION_ID = "CONCAT(CONNECTION_ID(), UNHEX(?))";
 export const MYSQL_FENCE: FenceTable = {
   name: "democracy_fence",
   // A row that has changed since the snapshot, a wait for a lock that has timed out, and a deadlock.
-  conflicts: ["1020", "1205", "1213"],
+  conflicts: ["1020", LOCK_TIMEOUT, "1213"],
 
-  async take(tx, values, idleTimeout) {
+  async take(tx, values, waiter, idleTimeout) {
     if (idleTimeout !== undefined) {
       throw new TypeError(FENCE.message(`only Postgres has "idleTimeout". ${IDLE_ADVICE}`));
     }
@@ -33,6 +41,7 @@ export const MYSQL_FENCE: FenceTable = {
       if (!tx.isOpen) {
         for (const verb of ["SAVEPOINT", "RELEASE SAVEPOINT"]) await tx.run(`${verb} democracy_fence`);
       }
+      await lockRow(tx, values.key.map(hexOf), waiter);
       return await takeRow(tx, values);
     } catch (cause) {
       if (hasCode(cause, ["1305"])) throw noTransactionError();
@@ -42,15 +51,44 @@ export const MYSQL_FENCE: FenceTable = {
       throw new StateError(FENCE.message(problem), { cause });
     }
   },
+
+  async fail(tx) {
+    // Without the chain, a driver that cannot send the second statement would commit each later one by itself.
+    await tx.run("ROLLBACK AND CHAIN").then(() => tx.run("START TRANSACTION READ ONLY")).catch(() => {});
+  },
 };
+
+/** Waits for a second at a time, until the session's own timeout. */
+async function lockRow(tx: Transaction, key: readonly string[], waiter: Waiter): Promise<unknown> {
+  const [settings] = await tx.run(SETTINGS_SQL);
+  const [seconds, rollsBack] = settings!.split(" ").map(Number) as [number, number];
+  // After a timeout that rolls back, another try would be outside the transaction.
+  const canRetry = rollsBack === 0 && seconds > 1;
+  const lock = async (): Promise<unknown> => {
+    if (canRetry && settings!.includes("MariaDB")) {
+      return await tx.run(`SET STATEMENT innodb_lock_wait_timeout = 1 FOR ${LOCK_SQL}`, key);
+    }
+    // Prisma ends a transaction at a timeout of its own, which would leave our setting in its pool.
+    if (!canRetry || tx.isOpen) return await tx.run(LOCK_SQL, key);
+    await tx.run("SET innodb_lock_wait_timeout = 1");
+    return await tx.run(LOCK_SQL, key).finally(() =>
+      tx.run(`SET innodb_lock_wait_timeout = ${seconds}`).catch(() => {})
+    );
+  };
+  for (;;) {
+    try {
+      return await lock();
+    } catch (error) {
+      if (!hasCode(error, [LOCK_TIMEOUT])) throw error;
+      waiter.onRival({ remedy: BLOCKED_REMEDY });
+      if (!canRetry || waiter.waited() >= seconds * 1000) throw error;
+      waiter.signal.throwIfAborted();
+    }
+  }
+}
 
 async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | number> {
   const [key, [token, member, claim]] = [values.key.map(hexOf), values.holder];
-  await tx.run(
-    "INSERT INTO democracy_fence (cluster, election, token, `member`, claim, tx, progress) " +
-      "VALUES (UNHEX(?), UNHEX(?), -1, '', 0, '', '') ON DUPLICATE KEY UPDATE token = token",
-    key,
-  );
   const count = await transactionCount(tx);
   await tx.run(
     `UPDATE democracy_fence SET token = ?, \`member\` = ?, claim = ?, tx = ${TRANSACTION_ID} ` +

@@ -10,22 +10,22 @@ import { SQLSTATE, toRun } from "../witness/postgres/errors.ts";
 import { FENCE_COLUMNS, FENCE_NAME, FENCE_TABLE } from "../witness/postgres/fence_table.ts";
 import { literal, OWN } from "../witness/postgres/names.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
+import { awaitLock, BIGINT, briefly, IN_TRANSACTION, lockValues, timeoutOf, TRY_LOCK } from "./postgres_locks.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
+import type { Waiter } from "./waiter.ts";
 
-const IDLE_TIMEOUT = 10_000;
-const IDLE_SETTING = "'idle_in_transaction_session_timeout'";
-
-// All values are sent as text, because libraries disagree about any other type.
-const BIGINT = "?::text::bigint";
-const IN_TRANSACTION = `txid_current() = ${BIGINT}`;
+const IDLE_TIMEOUT = 300_000;
+const IDLE_SETTING = "idle_in_transaction_session_timeout";
+/** In ms. It exceeds the default `deadlock_timeout`, because no timeout ends the wait for the table. */
+const CREATION_PAUSE = 1200;
+const CREATION_REMEDY = `That is creating the table ${FENCE_TABLE}, and the wait ends with its transaction`;
 
 const PREPARE_SQL = `SELECT json_build_array(
   txid_current()::text,
+  ${TRY_LOCK},
   CASE WHEN has_schema_privilege(to_regnamespace('${OWN.schema}'), 'USAGE') THEN to_regclass('${FENCE_TABLE}') END,
   quote_ident(current_user),
-  set_config(${IDLE_SETTING}, least(
-    ${BIGINT}, nullif(extract(epoch FROM current_setting(${IDLE_SETTING})::interval) * 1000, 0)::bigint
-  )::text, true)
+  extract(epoch FROM set_config('${IDLE_SETTING}', least(${BIGINT}, ${timeoutOf(IDLE_SETTING)})::text, true)::interval)
 )::text`;
 
 const UPSERT_SQL = `INSERT INTO ${FENCE_TABLE} AS stored (cluster, election, token, member, claim, tx, progress)
@@ -59,16 +59,26 @@ const CREATION_BLOCK = `
   EXCEPTION WHEN duplicate_table OR unique_violation THEN NULL;
   END`;
 
+const CREATION_SQL = `DO ${
+  literal(briefly(CREATION_PAUSE, `${CREATION_BLOCK}; PERFORM set_config('democracy.table', 'exists', true);`))
+}`;
+const CREATED_SQL = `SELECT current_setting('democracy.table', true) WHERE ${IN_TRANSACTION}`;
+
 export const POSTGRES_FENCE: FenceTable = {
   name: FENCE_TABLE,
   conflicts: [SQLSTATE.serialization, SQLSTATE.deadlock, SQLSTATE.locked, SQLSTATE.cancelled],
 
-  async take(tx, values, idleTimeout = IDLE_TIMEOUT) {
-    const [prepared] = await tx.run(PREPARE_SQL, [String(idleTimeout)]);
-    const [id, table, role]: [string, string | null, string] = JSON.parse(prepared!);
+  async take(tx, values, waiter, idleTimeout = IDLE_TIMEOUT) {
+    const [prepared] = await tx.run(PREPARE_SQL, [...lockValues(tx, values), String(idleTimeout)]);
+    const [id, hasLock, table, role, idleSeconds]: [string, boolean, string | null, string, number] = JSON.parse(
+      prepared!,
+    );
+    // The lock comes first, so that a holder that freezes while it creates the table can be ended.
+    if (!hasLock) await awaitLock(tx, values, id, waiter);
     try {
-      if (table === null) await tx.run(`DO ${literal(CREATION_BLOCK)}`);
-      return await takeRow(tx, values, id);
+      if (table === null) await ensureTable(tx, id, waiter);
+      const row = await takeRow(tx, values, id);
+      return typeof row === "number" ? row : { idleTimeout: Math.round(idleSeconds * 1000), ...row };
     } catch (error) {
       throw hasCode(error, [SQLSTATE.noPrivilege]) ? rightsError(role, error) : error;
     }
@@ -78,6 +88,19 @@ export const POSTGRES_FENCE: FenceTable = {
     await tx.run("DO 'BEGIN RAISE ''The fence has refused this transaction''; END'").catch(() => {});
   },
 };
+
+/** Outlasts the session's timeouts, because another job's first transaction must not use up this one's attempts. */
+async function ensureTable(tx: Transaction, id: string, waiter: Waiter): Promise<void> {
+  for (;;) {
+    await tx.run(CREATION_SQL);
+    const [state] = await tx.run(CREATED_SQL, [id]);
+    if (state === undefined) throw noTransactionError();
+    waiter.awaitsTable = state !== "exists";
+    if (!waiter.awaitsTable) return;
+    waiter.onRival({ remedy: CREATION_REMEDY });
+    waiter.signal.throwIfAborted();
+  }
+}
 
 /** Outside a transaction, each statement has an `id` of its own. */
 async function takeRow(tx: Transaction, { key, holder }: RowValues, id: string): Promise<HeldRow | number> {

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Waiter } from "./waiter.ts";
+
 /** The application's transaction. */
 export interface Transaction {
   readonly dialect: "postgres" | "mysql";
@@ -19,6 +21,8 @@ export interface Transaction {
 export interface HeldRow {
   /** Empty until the first write. */
   readonly progress: string;
+  /** The idle limit that is in force, in ms. */
+  readonly idleTimeout?: number;
   /** Replaces `progress`. Returns false, and changes nothing, outside the transaction that has locked the row. */
   write(progress: string): Promise<boolean>;
 }
@@ -38,7 +42,7 @@ export interface FenceTable {
    * Locks the row and takes it over, or returns the token of the later holder that has it. It writes the row even for the
    * same holder, so that a transaction with an older snapshot conflicts.
    */
-  take(tx: Transaction, values: RowValues, idleTimeout: number | undefined): Promise<HeldRow | number>;
+  take(tx: Transaction, values: RowValues, waiter: Waiter, idleTimeout: number | undefined): Promise<HeldRow | number>;
   /** Keeps the transaction from committing. */
-  fail?(tx: Transaction): Promise<void>;
+  fail(tx: Transaction): Promise<void>;
 }

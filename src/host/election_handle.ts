@@ -252,7 +252,8 @@ export class ElectionHandle {
     const onRefused = (error: Error, remedy?: string): void => {
       if (this.token === token && this.#handOvers === 0) this.resignRefused(error, remedy!);
     };
-    return { identity: this.identity, election: this.election, token, claim: 0, onRefused };
+    const hasLease = (): boolean => this.token === token;
+    return { identity: this.identity, election: this.election, token, claim: 0, hasLease, onRefused };
   }
 
   /** Handles the fence's refusal of work whose lease holds. Only a new lead has a higher token. */

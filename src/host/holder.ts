@@ -4,6 +4,9 @@
  * @module
  */
 
+import { SYSTEM_CLOCK } from "../base/clock.ts";
+import { messagesIn } from "../base/error_code.ts";
+import { type Log, secondsOf } from "../base/log/events.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 
 /** A member, as the fence's table names it. */
@@ -13,21 +16,23 @@ export interface Identity {
   readonly member: string;
   /** Whether nobody chose the cluster's name, so that another service may have the same. */
   readonly isUnnamed: boolean;
+  readonly log: Log;
   warnOnce(text: string): void;
 }
 
 /** Returns a new member's identity. `scope` is that of a test. */
 export function newIdentity(
   { cluster, isUnnamed, scope }: Pick<Identity, "cluster" | "isUnnamed"> & { readonly scope: string | undefined },
-  warn: (text: string) => void,
+  log: Log,
 ): Identity {
   const warned = new Set<string>();
   return {
     cluster: scope === undefined ? cluster : `${cluster} (test ${scope})`,
     member: randomBoot(),
     isUnnamed: isUnnamed && scope === undefined,
+    log,
     warnOnce(text): void {
-      if (!warned.has(text)) warn(text);
+      if (!warned.has(text)) log("warn", "configuration", text);
       warned.add(text);
     },
   };
@@ -50,10 +55,25 @@ export interface Holder {
   readonly firing?: Firing;
   /** When a `runOnce` was last removed. */
   readonly removedAt?: number;
+  /** Of its last fenced transaction. `since` is on the machine's monotonic clock. */
+  idleLimit?: { readonly ms: number; readonly since: number };
+  hasLease(): boolean;
   /** `remedy` is for a holder whose lease still holds. There is none if a higher token would not help. */
   onRefused(error: Error, remedy?: string): void;
   /** Called with the error if another transaction kept this holder from its row, and without once it has the row. */
-  setConflict?(error?: unknown): void;
+  setConflict?(error?: unknown, awaitsTable?: boolean): void;
+}
+
+/** Names the idle limit if it may be why the work has thrown. Most drivers only say that their connection is gone. */
+export function explainFailure({ idleLimit, identity }: Holder, error: unknown): void {
+  if (idleLimit === undefined || SYSTEM_CLOCK.now() - idleLimit.since < idleLimit.ms) return;
+  if (!/connection|ECONNRESET|EPIPE|already (?:released|complete)/iu.test(messagesIn(error).join())) return;
+  identity.warnOnce(
+    `Fenced work has lost a connection, perhaps because Postgres ends its transaction after ${
+      secondsOf(idleLimit.ms)
+    } ` +
+      'without a statement. That is the lower of the option "idleTimeout" and idle_in_transaction_session_timeout',
+  );
 }
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.

@@ -105,7 +105,6 @@ export class LocalMember {
     const { id, advertise: source, weight, eligible } = settings;
     this.roster = new Roster({ id, source, weight, eligible, voter: !witness, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
-    const warn = (text: string): void => this.advise(text);
     const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, log };
     this.host = new Host(settings, start, {
       onReport: (news) => this.#hear(news),
@@ -115,7 +114,7 @@ export class LocalMember {
       onDeath: (error) => this.#die(error),
     });
     const names = { cluster: settings.cluster, isUnnamed: options.cluster === undefined, scope: platform?.scope };
-    this.#owner = this.#asOwner(newIdentity(names, warn), fencing, platform);
+    this.#owner = this.#asOwner(newIdentity(names, log), fencing, platform);
     this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
     this.named = new NamedHandles(this.host, this.#owner);
     secretSourceOf(options)?.follow({

@@ -1,12 +1,13 @@
-/** On Postgres, the fence also creates the table, ends idle transactions and fails refused ones. */
+/** On Postgres, the fence also creates the table and ends idle transactions. */
 
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { StateError } from "../../mod.ts";
-import { fence, FencedError } from "../../src/fence/mod.ts";
+import { fence } from "../../src/fence/mod.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { postgres } from "../../src/witness/mod.ts";
 import { NEVER, serverTest } from "../stores/support.ts";
 import { startPostgres } from "../support/harness/servers.ts";
-import { leads, openDatabase } from "./support.ts";
+import { leads, listening, openDatabase } from "./support.ts";
 
 await serverTest(["postgres"], "the fence's table in Postgres", async ({ step }) => {
   await using server = await startPostgres({ settings: { fsync: "off" } });
@@ -27,6 +28,20 @@ await serverTest(["postgres"], "the fence's table in Postgres", async ({ step })
         assertEquals((await db.rows(`TABLE ${db.table}`)).length, end === "COMMIT" ? 5 : 4);
       }
     }
+  });
+
+  await step("the wait for the table outlasts the session's timeouts, and keeps them", async () => {
+    await drop();
+    await using creating = await db.begin();
+    await fence(creating, (await leads(1))[0]);
+    await using tx = await db.begin();
+    await tx.query("SET LOCAL lock_timeout = 50");
+    let tries = 0;
+    await fence(async (sql, values) => {
+      if (sql.startsWith("DO") && ++tries === 2) await creating.query("COMMIT");
+      return await tx.query(sql, values);
+    }, (await leads(1))[0]);
+    assertEquals(await db.rows("SHOW lock_timeout", tx), [{ lock_timeout: "50ms" }]);
   });
 
   await step("the table gets no default grants, also in a schema that is newer than the snapshot", async () => {
@@ -80,22 +95,25 @@ await serverTest(["postgres"], "the fence's cost and limits in Postgres", async 
     for (const tx of [one, other]) assertEquals((await tx.query("COMMIT")).command, "COMMIT");
   });
 
-  await step("a refusal that is caught commits nothing", async () => {
-    const [first, second] = await leads(2);
-    await db.commit(second);
-    await using tx = await db.begin();
-    await assertRejects(() => fence(tx, first), FencedError);
-    assertEquals((await tx.query("COMMIT")).command, "ROLLBACK");
+  await step("the server finds a deadlock between a holder's own transactions", async () => {
+    const [lead] = await leads(1);
+    await using one = await db.begin();
+    await using other = await db.begin();
+    for (const tx of [one, other]) await tx.query("SET LOCAL deadlock_timeout = 300");
+    await fence(one, lead);
+    await other.query("SELECT pg_advisory_xact_lock(1)");
+    const ends = await Promise.allSettled([fence(other, lead), one.query("SELECT pg_advisory_xact_lock(1)")]);
+    assertEquals(ends.flatMap(({ reason }) => reason?.code ?? []), ["40P01"]);
   });
 
   await step("the idle limit keeps a stricter setting, and ends with the transaction", async () => {
     const [lead] = await leads(1);
     await using tx = await db.begin();
     const shown = async () => Object.values((await db.rows("SHOW idle_in_transaction_session_timeout", tx))[0])[0];
-    const cases = [["9500ms", undefined, "9500ms"], ["1d", 60_000, "1min"], ["2min", undefined, "10s"], [
+    const cases = [["9500ms", undefined, "9500ms"], ["1d", 60_000, "1min"], ["2min", undefined, "2min"], [
       "0",
       undefined,
-      "10s",
+      "5min",
     ]];
     for (const [own, idleTimeout, expected] of cases) {
       await tx.query(`SET idle_in_transaction_session_timeout = '${own}'; COMMIT; BEGIN`);
@@ -106,11 +124,18 @@ await serverTest(["postgres"], "the fence's cost and limits in Postgres", async 
     }
   });
 
-  await step("a holder that stays idle loses the row to its successor", async () => {
-    const [first, second] = await leads(2);
-    await using tx = await db.begin();
-    await (await fence(tx, first, { idleTimeout: 3000 })).save("frozen");
-    assertEquals(await db.commit(second), undefined);
-    await assertRejects(() => tx.query("COMMIT"));
+  await step("a holder that outlasts its idle limit loses the row, and the log names the limit", async () => {
+    const { logger, warnings } = listening();
+    await using democracy = new FakeDemocracy({ logger });
+    await democracy.elect();
+    await assertRejects(() =>
+      democracy.lead(async (lead) => {
+        await using tx = await db.begin();
+        await fence(tx, lead, { idleTimeout: 2000 });
+        await db.rows(`BEGIN; LOCK ${db.table}; COMMIT`);
+        await tx.query("COMMIT");
+      })
+    );
+    assertStringIncludes(warnings.join(), "after 2 s without a statement");
   });
 });

@@ -73,6 +73,58 @@ const RULES = {
     }
   },
 
+  async "a refusal that is caught commits nothing"(db) {
+    const [first, second] = await leads(2);
+    await db.commit(second);
+    await using tx = await db.begin();
+    await tx.query("UPDATE counter SET n = -1");
+    await assertRejects(() => fence(tx, first), FencedError);
+    await assertRejects(() => tx.query("UPDATE counter SET n = -1"));
+    await tx.query("COMMIT");
+    assertEquals(await db.rows("SELECT n FROM counter WHERE n < 0"), []);
+    await tx.query("UPDATE counter SET n = 0");
+  },
+
+  async "a wait ends at the signal and at the session's timeouts, which stay as they were"(db) {
+    await using democracy = new FakeDemocracy();
+    const [first, ...others] = await leads(3, democracy);
+    await db.commit(first);
+    await using holding = await db.begin();
+    await fence(holding, first);
+    const timeouts = db.isPostgres
+      ? [["LOCAL lock_timeout = 300", "55P03"], ["LOCAL statement_timeout = 300", "57014"]]
+      : [["innodb_lock_wait_timeout = 2", "ER_LOCK_WAIT_TIMEOUT"]];
+    const timedOut = timeouts.map(async ([setting, code], index) => {
+      await using tx = await db.begin();
+      await tx.query(`SET ${setting}`);
+      assertEquals((await assertRejects(() => fence(tx, others[index]))).code, code);
+      if (db.isPostgres) return;
+      assertEquals(await db.rows("SELECT @@innodb_lock_wait_timeout AS own", tx), [{ own: 2 }]);
+      await tx.query("SET innodb_lock_wait_timeout = DEFAULT");
+    });
+    await leads(1, democracy);
+    const controller = new AbortController();
+    const aborted = democracy.lead(async (lead) => {
+      await using tx = await db.begin();
+      const waiting = assertRejects(() => fence(tx, lead), Error, "enough");
+      controller.abort(new Error("enough"));
+      await waiting;
+      await assertRejects(() => tx.query("UPDATE counter SET n = -1"));
+    }, { signal: controller.signal });
+    await Promise.all([...timedOut, aborted]);
+  },
+
+  async "an earlier holder that never leaves the row free does not starve its successor"(db) {
+    const [first, second] = await leads(2);
+    await db.commit(first);
+    const loops = Array.from({ length: 3 }, () =>
+      assertRejects(async () => {
+        for (;;) await db.commit(first);
+      }, FencedError));
+    await db.commit(first);
+    await Promise.all([db.commit(second), ...loops]);
+  },
+
   async "another process with the same id and token is refused, resigns, and logs the remedy"(db) {
     const { logger, errors } = listening();
     const options = {

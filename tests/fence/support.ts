@@ -42,7 +42,7 @@ export function openDatabase(url: string) {
     async untilBlocked(count = 1) {
       const sql = isPostgres
         ? "SELECT pid FROM pg_locks WHERE NOT granted"
-        : "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT INTO democracy_fence%'";
+        : "SELECT id FROM information_schema.processlist WHERE info LIKE '%INSERT INTO democracy_fence%' AND id <> CONNECTION_ID()";
       while ((await rows(sql)).length < count) await new Promise((resolve) => setTimeout(resolve, 5));
     },
     [Symbol.asyncDispose]: () => pool.end(),

@@ -44,6 +44,8 @@ export type LogEvent =
   | "record-lost"
   | "end-unrecorded"
   | "fence-refused"
+  | "fence-freed"
+  | "fence-blocked"
   | "work-failed"
   | "work-stuck"
   | "job-paused"

@@ -11,7 +11,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { ClosedError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
-import { type Holder, setHolder } from "../holder.ts";
+import { explainFailure, type Holder, setHolder } from "../holder.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
 import { watchForStuck } from "./stuck_work.ts";
@@ -271,8 +271,11 @@ export class Work {
     };
     const { running, period } = this.#context;
     const awaited: LeadWork<Result> = (lead) => {
-      setHolder(lead.signal, this.#office.holder(token));
-      return running === undefined ? work(lead) : running.run(() => work(lead));
+      const holder = this.#office.holder(token);
+      setHolder(lead.signal, holder);
+      const result = running === undefined ? work(lead) : running.run(() => work(lead));
+      if (result instanceof Promise) result.catch((error) => explainFailure(holder, error)).catch(() => {});
+      return result;
     };
     const wait = (): number => Math.max(period, this.#office.remaining());
     return this.#tasks.run(awaited, token, { signal, holds, wait });

@@ -26,6 +26,8 @@ export class RunHolder implements Holder {
   wasHindered = false;
   /** Whether another attempt would be refused too. */
   isRefusedForGood = false;
+  /** Whether its last `fence` timed out while another transaction created the table. That uses up no attempt. */
+  hasAwaitedTable = false;
   readonly #handle: ElectionHandle;
   readonly #runLease: RunLease;
   /** The error of its last `fence`. */
@@ -44,6 +46,10 @@ export class RunHolder implements Holder {
     else this.firing = { at, isTriggered };
   }
 
+  hasLease(): boolean {
+    return this.#runLease.remaining() > 0;
+  }
+
   onRefused(error: Error, remedy?: string): void {
     const runLease = this.#runLease;
     if (runLease.promise() <= 0 || runLease.signal.aborted) return;
@@ -54,7 +60,8 @@ export class RunHolder implements Holder {
     else this.#handle.resignRefused(error, remedy);
   }
 
-  setConflict(error?: unknown): void {
+  setConflict(error?: unknown, awaitsTable: boolean = false): void {
+    this.hasAwaitedTable = awaitsTable;
     this.#conflict = error;
     if (error === undefined) return;
     this.wasHindered = true;

@@ -1,0 +1,157 @@
+/**
+ * The advisory locks by which holders wait for a row in Postgres, and see who has it. Safety does not rest on them.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import { literal } from "../witness/postgres/names.ts";
+import { noTransactionError } from "./errors.ts";
+import type { RowValues, Transaction } from "./row.ts";
+import { ENDABLE_AGE, type Waiter } from "./waiter.ts";
+
+// All values are sent as text, because libraries disagree about any other type.
+export const BIGINT = "?::text::bigint";
+export const IN_TRANSACTION = `txid_current() = ${BIGINT}`;
+
+/** The ms between two looks at the signal and at the rival. */
+const ROW_PAUSE = 200;
+
+/** 64-bit keys. Every release must derive the same ones. */
+interface Keys {
+  /** Held by the transaction that has the row. */
+  readonly row: bigint;
+  /** A session that may be ended holds both, XOR its token. One alone could be any other lock. */
+  readonly mark: bigint;
+  readonly check: bigint;
+  /** Of one member and token. A holder's transactions queue for it, XOR their claim. */
+  readonly queue: bigint;
+}
+
+function keysOf({ key, holder: [token, member] }: RowValues): Keys {
+  const [ofRow, ofMember] = [key, [...key, token, member]]
+    .map((parts) => createHash("sha256").update(JSON.stringify(parts)).digest());
+  return {
+    row: ofRow!.readBigInt64BE(0),
+    mark: ofRow!.readBigInt64BE(8),
+    check: ofRow!.readBigInt64BE(16),
+    queue: ofMember!.readBigInt64BE(0),
+  };
+}
+
+const MARK = "pg_try_advisory_xact_lock_shared(nullif(?::text, '')::bigint)";
+
+/** An expression that says whether the transaction has got the row's lock. It waits only for its own holder. */
+export const TRY_LOCK = `CASE WHEN concat(pg_advisory_xact_lock(${BIGINT}), ${MARK}, ${MARK}) IS NOT NULL
+  THEN pg_try_advisory_xact_lock(${BIGINT}) END`;
+
+/** Returns the parameters of {@linkcode TRY_LOCK}. */
+export function lockValues(tx: Transaction, values: RowValues): string[] {
+  const [{ row, mark, check, queue }, [token, , claim]] = [keysOf(values), values.holder];
+  const marks = [mark, check].map((key) => tx.sessionEnd === "survives" ? key ^ BigInt(token) : "");
+  return [queue ^ BigInt(claim), ...marks, row].map(String);
+}
+
+/** Returns an expression for a timeout of the session in ms, which is NULL if that is off. */
+export function timeoutOf(setting: string): string {
+  return `nullif(extract(epoch FROM current_setting('${setting}')::interval) * 1000, 0)::bigint`;
+}
+
+/** Returns a block that undoes its statements, without an error, if they wait for a lock for `ms`. */
+export function briefly(ms: number | string, statements: string): string {
+  return `
+    DECLARE own text := current_setting('lock_timeout');
+    BEGIN
+      PERFORM set_config('lock_timeout', least(${ms}, ${timeoutOf("statement_timeout")} / 2 + 1)::text, true);
+      ${statements}
+      PERFORM set_config('lock_timeout', own, true);
+    EXCEPTION WHEN lock_not_available THEN NULL;
+    END`;
+}
+
+// A block takes no parameters, and drivers keep each distinct statement prepared. So settings carry values in and out.
+const ASK_SQL = `SELECT set_config('democracy.waiter', ?::text, true) WHERE ${IN_TRANSACTION}`;
+const ANSWER_SQL =
+  `SELECT concat_ws(' ', pg_try_advisory_xact_lock(${BIGINT})::text, current_setting('democracy.rival'))`;
+
+function given(name: keyof Keys | "token" | "claim" | "waited"): string {
+  return `(waiter->>'${name}')::bigint`;
+}
+
+const FIND_RIVAL = `
+  WITH locks AS (
+    SELECT pid, (classid::bigint << 32) | objid::bigint AS key FROM pg_catalog.pg_locks
+    WHERE locktype = 'advisory' AND objsubid = 1 AND granted AND pid <> pg_backend_pid()
+      AND database = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())
+  ), held AS (SELECT * FROM locks WHERE pid IN (SELECT pid FROM locks WHERE key = ${given("row")}))
+  SELECT pid,
+    max(key # ${given("mark")}) FILTER (
+      WHERE (key # ${given("mark")}) >> 53 = 0 AND key # ${given("mark")} # ${given("check")} IN (SELECT key FROM held)
+    ),
+    max(key # ${given("queue")}) FILTER (WHERE (key # ${given("queue")}) >> 32 = 0)
+  INTO rival, token, claim FROM held GROUP BY pid;`;
+
+/** The age is read last, so a session that has begun another transaction since it was found is too young. */
+const END_RIVAL = `
+  IF token IS NULL THEN verdict := 'unmarked';
+  ELSIF ((token, claim) < (${given("token")}, ${given("claim")})) IS NOT TRUE THEN verdict := 'later';
+  ELSIF (waiter->>'isEntitled')::boolean THEN
+    PERFORM pg_stat_clear_snapshot();
+    PERFORM FROM pg_catalog.pg_stat_activity
+      WHERE pid = rival AND xact_start <= clock_timestamp() - interval '${ENDABLE_AGE} ms';
+    IF FOUND THEN
+      IF pg_terminate_backend(rival) THEN verdict := 'ended'; END IF;
+    END IF;
+  END IF;`;
+
+/** It pauses in the lock's queue, or an earlier holder with one transaction after another would never let it in. */
+const WAIT_SQL = `DO ${
+  literal(`
+  DECLARE
+    waiter json := current_setting('democracy.waiter');
+    lock_left bigint := ${timeoutOf("lock_timeout")} - ${given("waited")};
+    statement_left bigint := ${timeoutOf("statement_timeout")} - ${given("waited")};
+    rival integer; token bigint; claim bigint; verdict text := 'spared';
+  BEGIN
+    IF lock_left <= 0 THEN
+      RAISE lock_not_available USING MESSAGE = 'The fence has waited for its row until the lock timeout';
+    ELSIF statement_left <= 0 THEN
+      RAISE query_canceled USING MESSAGE = 'The fence has waited for its row until the statement timeout';
+    END IF;
+    BEGIN
+      ${FIND_RIVAL}
+      ${END_RIVAL}
+    EXCEPTION WHEN insufficient_privilege THEN NULL;
+    END;
+    PERFORM set_config('democracy.rival', concat_ws(' ', ${given("row")}, verdict, rival), true);
+    ${briefly(`${ROW_PAUSE}, lock_left, statement_left`, `PERFORM pg_advisory_xact_lock(${given("row")});`)};
+  END`)
+}`;
+
+const WHY_BLOCKED: Readonly<Record<string, string>> = {
+  unmarked: 'Its driver is not known to survive the end of its session, so limit it with the option "idleTimeout"',
+  later: 'It is not of an earlier leader or run, so check that each service has its own "cluster" name',
+  spared: "This role may not see or end it, so let all members use one role",
+  ended: "It was told to end, but goes on",
+};
+
+/** Waits until the transaction `id` has the row's lock. */
+export async function awaitLock(tx: Transaction, values: RowValues, id: string, waiter: Waiter): Promise<void> {
+  const keys = Object.fromEntries(Object.entries(keysOf(values)).map(([name, key]) => [name, String(key)]));
+  const [token, , claim] = values.holder;
+  for (let waited = 0;; waited = waiter.waited()) {
+    const question = JSON.stringify({ token, claim, waited, isEntitled: waiter.isEntitled(), ...keys });
+    if ((await tx.run(ASK_SQL, [question, id])).length === 0) throw noTransactionError();
+    await tx.run(WAIT_SQL);
+    const [answer] = await tx.run(ANSWER_SQL, [keys.row!]);
+    const [hasLock, row, verdict, pid] = answer!.split(" ");
+    // The transaction may be waiting for several rows at once.
+    if (row === keys.row && (hasLock !== "true" || verdict === "ended")) {
+      const remedy = `${WHY_BLOCKED[verdict!]}. To free the row now, run as an administrator: ` +
+        `SELECT pg_terminate_backend(${pid ?? "its pid"})`;
+      waiter.onRival({ pid: pid === undefined ? undefined : Number(pid), wasEnded: verdict === "ended", remedy });
+    }
+    if (hasLock === "true") return;
+    waiter.signal.throwIfAborted();
+  }
+}

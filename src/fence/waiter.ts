@@ -1,0 +1,108 @@
+/**
+ * A holder that waits for its row: when it gives up, and what it logs.
+ *
+ * @module
+ */
+
+import { SYSTEM_CLOCK } from "../base/clock.ts";
+import { describe } from "../base/errors.ts";
+import { secondsOf } from "../base/log/events.ts";
+import { WarningLimit } from "../base/rate_limit.ts";
+import type { Holder, Identity } from "../host/holder.ts";
+import { JOB_PREFIX } from "../host/seams.ts";
+
+/** The age in ms at which a transaction must make way for a later holder. */
+export const ENDABLE_AGE = 10_000;
+/** Waits behind an unknown session count as one if they are at most this many ms apart. */
+const SAME_BLOCKAGE = 60_000;
+const MOST_BLOCKAGES = 1000;
+
+/** The session that has the row. */
+export interface Rival {
+  readonly pid?: number;
+  readonly wasEnded?: boolean;
+  readonly remedy: string;
+}
+
+interface Blockage {
+  readonly pid: number | undefined;
+  readonly since: number;
+  readonly errors: WarningLimit;
+  seenAt: number;
+  wasEnded?: boolean;
+}
+
+/** By election, because a time limit can keep each single wait short. */
+const BLOCKAGES = new WeakMap<Identity, Map<string | undefined, Blockage>>();
+/** The holders that have had their row. */
+const ADMITTED = new WeakSet<Holder>();
+
+/** Names a holder in a message. */
+export function describeHolder({ identity: { cluster }, election = "" }: Holder): string {
+  return election.startsWith(JOB_PREFIX)
+    ? `the job ${describe(election.slice(JOB_PREFIX.length))}`
+    : `the leader of ${describe(election || cluster)}`;
+}
+
+/** One call of `fence`, until it has the row. */
+export class Waiter {
+  /** Set while another transaction creates the table. */
+  awaitsTable = false;
+  readonly signal: AbortSignal;
+  readonly #holder: Holder;
+  readonly #since: number = SYSTEM_CLOCK.now();
+  #triedAt: number = this.#since;
+
+  constructor(holder: Holder, signal: AbortSignal) {
+    this.#holder = holder;
+    this.signal = signal;
+  }
+
+  /** In ms. */
+  waited(): number {
+    return Math.round(SYSTEM_CLOCK.now() - this.#since);
+  }
+
+  /** Whether it may end the session of an earlier holder. */
+  isEntitled(): boolean {
+    return !this.signal.aborted && this.#holder.hasLease();
+  }
+
+  /** Called after each try that has met another transaction. */
+  onRival({ pid, wasEnded, remedy }: Rival): void {
+    const [holder, triedAt, now] = [this.#holder, this.#triedAt, SYSTEM_CLOCK.now()];
+    this.#triedAt = now;
+    // That is probably a transaction of its own.
+    if (pid === undefined && ADMITTED.has(holder)) return;
+    const blockage = this.#blockageBy(pid, now);
+    const subject = `The fence of ${describeHolder(holder)}`;
+    const fields = { election: holder.election, token: holder.token, session: pid };
+    if (wasEnded && !blockage.wasEnded) {
+      blockage.wasEnded = true;
+      const text = `${subject} has ended the Postgres session ${pid}, in which an earlier leader or run had kept ` +
+        `its transaction open for over ${secondsOf(ENDABLE_AGE)}`;
+      holder.identity.log("warn", "fence-freed", text, fields);
+    } else if (triedAt - blockage.since >= ENDABLE_AGE && this.isEntitled() && blockage.errors.allows(now)) {
+      const text = `${subject} has been blocked for ${secondsOf(now - blockage.since)} by ` +
+        `${pid === undefined ? "another session" : `the session ${pid}`}. ${remedy}`;
+      holder.identity.log("error", "fence-blocked", text, fields);
+    }
+  }
+
+  onAdmitted(): void {
+    ADMITTED.add(this.#holder);
+    BLOCKAGES.get(this.#holder.identity)?.delete(this.#holder.election);
+  }
+
+  #blockageBy(pid: number | undefined, now: number): Blockage {
+    const { identity, election } = this.#holder;
+    const blockages = BLOCKAGES.get(identity) ?? new Map<string | undefined, Blockage>();
+    const last = blockages.get(election);
+    const isSame = last !== undefined && last.pid === pid && (pid !== undefined || now - last.seenAt < SAME_BLOCKAGE);
+    const blockage = isSame ? last : { pid, since: now, seenAt: now, errors: new WarningLimit() };
+    blockage.seenAt = now;
+    BLOCKAGES.set(identity, blockages.set(election, blockage));
+    if (blockages.size > MOST_BLOCKAGES) blockages.delete(blockages.keys().next().value);
+    return blockage;
+  }
+}
