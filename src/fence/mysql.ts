@@ -17,7 +17,7 @@ const MYSQL_FENCE_CREATION = "CREATE TABLE democracy_fence (cluster VARBINARY(25
 const IDLE_ADVICE = "So that a frozen process cannot block its successor, set idle_write_transaction_timeout in " +
   "MariaDB, or wait_timeout in MySQL";
 const BLOCKED_REMEDY = `${IDLE_ADVICE}. To free the row now, have an administrator KILL the session that this ` +
-  "shows: SELECT blocking_pid FROM sys.innodb_lock_waits WHERE locked_table LIKE '%democracy_fence%'";
+  "shows for democracy_fence: SELECT locked_table, blocking_pid FROM sys.innodb_lock_waits";
 
 const LOCK_SQL = "INSERT INTO democracy_fence (cluster, election, token, `member`, claim, tx, progress) " +
   "VALUES (UNHEX(?), UNHEX(?), -1, '', 0, '', '') ON DUPLICATE KEY UPDATE token = token";

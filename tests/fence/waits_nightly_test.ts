@@ -48,7 +48,7 @@ for (const [name, start] of [["mariadb", startMariadb], ["mysql", startMysql]]) 
     await eventually(async () => {
       // The server refreshes that view only after 100 ms without a reader.
       await sleep(200);
-      assertEquals(await db.rows(errors[0].split("shows: ")[1]), [{ blocking_pid: tx.threadId }]);
+      assertEquals((await db.rows(errors[0].split(": ").at(-1)))[0].blocking_pid, tx.threadId);
     });
     await tx.query("COMMIT");
     assertEquals([await waiting, errors.length], ["kept", 1]);
