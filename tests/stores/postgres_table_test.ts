@@ -32,7 +32,7 @@ function tablesIn(url: string): Promise<unknown[]> {
   return administer(
     url,
     `SELECT schemaname || '.' || tablename FROM pg_tables
-      WHERE schemaname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1`,
+      WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND tablename <> 'democracy_fence' ORDER BY 1`,
   );
 }
 
@@ -127,16 +127,17 @@ const CASES: Record<string, (url: string) => Promise<void>> = {
         const [first, second] = await race(url, order.map((client) => witnessOf(client)));
         assertEquals([first, await tablesIn(url)], [{ status: "fulfilled", value: true }, [table]]);
         assert(String(Object(second).reason).includes(`may not use the table ${table}`), Deno.inspect(second));
-        await administer(url, `DROP TABLE ${table}; DROP SCHEMA IF EXISTS _democracy`);
+        await administer(url, `DROP TABLE ${table}; DROP SCHEMA IF EXISTS _democracy CASCADE`);
       }
     }
   },
 
-  async "default privileges give no other role a right"(url) {
+  async "default privileges give no other role a right in public, and PUBLIC none anywhere"(url) {
     await administer(
       url,
-      `ALTER DEFAULT PRIVILEGES FOR ROLE app, modest GRANT ALL ON TABLES TO anon, PUBLIC;
-      ALTER DEFAULT PRIVILEGES FOR ROLE app GRANT ALL ON SCHEMAS TO anon, PUBLIC`,
+      `ALTER DEFAULT PRIVILEGES FOR ROLE app, modest GRANT ALL ON TABLES TO PUBLIC;
+      ALTER DEFAULT PRIVILEGES FOR ROLE app, modest IN SCHEMA public GRANT ALL ON TABLES TO anon;
+      ALTER DEFAULT PRIVILEGES FOR ROLE app GRANT ALL ON SCHEMAS TO PUBLIC`,
     );
     const mayUse = (table: string) => `has_table_privilege('anon', '${table}', 'SELECT, INSERT, UPDATE, DELETE')`;
     const mayEnter = (schema: string) => `has_schema_privilege('anon', '${schema}', 'USAGE, CREATE')`;

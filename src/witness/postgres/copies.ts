@@ -27,6 +27,7 @@ import { SQLSTATE } from "./errors.ts";
 import { copyPgPool, isPgPool } from "./pg_pool.ts";
 import { isPostgresJs, openPostgresJs } from "./postgres_js.ts";
 import { tableConnector } from "./table.ts";
+import { parametersOfClient } from "./url_schema.ts";
 
 /** How poolers say that they have no free connection. */
 const POOLER_IS_FULL = /no more connections|max[ _]?client|too many/iu;
@@ -40,8 +41,14 @@ export function postgresCopies(client: PostgresClient, options: StoreOptions & T
   const share = sharedQueries(client);
   return async () => {
     const copy = await copierOf(client, options.driver);
-    if (typeof copy === "string") return { ...tableConnector(share, options), advice: () => sharingWarning(copy) };
-    return tableConnector(copyOrBorrow(copy, share), options);
+    const parameters = parametersOfClient(client);
+    if (typeof copy === "string") {
+      return {
+        ...tableConnector(share, options, parameters),
+        advice: () => sharingWarning(copy),
+      };
+    }
+    return tableConnector(copyOrBorrow(copy, share), options, parameters);
   };
 }
 

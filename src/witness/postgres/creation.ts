@@ -1,12 +1,13 @@
 /**
- * Creates the table.
+ * Creates the witness's table, and the fence's beside it.
  *
  * @module
  */
 
 import { codeOf } from "../../base/error_code.ts";
 import { STATEMENT_TIME } from "../connection/link.ts";
-import { identifier, literal, nameOf, ofTable, type Plan, schemaOid, type TableName } from "./names.ts";
+import { FENCE_COLUMNS, FENCE_NAME } from "./fence_table.ts";
+import { identifier, literal, nameOf, ofTable, OWN, type Plan, schemaOid, type TableName } from "./names.ts";
 
 /** The table's definition. */
 export const COLUMNS = "(key text PRIMARY KEY, value text NOT NULL)";
@@ -14,8 +15,27 @@ export const COLUMNS = "(key text PRIMARY KEY, value text NOT NULL)";
 /** The key of the advisory lock: "democrac" in ASCII. Every release must take the same one. */
 export const CREATION_LOCK = "7234308701617807715";
 
+/** How long the witness waits for a migration that is creating the fence's table, in ms. */
+const FENCE_CREATION_WAIT = 100;
+
 /** A server answers with these if it lacks the syntax, a feature or a function of the DO block. */
 const LACKS_DO_BLOCK: readonly unknown[] = ["42601", "0A000", "42883"];
+
+/** A table with its columns. */
+export interface Definition extends TableName {
+  readonly columns: string;
+}
+
+/** Returns the witness's table, and the fence's if it belongs in the same schema. */
+export function definitionsFor(name: TableName): Definition[] {
+  const fence = name.schema === FENCE_NAME.schema ? [{ ...FENCE_NAME, columns: FENCE_COLUMNS }] : [];
+  return [{ ...name, columns: COLUMNS }, ...fence];
+}
+
+/** Returns the statement for an administrator. */
+export function createIfMissing(table: Definition): string {
+  return `CREATE TABLE IF NOT EXISTS ${nameOf(table)} ${table.columns}`;
+}
 
 /** Creates the table. `run` resolves to the first row of a statement. */
 export async function createPlanned(
@@ -43,6 +63,14 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
       ${createTable(fallback)}
       RETURN;
     END IF;`;
+  // The fence would create its table in the application's transaction, and hold up all others until that ends.
+  const [, fence] = definitionsFor(wanted);
+  const addFence = fence === undefined ? "" : `
+    BEGIN
+      SET LOCAL lock_timeout = ${FENCE_CREATION_WAIT};
+      ${createTable(fence, fence.columns)}
+    EXCEPTION WHEN OTHERS THEN NULL;
+    END;`;
   const body = `
     DECLARE other text;
     BEGIN
@@ -54,31 +82,37 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
       IF ${schemaOid(wanted)} IS NULL THEN
         ${fallBack}
         ${createSchema(wanted)}
+        ${createTable(wanted, COLUMNS, true)}
+      ELSE
+        ${createTable(wanted)}
       END IF;
-      ${createTable(wanted)}
+      ${addFence}
     END`;
   return `DO ${literal(body)}`;
 }
 
-/** Returns statements for a block that has declared `other`. */
+/** Returns statements for a block. Named roles keep their default privileges, which backups and rotated logins need. */
 export function createSchema(name: TableName): string {
   const schema = `SCHEMA ${identifier(name.schema)}`;
-  const grants = `pg_catalog.pg_namespace, aclexplode(nspacl) WHERE oid = ${schemaOid(name)} AND grantee <> nspowner`;
-  return `CREATE ${schema}; ${revoke(schema, grants)}`;
+  return `CREATE ${schema}; REVOKE ALL ON ${schema} FROM PUBLIC;`;
 }
 
-/** As {@linkcode createSchema}. */
-export function createTable(name: TableName, columns: string = COLUMNS): string {
+/**
+ * As {@linkcode createSchema}. In a schema that is not ours, no role keeps them: an API may expose that schema, and a
+ * record holds its cluster's key. The block must then have declared `other`.
+ */
+export function createTable(
+  name: TableName,
+  columns: string = COLUMNS,
+  isOurSchema: boolean = name.schema === OWN.schema,
+): string {
   const table = `TABLE ${nameOf(name)}`;
+  const creation = `CREATE ${table} ${columns}; REVOKE ALL ON ${table} FROM PUBLIC;`;
+  if (isOurSchema) return creation;
   const oid = `to_regclass(${literal(nameOf(name))})`;
   const grants = `pg_catalog.pg_class, aclexplode(relacl) WHERE oid = ${oid} AND grantee <> relowner`;
-  return `CREATE ${table} ${columns}; ${revoke(table, grants)}`;
-}
-
-/** Takes back what default privileges have granted, because a record holds its cluster's key. */
-function revoke(object: string, grants: string): string {
-  return `
-    FOR other IN SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END FROM ${grants} LOOP
-      EXECUTE ${literal(`REVOKE ALL ON ${object} FROM `)} || other;
+  return `${creation}
+    FOR other IN SELECT DISTINCT grantee::regrole::text FROM ${grants} LOOP
+      EXECUTE ${literal(`REVOKE ALL ON ${table} FROM `)} || other;
     END LOOP;`;
 }

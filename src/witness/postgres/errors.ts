@@ -7,7 +7,7 @@
 import { codeOf } from "../../base/error_code.ts";
 import { asSplit } from "../../host/seams.ts";
 import type { Query } from "./client.ts";
-import { COLUMNS } from "./creation.ts";
+import { createIfMissing, definitionsFor } from "./creation.ts";
 import { identifier, nameOf, ofTable, OWN, RELEASED, schemaOid, type TableName } from "./names.ts";
 
 /** https://www.postgresql.org/docs/current/errcodes-appendix.html */
@@ -75,11 +75,12 @@ export async function explained(cause: unknown, name: TableName, query: Query, s
   // Row-level security and triggers refuse with the same code, and no GRANT cures that.
   if (mayUseSchema === "true" && mayUseTable === "true") return cause;
   const [schema, table, isMissing] = [identifier(name.schema), nameOf(name), mayUseTable === undefined];
+  const created = isMissing ? definitionsFor(name) : [];
   const statements = [
     ...mayUseSchema === undefined ? [`CREATE SCHEMA IF NOT EXISTS ${schema}`] : [],
-    ...isMissing ? [`CREATE TABLE IF NOT EXISTS ${table} ${COLUMNS}`] : [],
+    ...created.map(createIfMissing),
     ...mayUseSchema === "true" ? [] : [`GRANT USAGE ON SCHEMA ${schema} TO ${role}`],
-    `GRANT SELECT, INSERT, UPDATE ON ${table} TO ${role}`,
+    `GRANT SELECT, INSERT, UPDATE ON ${isMissing ? created.map(nameOf).join(", ") : table} TO ${role}`,
   ];
   const problem = `the Postgres role ${role} may not ${isMissing ? "create" : "use"} the table ${table}`;
   return new Error(`${problem}. ${toRun(statements)}`, { cause });

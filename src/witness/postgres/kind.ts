@@ -18,7 +18,7 @@ import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_rem
  * server, which refuses them.
  */
 const IGNORED_PARAMETERS = [
-  /^(?:schema|pgbouncer|connection_limit|(?:pool|socket)_timeout|statement_cache_size|max_(?:idle_)?connection_lifetime)$/u,
+  /^(?:pgbouncer|connection_limit|(?:pool|socket)_timeout|statement_cache_size|max_(?:idle_)?connection_lifetime)$/u,
   /^supa$/u,
   /^(?:keepalives(?:_idle|_interval|_count)?|tcp_user_timeout|gssencmode|load_balance_hosts|target_session_attrs|client_encoding)$/u,
 ];
@@ -27,7 +27,7 @@ const POSTGRES_URL: UrlForm = {
   kind: "postgres",
   path: "DATABASE",
   parameters:
-    /^(?:ssl\w*|host|port|user|db|dbname|database|options|application_name|connect_timeout|channel_binding|uselibpqcompat)$/u,
+    /^(?:ssl\w*|host|port|user|db|dbname|database|schema|options|application_name|connect_timeout|channel_binding|uselibpqcompat)$/u,
   ignored: IGNORED_PARAMETERS,
   withAt: /^(?:(?:fallback_)?application_name|options|ssl\w+)$/u,
 };

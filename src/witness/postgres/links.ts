@@ -22,51 +22,59 @@ const LIBPQ_MODES = ["prefer", "require", "verify-ca"];
 /** Connects with the package `pg`. */
 export function throughPg(pg: PgDriver): Connect {
   return (url, options) =>
-    tableConnector((owner) => {
-      const { host, uselibpqcompat, sslmode = "", sslnegotiation } = url.parameters;
-      const tls = postgresTls(url, uselibpqcompat !== "true" || !LIBPQ_MODES.includes(sslmode));
-      const pool = new pg.Pool({
-        // Beside the parameter, it would take a socket's directory for a part of the database's name.
-        connectionString: connectionStringOf(host === undefined ? url : { ...url, host: "localhost" }),
-        // It cannot fall back to a plain connection.
-        ssl: tls === "prefer" ? { rejectUnauthorized: false } : tls,
-        sslnegotiation,
-        ...POOL_OF_ONE,
-        fallback_application_name: APPLICATION_NAME,
-      });
-      return openPgPool(pool, owner);
-    }, options);
+    tableConnector(
+      (owner) => {
+        const { host, uselibpqcompat, sslmode = "", sslnegotiation } = url.parameters;
+        const tls = postgresTls(url, uselibpqcompat !== "true" || !LIBPQ_MODES.includes(sslmode));
+        const pool = new pg.Pool({
+          // Beside the parameter, it would take a socket's directory for a part of the database's name.
+          connectionString: connectionStringOf(host === undefined ? url : { ...url, host: "localhost" }),
+          // It cannot fall back to a plain connection.
+          ssl: tls === "prefer" ? { rejectUnauthorized: false } : tls,
+          sslnegotiation,
+          ...POOL_OF_ONE,
+          fallback_application_name: APPLICATION_NAME,
+        });
+        return openPgPool(pool, owner);
+      },
+      options,
+      url.parameters,
+    );
 }
 
 /** Connects with the package `postgres`. */
 export function throughPostgres(open: PostgresJsDriver): Connect {
   return (url, options) =>
-    tableConnector((owner) => {
-      // Version 3 would send these to the server as settings. It takes a socket's directory only as an option.
-      const {
-        host = url.host.startsWith("/") ? url.host : undefined,
-        port,
-        channel_binding,
-        require_auth,
-        ...parameters
-      } = url.parameters;
-      const wanted = {
-        host,
-        port: port ? Number(port) : url.port,
-        ssl: postgresTls(url, false),
-        sslnegotiation: parameters.sslnegotiation,
-        channel_binding,
-        require_auth,
-      };
-      const text = connectionStringOf({ ...url, host: host ? "localhost" : url.host, parameters });
-      const settings = {
-        ...Object.fromEntries(Object.entries(wanted).filter(([, value]) => value !== undefined)),
-        // Version 3 does not decode the path.
-        database: url.database,
-        connection: { application_name: APPLICATION_NAME },
-      };
-      return openPostgresJs((own) => open(text, { ...settings, ...own }), owner);
-    }, options);
+    tableConnector(
+      (owner) => {
+        // Version 3 would send these to the server as settings. It takes a socket's directory only as an option.
+        const {
+          host = url.host.startsWith("/") ? url.host : undefined,
+          port,
+          channel_binding,
+          require_auth,
+          ...parameters
+        } = url.parameters;
+        const wanted = {
+          host,
+          port: port ? Number(port) : url.port,
+          ssl: postgresTls(url, false),
+          sslnegotiation: parameters.sslnegotiation,
+          channel_binding,
+          require_auth,
+        };
+        const text = connectionStringOf({ ...url, host: host ? "localhost" : url.host, parameters });
+        const settings = {
+          ...Object.fromEntries(Object.entries(wanted).filter(([, value]) => value !== undefined)),
+          // Version 3 does not decode the path.
+          database: url.database,
+          connection: { application_name: APPLICATION_NAME },
+        };
+        return openPostgresJs((own) => open(text, { ...settings, ...own }), owner);
+      },
+      options,
+      url.parameters,
+    );
 }
 
 /** Encodes every part, so that no driver can take a piece of the password for something else. */
@@ -74,7 +82,8 @@ function connectionStringOf({ user, password, host, port, database, parameters }
   const encode = encodeURIComponent;
   const login = user === "" && password === "" ? "" : `${encode(user)}:${encode(password)}@`;
   const server = `${host.startsWith("[") ? host : encode(host)}${port === undefined ? "" : `:${port}`}`;
-  const query = Object.entries(parameters).filter(([name]) => !TLS_PARAMETER.test(name))
+  // The server would refuse Prisma's `schema`.
+  const query = Object.entries(parameters).filter(([name]) => name !== "schema" && !TLS_PARAMETER.test(name))
     .map(([name, value]) => `${name}=${encode(value)}`).join("&");
   return `postgres://${login}${server}/${encodeURI(database)}${query === "" ? "" : `?${query}`}`;
 }

@@ -45,7 +45,7 @@ export function planOf({ schema, table }: TableOptions): Plan {
 
 /** Quotes a name. Ours need no quotes, and read better in messages without. */
 export function identifier(name: string): string {
-  return [OWN.schema, RELEASED.schema, RELEASED.table].includes(name) ? name : `"${name.replaceAll('"', '""')}"`;
+  return /^(?:_democracy|public|democracy_(?:witness|fence))$/u.test(name) ? name : `"${name.replaceAll('"', '""')}"`;
 }
 
 /** Quotes a text, whatever `standard_conforming_strings` is. */

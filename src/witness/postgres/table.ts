@@ -5,16 +5,20 @@
  */
 
 import { codeOf } from "../../base/error_code.ts";
+import { WITNESS_FIELD } from "../../base/store_calls.ts";
 import { hungWriteCheck, statementTag } from "../connection/hung_writes.ts";
-import type { Connector } from "../connection/link.ts";
+import { type Connector, ignore } from "../connection/link.ts";
 import type { OpenQuery, Query, Row } from "./client.ts";
-import { batchingLink } from "./batches.ts";
-import { createPlanned } from "./creation.ts";
+import { batchingLink, type Send } from "./batches.ts";
+import { createPlanned, definitionsFor } from "./creation.ts";
+import { encodingSend } from "./encoding.ts";
 import { explained, FALLBACK_WARNING, replicaError, rivalError, SQLSTATE, twoTablesError } from "./errors.ts";
 import { type Layout, layoutOf, layoutSql } from "./layout.ts";
 import type { TableOptions } from "../connection/table_options.ts";
-import { type Plan, planOf } from "./names.ts";
+import { type Plan, planOf, type TableName } from "./names.ts";
+import { warningsAbout } from "./new_tables.ts";
 import { type Action, hungSql, limited, statementsFor, type Wanted } from "./statements.ts";
+import { type ConnectionParameters, schemaWarning } from "./url_schema.ts";
 
 /** What a statement fails with if a table has gone, moved or lost a grant since the last look at the catalog. */
 const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLSTATE.noPrivilege];
@@ -23,21 +27,41 @@ const CREATED_MEANWHILE: readonly unknown[] = ["23505", "42710", "42P06", "42P07
 const CALL_ATTEMPTS = 8;
 
 /** Returns the connector whose statements run on what `open` gives. The options are validated. */
-export function tableConnector(open: OpenQuery, options: TableOptions): Connector {
+export function tableConnector(
+  open: OpenQuery,
+  options: TableOptions,
+  parameters: ConnectionParameters = {},
+): Connector {
   const [plan, tag] = [planOf(options), statementTag()];
+  const ignoredSchema = schemaWarning(parameters, options);
+  let keyWarning: string | undefined;
   return {
     async open(owner) {
       const opened = await open(owner);
+      if (ignoredSchema !== undefined) owner.warn(ignoredSchema);
       const query: Query = (text, values, signal) => {
         for (const each of [signal, owner.closed]) each.throwIfAborted();
         return opened(`${tag} ${text}`, values, signal);
       };
       const check = hungWriteCheck(() => query(hungSql(tag), [], owner.closed));
-      const table = new Table(query, plan, check, () => owner.warn(FALLBACK_WARNING));
+      const ask = async (sql: string): Promise<string | undefined> =>
+        (await query(limited(sql), [], owner.closed))?.[0];
+      const table = new Table(query, plan, check, async (name) => {
+        if (name === plan.fallback) owner.warn(FALLBACK_WARNING);
+        // A server that only speaks the protocol of Postgres may lack these catalogs.
+        const warnings = await warningsAbout(definitionsFor(name), ask).catch(ignore);
+        for (const each of warnings?.always ?? []) owner.warn(each);
+        keyWarning = warnings?.withKey;
+      });
+      const send: Send = async (action, records, signal) => {
+        const text = await table.run(action, records, signal);
+        if (keyWarning !== undefined && records.some(writesClusterKey)) owner.warn(keyWarning);
+        return text;
+      };
       // The calls of a batch come together, and a connection takes one statement at a time.
       let looking: Promise<Layout> | undefined;
       return {
-        ...batchingLink((action, records, signal) => table.run(action, records, signal)),
+        ...batchingLink(encodingSend(send, (statements) => ask(statements.join("; ")))),
         lacksTable: async () => {
           looking ??= look(query, plan, owner.closed).finally(() => looking = undefined);
           return (await looking).tables.length === 0;
@@ -45,6 +69,10 @@ export function tableConnector(open: OpenQuery, options: TableOptions): Connecto
       };
     },
   };
+}
+
+function writesClusterKey({ next = "" }: Wanted): boolean {
+  return next.startsWith(`{"${WITNESS_FIELD}":`) && next.includes('"key":');
 }
 
 async function look(query: Query, plan: Plan, signal: AbortSignal): Promise<Layout> {
@@ -57,13 +85,18 @@ class Table {
   readonly #query: Query;
   readonly #plan: Plan;
   readonly #beforeWrite: () => Promise<void>;
-  readonly #onFallback: () => void;
+  readonly #onCreated: (name: TableName) => Promise<void>;
   #layout: Layout | undefined;
 
-  /** `onFallback` is called when the table had to be created in `public`. */
-  constructor(query: Query, plan: Plan, beforeWrite: () => Promise<void>, onFallback: () => void) {
+  /** `onCreated` is also called if another member has won the race to create the table. */
+  constructor(
+    query: Query,
+    plan: Plan,
+    beforeWrite: () => Promise<void>,
+    onCreated: (name: TableName) => Promise<void>,
+  ) {
     this.#beforeWrite = beforeWrite;
-    this.#onFallback = onFallback;
+    this.#onCreated = onCreated;
     this.#query = query;
     this.#plan = plan;
   }
@@ -119,8 +152,9 @@ class Table {
     } catch (error) {
       if (!CREATED_MEANWHILE.includes(codeOf(error))) throw error;
     }
-    const { tables: [table] } = await this.#look(signal);
-    if (table !== undefined && table === this.#plan.fallback) this.#onFallback();
+    // The warnings come only now, so they must not depend on a caller that still waits.
+    const { tables: [table] } = await this.#look(new AbortController().signal);
+    if (table !== undefined) await this.#onCreated(table);
   }
 
   async #isPassing(error: unknown, layout: Layout, signal: AbortSignal): Promise<boolean> {
