@@ -24,6 +24,11 @@ export class Repertoire {
   readonly #isLacking = new Map<string, boolean>();
   #encoding: string | undefined;
 
+  /** Takes `server_encoding`, if that is known. */
+  constructor(encoding?: string) {
+    this.#encoding = encoding;
+  }
+
   /** Must have seen a text before it is encoded or decoded. Resolves to false if neither would change these. */
   async learn(texts: readonly string[], ask: Ask): Promise<boolean> {
     if (COMPLETE_ENCODINGS.includes(this.#encoding)) return false;
@@ -32,8 +37,8 @@ export class Repertoire {
     this.#encoding ??= await ask(["SELECT current_setting('server_encoding')"]);
     if (COMPLETE_ENCODINGS.includes(this.#encoding)) return false;
     const unknown = [...found].filter((each) => !this.#isLacking.has(each));
-    const digits = unknown.length === 0 ? "" : await ask(probeSql(unknown));
-    unknown.forEach((each, index) => this.#isLacking.set(each, digits![index] === "1"));
+    const lacking = new Set(unknown.length === 0 ? [] : (await ask(probeSql(unknown)))!.split(" "));
+    for (const each of unknown) this.#isLacking.set(each, lacking.has(utf8Hex(each)));
     return true;
   }
 
@@ -76,18 +81,23 @@ function unescapedIf(text: string, isWanted: (character: string) => boolean): st
   });
 }
 
-/** Gives a digit for each character: 1 if the server refuses it, or would return another. */
+function utf8Hex(character: string): string {
+  return Buffer.from(character).toString("hex");
+}
+
+/** Lists those that the server refuses or changes. The list only grows, because probes in a transaction may overlap. */
 function probeSql(characters: readonly string[]): string[] {
   const body = `
-    DECLARE hex text; digits text := '';
+    DECLARE hex text; lacking text := current_setting(${PROBE_SETTING}, true);
     BEGIN
-      FOREACH hex IN ARRAY '{${characters.map((each) => Buffer.from(each).toString("hex")).join()}}'::text[] LOOP
+      FOREACH hex IN ARRAY '{${characters.map(utf8Hex).join()}}'::text[] LOOP
         BEGIN
-          digits := digits || (convert_to(convert_from(decode(hex, 'hex'), 'UTF8'), 'UTF8') <> decode(hex, 'hex'))::int;
-        EXCEPTION WHEN data_exception THEN digits := digits || 1;
+          CONTINUE WHEN encode(convert_to(convert_from(decode(hex, 'hex'), 'UTF8'), 'UTF8'), 'hex') = hex;
+        EXCEPTION WHEN data_exception THEN NULL;
         END;
+        lacking := concat(lacking, ' ', hex);
       END LOOP;
-      PERFORM set_config(${PROBE_SETTING}, digits, true);
+      PERFORM set_config(${PROBE_SETTING}, concat(lacking), true);
     END`;
   return [`DO ${literal(body)}`, `SELECT current_setting(${PROBE_SETTING})`];
 }
