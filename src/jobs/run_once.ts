@@ -74,7 +74,7 @@ export function runOnce(
     });
   };
   const once = new Once(job, work, signal);
-  const settled = once.untilSettled();
+  const settled = once.untilSettled(earlier?.status().last?.outcome === "succeeded");
   const stopped = unlessAborted(settled, signal).catch(explain).finally(() => {
     callOff?.();
     void job.stop(undefined);

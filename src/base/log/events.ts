@@ -61,6 +61,7 @@ export type LogEvent =
   | "run-unrecorded"
   | "firing-skipped"
   | "firing-given-up"
+  | "jobs-skipped"
   | "job-catching-up"
   | "job-waiting";
 

@@ -10,6 +10,7 @@ import { StoreLog } from "../records/store_log.ts";
 import { Throttle } from "../records/throttle.ts";
 import type { Declared, JobList } from "../status.ts";
 import { News } from "./news.ts";
+import { SkipLog } from "./skip_log.ts";
 
 /** The member keeps it, because the npm package has a copy of this module in several entry points. */
 export class MemberJobs implements JobList {
@@ -17,6 +18,7 @@ export class MemberJobs implements JobList {
   readonly declared = new Map<string, Declared>();
   /** A schedule has a place there from its waking until it sleeps again, or its work begins. */
   readonly throttle: Throttle;
+  readonly skipLog: SkipLog;
   /** The subjects of the warnings that a member gives only once. */
   readonly warnedOf = new Set<"shared keys" | "time zone">();
   /** The number of runs that the member has claimed. */
@@ -31,6 +33,7 @@ export class MemberJobs implements JobList {
   private constructor(host: JobHost) {
     this.host = host;
     this.throttle = new Throttle(host.clock);
+    this.skipLog = new SkipLog(host);
   }
 
   /** The member listens to its peers' jobs from the first use of this. */

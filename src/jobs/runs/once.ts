@@ -60,11 +60,13 @@ export class Once implements Agenda {
     this.rules = rulesOf(job.terms);
   }
 
-  async untilSettled(): Promise<void> {
+  /** A success that an earlier call on this member has seen is not logged again. */
+  async untilSettled(isKnownAsDone: boolean): Promise<void> {
     const job = this.#job;
     const turns = new Turns(job, this);
     let version = await turns.look();
     if (this.#isExhausted(version.record)) this.#earlier = version.record!.last;
+    if (!isKnownAsDone && this.#hasSucceeded(version.record)) job.shared.skipLog.add(job.name, job.calls.latency.read);
     while (!this.#hasSucceeded(version.record)) {
       this.#reviewWait(version);
       await turns.take(version);

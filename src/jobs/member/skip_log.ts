@@ -1,0 +1,58 @@
+/**
+ * One line for the `runOnce` jobs that a member finds done.
+ *
+ * @module
+ */
+
+import { onAbort } from "../../base/abort.ts";
+import { describe } from "../../base/errors.ts";
+import type { JobHost } from "../../host/job_host.ts";
+
+/** The line names the last jobs, because those are the newest migrations. */
+const NAMED = 10;
+/** It waits for another job for these ms, and for the time of some reads. */
+const QUIET = 1000;
+const QUIET_READS = 4;
+/** A stream of jobs delays it by at most these ms. */
+const LONGEST_DELAY = 60_000;
+
+/** Gathers jobs until no more come, or the member closes. */
+export class SkipLog {
+  readonly #host: JobHost;
+  #names: string[] = [];
+  #count = 0;
+  #deadline = Infinity;
+  #cancelTimer: (() => void) | undefined;
+  #callOff: (() => void) | undefined;
+
+  constructor(host: JobHost) {
+    this.#host = host;
+  }
+
+  /** Adds a job, whose record took `latency` ms to read. */
+  add(name: string, latency: number): void {
+    const { clock, over } = this.#host;
+    this.#names = [...this.#names, name].slice(-NAMED);
+    const isFirst = this.#count++ === 0;
+    if (isFirst) this.#deadline = clock.now() + LONGEST_DELAY;
+    const wait = Math.min(QUIET + QUIET_READS * latency, this.#deadline - clock.now());
+    if (wait <= 0) return this.#write();
+    this.#cancelTimer?.();
+    this.#cancelTimer = clock.after(wait, () => this.#write());
+    if (isFirst) this.#callOff = onAbort(over, () => this.#write());
+  }
+
+  #write(): void {
+    this.#cancelTimer?.();
+    this.#callOff?.();
+    const [jobs, count] = [this.#names, this.#count];
+    this.#names = [];
+    this.#count = 0;
+    const subject = count === 1 ? "a runOnce job" : `${count} runOnce jobs`;
+    const names = jobs.map(describe).join(", ") + (count > NAMED ? ` and ${count - NAMED} before them` : "");
+    this.#host.log("info", "jobs-skipped", `Skipped ${subject} that the store records as done: ${names}`, {
+      jobs,
+      count,
+    });
+  }
+}
