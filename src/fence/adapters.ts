@@ -6,6 +6,7 @@
 
 import { describe } from "../base/errors.ts";
 import { FENCE, noTransactionError } from "./errors.ts";
+import { type Foreign, guardDrizzle, guardKnex, guardKysely, guardSequelize, guardTypeOrm } from "./guards.ts";
 import type { Transaction } from "./row.ts";
 
 /**
@@ -21,9 +22,7 @@ export type RunStatement = (sql: string, values: string[]) => PromiseLike<unknow
 export const LIBRARY_CONFLICTS: readonly string[] = ["P2028", "P2034"];
 /** A statement that takes this many ms has probably waited for the row. */
 const ROW_WAIT = 250;
-
-// deno-lint-ignore no-explicit-any -- Their types would need their packages.
-type Foreign = any;
+const HAS_ROWS = /^(?:SELECT|SHOW) |RETURNING/u;
 
 interface Adapter {
   /** In the library's own words. */
@@ -32,6 +31,10 @@ interface Adapter {
   readonly isOpen?: boolean;
   /** The driver's own object, if the library shows it. */
   readonly connection?: Foreign;
+  /** Whether the library hides a client of `pg`, and listens to its errors. */
+  readonly hidesPg?: boolean;
+  /** Makes the transaction refuse statements after a rollback. */
+  readonly guard?: (isMysql: boolean) => void;
   /** Whether it takes `?` on Postgres too. */
   readonly numbersValues?: boolean;
 }
@@ -47,23 +50,27 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
       if (performance.now() - sentAt > ROW_WAIT) await tx.$queryRawUnsafe("SELECT 1");
       return rows;
     };
-    return { database: tx._activeProvider, isOpen: true, run };
+    const hidesPg = tx._engineConfig?.adapter?.adapterName === "@prisma/adapter-pg";
+    return { database: tx._activeProvider, isOpen: true, hidesPg, run };
   }],
   // Prisma 8. A plan that names no columns leaves the rows as they are.
   ["Prisma", ["query", "execute", "toSql"], (tx) => ({
     database: tx.raw.sql`SELECT 1`.affectedCount().build().meta.target,
+    hidesPg: true,
     numbersValues: true,
     run: (sql, values) => tx.query(tx.raw.sql(sql.split("?"), ...values).affectedCount().build()),
   })],
   ["Drizzle", ["transaction", "selectDistinct"], (tx) => ({
     database: databaseOf(tx.dialect.escapeName("a") + tx.dialect.escapeParam(0)),
     connection: tx.session.client,
+    guard: (isMysql) => guardDrizzle(tx, isMysql),
     run: (sql, params) => tx.execute({ getSQL: () => ({ toQuery: () => ({ sql, params }) }) }),
   })],
   ["Kysely", ["executeQuery", "selectFrom"], (tx) => ({
     database: databaseOf(tx.withoutPlugins().selectFrom("a").where("a", "=", 1).compile().sql),
+    guard: (isMysql) => isMysql && guardKysely(tx),
     run: (sql, parameters) =>
-      tx.executeQuery({
+      tx.withoutPlugins().executeQuery({
         sql,
         parameters,
         query: { kind: "RawNode", sqlFragments: [sql], parameters: [] },
@@ -73,13 +80,53 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
   ["Knex", ["raw", "queryBuilder"], (tx) => ({
     database: tx.client.dialect,
     numbersValues: true,
-    run: (sql, values) => tx.raw(sql, values),
+    hidesPg: tx.client.driverName === "pg",
+    guard: (isMysql) => isMysql && guardKnex(tx),
+    run: (sql, values) =>
+      Object.create(tx.client, { postProcessResponse: { value: (rows: unknown) => rows } }).raw(sql, values),
   })],
+  // Its transaction is one of Knex, or since version 7 of Kysely.
+  ["MikroORM", ["getTransactionContext", "transactional"], (em) => {
+    if (!em.getTransactionContext()) throw noTransactionError();
+    // The option can also be a Kysely, a dialect or a function, which brings a driver of its own.
+    const options = em.config.get("driverOptions");
+    const hasOwnPool = options?.constructor === Object && options.createDriver === undefined;
+    const hidesPg = hasOwnPool && em.getConnection().handlePoolErrors !== undefined;
+    return { hidesPg, ...adapterOf(em.getTransactionContext()) };
+  }],
+  ["Sequelize", ["afterCommit", "rollback"], (transaction) => {
+    const { sequelize, connection } = transaction;
+    const database = sequelize.dialect.name;
+    const run: RunStatement = (sql, values) => {
+      const parameters = values.length === 0
+        ? {}
+        : database === "postgres"
+        ? { bind: values }
+        : { replacements: values };
+      return sequelize.query(sql, {
+        transaction,
+        type: HAS_ROWS.test(sql) ? "SELECT" : "RAW",
+        plain: false,
+        ...parameters,
+      });
+    };
+    return { database, connection, run, guard: (isMysql) => isMysql && guardSequelize(transaction) };
+  }],
+  ["Sequelize", ["authenticate", "transaction"], () => {
+    throw noTransactionError();
+  }],
   ["TypeORM", ["query", "getRepository"], (tx) => ({
     database: (tx.dataSource ?? tx.connection ?? tx).options.type,
+    connection: tx.queryRunner?.databaseConnection,
+    guard: () => guardTypeOrm(tx.queryRunner),
     run: (sql, values) => tx.query(sql, values),
   })],
   ["TypeORM", ["query", "startTransaction", "hasTable"], (runner) => adapterOf(runner.manager)],
+  ["Bun.sql", ["unsafe", "beginDistributed"], (tx) => ({
+    database: tx.options?.adapter,
+    connection: tx,
+    run: (sql, values) => tx.unsafe(sql, values),
+  })],
   ["postgres", ["unsafe"], (tx) => ({
     database: "postgres",
     connection: tx,
@@ -98,20 +145,20 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
 
 /** Throws a TypeError unless `tx` is of a known library and database, or a function. */
 export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undefined): Transaction {
-  const { database = given ?? "postgres", run, isOpen, connection, numbersValues } = adapterOf(tx);
-  const dialect = /postgres/u.test(database) ? "postgres" : /mysql|mariadb/u.test(database) ? "mysql" : undefined;
-  if (dialect === undefined) throw FENCE.wrongType("tx", "of Postgres, MySQL or MariaDB", database);
-  // `pg` emits an error when the idle limit closes its connection, and its pool does not listen to a client in use.
+  const { database = "postgres", run, isOpen, connection, hidesPg, guard, numbersValues } = adapterOf(tx);
+  const dialect = given ?? dialectOf(database);
+  guard?.(dialect === "mysql");
+  // `pg` emits an error when the server ends its session, and its pool does not listen to a client in use.
   if (connection?.escapeLiteral !== undefined) connection.off("error", ignoreError).on("error", ignoreError);
   return {
     dialect,
     isOpen,
-    sessionEnd: sessionEndOf(connection),
+    sessionEnd: dialect === "mysql" ? "unknown" : hidesPg ? "survives" : sessionEndOf(connection),
     async run(sql, values = []): Promise<string[]> {
       let count = 0;
       const text = dialect === "mysql" || numbersValues ? sql : sql.replaceAll("?", () => `$${++count}`);
       const result = await run(text, [...values]);
-      return /^(?:SELECT|SHOW) |RETURNING/u.test(sql) ? rowsIn(result, sql).map(lastColumnOf) : [];
+      return HAS_ROWS.test(sql) ? rowsIn(result, sql).map((row) => lastColumnOf(row, dialect === "mysql" ? 2 : 1)) : [];
     },
   };
 }
@@ -127,11 +174,20 @@ function adapterOf(tx: Foreign): Adapter {
   ));
 }
 
+function dialectOf(database: string): Transaction["dialect"] {
+  if (/postgres/u.test(database)) return "postgres";
+  if (/mysql|mariadb/u.test(database)) return "mysql";
+  throw FENCE.wrongType("tx", "of Postgres, MySQL or MariaDB", database);
+}
+
 function sessionEndOf(connection: Foreign): Transaction["sessionEnd"] {
   if (connection?.escapeLiteral !== undefined) return "survives";
   if (connection?.unsafe === undefined) return "unknown";
+  const { Bun } = globalThis as Foreign;
+  if (connection.beginDistributed !== undefined && Bun.semver.order(Bun.version, "1.4.0") < 0) return "commits";
   // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
-  return connection.unsafe("").canceller === undefined ? "survives" : "commits";
+  if (connection.unsafe("").canceller !== undefined) return "commits";
+  return connection.savepoint === undefined ? "unknown" : "survives";
 }
 
 /** Tells the database by how a query builder writes names and parameters. */
@@ -151,8 +207,11 @@ function rowsIn(result: Foreign, sql: string): unknown[] {
   throw new TypeError(FENCE.message(`the function "tx" must resolve to the statement's rows, got ${describe(result)}`));
 }
 
-/** By position, because libraries can rename columns, and nest them by table. */
-function lastColumnOf(value: unknown): string {
+/** By position, because libraries can rename columns, and `mysql2` can nest them by table. */
+function lastColumnOf(value: unknown, depth: number): string {
   if (ArrayBuffer.isView(value)) return new TextDecoder().decode(value as Uint8Array);
-  return typeof value === "object" && value !== null ? lastColumnOf(Object.values(value).at(-1)) : String(value);
+  if (typeof value !== "object" || value === null) return String(value);
+  if (depth > 0) return lastColumnOf(Object.values(value).at(-1), depth - 1);
+  // Whatever has parsed the progress may also have renamed its keys.
+  throw new TypeError(FENCE.message('"tx" has parsed a column of text. Pass a function that returns text as it is'));
 }

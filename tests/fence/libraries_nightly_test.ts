@@ -1,23 +1,61 @@
-/** The fence with earlier releases of the libraries, and on the other servers. */
+/** The fence with more libraries, with earlier releases, on the other servers, and in TypeScript. */
 
+import { OUTPUT } from "../../scripts/build_npm.ts";
+import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { Project } from "../recipes/project.ts";
 import { serverTest } from "../stores/support.ts";
-import { startMysql } from "../support/harness/mysql_servers.ts";
+import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
+import { mustRun } from "../support/harness/process.ts";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { installLibraries } from "./libraries/project.ts";
+import { typedExamples } from "./libraries/typed_examples.ts";
+
+const mikroOrm = (version) => ["core", "postgresql", "mysql"].map((name) => `@mikro-orm/${name}@${version}`);
 
 await serverTest(["postgres", "pgbouncer", "mysql"], "the fence works with older libraries", async ({ step }) => {
   await using project = new Project();
-  await installLibraries(project, "6.19", ["drizzle-orm@0.44", "kysely@0.28", "typeorm@0.3"]);
+  await installLibraries(project, "6.19", [
+    "drizzle-orm@0.44",
+    "kysely@0.28",
+    "typeorm@0.3",
+    "sequelize@6",
+    ...mikroOrm(6),
+  ]);
   await step("on Postgres, and through PgBouncer", async () => {
     await using server = await startPostgres({ settings: { fsync: "off" } });
     // Prisma 8 sends that parameter.
     await using bouncer = await startPgBouncer(server, { settings: { ignore_startup_parameters: "options" } });
     await project.node("rules.mjs", server.url);
     await project.node("rules.mjs", server.url, `${bouncer.url}?application_name=bouncer`);
+    await project.node("rules.mjs", server.url, server.url, "MikroORM");
   });
   await step("on MySQL", async () => {
     await using server = await startMysql({ settings: { "innodb-lock-wait-timeout": "1" } });
     await project.node("rules.mjs", server.url);
+    await project.node("rules.mjs", server.url, server.url, "Sequelize", "MikroORM");
+  });
+});
+
+await serverTest(["postgres", "mariadb"], "the fence works with more libraries", async ({ step }) => {
+  await using project = new Project();
+  const libraries = ["drizzle-orm@0.45", "kysely@0.29", "typeorm@1", "sequelize@6", ...mikroOrm(7)];
+  await installLibraries(project, "7", [...libraries, "typescript@5", "@types/pg@8", "@types/node@22"]);
+  await using postgres = await startPostgres({ settings: { fsync: "off" } });
+  await using mariadb = await startMariadb({ settings: { "innodb-lock-wait-timeout": "0" } });
+  const run = ({ program }, ...args) => mustRun(program, args, { cwd: project.folder });
+  await step("Sequelize and MikroORM", async () => {
+    const node = await fetchRuntime("Node", "22", OUTPUT);
+    await run(node, "rules.mjs", postgres.url, postgres.url, "Sequelize", "MikroORM");
+    await run(node, "rules.mjs", mariadb.url, mariadb.url, "Sequelize", "Sequelize on mariadb", "MikroORM");
+  });
+  await step("Bun.sql", async () => {
+    const bun = await fetchRuntime("Bun", "1", OUTPUT);
+    await run(bun, "rules.mjs", postgres.url, postgres.url, "Bun.sql", "Drizzle on Bun.sql");
+    await run(bun, "rules.mjs", mariadb.url, mariadb.url, "Bun.sql");
+  });
+  await step("the manual's examples pass strict TypeScript", async () => {
+    project.write("examples.ts", await typedExamples());
+    const flags = ["--strict", "--noUncheckedIndexedAccess", "--noEmit", "--skipLibCheck", "--module", "nodenext"];
+    await project.node("node_modules/typescript/bin/tsc", ...flags, "examples.ts");
   });
 });

@@ -1,4 +1,4 @@
-// Each library, set up as an application would. Where it can rename columns, it does.
+// Each library, set up as an application would. Where it can rename or parse columns, it does.
 import { PrismaMariaDb } from "@prisma/adapter-mariadb";
 import { PrismaPg } from "@prisma/adapter-pg";
 import { defineContract, postgresDriver } from "@prisma/orm-postgres/contract-builder";
@@ -7,7 +7,7 @@ import { drizzle as drizzleMysql } from "drizzle-orm/mysql2";
 import { drizzle as drizzlePg } from "drizzle-orm/node-postgres";
 import { drizzle as drizzlePostgres } from "drizzle-orm/postgres-js";
 import knex from "knex";
-import { CamelCasePlugin, CompiledQuery, Kysely, MysqlDialect, PostgresDialect } from "kysely";
+import { CamelCasePlugin, CompiledQuery, Kysely, MysqlDialect, ParseJSONResultsPlugin, PostgresDialect } from "kysely";
 import mysql from "mysql2";
 import pg from "pg";
 import postgres from "postgres";
@@ -39,7 +39,7 @@ function byHand(root, connect, query = (tx, sql) => tx.query(sql)) {
       await tx.release();
     }
   }
-  return { root, query, transaction };
+  return { root, query, transaction, isPooledClient: true };
 }
 
 const ofPg = (pool) => byHand(pool, () => pool.connect());
@@ -68,14 +68,15 @@ const ON_BOTH = {
     const dialect = isPostgres(url)
       ? new PostgresDialect({ pool: listen(pgPool(url)) })
       : new MysqlDialect({ pool: mysql.createPool(url) });
-    const root = new Kysely({ dialect, plugins: [new CamelCasePlugin()] });
+    const root = new Kysely({ dialect, plugins: [new ParseJSONResultsPlugin(), new CamelCasePlugin()] });
     const query = (tx, sql) => tx.executeQuery(CompiledQuery.raw(sql));
     return { root, query, transaction: (work) => root.transaction().execute(work) };
   },
   Knex(url) {
     const client = isPostgres(url) ? "pg" : "mysql2";
     const wrapIdentifier = (name, quote) => quote(name.toUpperCase());
-    const root = knex({ client, connection: url, pool: { min: 0, max: 1 }, wrapIdentifier });
+    const postProcessResponse = (result) => ({ data: result });
+    const root = knex({ client, connection: url, pool: { min: 0, max: 1 }, wrapIdentifier, postProcessResponse });
     return byCallback(root, "transaction", (tx, sql) => tx.raw(sql));
   },
   TypeORM: async (url) => byCallback(await dataSource(url), "transaction", (tx, sql) => tx.query(sql)),
@@ -120,4 +121,31 @@ export const ON_MYSQL = {
   "mysql2 with nestTables": (uri) => ofMysql(mysql.createPool({ uri, nestTables: true }).promise()),
   Drizzle: (url) => ofDrizzle(drizzleMysql, mysql.createPool(url).promise()),
   ...ON_BOTH,
+};
+
+async function ofSequelize(url) {
+  const { Sequelize } = await import("sequelize");
+  const root = new Sequelize(url, { logging: false, pool: { max: 1 }, query: { nest: true, raw: true } });
+  return byCallback(
+    root,
+    "transaction",
+    (tx, sql) => root.query(sql, { transaction: tx === root ? null : tx, type: "RAW" }),
+  );
+}
+
+async function ofMikroOrm(clientUrl) {
+  const { MikroORM } = await import(isPostgres(clientUrl) ? "@mikro-orm/postgresql" : "@mikro-orm/mysql");
+  const discovery = { warnWhenNoEntities: false };
+  const { em } = await MikroORM.init({ clientUrl, entities: [], discovery, pool: { min: 0, max: 1 } });
+  return byCallback(em.fork(), "transactional", (tx, sql) => tx.execute(sql));
+}
+
+/** These need more packages or another runtime, and run only if they are named. */
+export const ON_REQUEST = {
+  Sequelize: ofSequelize,
+  "Sequelize on mariadb": (url) => ofSequelize(url.replace("mysql:", "mariadb:")),
+  MikroORM: ofMikroOrm,
+  "Bun.sql": (url) => ofPostgres(new Bun.SQL(url, { max: 1 })),
+  "Drizzle on Bun.sql": async (url) =>
+    ofDrizzle((await import("drizzle-orm/bun-sql")).drizzle, new Bun.SQL(url, { max: 1 })),
 };

@@ -1,10 +1,20 @@
 /** A project that has every library which the fence knows. */
 
+import { build, stop } from "esbuild";
 import { docBlock } from "../../doc_pages.ts";
 import type { Project } from "../../recipes/project.ts";
+import { ROOT } from "../../support/harness/process.ts";
 import { MYSQL_TABLE } from "../support.ts";
 
-const COMMON = ["pg@8", "postgres@4", "postgres3@npm:postgres@3", "mysql2@3", "knex@3", "@prisma/orm-postgres@8"];
+const COMMON = [
+  "pg@8",
+  "pg-query-stream@4",
+  "postgres@4",
+  "postgres3@npm:postgres@3",
+  "mysql2@3",
+  "knex@3",
+  "@prisma/orm-postgres@8",
+];
 const PRISMA = ["prisma", "@prisma/client", "@prisma/adapter-pg", "@prisma/adapter-mariadb"];
 
 /** With these variables, Prisma neither downloads its engines nor reports anything. */
@@ -24,6 +34,9 @@ export async function installLibraries(project: Project, prisma: string, package
     `export const MYSQL_TABLE = ${JSON.stringify(MYSQL_TABLE)};
     export const listen = (pool) => ${await docBlock("js", "pool.on(")}`,
   );
+  // The package does not export how it classifies a driver.
+  const [entryPoints, outfile] = [[`${ROOT}/src/fence/adapters.ts`], `${project.folder}/adapters.mjs`];
+  await build({ entryPoints, outfile, bundle: true, format: "esm", platform: "node" }).finally(stop);
   project.write("generate.mjs", GENERATE);
   for (const provider of ["postgresql", "mysql"]) {
     project.write(

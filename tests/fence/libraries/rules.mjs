@@ -1,18 +1,22 @@
 // Checks each rule with each library, on the database of an administrator's URL. The libraries use the second URL.
+// Further arguments name the libraries to check.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import { fence } from "@polis/democracy/fence";
 import { runOnce } from "@polis/democracy/jobs";
 import { FakeDemocracy } from "@polis/democracy/testing";
+import { drizzle as drizzlePg } from "drizzle-orm/node-postgres";
 import { drizzle } from "drizzle-orm/sqlite-proxy";
 import knex from "knex";
 import { Kysely, SqliteDialect } from "kysely";
-import { ON_MYSQL, ON_POSTGRES, ON_POSTGRES_3 } from "./clients.mjs";
+import { transactionOf } from "./adapters.mjs";
+import { ON_MYSQL, ON_POSTGRES, ON_POSTGRES_3, ON_REQUEST } from "./clients.mjs";
 import { MYSQL_TABLE } from "./manual.mjs";
 
-const [adminUrl, url = adminUrl] = process.argv.slice(2);
+const [adminUrl, url = adminUrl, ...named] = process.argv.slice(2);
 const isPostgres = url.startsWith("postgres");
 const admin = (isPostgres ? ON_POSTGRES.pg : ON_MYSQL.mysql2)(adminUrl);
 const rows = async (sql) => (await admin.root.query(sql))[isPostgres ? "rows" : 0];
@@ -126,7 +130,123 @@ const RULES = {
       assert.equal(await commit(db, lead), undefined);
     }
   },
+
+  async "a session that is ended, idle or in a statement, commits nothing, and the pool recovers"(db, lead) {
+    if (!isPostgres) return;
+    const expected = ["Kysely", "a function"].includes(db.library) ? "unknown" : "survives";
+    assert.equal(await db.transaction((tx) => Promise.resolve(db.adapt(tx).sessionEnd)), expected);
+    const idle = async (_, pid) => {
+      await rows(`SELECT pg_terminate_backend(${pid})`);
+      await untilRow(`SELECT WHERE NOT EXISTS (SELECT FROM pg_stat_activity WHERE pid = ${pid})`);
+    };
+    const inStatement = (tx) =>
+      Promise.allSettled(
+        ["DO 'BEGIN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60); END'", WRITE].map((sql) =>
+          db.query(tx, sql)
+        ),
+      );
+    for (const end of [idle, inStatement]) {
+      let working;
+      const work = async (tx) => {
+        const { save } = await db.fence(tx, lead);
+        await end(tx, ...await db.adapt(tx).run("SELECT pg_backend_pid()::text"));
+        for (let count = 0; count < 2; count++) await db.query(tx, WRITE).catch(ignore);
+        await assert.rejects(save("late"));
+      };
+      await assert.rejects(db.transaction((tx) => working = work(tx)));
+      await working;
+      assert.equal(await commit(db, lead), undefined);
+    }
+  },
+
+  async "no branch of a Promise.all writes after another has thrown"(db, lead) {
+    if (db.isPooledClient) return;
+    let branches;
+    const attempt = db.transaction(async (tx) => {
+      await db.fence(tx, lead);
+      branches = [0, 1, 2, 3].map(async (index) => {
+        await db.query(tx, WRITE);
+        if (index === 1) throw new Error("one branch");
+        for (let count = 0; count < 3; count++) await db.query(tx, WRITE);
+      });
+      await Promise.all(branches);
+    });
+    await assert.rejects(attempt, /one branch/u);
+    await Promise.allSettled(branches);
+    await commit(db, lead);
+  },
+
+  async "no branch of a Promise.all writes after a deadlock"(db, lead) {
+    if (isPostgres || db.isPooledClient || db.library === "Bun.sql") return;
+    const wait = (seconds) => `SET innodb_lock_wait_timeout = ${seconds}`;
+    const lock = (...keys) => `INSERT INTO locks VALUES (${keys.join("), (")})`;
+    let branches, rivalWaits;
+    await admin.transaction(async (rival) => {
+      // The server rolls back the transaction that has written less.
+      for (const sql of [wait(50), lock(...Array(50).keys())]) await rival.query(sql);
+      const attempt = db.transaction(async (tx) => {
+        await db.fence(tx, lead);
+        for (const sql of [wait(50), lock(-1)]) await db.query(tx, sql);
+        rivalWaits = rival.query(lock(-1));
+        await Promise.all(branches = [lock(0), WRITE, WRITE].map(async (sql) => await db.query(tx, sql)));
+      });
+      await assert.rejects(attempt, (error) => /deadlock/iu.test(inspect(error)));
+      await Promise.allSettled([...branches, rivalWaits]);
+      for (const sql of [wait("DEFAULT"), "DELETE FROM locks"]) await rival.query(sql);
+    });
+    await commit(db, lead);
+  },
+
+  async "a transaction goes on after a rollback to a savepoint"(db, lead) {
+    if (!/Drizzle|Knex|TypeORM$/u.test(db.library)) return;
+    await db.transaction(async (tx) => {
+      const { save } = await db.fence(tx, lead);
+      const inner = tx.transaction((nested) => db.query(nested, WRITE).then(() => db.query(nested, "WRONG")));
+      await assert.rejects(inner, /WRONG/u);
+      await save("kept");
+    });
+    assert.equal(await commit(db, lead), "kept");
+  },
+
+  async "the application's own QueryRunner streams, and works after its rollback"(db, lead) {
+    if (db.library !== "TypeORM") return;
+    const runner = db.root.createQueryRunner();
+    for (let count = 0; count < 2; count++) {
+      await runner.startTransaction("SERIALIZABLE");
+      await fence(runner, lead);
+      assert.deepEqual(await (await runner.stream("SELECT 'a' AS a")).toArray(), [{ a: "a" }]);
+      await runner.rollbackTransaction();
+      await runner.query("SELECT 1");
+    }
+    await runner.release();
+  },
+
+  async "Drizzle on a single client works after a rollback"(db, lead) {
+    if (db.library !== "Drizzle on pg") return;
+    const client = await db.root.$client.connect();
+    const single = drizzlePg(client);
+    await assert.rejects(single.transaction((tx) => fence(tx, lead).then(() => tx.rollback())), /Rollback/u);
+    await single.execute("SELECT 1");
+    client.release();
+  },
+
+  async "a timeout of Knex cancels its statement"(db, lead) {
+    if (isPostgres || db.library !== "Knex") return;
+    await db.transaction(async (tx) => {
+      await fence(tx, lead);
+      await assert.rejects(tx.raw("SELECT SLEEP(100)").timeout(50, { cancel: true }), /timeout/u);
+    });
+  },
+
+  async "the option dialect wins over a guess"(db, lead) {
+    if (db.library !== "mysql2") return;
+    await db.transaction((tx) => fence({ unsafe: (sql, values) => tx.query(sql, values) }, lead, { dialect: "mysql" }));
+  },
 };
+
+async function untilRow(sql) {
+  while ((await rows(sql)).length === 0) await sleep(2);
+}
 
 async function check(name, rule) {
   const fail = (error) => {
@@ -148,14 +268,18 @@ async function check(name, rule) {
 }
 
 await rows("CREATE TABLE IF NOT EXISTS writes (n integer)");
-for (const [library, open] of Object.entries(isPostgres ? ON_POSTGRES : ON_MYSQL)) {
-  const { wrap = (tx) => tx, options, ...db } = await open(url);
+await rows("CREATE TABLE IF NOT EXISTS locks (n integer PRIMARY KEY)");
+const usual = isPostgres ? ON_POSTGRES : ON_MYSQL;
+for (const library of named.length > 0 ? named : Object.keys(usual)) {
+  const { wrap = (tx) => tx, options, ...db } = await (usual[library] ?? ON_REQUEST[library])(url);
+  db.library = library;
+  db.adapt = (tx) => transactionOf(wrap(tx), options?.dialect);
   db.fence = (tx, context, more) => fence(wrap(tx), context, { ...options, ...more });
   for (const [name, rule] of Object.entries(RULES)) {
     await check(`${library}: ${name}`, (...leads) => rule(db, ...leads));
   }
 }
-for (const [library, open] of Object.entries(isPostgres ? ON_POSTGRES_3 : {})) {
+for (const [library, open] of Object.entries(isPostgres && named.length === 0 ? ON_POSTGRES_3 : {})) {
   await check(library, async (first, second) => {
     const db = { ...open(url), fence };
     await commit(db, first, "saved");
@@ -170,6 +294,7 @@ for (const [library, open] of Object.entries(isPostgres ? ON_POSTGRES_3 : {})) {
 }
 
 const WRONG = [
+  [/TypeError.*has parsed a column/u, () => [{ parsed: ["1"] }]],
   [/TypeError.*pass a function/u, {}, null, { query() {} }, Promise.resolve(admin.root)],
   [/TypeError.*statement's rows/u, ignore, () => 1, () => ({ rowCount: 1 }), () => [], () => ["text"]],
   [
