@@ -22,6 +22,8 @@ export type RunStatement = (sql: string, values: string[]) => PromiseLike<unknow
 export const LIBRARY_CONFLICTS: readonly string[] = ["P2028", "P2034"];
 /** A statement that takes this many ms has probably waited for the row. */
 const ROW_WAIT = 250;
+/** The earliest Bun that is known to survive the end of a session. 1.4.0 commits the remaining statements. */
+const SAFE_BUN = "1.4.5";
 const HAS_ROWS = /^(?:SELECT|SHOW) |RETURNING/u;
 
 interface Adapter {
@@ -184,7 +186,7 @@ function sessionEndOf(connection: Foreign): Transaction["sessionEnd"] {
   if (connection?.escapeLiteral !== undefined) return "survives";
   if (connection?.unsafe === undefined) return "unknown";
   const { Bun } = globalThis as Foreign;
-  if (connection.beginDistributed !== undefined && Bun.semver.order(Bun.version, "1.4.0") < 0) return "commits";
+  if (connection.beginDistributed !== undefined && Bun.semver.order(Bun.version, SAFE_BUN) < 0) return "commits";
   // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
   if (connection.unsafe("").canceller !== undefined) return "commits";
   return connection.savepoint === undefined ? "unknown" : "survives";

@@ -10,6 +10,11 @@ import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { installLibraries } from "./libraries/project.ts";
 import { typedExamples } from "./libraries/typed_examples.ts";
 
+const EARLY_BUN = `import assert from "node:assert/strict";
+  import { transactionOf } from "./adapters.mjs";
+  assert.equal(await new Bun.SQL(process.argv[2]).begin((tx) => transactionOf(tx).sessionEnd), "commits");
+  process.exit();`;
+
 const mikroOrm = (version) => ["core", "postgresql", "mysql"].map((name) => `@mikro-orm/${name}@${version}`);
 
 await serverTest(["postgres", "pgbouncer", "mysql"], "the fence works with older libraries", async ({ step }) => {
@@ -52,6 +57,10 @@ await serverTest(["postgres", "mariadb"], "the fence works with more libraries",
     const bun = await fetchRuntime("Bun", "1", OUTPUT);
     await run(bun, "rules.mjs", postgres.url, postgres.url, "Bun.sql", "Drizzle on Bun.sql");
     await run(bun, "rules.mjs", mariadb.url, mariadb.url, "Bun.sql");
+  });
+  await step("an early Bun.sql is never ended", async () => {
+    project.write("early.mjs", EARLY_BUN);
+    await run(await fetchRuntime("Bun", "1.4.0", OUTPUT), "early.mjs", postgres.url);
   });
   await step("the manual's examples pass strict TypeScript", async () => {
     project.write("examples.ts", await typedExamples());
