@@ -24,7 +24,7 @@ await serverTest(["postgres", "pgbouncer", "mysql"], "the fence works with older
     "kysely@0.28",
     "typeorm@0.3",
     "sequelize@6",
-    ...mikroOrm(6),
+    ...mikroOrm("6.6.17"),
   ]);
   await step("on Postgres, and through PgBouncer", async () => {
     await using server = await startPostgres({ settings: { fsync: "off" } });
