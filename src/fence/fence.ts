@@ -18,8 +18,9 @@ import { describeHolder, Waiter } from "./waiter.ts";
 const FENCE_TABLES = { postgres: POSTGRES_FENCE, mysql: MYSQL_FENCE };
 const SHARED_ROWS = 'This member fences without the option "cluster", so another such service on the database would ' +
   "read and overwrite its progress. Give each service its own name";
-const OLD_POSTGRES_JS = 'Version 3 of the package "postgres" crashes, or commits unfenced statements, if its ' +
-  'connection closes, so it gets no "idleTimeout", and a frozen process blocks its successor. Install version 4';
+const UNSAFE_DRIVER = "This driver can crash, or commit unfenced statements, if its connection closes, so it gets no " +
+  '"idleTimeout", and a frozen process blocks its successor. Install version 4 of the package "postgres", or for ' +
+  "Bun.sql, Bun 1.4.5 or later";
 const NO_IDLE_LIMIT = 2 ** 31 - 1;
 
 /** Options for {@linkcode fence}. */
@@ -33,7 +34,7 @@ export interface FenceOptions {
    */
   readonly idleTimeout?: number;
   /**
-   * The database, if `tx` is a function. MariaDB counts as `"mysql"`.
+   * The database, if `tx` is a function or `fence` guesses wrong. MariaDB counts as `"mysql"`.
    *
    * @default "postgres"
    */
@@ -71,10 +72,10 @@ export interface Fence<Progress = unknown> {
  * If Postgres lacks the table, the first call creates it in its transaction. Until that ends, other calls wait, and so
  * does a witness that has no table yet.
  *
- * @param tx An open transaction of `pg`, `postgres`, `mysql2`, Prisma, Drizzle, Kysely, Knex or TypeORM, or a function that
- * runs a statement in one.
+ * @param tx An open transaction of `pg`, `postgres`, `mysql2`, `Bun.sql`, Prisma, Drizzle, Kysely, Knex, TypeORM,
+ * Sequelize or MikroORM, or a function that runs a statement in one.
  * @param context The argument that the work of a leader, shard or job was called with.
- * @param options The idle limit, and the database of a function.
+ * @param options The idle limit, and the database.
  * @returns The progress so far, and the function that saves more.
  * @throws {FencedError} If a later leader or run has committed. A run then counts as lost.
  * @throws {StateError} If the table cannot be created or used. The message has the statements that cure it.
@@ -130,8 +131,8 @@ function checkOptions(options: FenceOptions): void {
 
 function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceOptions): number | undefined {
   if (tx.sessionEnd !== "commits") return idleTimeout;
-  if (idleTimeout !== undefined) throw new TypeError(OLD_POSTGRES_JS);
-  holder.identity.warnOnce(OLD_POSTGRES_JS);
+  if (idleTimeout !== undefined) throw new TypeError(UNSAFE_DRIVER);
+  holder.identity.warnOnce(UNSAFE_DRIVER);
   return NO_IDLE_LIMIT;
 }
 

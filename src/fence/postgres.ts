@@ -6,9 +6,11 @@
 
 import { StateError } from "../base/errors.ts";
 import { createSchema, createTable, CREATION_LOCK } from "../witness/postgres/creation.ts";
+import { Repertoire } from "../witness/postgres/encoding.ts";
 import { SQLSTATE, toRun } from "../witness/postgres/errors.ts";
 import { FENCE_COLUMNS, FENCE_NAME, FENCE_TABLE } from "../witness/postgres/fence_table.ts";
 import { literal, OWN } from "../witness/postgres/names.ts";
+import { warningsAbout } from "../witness/postgres/new_tables.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
 import { awaitLock, BIGINT, briefly, IN_TRANSACTION, lockValues, timeoutOf, TRY_LOCK } from "./postgres_locks.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
@@ -25,6 +27,7 @@ const PREPARE_SQL = `SELECT json_build_array(
   ${TRY_LOCK},
   CASE WHEN has_schema_privilege(to_regnamespace('${OWN.schema}'), 'USAGE') THEN to_regclass('${FENCE_TABLE}') END,
   quote_ident(current_user),
+  current_setting('server_encoding'),
   extract(epoch FROM set_config('${IDLE_SETTING}', least(${BIGINT}, ${timeoutOf(IDLE_SETTING)})::text, true)::interval)
 )::text`;
 
@@ -48,7 +51,6 @@ const TOKEN_SQL = `SELECT token::text FROM ${FENCE_TABLE} WHERE cluster = ? AND 
 
 /** The catalog may look as it did before the wait, so only an error shows who was first. It also frees the lock. */
 const CREATION_BLOCK = `
-  DECLARE other text;
   BEGIN
     PERFORM pg_advisory_xact_lock(${CREATION_LOCK});
     BEGIN
@@ -70,14 +72,15 @@ export const POSTGRES_FENCE: FenceTable = {
 
   async take(tx, values, waiter, idleTimeout = IDLE_TIMEOUT) {
     const [prepared] = await tx.run(PREPARE_SQL, [...lockValues(tx, values), String(idleTimeout)]);
-    const [id, hasLock, table, role, idleSeconds]: [string, boolean, string | null, string, number] = JSON.parse(
-      prepared!,
-    );
+    const [id, hasLock, table, role, encoding, idleSeconds]: [string, boolean, string | null, string, string, number] =
+      JSON.parse(
+        prepared!,
+      );
     // The lock comes first, so that a holder that freezes while it creates the table can be ended.
     if (!hasLock) await awaitLock(tx, values, id, waiter);
     try {
       if (table === null) await ensureTable(tx, id, waiter);
-      const row = await takeRow(tx, values, id);
+      const row = await takeRow(tx, await storable(tx, values, encoding), id);
       return typeof row === "number" ? row : { idleTimeout: Math.round(idleSeconds * 1000), ...row };
     } catch (error) {
       throw hasCode(error, [SQLSTATE.noPrivilege]) ? rightsError(role, error) : error;
@@ -96,10 +99,28 @@ async function ensureTable(tx: Transaction, id: string, waiter: Waiter): Promise
     const [state] = await tx.run(CREATED_SQL, [id]);
     if (state === undefined) throw noTransactionError();
     waiter.awaitsTable = state !== "exists";
-    if (!waiter.awaitsTable) return;
+    if (!waiter.awaitsTable) return warnOfTable(tx, waiter);
     waiter.onRival({ remedy: CREATION_REMEDY });
     waiter.signal.throwIfAborted();
   }
+}
+
+async function warnOfTable(tx: Transaction, waiter: Waiter): Promise<void> {
+  const { always } = await warningsAbout([{ ...FENCE_NAME, columns: FENCE_COLUMNS }], (sql) => lastValue(tx, [sql]));
+  for (const text of always) waiter.warnOnce(text);
+}
+
+/** Escapes the characters of the key that the database's encoding lacks. */
+async function storable(tx: Transaction, { key, holder }: RowValues, encoding: string): Promise<RowValues> {
+  const repertoire = new Repertoire(encoding);
+  await repertoire.learn(key, (statements) => lastValue(tx, statements));
+  return { key: [repertoire.encode(key[0]), repertoire.encode(key[1])], holder };
+}
+
+async function lastValue(tx: Transaction, statements: readonly string[]): Promise<string | undefined> {
+  let value: string | undefined;
+  for (const sql of statements) [value] = await tx.run(sql);
+  return value;
 }
 
 /** Outside a transaction, each statement has an `id` of its own. */

@@ -42,8 +42,12 @@ export function parseSaved(text: string): Saved {
   throw new StateError(FENCE.message(`the stored progress is damaged, or of a later release: ${describe(text)}`));
 }
 
+/** Returns ASCII, which a database of any encoding can hold. */
 export function formatSaved(saved: Saved): string {
-  return JSON.stringify({ [FENCE_FIELD]: FENCE_FORMAT, ...saved });
+  return JSON.stringify({ [FENCE_FIELD]: FENCE_FORMAT, ...saved }).replace(
+    /\P{ASCII}+/gu,
+    (text) => text.split("").map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`).join(""),
+  );
 }
 
 /** Returns a holder's progress, or undefined if its firing may have had some that was evicted. */

@@ -89,6 +89,10 @@ export class Waiter {
     }
   }
 
+  warnOnce(text: string): void {
+    this.#holder.identity.warnOnce(text);
+  }
+
   onAdmitted(): void {
     ADMITTED.add(this.#holder);
     BLOCKAGES.get(this.#holder.identity)?.delete(this.#holder.election);

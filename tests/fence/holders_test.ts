@@ -197,6 +197,23 @@ const SCENES = {
     assert(errors.length > 0 && errors.length <= 6, `${errors.length} errors`);
   },
 
+  async "a library's timeout in the wait for the table uses up no attempt"(db) {
+    await using democracy = new FakeDemocracy({ logger: listening().logger });
+    let runs = 0;
+    await runOnce(democracy, "import", async (run) => {
+      if (++runs > 4) return;
+      await using tx = await db.begin();
+      let tries = 0;
+      await fence((sql, values) => {
+        if (!sql.startsWith("DO")) return tx.query(sql, values);
+        return ++tries === 1
+          ? Promise.resolve()
+          : Promise.reject(Object.assign(new Error("expired"), { code: "P2028" }));
+      }, run);
+    });
+    assertEquals(runs, 5);
+  },
+
   async "a member without a cluster's name warns once"(db) {
     for (const [cluster, count] of [[undefined, 1], ["shop", 0]]) {
       const { logger, warnings } = listening();

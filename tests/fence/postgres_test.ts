@@ -2,12 +2,36 @@
 
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { StateError } from "../../mod.ts";
-import { fence } from "../../src/fence/mod.ts";
+import { fence, FencedError } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { postgres } from "../../src/witness/mod.ts";
 import { NEVER, serverTest } from "../stores/support.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { leads, listening, openDatabase } from "./support.ts";
+
+async function inUnusualDatabases(step, server, db) {
+  await step("a new table's publications and other writers are named, and readers keep their right", async () => {
+    await db.rows("DROP SCHEMA _democracy CASCADE");
+    await db.rows(`CREATE ROLE reader; CREATE ROLE writer; CREATE PUBLICATION everything FOR ALL TABLES;
+      ALTER DEFAULT PRIVILEGES GRANT USAGE ON SCHEMAS TO reader, writer;
+      ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO writer`);
+    const { logger, warnings } = listening();
+    await db.commit((await leads(1, new FakeDemocracy({ logger })))[0]);
+    assertEquals(warnings.map((each) => /\((.*?)\)/u.exec(each)[1]), ["everything", "writer"]);
+    await db.rows(`SET LOCAL ROLE reader; TABLE ${db.table}`);
+    await db.rows("DROP OWNED BY reader, writer; DROP PUBLICATION everything");
+  });
+
+  await step("a LATIN1 database holds any name and progress", async () => {
+    await db.rows("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0");
+    await using latin = openDatabase(new URL("latin", server.url).href);
+    const [earlier, later] = await leads(2, new FakeDemocracy({ cluster: "Łódź", id: "Ł" }));
+    await latin.commit(earlier, { Ł: "é\\🗳" });
+    assertEquals(await latin.commit(later), { Ł: "é\\🗳" });
+    await assertRejects(() => latin.commit(earlier), FencedError);
+    assertEquals((await latin.rows(`SELECT FROM ${db.table} WHERE cluster LIKE '%{U+0141}ód{U+017A}%'`)).length, 1);
+  });
+}
 
 await serverTest(["postgres"], "the fence's table in Postgres", async ({ step }) => {
   await using server = await startPostgres({ settings: { fsync: "off" } });
@@ -50,12 +74,15 @@ await serverTest(["postgres"], "the fence's table in Postgres", async ({ step })
     await using tx = await db.begin("REPEATABLE READ");
     await tx.query("SELECT 1");
     await postgres(db.pool, { proofs: false }).read("billing", NEVER);
+    await db.rows(`DROP TABLE ${db.table}`);
     await fence(tx, (await leads(1))[0]);
     assertEquals(await db.rows(`SELECT has_table_privilege('public', '${db.table}', 'SELECT') AS may`, tx), [{
       may: false,
     }]);
     await db.rows("ALTER DEFAULT PRIVILEGES REVOKE ALL ON TABLES FROM PUBLIC");
   });
+
+  await inUnusualDatabases(step, server, db);
 
   await step("a role without rights gets the statements that cure it", async () => {
     await drop();

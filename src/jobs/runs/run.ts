@@ -8,7 +8,7 @@ import { onAbort } from "../../base/abort.ts";
 import { describe } from "../../base/errors.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
-import { setHolder } from "../../host/holder.ts";
+import { explainFailure, setHolder } from "../../host/holder.ts";
 import { type AttemptRules, describeAttempt } from "../rules/attempts.ts";
 import { withOutcome } from "../rules/endings.ts";
 import type { Due } from "../rules/step.ts";
@@ -215,7 +215,7 @@ class Run {
 
   #firingAfter(run: RunInfo): Firing {
     const { tally } = this.#task.attempt;
-    const { wasHindered, isRefusedForGood } = this.#holder!;
+    const { wasHindered, isRefusedForGood, hasAwaitedTable } = this.#holder!;
     const firing = { ...lastFiring(this.#claim)!, run };
     if (run.outcome === "succeeded") return { ...firing, state: "succeeded" };
     if (this.#isCancelled) return asCancelled(firing);
@@ -223,7 +223,7 @@ class Run {
     if (run.outcome === "failed") return { ...firing, state, tally: { ...tally, failures: tally.failures + 1 } };
     if (this.#wasStoreAway) return { ...firing, state, tally: { ...tally, outages: tally.outages + 1 } };
     const lostAt = wasHindered ? Math.floor(this.#job.host.clock.wall()) : undefined;
-    return { ...firing, state, tally: this.#isHandedOver ? tally : firing.tally, lostAt };
+    return { ...firing, state, tally: this.#isHandedOver || hasAwaitedTable ? tally : firing.tally, lostAt };
   }
 
   async #work({ token, attempt, runner }: RunInfo): Promise<Ending> {
@@ -253,6 +253,7 @@ class Run {
       return { outcome: "lost", error };
     }
     if (thrown === undefined) return { outcome: "succeeded", error: null };
+    explainFailure(this.#holder!, thrown.error);
     const isReported = this.#task.onError(thrown.error);
     return { outcome: "failed", error: recordedError(thrown.error), err: thrown.error, isReported };
   }
