@@ -131,7 +131,8 @@ function checkOptions(options: FenceOptions): void {
 
 function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceOptions): number | undefined {
   if (tx.sessionEnd !== "commits") return idleTimeout;
-  if (idleTimeout !== undefined) throw new TypeError(UNSAFE_DRIVER);
+  // Version 0.4.0 accepts the option for `Bun.sql`, so there it is only ignored.
+  if (idleTimeout !== undefined && !("Bun" in globalThis)) throw new TypeError(UNSAFE_DRIVER);
   holder.identity.warnOnce(UNSAFE_DRIVER);
   return NO_IDLE_LIMIT;
 }

@@ -9,7 +9,7 @@ import { describe } from "../../base/errors.ts";
 import type { JobHost } from "../../host/job_host.ts";
 
 /** The line names the last jobs, because those are the newest migrations. */
-const NAMED = 10;
+const LOGGED_NAMES = 10;
 /** It waits for another job for these ms, and for the time of some reads. */
 const QUIET = 1000;
 const QUIET_READS = 4;
@@ -32,7 +32,7 @@ export class SkipLog {
   /** Adds a job, whose record took `latency` ms to read. */
   add(name: string, latency: number): void {
     const { clock, over } = this.#host;
-    this.#names = [...this.#names, name].slice(-NAMED);
+    this.#names = [...this.#names, name].slice(-LOGGED_NAMES);
     const isFirst = this.#count++ === 0;
     if (isFirst) this.#deadline = clock.now() + LONGEST_DELAY;
     const wait = Math.min(QUIET + QUIET_READS * latency, this.#deadline - clock.now());
@@ -49,7 +49,8 @@ export class SkipLog {
     this.#names = [];
     this.#count = 0;
     const subject = count === 1 ? "a runOnce job" : `${count} runOnce jobs`;
-    const names = jobs.map(describe).join(", ") + (count > NAMED ? ` and ${count - NAMED} before them` : "");
+    const names = jobs.map(describe).join(", ") +
+      (count > LOGGED_NAMES ? ` and ${count - LOGGED_NAMES} before them` : "");
     this.#host.log("info", "jobs-skipped", `Skipped ${subject} that the store records as done: ${names}`, {
       jobs,
       count,
