@@ -83,7 +83,9 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
     database: tx.client.dialect,
     numbersValues: true,
     hidesPg: tx.client.driverName === "pg",
-    guard: (isMysql) => isMysql && guardKnex(tx),
+    // Knex does not listen to the clients of a `connectionPool` that it was given.
+    guard: (isMysql) =>
+      isMysql ? guardKnex(tx) : tx.client.transacting && tx.client.acquireConnection().then(ignoreErrorsOf),
     run: (sql, values) =>
       Object.create(tx.client, { postProcessResponse: { value: (rows: unknown) => rows } }).raw(sql, values),
   })],
@@ -150,8 +152,7 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
   const { database = "postgres", run, isOpen, connection, hidesPg, guard, numbersValues } = adapterOf(tx);
   const dialect = given ?? dialectOf(database);
   guard?.(dialect === "mysql");
-  // `pg` emits an error when the server ends its session, and its pool does not listen to a client in use.
-  if (connection?.escapeLiteral !== undefined) connection.off("error", ignoreError).on("error", ignoreError);
+  ignoreErrorsOf(connection);
   return {
     dialect,
     isOpen,
@@ -174,6 +175,11 @@ function adapterOf(tx: Foreign): Adapter {
     `"tx" must be a transaction of ${names.join(", ")}, got ${describe(tx)}. For another ` +
       "library, pass a function that returns the rows of a statement: fence((sql, values) => tx.query(sql, values), context)",
   ));
+}
+
+/** `pg` emits an error when the server ends its session, and its pool does not listen to a client in use. */
+function ignoreErrorsOf(connection: Foreign): void {
+  if (connection?.escapeLiteral !== undefined) connection.off("error", ignoreError).on("error", ignoreError);
 }
 
 function dialectOf(database: string): Transaction["dialect"] {

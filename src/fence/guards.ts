@@ -20,7 +20,9 @@ type Gate = (sql: string, send: () => unknown) => Promise<unknown>;
 const ROLLBACK_CODES = ["1213", "1020"];
 const ROLLBACK = /^ROLLBACK;?$/iu;
 const BEGIN = /^(?:BEGIN|START TRANSACTION)\b/iu;
-const CLEANUP = /^(?:ROLLBACK|SET(?! STATEMENT))\b/iu;
+const COMMIT = /^COMMIT;?$/iu;
+const ANY_ROLLBACK = /^ROLLBACK\b/iu;
+const SETTING = /^SET\b(?! STATEMENT)[^;]*;?\s*$/iu;
 
 const guarded = new WeakSet<object>();
 
@@ -78,22 +80,25 @@ function isFirstGuard(handle: object): boolean {
 function createGate({ isReusable = false, isSerial = true } = {}): Gate {
   let last: Promise<unknown> = Promise.resolve();
   let isRolledBack = false;
+  let isOpen = true;
   let deadlock: unknown;
   return (sql, send) => {
     const [isRollback, isBegin] = [ROLLBACK.test(sql), BEGIN.test(sql)];
-    const mayWrite = !isBegin && !CLEANUP.test(sql);
-    if (isRolledBack && mayWrite) {
+    const mayWrite = !isBegin && !ANY_ROLLBACK.test(sql) && !SETTING.test(sql);
+    // The connection may have its next user, whose transaction must not be begun, chained or partly undone.
+    if (isRolledBack && !isRollback && !SETTING.test(sql)) {
       return Promise.reject(new StateError("Cannot run the statement: its fenced transaction has rolled back"));
     }
-    if (isRollback || isBegin) isRolledBack = isRollback;
+    if (isRollback) isRolledBack = true;
     const result = last.then(async () => {
       // The same error, so that the application retries whichever branch it hears from.
       if (deadlock !== undefined && mayWrite) throw deadlock;
       if (isRollback || isBegin) deadlock = undefined;
+      if (isRollback || isBegin || COMMIT.test(sql)) isOpen = isBegin;
       try {
         return await send();
       } catch (error) {
-        if (hasCode(error, ROLLBACK_CODES)) deadlock = error;
+        if (isOpen && hasCode(error, ROLLBACK_CODES)) deadlock = error;
         throw error;
       } finally {
         if (isRollback && isReusable) isRolledBack = false;

@@ -53,10 +53,20 @@ export const MYSQL_FENCE: FenceTable = {
   },
 
   async fail(tx) {
-    // Without the chain, a driver that cannot send the second statement would commit each later one by itself.
-    await tx.run("ROLLBACK AND CHAIN").then(() => tx.run("START TRANSACTION READ ONLY")).catch(() => {});
+    await makeReadOnly(tx).catch(() => {});
   },
 };
+
+async function makeReadOnly(tx: Transaction): Promise<void> {
+  // Without the chain, a driver that cannot send the start would commit each later statement by itself.
+  const [rollback, start] = ["ROLLBACK AND CHAIN", "START TRANSACTION READ ONLY"];
+  await tx.run(rollback);
+  // The start commits what another branch has written since the rollback, so the two go out together.
+  let last: string | undefined;
+  await Promise.all([rollback, start].map((sql) => tx.run(sql).then(() => last = sql)));
+  // A library with asynchronous hooks may swap them.
+  if (last !== start) await tx.run(start);
+}
 
 /** Waits for a second at a time, until the session's own timeout. */
 async function lockRow(tx: Transaction, key: readonly string[], waiter: Waiter): Promise<unknown> {

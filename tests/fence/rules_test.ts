@@ -85,6 +85,18 @@ const RULES = {
     await tx.query("UPDATE counter SET n = 0");
   },
 
+  async "a refusal commits no write of another branch"(db) {
+    const [first, second] = await leads(2);
+    await db.commit(second);
+    await using tx = await db.begin();
+    const writing = assertRejects(async () => {
+      for (let count = 0; count < 100; count++) await tx.query("UPDATE counter SET n = -1");
+    });
+    await Promise.all([writing, assertRejects(() => fence(tx, first), FencedError)]);
+    await tx.query("ROLLBACK");
+    assertEquals(await db.rows("SELECT n FROM counter WHERE n < 0"), []);
+  },
+
   async "a wait ends at the signal and at the session's timeouts, which stay as they were"(db) {
     await using democracy = new FakeDemocracy();
     const [first, ...others] = await leads(3, democracy);
