@@ -111,6 +111,7 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
         transaction,
         type: HAS_ROWS.test(sql) ? "SELECT" : "RAW",
         plain: false,
+        supportsSearchPath: false,
         ...parameters,
       });
     };

@@ -12,14 +12,21 @@ import { FENCE_COLUMNS, FENCE_NAME, FENCE_TABLE } from "../witness/postgres/fenc
 import { literal, OWN } from "../witness/postgres/names.ts";
 import { warningsAbout } from "../witness/postgres/new_tables.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
-import { awaitLock, BIGINT, briefly, IN_TRANSACTION, lockValues, timeoutOf, TRY_LOCK } from "./postgres_locks.ts";
+import {
+  awaitLock,
+  BIGINT,
+  briefly,
+  IN_TRANSACTION,
+  lockValues,
+  LONG_PAUSE,
+  timeoutOf,
+  TRY_LOCK,
+} from "./postgres_locks.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
 import type { Waiter } from "./waiter.ts";
 
 const IDLE_TIMEOUT = 300_000;
 const IDLE_SETTING = "idle_in_transaction_session_timeout";
-/** In ms. It exceeds the default `deadlock_timeout`, because no timeout ends the wait for the table. */
-const CREATION_PAUSE = 1200;
 const CREATION_REMEDY = `That is creating the table ${FENCE_TABLE}, and the wait ends with its transaction`;
 
 const PREPARE_SQL = `SELECT json_build_array(
@@ -30,6 +37,8 @@ const PREPARE_SQL = `SELECT json_build_array(
   current_setting('server_encoding'),
   extract(epoch FROM set_config('${IDLE_SETTING}', least(${BIGINT}, ${timeoutOf(IDLE_SETTING)})::text, true)::interval)
 )::text`;
+
+type Prepared = [id: string, hasLock: boolean, table: string | null, role: string, encoding: string, idle: number];
 
 const UPSERT_SQL = `INSERT INTO ${FENCE_TABLE} AS stored (cluster, election, token, member, claim, tx, progress)
   SELECT ?::text, ?::text, ${BIGINT}, ?::text, ${BIGINT}, txid_current(), '' WHERE ${IN_TRANSACTION}
@@ -62,7 +71,7 @@ const CREATION_BLOCK = `
   END`;
 
 const CREATION_SQL = `DO ${
-  literal(briefly(CREATION_PAUSE, `${CREATION_BLOCK}; PERFORM set_config('democracy.table', 'exists', true);`))
+  literal(briefly(LONG_PAUSE, `${CREATION_BLOCK}; PERFORM set_config('democracy.table', 'exists', true);`))
 }`;
 const CREATED_SQL = `SELECT current_setting('democracy.table', true) WHERE ${IN_TRANSACTION}`;
 
@@ -72,10 +81,7 @@ export const POSTGRES_FENCE: FenceTable = {
 
   async take(tx, values, waiter, idleTimeout = IDLE_TIMEOUT) {
     const [prepared] = await tx.run(PREPARE_SQL, [...lockValues(tx, values), String(idleTimeout)]);
-    const [id, hasLock, table, role, encoding, idleSeconds]: [string, boolean, string | null, string, string, number] =
-      JSON.parse(
-        prepared!,
-      );
+    const [id, hasLock, table, role, encoding, idleSeconds]: Prepared = JSON.parse(prepared!);
     // The lock comes first, so that a holder that freezes while it creates the table can be ended.
     if (!hasLock) await awaitLock(tx, values, id, waiter);
     try {

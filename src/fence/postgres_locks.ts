@@ -16,6 +16,9 @@ export const IN_TRANSACTION = `txid_current() = ${BIGINT}`;
 
 /** The ms between two looks at the signal and at the rival. */
 const ROW_PAUSE = 200;
+/** In ms. It exceeds the default `deadlock_timeout`, before which the server looks for no deadlock. */
+export const LONG_PAUSE = 1200;
+const TRIES_PER_LONG_PAUSE = 15;
 
 /** 64-bit keys. Every release must derive the same ones. */
 interface Keys {
@@ -74,7 +77,7 @@ const ASK_SQL = `SELECT set_config('democracy.waiter', ?::text, true) WHERE ${IN
 const ANSWER_SQL =
   `SELECT concat_ws(' ', pg_try_advisory_xact_lock(${BIGINT})::text, current_setting('democracy.rival'))`;
 
-function given(name: keyof Keys | "token" | "claim" | "waited"): string {
+function given(name: keyof Keys | "token" | "claim" | "waited" | "pause"): string {
   return `(waiter->>'${name}')::bigint`;
 }
 
@@ -124,7 +127,7 @@ const WAIT_SQL = `DO ${
     EXCEPTION WHEN insufficient_privilege THEN NULL;
     END;
     PERFORM set_config('democracy.rival', concat_ws(' ', ${given("row")}, verdict, rival), true);
-    ${briefly(`${ROW_PAUSE}, lock_left, statement_left`, `PERFORM pg_advisory_xact_lock(${given("row")});`)};
+    ${briefly(`${given("pause")}, lock_left, statement_left`, `PERFORM pg_advisory_xact_lock(${given("row")});`)};
   END`)
 }`;
 
@@ -139,8 +142,9 @@ const WHY_BLOCKED: Readonly<Record<string, string>> = {
 export async function awaitLock(tx: Transaction, values: RowValues, id: string, waiter: Waiter): Promise<void> {
   const keys = Object.fromEntries(Object.entries(keysOf(values)).map(([name, key]) => [name, String(key)]));
   const [token, , claim] = values.holder;
-  for (let waited = 0;; waited = waiter.waited()) {
-    const question = JSON.stringify({ token, claim, waited, isEntitled: waiter.isEntitled(), ...keys });
+  for (let [tries, waited] = [1, 0];; tries++, waited = waiter.waited()) {
+    const pause = tries % TRIES_PER_LONG_PAUSE === 0 ? LONG_PAUSE : ROW_PAUSE;
+    const question = JSON.stringify({ token, claim, waited, pause, isEntitled: waiter.isEntitled(), ...keys });
     if ((await tx.run(ASK_SQL, [question, id])).length === 0) throw noTransactionError();
     await tx.run(WAIT_SQL);
     const [answer] = await tx.run(ANSWER_SQL, [keys.row!]);

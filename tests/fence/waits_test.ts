@@ -86,6 +86,15 @@ const SCENES = {
     assertEquals([(await waiting)[1].status, errors], ["fulfilled", []]);
   },
 
+  async "the server finds a deadlock between two fences"(db) {
+    const [a, b] = [await member(), await member()];
+    await using one = await db.begin();
+    await using other = await db.begin();
+    await Promise.all([fence(one, a.first), fence(other, b.first)]);
+    const results = await Promise.allSettled([fence(one, b.second), fence(other, a.second)]);
+    assertEquals(results.flatMap(({ reason }) => reason?.code ?? []), ["40P01"]);
+  },
+
   async "a later token is not ended"(db) {
     const { first, current, errors } = await member();
     assertStringIncludes(

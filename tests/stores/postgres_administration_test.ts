@@ -42,7 +42,7 @@ async function warningsOf(client, options = {}) {
   return warnings;
 }
 
-const remedyIn = (message, role?) => message.split("administrator: ")[1].replace("ROLE", role);
+const remedyIn = (message, role?) => message.split("administrator: ")[1].replaceAll("ROLE", role);
 const namesIn = (warnings) => warnings.map((each) => /\((.*?)\)/u.exec(each)?.[1]);
 /** Needs the same rights as pg_dump. */
 const backUp = (url, tables = BOTH) => administer(asRole(url, "backup"), `BEGIN; LOCK ${tables} IN ACCESS SHARE MODE`);
@@ -57,6 +57,23 @@ const CASES = {
       await assertRejects(() => start(url, "rotated", options), Error, "may not use");
       await backUp(url, tables);
     }
+  },
+
+  async "a backup whose default privileges miss our schema is named, also by the manual's query"(url) {
+    for (const scope of ["IN SCHEMA public", "FOR ROLE app"]) {
+      await administer(url, `ALTER DEFAULT PRIVILEGES ${scope} GRANT SELECT ON TABLES TO backup`);
+      await administer(url, "DROP SCHEMA IF EXISTS _democracy CASCADE");
+      const warnings = await start(url, "app");
+      assertEquals([namesIn(warnings), (await administer(url, MISSING_GRANTS)).length], [["backup"], 2]);
+      await administer(url, remedyIn(warnings[0], "backup"));
+      await backUp(url);
+    }
+  },
+
+  async "the fence's table is left to another role that may create it"(url) {
+    await administer(url, "CREATE SCHEMA _democracy; GRANT ALL ON SCHEMA _democracy TO app, modest");
+    await start(url, "app");
+    assertEquals(await administer(url, `SELECT to_regclass('${FENCE}')`), [null]);
   },
 
   async "readers are named only if the record has a key"(url) {

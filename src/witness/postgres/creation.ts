@@ -64,11 +64,15 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
       RETURN;
     END IF;`;
   // The fence would create its table in the application's transaction, and hold up all others until that ends.
+  // But another role that may create tables here may be the one that fences, and must own the table.
   const [, fence] = definitionsFor(wanted);
   const addFence = fence === undefined ? "" : `
     BEGIN
       SET LOCAL lock_timeout = ${FENCE_CREATION_WAIT};
-      ${createTable(fence, fence.columns)}
+      PERFORM FROM pg_catalog.pg_namespace, aclexplode(nspacl) JOIN pg_catalog.pg_roles AS role ON role.oid = grantee
+        WHERE nspname = ${literal(fence.schema)} AND privilege_type = 'CREATE' AND NOT rolsuper
+          AND rolname <> current_user;
+      IF NOT FOUND THEN ${createTable(fence, fence.columns)} END IF;
     EXCEPTION WHEN OTHERS THEN NULL;
     END;`;
   const body = `

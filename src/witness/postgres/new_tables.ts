@@ -9,7 +9,7 @@ import { toRun } from "./errors.ts";
 import { identifier, literal, nameOf } from "./names.ts";
 
 /** Each is a list of quoted names. */
-type Surroundings = Record<"writers" | "readers" | "revoked" | "publications", readonly string[]>;
+type Surroundings = Record<"writers" | "readers" | "revoked" | "backups" | "publications", readonly string[]>;
 
 /** The warnings about new tables. */
 export interface TableWarnings {
@@ -32,7 +32,7 @@ export async function warningsAbout(
     return names === "" ? [] : [NEW_TABLE_TEXTS[kind](names, concerned.map(nameOf).join(", "), concerned)];
   };
   return {
-    always: [...warning("publications"), ...warning("writers"), ...warning("revoked")],
+    always: [...warning("publications"), ...warning("writers"), ...warning("revoked"), ...warning("backups")],
     withKey: warning("readers", tables.slice(0, 1))[0],
   };
 }
@@ -47,9 +47,13 @@ const NEW_TABLE_TEXTS: Record<keyof Surroundings, (names: string, tables: string
     "or repeat a job. If no member logs in through one of them, put it in the place of ROLE. " +
     toRun([`REVOKE INSERT, UPDATE, DELETE, TRUNCATE, TRIGGER ON ${tables} FROM ROLE`]),
   readers: (names, table) =>
-    `Default privileges let other Postgres roles (${names}) read the cluster's key in the new ${table}. If you do ` +
-    'not trust one of them, give the cluster a "secret". Or put it in the place of ROLE, unless a backup or a ' +
-    `member needs it. ${toRun([`REVOKE SELECT ON ${table} FROM ROLE`])}`,
+    `Default privileges let other Postgres roles (${names}) read the cluster's key in the new ${table}. Backups and ` +
+    'members need that. If you do not trust one of these roles, give the cluster a "secret", or run as an ' +
+    `administrator: REVOKE SELECT ON ${table} FROM ROLE;`,
+  backups: (names, tables, all) =>
+    `Postgres roles that read other tables by default (${names}) may not read the new ${tables}, so pg_dump fails ` +
+    "under them. If one makes your backups, put it in the place of ROLE. " +
+    toRun([`GRANT USAGE ON SCHEMA ${identifier(all[0]!.schema)} TO ROLE`, `GRANT SELECT ON ${tables} TO ROLE`]),
   revoked: (names, tables) =>
     `The default privileges of other Postgres roles (${names}) were revoked on the new ${tables}, because an API ` +
     "may expose that schema, so pg_dump fails under those roles. Put your backup's role in the place of ROLE. " +
@@ -69,10 +73,18 @@ function surroundingsSql(name: Definition): string {
     "defaclrole = relowner AND defaclobjtype = 'r' AND defaclnamespace IN (0, relnamespace) " +
       "AND NOT has_table_privilege(grantee, class.oid, privilege_type)",
   );
+  // A role that also writes by default is that of an application or an API.
+  const backups = roles(
+    "pg_catalog.pg_default_acl, aclexplode(defaclacl)",
+    `defaclobjtype = 'r' AND grantee::regrole::text <> ALL (${revoked})
+      AND NOT (has_table_privilege(grantee, class.oid, 'SELECT') AND has_schema_privilege(grantee, relnamespace, 'USAGE'))
+      GROUP BY grantee HAVING bool_and(privilege_type = 'SELECT')`,
+  );
   return `(SELECT json_build_object(
     'writers', ${holders("'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER'")},
     'readers', ${holders("'SELECT'")},
     'revoked', ${revoked},
+    'backups', ${backups},
     'publications', ARRAY(SELECT quote_ident(pubname) FROM pg_catalog.pg_publication_tables
       WHERE schemaname = ${literal(name.schema)} AND tablename = ${literal(name.table)})
   ) FROM pg_catalog.pg_class AS class WHERE class.oid = to_regclass(${literal(nameOf(name))}))`;
