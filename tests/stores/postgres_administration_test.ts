@@ -60,7 +60,7 @@ const CASES = {
   },
 
   async "a backup whose default privileges miss our schema is named, also by the manual's query"(url) {
-    for (const scope of ["IN SCHEMA public", "FOR ROLE app"]) {
+    for (const scope of ["FOR ROLE app IN SCHEMA public", "FOR ROLE app"]) {
       await administer(url, `ALTER DEFAULT PRIVILEGES ${scope} GRANT SELECT ON TABLES TO backup`);
       await administer(url, "DROP SCHEMA IF EXISTS _democracy CASCADE");
       const warnings = await start(url, "app");
