@@ -21,6 +21,8 @@ const ROLLBACK_CODES = ["1213", "1020"];
 const ROLLBACK = /^ROLLBACK;?$/iu;
 const BEGIN = /^(?:BEGIN|START TRANSACTION)\b/iu;
 const COMMIT = /^COMMIT;?$/iu;
+/** Each fence sends this. It succeeds only in a transaction, which needs no BEGIN if `autocommit` is off. */
+const RELEASE = /^RELEASE SAVEPOINT\b/iu;
 const ANY_ROLLBACK = /^ROLLBACK\b/iu;
 const SETTING = /^SET\b(?! STATEMENT)[^;]*;?\s*$/iu;
 
@@ -96,7 +98,9 @@ function createGate({ isReusable = false, isSerial = true } = {}): Gate {
       if (isRollback || isBegin) deadlock = undefined;
       if (isRollback || isBegin || COMMIT.test(sql)) isOpen = isBegin;
       try {
-        return await send();
+        const answer = await send();
+        if (RELEASE.test(sql)) isOpen = true;
+        return answer;
       } catch (error) {
         if (isOpen && hasCode(error, ROLLBACK_CODES)) deadlock = error;
         throw error;

@@ -36,8 +36,11 @@ Deno.test("a runner goes on after a deadlock outside a transaction", async () =>
   await query("COMMIT");
   await assertRejects(() => query("deadlock"));
   await query("SELECT 1");
-  await query("START TRANSACTION");
-  for (const sql of ["deadlock", "SELECT 1"]) await assertRejects(() => query(sql));
+  for (const signOfTransaction of ["START TRANSACTION", "RELEASE SAVEPOINT democracy_fence"]) {
+    await query(signOfTransaction);
+    for (const sql of ["deadlock", "SELECT 1"]) await assertRejects(() => query(sql));
+    await query("ROLLBACK");
+  }
 });
 
 Deno.test("the client under Knex gets a listener for its errors", async () => {

@@ -71,9 +71,12 @@ const CASES = {
   },
 
   async "the fence's table is left to another role that may create it"(url) {
-    await administer(url, "CREATE SCHEMA _democracy; GRANT ALL ON SCHEMA _democracy TO app, modest");
-    await start(url, "app");
-    assertEquals(await administer(url, `SELECT to_regclass('${FENCE}')`), [null]);
+    for (const roles of ["app, modest", "PUBLIC"]) {
+      await administer(url, `CREATE SCHEMA _democracy; GRANT ALL ON SCHEMA _democracy TO ${roles}`);
+      await start(url, "app");
+      assertEquals(await administer(url, `SELECT to_regclass('${FENCE}')`), [null]);
+      await administer(url, "DROP SCHEMA _democracy CASCADE");
+    }
   },
 
   async "readers are named only if the record has a key"(url) {
@@ -192,7 +195,10 @@ await serverTest(["postgres"], "administering Postgres", async ({ step }) => {
   await administer(server.url, ROLES);
   for (const [name, check] of Object.entries(CASES)) {
     await step(name, () => check(server.url));
-    await administer(server.url, "DROP OWNED BY app CASCADE; GRANT CREATE ON DATABASE postgres TO app");
+    await administer(
+      server.url,
+      "DROP OWNED BY app CASCADE; DROP OWNED BY backup; GRANT CREATE ON DATABASE postgres TO app",
+    );
   }
 });
 

@@ -69,9 +69,10 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
   const addFence = fence === undefined ? "" : `
     BEGIN
       SET LOCAL lock_timeout = ${FENCE_CREATION_WAIT};
-      PERFORM FROM pg_catalog.pg_namespace, aclexplode(nspacl) JOIN pg_catalog.pg_roles AS role ON role.oid = grantee
-        WHERE nspname = ${literal(fence.schema)} AND privilege_type = 'CREATE' AND NOT rolsuper
-          AND rolname <> current_user;
+      PERFORM FROM pg_catalog.pg_namespace, aclexplode(coalesce(nspacl, acldefault('n', nspowner)))
+        LEFT JOIN pg_catalog.pg_roles AS role ON role.oid = grantee
+        WHERE nspname = ${literal(fence.schema)} AND privilege_type = 'CREATE' AND rolsuper IS NOT TRUE
+          AND rolname IS DISTINCT FROM current_user;
       IF NOT FOUND THEN ${createTable(fence, fence.columns)} END IF;
     EXCEPTION WHEN OTHERS THEN NULL;
     END;`;
