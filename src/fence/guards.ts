@@ -16,6 +16,8 @@ export type Foreign = any;
 /** Calls `send` in its turn, or rejects. */
 type Gate = (sql: string, send: () => unknown) => Promise<unknown>;
 
+/** The fence's own rollback in MySQL. The read-only start that follows it would commit any write in between. */
+export const REFUSAL_SQL = "ROLLBACK WORK AND CHAIN";
 /** MySQL rolls back by itself after a deadlock, and MariaDB also if a row has changed since the snapshot. */
 const ROLLBACK_CODES = ["1213", "1020"];
 const ROLLBACK = /^ROLLBACK;?$/iu;
@@ -83,26 +85,28 @@ function createGate({ isReusable = false, isSerial = true } = {}): Gate {
   let last: Promise<unknown> = Promise.resolve();
   let isRolledBack = false;
   let isOpen = true;
-  let deadlock: unknown;
+  // Why the transaction was rolled back without the application.
+  let failure: unknown;
   return (sql, send) => {
     const [isRollback, isBegin] = [ROLLBACK.test(sql), BEGIN.test(sql)];
     const mayWrite = !isBegin && !ANY_ROLLBACK.test(sql) && !SETTING.test(sql);
     // The connection may have its next user, whose transaction must not be begun, chained or partly undone.
     if (isRolledBack && !isRollback && !SETTING.test(sql)) {
-      return Promise.reject(new StateError("Cannot run the statement: its fenced transaction has rolled back"));
+      return Promise.reject(rolledBack());
     }
     if (isRollback) isRolledBack = true;
     const result = last.then(async () => {
       // The same error, so that the application retries whichever branch it hears from.
-      if (deadlock !== undefined && mayWrite) throw deadlock;
-      if (isRollback || isBegin) deadlock = undefined;
+      if (failure !== undefined && mayWrite) throw failure;
+      if (isRollback || isBegin) failure = undefined;
+      if (sql === REFUSAL_SQL) failure = rolledBack();
       if (isRollback || isBegin || COMMIT.test(sql)) isOpen = isBegin;
       try {
         const answer = await send();
         if (RELEASE.test(sql)) isOpen = true;
         return answer;
       } catch (error) {
-        if (isOpen && hasCode(error, ROLLBACK_CODES)) deadlock = error;
+        if (isOpen && hasCode(error, ROLLBACK_CODES)) failure = error;
         throw error;
       } finally {
         if (isRollback && isReusable) isRolledBack = false;
@@ -111,6 +115,10 @@ function createGate({ isReusable = false, isSerial = true } = {}): Gate {
     if (isSerial) last = result.catch(() => {});
     return result;
   };
+}
+
+function rolledBack(): StateError {
+  return new StateError("Cannot run the statement: its fenced transaction has rolled back");
 }
 
 /** Returns a view of a driver's connection, whose statements pass the gate. */

@@ -8,6 +8,7 @@
 import { Buffer } from "node:buffer";
 import { StateError } from "../base/errors.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
+import { REFUSAL_SQL } from "./guards.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
 import type { Waiter } from "./waiter.ts";
 
@@ -37,9 +38,9 @@ export const MYSQL_FENCE: FenceTable = {
       throw new TypeError(FENCE.message(`only Postgres has "idleTimeout". ${IDLE_ADVICE}`));
     }
     try {
-      // Only a transaction keeps a savepoint.
+      // Only a transaction keeps a savepoint. The second one stays for `makeReadOnly`.
       if (!tx.isOpen) {
-        for (const verb of ["SAVEPOINT", "RELEASE SAVEPOINT"]) await tx.run(`${verb} democracy_fence`);
+        for (const verb of ["SAVEPOINT", "RELEASE SAVEPOINT", "SAVEPOINT"]) await tx.run(`${verb} democracy_fence`);
       }
       await lockRow(tx, values.key.map(hexOf), waiter);
       return await takeRow(tx, values);
@@ -58,8 +59,10 @@ export const MYSQL_FENCE: FenceTable = {
 };
 
 async function makeReadOnly(tx: Transaction): Promise<void> {
+  // This fails if the transaction has ended, and the connection may have its next user.
+  if (!tx.isOpen) await tx.run("RELEASE SAVEPOINT democracy_fence");
   // Without the chain, a driver that cannot send the start would commit each later statement by itself.
-  const [rollback, start] = ["ROLLBACK AND CHAIN", "START TRANSACTION READ ONLY"];
+  const [rollback, start] = [REFUSAL_SQL, "START TRANSACTION READ ONLY"];
   await tx.run(rollback);
   // The start commits what another branch has written since the rollback, so the two go out together.
   let last: string | undefined;

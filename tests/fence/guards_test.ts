@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { EventEmitter } from "node:events";
 import { StateError } from "../../mod.ts";
 import { transactionOf } from "../../src/fence/adapters.ts";
-import { guardDrizzle, guardTypeOrm } from "../../src/fence/guards.ts";
+import { guardDrizzle, guardTypeOrm, REFUSAL_SQL } from "../../src/fence/guards.ts";
 
 function connection() {
   const query = (sql) => sql === "deadlock" ? Promise.reject({ errno: 1213 }) : Promise.resolve(sql);
@@ -27,6 +27,15 @@ Deno.test("a handle that has rolled back leaves the connection's next user alone
     await assertRejects(() => query(sql), StateError);
   }
   await query("SET innodb_lock_wait_timeout = 50");
+});
+
+Deno.test("no write gets between a refusal and its read-only transaction", async () => {
+  const tx = { rollback() {}, session: { client: connection() } };
+  guardDrizzle(tx, true);
+  const { query } = tx.session.client;
+  await query(REFUSAL_SQL);
+  await assertRejects(() => query("DELETE FROM a"), StateError);
+  for (const sql of ["START TRANSACTION READ ONLY", "COMMIT"]) await query(sql);
 });
 
 Deno.test("a runner goes on after a deadlock outside a transaction", async () => {

@@ -85,6 +85,21 @@ const RULES = {
     await tx.query("UPDATE counter SET n = 0");
   },
 
+  async "a refusal that comes after its transaction's end leaves the next one alone"(db) {
+    const [first, second] = await leads(2);
+    await db.commit(second);
+    await using tx = await db.begin();
+    const run = async (sql, values) => {
+      if (sql.startsWith("SELECT token")) {
+        for (const each of ["ROLLBACK", "BEGIN", "UPDATE counter SET n = -1"]) await tx.query(each);
+      }
+      return await tx.query(sql, values);
+    };
+    await assertRejects(() => fence(run, first, { dialect: db.isPostgres ? "postgres" : "mysql" }));
+    assert((await db.rows("SELECT n FROM counter WHERE n < 0", tx)).length > 0);
+    await tx.query("ROLLBACK");
+  },
+
   async "a refusal commits no write of another branch"(db) {
     const [first, second] = await leads(2);
     await db.commit(second);
