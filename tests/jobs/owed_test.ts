@@ -98,7 +98,7 @@ for (const at of [12, 10]) {
       70,
     );
     assertEquals(runs, `10:1 t${at}:1 10:2 t${at}:2 10:3 t${at}:3`);
-    assertEquals(reports, [10, at].map((at) => `given up its firing of 00:${at} after 3 attempts: refused`).join("\n"));
+    assertEquals(reports, [10, at].map((at) => `given up its firing of 00:${at} after 3 attempts`).join("\n"));
   });
 }
 

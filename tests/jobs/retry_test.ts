@@ -42,7 +42,7 @@ Deno.test("firings that are made up keep their retries and their order, and are 
   job.declare();
   assertEquals(await job.ranIn(MINUTE), "1#1 1#2 1#3 2#1 2#2 3#1 4#1");
   assertMatch(said(job, /make up/).join("\n"), /^.* 3 firings, from 1970-01-01T00:01:00.000Z on.*$/);
-  assertMatch(said(job, /given up/).join("\n"), /^.*T00:01:00.000Z after 3 attempts: broken.*"retry".*$/);
+  assertMatch(said(job, /given up/).join("\n"), /^.*T00:01:00.000Z after 3 attempts.*"retry".*$/);
 });
 
 Deno.test("retries run the chosen firings once each, under their time and kind, and no other", async () => {

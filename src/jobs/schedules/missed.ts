@@ -108,7 +108,9 @@ export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }
     trigger: "since it was triggered again",
   }[by];
   const isRetriable = retriableIn(job.store.known?.record).some((each) => each.at === at);
-  const ending = isRetriable ? `${why}: ${error}. To finish it, "retry" it` : `for good: ${error}`;
+  // The line before this one has the error of a last attempt.
+  const cause = by === "limit" && outcome === "failed" ? "" : `: ${error}`;
+  const ending = isRetriable ? `${why}${cause}. To finish it, "retry" it` : `for good${cause}`;
   job.counts.givenUp += 1;
   job.warn(
     "firing-given-up",
