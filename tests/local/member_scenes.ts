@@ -111,7 +111,9 @@ export function testMembers(installed: string, runner: Runner, isWanted = (_name
 
 /** Starts, reloads and scales an application in PM2's cluster mode. `installed` must have the package `pm2`. */
 export async function pm2Scene(installed: string, runtime: string): Promise<void> {
-  await using stage = new Stage(installed, BRISK);
+  // Linux shares the processors by session, and all instances are in the daemon's. Beside other tests, eight get too
+  // little for brisk heartbeats.
+  await using stage = new Stage(installed, { interval: 500, timeout: 3000, outage: BRISK.outage });
   const offline = { PM2_DISCRETE_MODE: "true", PM2_DISABLE_VERSION_CHECK: "true" };
   const env = { ...stage.environment(), ...offline, PM2_HOME: `${stage.home}/pm2` };
   await Deno.mkdir(env.PM2_HOME);

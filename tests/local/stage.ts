@@ -65,6 +65,8 @@ export interface Logged {
 
 /** How long a busy machine may take for a step, in ms. */
 const STEP_LIMIT = 45_000;
+/** The ms between two readings of the log. */
+const POLL = 25;
 
 /** Bundles the library into a temporary folder beside the programs and `packages`. It is removed at exit. */
 export async function install(...packages: readonly string[]): Promise<string> {
@@ -125,7 +127,7 @@ export class Stage implements AsyncDisposable {
   /** Waits until `find` returns something. */
   async until<Found>(what: string, find: () => Found | undefined | false): Promise<Found> {
     let found: Found | undefined | false;
-    await until(what, () => Boolean(found = find()), STEP_LIMIT).catch((error) => {
+    await until(what, () => Boolean(found = find()), STEP_LIMIT, POLL).catch((error) => {
       const told = [...this.all("failed"), ...this.all("warning"), ...this.all("status").slice(-8)];
       throw new Error([error.message, this.#output, ...told.map((event) => JSON.stringify(event))].join("\n"));
     });

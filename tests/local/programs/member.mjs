@@ -17,7 +17,7 @@ if (settings.crashes) {
   });
 }
 
-let token;
+let token, sampler;
 function sample() {
   const since = Date.now();
   if (democracy.isLeader() && token !== undefined) log("leads", { since, token });
@@ -25,6 +25,7 @@ function sample() {
 democracy.on("elected", (leader) => {
   token = leader.token;
   sample();
+  sampler ??= setInterval(sample, 10).unref();
 });
 democracy.on("resigned", () => token = undefined);
 
@@ -38,6 +39,5 @@ function tell() {
 
 democracy.ready.then(() => {
   log("ready");
-  setInterval(sample, 10).unref();
   setInterval(tell, 50).unref();
 }, ({ name, message }) => log("failed", { message: `${name}: ${message}` }));
