@@ -51,7 +51,7 @@ tests:
     interval: 15s
     input_series:
       - { series: 'up{job="democracy", instance="a"}', values: "1x8 0x40" }
-      - { series: 'democracy_leading{democracy_cluster="jobs", instance="a"}', values: "1x8 stale" }
+      - { series: 'democracy_leading{democracy_cluster="jobs", job="democracy", instance="a"}', values: "1x8 stale" }
       - { series: 'democracy_leading{democracy_cluster="jobs", instance="b"}', values: "0x48" }
     alert_rule_test:
       # An outage of under half a minute fires no alert.
@@ -66,6 +66,50 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: democracy, instance: a }
             exp_annotations: { summary: "a does not answer" }
+
+  - name: all replicas are down, in a scrape job that other services share
+    interval: 1m
+    input_series:
+      - { series: 'up{job="pods", instance="a"}', values: "1x4 0x20" }
+      - { series: 'democracy_leading{democracy_cluster="billing", job="pods", instance="a"}', values: "1x4 stale" }
+      - { series: 'up{job="pods", instance="b"}', values: "1x25" }
+      - { series: 'democracy_leading{democracy_cluster="mail", job="pods", instance="b"}', values: "1x25" }
+      - { series: 'up{job="pods", instance="no-member"}', values: "1x4 0x20" }
+      - { series: 'up{job="node", instance="a"}', values: "1x4 0x20" }
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: DemocracyClusterDown
+        exp_alerts: &billing-is-down
+          - exp_labels: { severity: critical, democracy_cluster: billing }
+            exp_annotations: { summary: "billing: no member reports" }
+      - eval_time: 20m
+        alertname: DemocracyMemberDown
+        exp_alerts:
+          - exp_labels: { severity: warning, job: pods, instance: a }
+            exp_annotations: { summary: "a does not answer" }
+
+  - name: all targets vanish, and one returns after an hour
+    interval: 1m
+    input_series:
+      - { series: 'up{job="pods", instance="a"}', values: "1x4 stale" }
+      - { series: 'democracy_leading{democracy_cluster="billing", job="pods", instance="a"}', values: "1x4 stale" }
+      - { series: 'democracy_leading{democracy_cluster="billing", job="pods", instance="b"}', values: "_x70 1" }
+    alert_rule_test:
+      - { eval_time: 7m, alertname: DemocracyClusterDown, exp_alerts: *billing-is-down }
+      - { eval_time: 69m, alertname: DemocracyClusterDown, exp_alerts: *billing-is-down }
+      - { eval_time: 70m, alertname: DemocracyClusterDown }
+
+  - name: deploys replace the only replica, and then restart it in place, each with a gap of 90 s
+    interval: 30s
+    input_series:
+      - { series: 'up{job="pods", instance="a"}', values: "1x4 0 stale" }
+      - { series: 'democracy_leading{democracy_cluster="billing", job="pods", instance="a"}', values: "1x4 stale" }
+      - { series: 'up{job="pods", instance="b"}', values: "_x6 0 0 1x4 0 0 0 1x20" }
+      - series: 'democracy_leading{democracy_cluster="billing", job="pods", instance="b"}'
+        values: "_x8 1x4 stale _ _ 1x20"
+    alert_rule_test: []
+    promql_expr_test:
+      - { eval_time: 15m, expr: 'count_over_time(ALERTS{alertstate="firing"}[15m])', exp_samples: [] }
 
   - name: a hand-over shows two leaders for one scrape, and later two leaders persist
     interval: 15s

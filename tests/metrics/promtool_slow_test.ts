@@ -135,7 +135,6 @@ Deno.test("the documented alerts query exported metrics, and each has a scenario
     }
     for (const [, labels = ""] of expr.matchAll(/\{([^}]*)\}/gu)) {
       for (const [, label, values = ""] of labels.matchAll(/(\w+)=~?"([^"]*)"/gu)) {
-        if (label === "job") continue;
         for (const value of values.split("|")) assert(rendered.includes(`${label}="${value}"`), `${label} ${value}`);
       }
     }
