@@ -5,11 +5,12 @@
  * each other over UDP, and a majority grants one of them a time-limited lease. At any instant, `isLeader()` is true on
  * at most one member, even while processes hang, pause, restart or lose their network.
  *
- * @example A single-member cluster elects itself and needs no network
+ * @example The processes of one machine
  * ```ts
  * import { Democracy } from "@polis/democracy";
+ * import { local } from "@polis/democracy/witness";
  *
- * const democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+ * const democracy = new Democracy(local("payroll"));
  * democracy.on("elected", ({ id, token }) => console.log(`${id} leads with token ${token}`));
  * await democracy.lead(({ token }) => {
  *   console.log(`Writing under token ${token}, leader: ${democracy.isLeader()}`);

@@ -56,15 +56,15 @@ import { type Declared, declaredBy, type GivenUpFiring, type JobStatus } from ".
  *
  * @example
  * ```ts
+ * import { Democracy } from "@polis/democracy";
  * import { jobAdmin, schedule } from "@polis/democracy/jobs";
- * import { FakeDemocracy } from "@polis/democracy/testing";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new FakeDemocracy();
+ * await using democracy = new Democracy(local("reports"));
  * schedule(democracy, "report", "0 3 * * *", () => console.log("Reporting"));
  * const admin = jobAdmin(democracy);
  * await admin.trigger("report");
- * await democracy.advance(1000);
- * console.log(await admin.history("report"));
+ * console.log(await admin.list());
  * ```
  */
 export function jobAdmin(source: Democracy | JobAdminOptions): JobOperations {

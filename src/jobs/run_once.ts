@@ -41,10 +41,11 @@ export interface RunOnceOptions extends JobOptions {
  *
  * @example
  * ```ts
+ * import { Democracy } from "@polis/democracy";
  * import { runOnce } from "@polis/democracy/jobs";
- * import { FakeDemocracy } from "@polis/democracy/testing";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new FakeDemocracy();
+ * await using democracy = new Democracy(local("inventory"));
  * await runOnce(democracy, "migration-42", ({ attempt }) => console.log(`Migrating, attempt ${attempt}`));
  * ```
  */

@@ -106,12 +106,12 @@ export interface Schedule {
  *
  * @example
  * ```ts
+ * import { Democracy } from "@polis/democracy";
  * import { schedule } from "@polis/democracy/jobs";
- * import { FakeDemocracy } from "@polis/democracy/testing";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new FakeDemocracy();
+ * await using democracy = new Democracy(local("sales"));
  * schedule(democracy, "report", "0 3 * * *", ({ at }) => console.log(`The report of ${at.toISOString()}`));
- * await democracy.advance(86_400_000);
  * ```
  */
 export function schedule(

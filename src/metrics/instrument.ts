@@ -52,9 +52,10 @@ export interface InstrumentOptions {
  * ```ts
  * import { Democracy } from "@polis/democracy";
  * import { instrument } from "@polis/democracy/metrics";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
- * const stop = instrument(democracy, { attributes: { "democracy.cluster": "jobs" } });
+ * await using democracy = new Democracy(local("imports"));
+ * const stop = instrument(democracy, { attributes: { "democracy.cluster": "imports" } });
  * await democracy.ready;
  * stop();
  * ```

@@ -5,9 +5,10 @@
  * ```ts
  * import { Democracy } from "@polis/democracy";
  * import { PROMETHEUS_CONTENT_TYPE, PrometheusText } from "@polis/democracy/metrics";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
- * const metrics = new PrometheusText(democracy, { "democracy.cluster": "jobs" });
+ * await using democracy = new Democracy(local("exports"));
+ * const metrics = new PrometheusText(democracy, { "democracy.cluster": "exports" });
  * const response = new Response(metrics.render(), { headers: { "content-type": PROMETHEUS_CONTENT_TYPE } });
  * console.log(response.status);
  * metrics.stop();

@@ -123,8 +123,9 @@ async function define({ imports = [], inject = [], useFactory }: DemocracyModule
  * @example
  * ```ts
  * import { DemocracyModule } from "@polis/democracy/nestjs";
+ * import { local } from "@polis/democracy/witness";
  *
- * const imports = [DemocracyModule.forRoot({ source: "127.0.0.1:0", peers: [], timeZone: "Europe/Berlin" })];
+ * const imports = [DemocracyModule.forRoot({ ...local("billing"), timeZone: "Europe/Berlin" })];
  * await Promise.all(imports); // as Nest does with the imports of a module
  * ```
  */

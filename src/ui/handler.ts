@@ -54,8 +54,9 @@ export interface Page {
  * ```ts
  * import { Democracy } from "@polis/democracy";
  * import { page } from "@polis/democracy/ui";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+ * await using democracy = new Democracy(local("admin"));
  * const handler = page(democracy, { actions: true });
  * const response = await handler(new Request("http://localhost/admin/cluster"));
  * console.log(response.headers.get("content-type"));

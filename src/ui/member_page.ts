@@ -36,10 +36,11 @@ type Note = Extract<Change, { kind: "note" }>;
  * @example
  * ```ts
  * import { Democracy } from "@polis/democracy";
+ * import { local } from "@polis/democracy/witness";
  * import { MemberPage } from "./member_page.ts";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
- * const page = new MemberPage({ democracy, cluster: "democracy", timeout: 1000 });
+ * await using democracy = new Democracy(local("catalog"));
+ * const page = new MemberPage({ democracy, cluster: "catalog", timeout: 1000 });
  * const response = page.respond("", "127.0.0.1");
  * console.log(response?.headers.get("content-type"));
  * page.stop();

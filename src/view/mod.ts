@@ -5,8 +5,9 @@
  * ```ts
  * import { Democracy } from "@polis/democracy";
  * import { attach } from "@polis/democracy/view";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+ * await using democracy = new Democracy(local("renderer"));
  * const handle = democracy.share(); // post this to a worker
  *
  * const view = attach(handle); // in the worker

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { it } from "node:test";
 import { promisify } from "node:util";
 import { ClosedError, Democracy } from "@polis/democracy";
@@ -21,8 +23,10 @@ it("the fake is a Democracy, and throws the library's errors", async () => {
 });
 
 it("the example of threads works under the lead, and ends", async () => {
-  const options = { cwd: import.meta.dirname, timeout: 60_000 };
-  const { stdout } = await promisify(execFile)(process.execPath, ["examples/crunch.mjs"], options);
+  const HOME = await mkdtemp(`${tmpdir()}/democracy-`);
+  const options = { cwd: import.meta.dirname, env: { ...process.env, HOME, USERPROFILE: HOME }, timeout: 60_000 };
+  const { stdout } = await promisify(execFile)(process.execPath, ["examples/crunch.mjs"], options)
+    .finally(() => rm(HOME, { recursive: true }));
   assert.match(stdout, /^(?:job \d under token \d+\n){3}$/);
 });
 
