@@ -35,10 +35,19 @@ const COMMANDS = [
   deno("public API docs", "doc", "--lint", ...Object.values(config.exports)),
 ];
 
+/** Runs the examples in a home of their own, so that `local()` joins none of the user's clusters. */
+async function runExamples(): Promise<Result[]> {
+  const { denoDir } = JSON.parse((await capture(Deno.execPath(), ["info", "--json"])).stdout);
+  const home = await Deno.makeTempDir({ prefix: "democracy_" });
+  const test = denoTest("examples", ["--doc", "--parallel", "mod.ts", "src", "README.md", "docs"]);
+  const env = { HOME: home, USERPROFILE: home, DENO_DIR: denoDir };
+  return await runTestProcess({ ...test, env }).finally(() => Deno.remove(home, { recursive: true }));
+}
+
 conclude([
   ...await runFiles(testFiles().filter((file) => groupOf(file) === "check")),
   ...(await Promise.all([
     runJobs(COMMANDS, 1),
-    runTestProcess(denoTest("examples", ["--doc", "--parallel", "mod.ts", "src", "README.md", "docs"])),
+    runExamples(),
   ])).flat(),
 ]);
