@@ -44,7 +44,8 @@ const SCHEDULE = [
   ["a former lock holds everything",             { now: 7200, inChargeSince: undefined },                 "wait 1: former lock"],
   ["nothing is due",                             {},                                                      "wait 3500: next firing"],
   ["a firing is due",                            { now: 7200 },                                           "run 7200#1"],
-  ["members of a Lease claim in turn",           { now: 7200, stagger: 500 },                             "wait 0.5: stagger"],
+  ["members of a Lease claim in turn",           { now: 7200, stagger: () => 500 },                       "wait 0.5: stagger"],
+  ["only a due firing asks for its turn",        { stagger: null },                                       "wait 3500: next firing"],
   ["last: only the last missed firing runs",     { now: 11000 },                                          "run 10800#1, skipped"],
   ["none: a late firing is skipped",             { now: 7211, catchUp: "none" },                          "write, skipped"],
   ["all: one late firing is not reported",       { now: 7300, catchUp: "all" },                           "run 7200#1"],
@@ -127,7 +128,7 @@ function situationOf(row, isOnce) {
   const situation = { age: 0, isLeader: true, ...row, record, control, now };
   if (isOnce) return { ...situation, rules: rulesOf(terms) };
   const since = owedSince(timetable, record, control, 0);
-  const calendar = { timetable, since, backlogSince: 0, inChargeSince: 0, stagger: 0, ...situation };
+  const calendar = { timetable, since, backlogSince: 0, inChargeSince: 0, stagger: () => 0, ...situation };
   return { ...situation, calendar, rules: rulesOf({ ...terms, retries, backoff: 600_000 }, { rerun }) };
 }
 

@@ -28,8 +28,8 @@ export interface Calendar {
   readonly backlogSince: number;
   /** Earlier firings belonged to the pods of a former lock. Undefined until this member knows when that was taken. */
   readonly inChargeSince: number | undefined;
-  /** The ms by which this member delays the claim of a firing. */
-  readonly stagger: number;
+  /** Returns the ms by which this member delays the claim of a firing. It may look at every job. */
+  stagger(): number;
 }
 
 /** Returns the time that the first owed firing follows, which is `floor` or later. */

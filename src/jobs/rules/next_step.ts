@@ -58,7 +58,7 @@ function nextOfOnce(record: JobRecord, situation: Situation): Due | Wait {
 
 /** The first rule that applies wins. */
 function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situation): Due | Wait {
-  const { timetable: { starts, catchUp }, control: { isPaused, exempt }, since, stagger, now } = calendar;
+  const { timetable: { starts, catchUp }, control: { isPaused, exempt }, since, now } = calendar;
   const waiting = waitingIn(record);
   // 1. A pause postpones every firing but one that was triggered during it.
   const ready = waiting.filter(({ run, isTriggered }) => !isPaused || (isTriggered && run.at === exempt));
@@ -72,7 +72,7 @@ function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situat
   // 4. The next firing begins. It ends the retries of earlier ones, except that with "all" it waits for them.
   const at = isPaused ? undefined : dueFiring(calendar);
   if (at !== undefined && (catchUp !== "all" || waiting.length === 0)) {
-    const lateBy = now - starts.of(at);
+    const [lateBy, stagger] = [now - starts.of(at), calendar.stagger()];
     return lateBy < stagger ? waitFor("stagger", stagger - lateBy) : due("firing", firstAttempt(at, false), lateBy);
   }
   // 5. A failed run is tried again after its backoff.

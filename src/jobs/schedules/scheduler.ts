@@ -133,7 +133,7 @@ export class Scheduler implements Agenda {
     if (unlessRemoved(record)?.plan === null) throw new JobError("runOnce has recorded that name");
     const [job, timetable, control, since] = [this.#job, this.#terms, this.#control, this.#sinceIn(record)];
     const [backlogSince, inChargeSince] = [this.#backlogAfter(since, now), job.host.inChargeSince()];
-    const stagger = job.enter().token === null ? 0 : staggerOf(job);
+    const stagger = (): number => job.enter().token === null ? 0 : staggerOf(job);
     return { control, calendar: { timetable, control, now, since, backlogSince, inChargeSince, stagger } };
   }
 
