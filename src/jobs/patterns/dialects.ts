@@ -1,11 +1,11 @@
 /**
- * Recognizes lines that mean something else in AWS, Quartz or a crontab, and translates them.
+ * Recognizes lines that mean something else in AWS, Quartz, a crontab or node-cron, and translates them.
  *
  * @module
  */
 
-import { cronFieldsOf, isAnyDay, WEEKDAY_NAMES } from "./line.ts";
-import { valuesIn } from "./values.ts";
+import { cronFieldsOf, isAnyDay, WEEKDAY_NAMES, withShortNames } from "./line.ts";
+import { valuesIn, withNumbers } from "./values.ts";
 
 /** What a line means where it seems to come from. */
 export interface Reading {
@@ -57,15 +57,27 @@ function quartzReading(body: string): Reading | undefined {
 
 function crontabReading(body: string): Reading | undefined {
   const parts = body.split(" ");
-  const { day = "*", weekday = "*" } = cronFieldsOf(body) ?? {};
-  if (parts.length !== 5 || isAnyDay(day) || isAnyDay(weekday) || weekday.startsWith("+")) return undefined;
-  if (!day.startsWith("*/") && !weekday.startsWith("*/")) return undefined;
-  if (day === "*/1" && weekday === "*/1") return undefined;
-  return {
+  const [, , day = "", , weekday = ""] = parts;
+  if (parts.length !== 5 || (!day.startsWith("*/") && !weekday.startsWith("*/"))) return undefined;
+  const spellings = daySpellings(body);
+  return spellings && {
     cause: 'In a crontab the day and the weekday must both match if one begins with "*", but here either is enough.',
-    meant: parts.with(4, `+${weekday}`).join(" "),
-    literal: parts.with(2, day.replace(/^\*/u, "1-31")).with(4, weekday.replace(/^\*/u, "0-6")).join(" "),
+    meant: spellings.both,
+    literal: spellings.either,
   };
+}
+
+/**
+ * Spells out each meaning of a line that restricts the day and the weekday. A line with a year has only one, because
+ * the schedulers that want both to match have no such field.
+ */
+export function daySpellings(body: string): { both: string; either: string } | undefined {
+  const parts = body.split(" ");
+  const { day = "*", weekday = "*" } = cronFieldsOf(body) ?? {};
+  if (parts.length === 7 || isAnyDay(day) || isAnyDay(weekday) || weekday.startsWith("+")) return undefined;
+  const weekdays = valuesIn(withNumbers(withShortNames(weekday), WEEKDAY_NAMES, 0), 0, weekday.includes("/") ? 6 : 7);
+  if (valuesIn(day, 1, 31)?.length === 31 && new Set(weekdays?.map((each) => each % 7)).size === 7) return undefined;
+  return { both: parts.with(-1, `+${weekday}`).join(" "), either: `${parts.length === 5 ? "0 " : ""}${body} *` };
 }
 
 /** A formatter, or a comment that must not end, splits a step. The extra field would make it fire every second. */

@@ -7,7 +7,7 @@
 import { describe } from "../../base/errors.ts";
 import { escapeUnprintable } from "../../base/printable.ts";
 import { cronTimes } from "./cron_times.ts";
-import { otherReading, type Reading } from "./dialects.ts";
+import { daySpellings, otherReading, type Reading } from "./dialects.ts";
 import { isInterval } from "./interval_text.ts";
 import { intervalTimes } from "./interval_times.ts";
 import { cronFieldsOf, lineOf, singleSpaced } from "./line.ts";
@@ -32,10 +32,22 @@ export function hintFor(pattern: string, timezone: string): string | undefined {
   }
   const [meant, literal] = [readings.at(-1)?.meant, readings[0]?.literal];
   if (meant === undefined || !isReadable(meant)) return undefined;
-  const offer = (line: string): string => `${describe(line)}: ${wordsOf(line, timezone)}.`;
-  const sentences = [...readings.map(({ cause }) => cause), `You probably want ${offer(meant)}`];
-  if (literal !== undefined && isReadable(literal)) sentences.push(`Otherwise write ${offer(literal)}`);
+  const sentences = [...readings.map(({ cause }) => cause), `You probably want ${offer(meant, timezone)}`];
+  if (literal !== undefined && isReadable(literal)) sentences.push(`Otherwise write ${offer(literal, timezone)}`);
   return sentences.join(" ");
+}
+
+/**
+ * Returns sentences for a valid line that fires on fewer days in node-cron. They favor no meaning, and are no reason to
+ * refuse the line, because most other schedulers read it as it is read here.
+ */
+export function daysHintFor(pattern: string, timezone: string): string | undefined {
+  const spellings = daySpellings(lineOf(pattern).body);
+  if (spellings === undefined || !isReadable(spellings.both)) return undefined;
+  const prefix = zonePrefixOf(pattern);
+  return "In node-cron the day and the weekday must both match, but here either is enough. " +
+    `For both, write ${offer(prefix + spellings.both, timezone)} ` +
+    `For either, write ${offer(prefix + spellings.either, timezone)}`;
 }
 
 /** Says why croner has refused a pattern. */
@@ -58,9 +70,17 @@ export function faultIn(body: string, error: unknown): string {
 /** Returns a line's other meaning or its slip. The lines that it offers keep the time zone. */
 function readingOf(line: string): Reading | undefined {
   const { body } = lineOf(line);
-  const prefix = singleSpaced(line).slice(0, -body.length);
+  const prefix = zonePrefixOf(line);
   const reading = otherReading(body) ?? (isReadable(body) ? undefined : slipIn(body));
   return reading && { ...reading, meant: prefix + reading.meant, literal: reading.literal && prefix + reading.literal };
+}
+
+function zonePrefixOf(line: string): string {
+  return singleSpaced(line).slice(0, -lineOf(line).body.length);
+}
+
+function offer(line: string, timezone: string): string {
+  return `${describe(line)}: ${wordsOf(line, timezone)}.`;
 }
 
 function isReadable(line: string): boolean {

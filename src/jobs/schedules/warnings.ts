@@ -8,7 +8,7 @@ import { describe } from "../../base/errors.ts";
 import type { Firings } from "../rules/firings.ts";
 import type { Job } from "../runs/job.ts";
 import { otherReading } from "../patterns/dialects.ts";
-import { hintFor } from "../patterns/hints.ts";
+import { daysHintFor, hintFor } from "../patterns/hints.ts";
 import { intervalIn, isInterval } from "../patterns/interval_text.ts";
 import { lineOf } from "../patterns/line.ts";
 import { zoneVariable } from "../patterns/zones.ts";
@@ -28,7 +28,10 @@ export function warnOfPattern(job: Job, firings: Firings, timezone: string | und
     );
   }
   const reading = otherReading(body);
-  if (reading) job.warn("configuration", `${outlook()} ${hintFor(firings.pattern, firings.timezone) ?? reading.cause}`);
+  const hint = reading
+    ? hintFor(firings.pattern, firings.timezone) ?? reading.cause
+    : daysHintFor(firings.pattern, firings.timezone);
+  if (hint) job.warn("configuration", `${outlook()} ${hint}`);
   if (zone === undefined && timezone === undefined) warnOfZoneVariable(job);
 }
 

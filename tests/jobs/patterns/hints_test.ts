@@ -17,8 +17,8 @@ Deno.test("a line with another meaning gets one warning, with a line for each me
     ["30 6 ? * 2 *", "AWS", "30 6 * * MON", "30 6 * * 2 *"],
     ["0 0 12 ? * 2-6", "Quartz", "0 0 12 ? * MON-FRI", "0 0 12 * * 2-6"],
     ["0 0 12 ? * 6L,2#3 *", "Quartz", "0 0 12 ? * FRI#L,MON#3 *", "0 0 12 * * 6L,2#3 *"],
-    ["0 0 */2 * MON", "a crontab", "0 0 */2 * +MON", "0 0 1-31/2 * MON"],
-    ["TZ=UTC 0 0 1-7 * */7", "a crontab", "TZ=UTC 0 0 1-7 * +*/7", "TZ=UTC 0 0 1-7 * 0-6/7"],
+    ["0 0 */2 * MON", "a crontab", "0 0 */2 * +MON", "0 0 0 */2 * MON *"],
+    ["TZ=UTC 0 0 1-7 * */7", "a crontab", "TZ=UTC 0 0 1-7 * +*/7", "TZ=UTC 0 0 0 1-7 * */7 *"],
   ];
   for (const [pattern, origin, meant, literal] of cases) {
     const warnings = await warningsOf(pattern);
@@ -30,6 +30,30 @@ Deno.test("a line with another meaning gets one warning, with a line for each me
   }
 });
 
+async function firstDaysOf(pattern) {
+  const days = [];
+  await using member = new FakeDemocracy({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  schedule(member, "report", pattern, ({ at }) => days.push(at.getUTCDate()));
+  await member.advance(12 * 86_400_000);
+  return days;
+}
+
+Deno.test("a line with a day and a weekday keeps its days, and warns with a spelling of each meaning", async () => {
+  const cases = [
+    ["0 9 1-7 * 1", "0 9 1-7 * +1", "0 0 9 1-7 * 1 *"],
+    ["30 0 9 1-7 * Monday", "30 0 9 1-7 * +Monday", "30 0 9 1-7 * Monday *"],
+    ["TZ=UTC 40/30 9 1-7 * MON", "TZ=UTC 40/30 9 1-7 * +MON", "TZ=UTC 0 40/30 9 1-7 * MON *"],
+  ];
+  for (const [pattern, both, either] of cases) {
+    const warnings = await warningsOf(pattern);
+    assertEquals(warnings.length, 1, pattern);
+    for (const part of [`both, write "${both}"`, `either, write "${either}"`]) assertStringIncludes(warnings[0], part);
+    assertEquals([await warningsOf(both), await warningsOf(either)], [[], []]);
+    assertEquals(await firstDaysOf(both), [4]);
+    for (const line of [pattern, either]) assertEquals(await firstDaysOf(line), [1, 2, 3, 4, 5, 6, 7, 11]);
+  }
+});
+
 Deno.test("the warning has the next firings by the job's clock", async () => {
   const [warning] = await warningsOf("0 12 * * ? *");
   assertStringIncludes(warning, "fires next at 2100-01-01T00:12:00Z, 2100-01-01T01:12:00Z, 2100-01-01T02:12:00Z.");
@@ -37,7 +61,8 @@ Deno.test("the warning has the next firings by the job's clock", async () => {
 
 Deno.test("a line with one meaning gets no warning", async () => {
   const lines = ["0 0 12 * * ?", "0 0 12 ? * 0-4", "0 0 12 ? * 1-7", "0 0 12 ? * */2", "0 3 ? * 1", "0 3 */2 * *"];
-  for (const pattern of [...lines, "0 3 1 * MON", "@every 1d"]) assertEquals(await warningsOf(pattern), [], pattern);
+  const withBothDays = ["0 3 1-31 * SUN-SAT", "0 3 */1 * */1", "0 3 15 * MON#1"];
+  for (const pattern of [...lines, ...withBothDays, "@every 1d"]) assertEquals(await warningsOf(pattern), [], pattern);
 });
 
 Deno.test("an interval of days warns that it ignores its time zone", async () => {
