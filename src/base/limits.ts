@@ -75,9 +75,9 @@ export const BOUNDS = {
 
 /** Limits on the resources that peers can consume, and other internal limits. */
 export const LIMITS = {
-  /** How long an exit waits for the workers to send their hand-over. A busy machine or a CPU limit may delay them. */
+  /** How long an exit waits in all: for workers that a busy machine delays, and after a signal for the store. */
   exitWorkerWait: 2000,
-  /** How long it then waits for the peers' answers. */
+  /** The part of that in which it waits for the peers' answers. */
   exitAnswerWait: 50,
   /** Unconfigured members that are tracked, including recently dead ones. */
   strangers: 1024,

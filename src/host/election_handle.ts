@@ -15,6 +15,8 @@ import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Roster } from "./roster.ts";
 import { RunningWork } from "./work/running_work.ts";
+import type { Witness } from "./witness.ts";
+import type { LastWrite } from "../ipc/exit.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import { Work } from "./work/work.ts";
 import type { Log } from "../base/log/events.ts";
@@ -71,6 +73,8 @@ export interface Runs {
   isWorking(): boolean;
   /** Called when a hand-over begins to wait for that run. */
   onHandOver(): void;
+  /** Returns what an exit has to write to this store for that run. */
+  lastWrite(store: Witness): LastWrite | undefined;
   /** Called when the lead may have got an earlier deadline. */
   reviewLease(): void;
   /** Called when `patience` has run out. */
@@ -377,6 +381,11 @@ export class ElectionHandle {
     // Reports lag behind the shared view: work may already run under the next leadership.
     this.work.end(reason, this.view.term());
     this.#tell("resigned", { ...office, reason });
+  }
+
+  /** Returns what an exit has to write to this store for a job's run. */
+  lastWrite(store: Witness): LastWrite | undefined {
+    return this.#runs?.lastWrite(store);
   }
 
   /** Wakes a run that sleeps until its lease runs low. */

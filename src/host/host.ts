@@ -193,6 +193,11 @@ export class Host {
     if (this.#isWorkerRunning()) this.#latch.wait(ms);
   }
 
+  /** Whether the loop can reach the witness while this thread is blocked. */
+  get hasWitnessThread(): boolean {
+    return this.#threadPlan !== undefined && this.#isWorkerRunning();
+  }
+
   #isWorkerRunning(): boolean {
     // A loop that has not started has nothing to hand over. A loop on this thread cannot run while it blocks.
     return this.#bound && !this.#over && this.#settings.isolation === "worker";

@@ -67,7 +67,7 @@ export class LocalMember {
   readonly #over = new AbortController();
   /** Resignations, withdrawals and updates that await the loop. An answer says why a named successor cannot lead. */
   readonly #requests = new Requests<string | undefined>();
-  /** Unregisters the handler of the process's exit. */
+  /** Unregisters the handlers of the process's exit and signals. */
   readonly #callOffExit: () => void;
   #closing: Promise<void> | undefined;
   /** False once any call has asked to close without grace. */

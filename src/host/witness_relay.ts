@@ -7,6 +7,7 @@
 import type { Clock } from "../base/clock.ts";
 import { type CallLimits, callStore, type CheckedStore, describeFailure, type StoreUser } from "../base/store_calls.ts";
 import { runningTime } from "../base/waits.ts";
+import type { LastWrite } from "../ipc/exit.ts";
 import type { NonceCall, NonceResult, RelayAnswer, RelayCall, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
@@ -49,6 +50,17 @@ export class WitnessRelay {
   /** Passes on the record's text, or undefined if it is missing or the call fails. */
   peek(answer: (text: string | undefined) => void): void {
     this.#run("read", (store) => store.read(this.#key), answer, () => answer(undefined));
+  }
+
+  /** As `peek`, after these writes. */
+  finish(writes: readonly LastWrite[], answer: (text: string | undefined) => void): void {
+    const use = async (store: CheckedStore): Promise<string | undefined> => {
+      await Promise.all(writes.map(async ({ key, expected, next }) => {
+        for (const text of expected) if (await store.swap(key, text, next)) return;
+      }));
+      return store.read(this.#key);
+    };
+    this.#run("swap", use, answer, () => answer(undefined));
   }
 
   /** Abandons all calls. */

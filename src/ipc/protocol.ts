@@ -11,6 +11,7 @@ import type { QuorumReport } from "./quorum.ts";
 import type { Settings } from "../options/settings.ts";
 import type { SettingsUpdate } from "../options/update.ts";
 import type { Entropy } from "./entropy.ts";
+import type { ExitCommand } from "./exit.ts";
 import type { ThreadWiring } from "./thread_wiring.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
 import type { Line } from "../base/log/events.ts";
@@ -124,6 +125,7 @@ export type LoopCommand =
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string }
   | RelayAnswer
   | ThreadWiring
+  | ExitCommand
   | ({ readonly type: "ends" } & Ends)
   | ({ readonly type: "send" } & EncodedMessage)
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { LastWrite } from "./exit.ts";
 import type { RelayAnswer, RelayCall } from "./protocol.ts";
 import type { ThreadRecipe } from "./thread_wiring.ts";
 
@@ -11,6 +12,7 @@ import type { ThreadRecipe } from "./thread_wiring.ts";
 export type ThreadRequest =
   | { readonly type: "join"; readonly cluster: string; readonly timeout: number; readonly need: "lasting" | "passing" }
   | { readonly type: "leave" }
+  | { readonly type: "exit"; readonly writes: readonly LastWrite[] }
   | RelayCall;
 
 /** `record` is the text that the thread has found under the cluster's key. */
@@ -21,8 +23,14 @@ export interface ThreadAnswer {
   readonly record: string | undefined;
 }
 
+/** Answers `exit`. It has the record only if the store has answered all writes. */
+interface ExitAnswer {
+  readonly type: "exit";
+  readonly record: string | undefined;
+}
+
 /** From the keeper to a member. After a failure, the member has left. */
-export type ThreadReply = ThreadAnswer | { readonly type: "failed"; readonly reason: string };
+export type ThreadReply = ThreadAnswer | ExitAnswer | { readonly type: "failed"; readonly reason: string };
 
 /** From the keeper to the thread. The recipe comes first. */
 export type ThreadCommand<Store = unknown> =
@@ -30,4 +38,4 @@ export type ThreadCommand<Store = unknown> =
   | { readonly guest: number; readonly request: ThreadRequest };
 
 /** From the thread to the keeper. */
-export type ThreadReport = ThreadAnswer & { readonly guest: number };
+export type ThreadReport = (ThreadAnswer | ExitAnswer) & { readonly guest: number };

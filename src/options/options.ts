@@ -259,8 +259,8 @@ export interface Options {
   /**
    * Whether to hand over on process exit, as `close()` does. This covers uncaught exceptions, unhandled rejections,
    * `process.exit`, `Deno.exit` and an empty event loop. The exit waits up to 50 ms for the peers, and before that up
-   * to 2 s if the worker gets no CPU time. In Deno, an uncaught exception hands over leadership, but
-   * peers must detect the departure themselves.
+   * to 2 s if the worker gets no CPU time. After one of `signals`, it also uses those 2 s to write the member's end to
+   * its witness. In Deno, an uncaught exception hands over leadership, but peers must detect the departure themselves.
    *
    * @default true
    */

@@ -58,6 +58,7 @@ import { StallWatch } from "./stall_watch.ts";
 import { openStateFile } from "./state_file.ts";
 import { Warnings } from "./diagnostics/warnings.ts";
 import { WitnessLink } from "./witness_link.ts";
+import { recordExit } from "./witness_thread/exit.ts";
 import { WitnessRoute } from "./witness_thread/route.ts";
 import { bearableLag } from "./witness_thread/bearable_lag.ts";
 
@@ -99,6 +100,7 @@ export class Loop {
   /** A settled quorum status is not counted again before this time, unless a command or an event comes first. */
   #recountAt = -Infinity;
   #over = false;
+  #reviewExit: (() => void) | undefined;
 
   constructor(start: Start, port: LoopPort, socket: Datagram, clock: Clock) {
     const { settings, watched, fenced } = start;
@@ -191,7 +193,10 @@ export class Loop {
 
   /** Executes a command from the application thread. */
   obey(command: Command): void {
-    if (!this.#over) this.#execute(command);
+    if (command.type === "exit") {
+      this.#reviewExit = recordExit(command, this.#member, this.#route, () => this.#over);
+      this.#reviewExit();
+    } else if (!this.#over) this.#execute(command);
     for (const each of command.type === "batch" ? command.commands : [command]) {
       if (isLatched(each)) this.#latch.acknowledge();
     }
@@ -336,6 +341,7 @@ export class Loop {
       }
       if (this.#leads.takeShortened()) this.#port.post({ type: "lease-shortened" });
       if (this.#handingOver) this.#reviewHandOver();
+      this.#reviewExit?.();
     } catch (error) {
       this.fail(error);
     }
@@ -410,6 +416,7 @@ export class Loop {
     this.#route.close();
     this.#leads.clear();
     this.#latch.open();
+    this.#reviewExit?.();
     this.#announcer.close();
     this.#socket.close().then(() => this.#port.post(last), () => this.#port.post(last));
   }

@@ -1,6 +1,8 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { LIMITS } from "../../src/base/limits.ts";
+import { LACKS } from "../support/harness/system.ts";
+import { skipIf } from "../tools.ts";
 
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 const MODULE = new URL("../../mod.ts", import.meta.url).href;
@@ -76,4 +78,19 @@ Deno.test("an exit gives the shards away without waiting for them to stop", asyn
     Deno.exit(0);`;
   const { lines } = await run(body, 'isolation: "none"');
   assertEquals(lines.at(-1), "owns 0");
+});
+
+Deno.test(skipIf(LACKS.signals, "under deno serve --parallel, a signal lets the work of each thread end"), async () => {
+  const server = fileURLToPath(new URL("./parallel_server.ts", import.meta.url));
+  await using child = new Deno.Command(Deno.execPath(), {
+    args: ["serve", "-Aq", "--parallel", "--host=127.0.0.1", "--port=0", "--import-map", IMPORT_MAP, server],
+    env: { DENO_JOBS: "2" },
+    stdout: "piped",
+  }).spawn();
+  let output = "";
+  for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
+    output += text;
+    if (text.includes("begins") && /begins.*begins/s.test(output)) child.kill("SIGTERM");
+  }
+  assert(output.includes("finishes"), output);
 });

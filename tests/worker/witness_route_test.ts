@@ -102,3 +102,15 @@ Deno.test("a long outage does not let an admission lag for longer", () => {
     assertEquals([0, 15_000].map((now) => bearableLag(at(now), NONCE)), [5000, 500]);
   }
 });
+
+Deno.test("an exit gives the thread all calls at once, and learns whether it reaches this cluster's store", async () => {
+  const answers = [];
+  for (const report of [{ record: "ours" }, { record: "other" }, { type: "failed", reason: "no memory" }]) {
+    const { expect, reply, route } = stage();
+    await expect(0, "main", READ);
+    route.exit([], (isDone) => answers.push(isDone));
+    await expect(0, "join exit thread thread", write("ours"));
+    reply({ type: "exit", ...report });
+  }
+  assertEquals(answers, [true, false, false]);
+});

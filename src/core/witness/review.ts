@@ -166,6 +166,12 @@ function wasAboutToVote(self: WitnessState, since: number): boolean {
   return voters.role === "none" && currentOf(record!).voters.length === 1 && since - currentSince >= timeout;
 }
 
+/** As {@linkcode isEndUnrecorded}, also for a member that has yet to end. */
+export function mayBeListedAsLive(self: WitnessState): boolean {
+  const { recorded: { record }, context: { config: { boot } } } = self;
+  return isEndUnrecorded(self) || (record !== undefined && lists(record.sets, boot) && !record.ended.includes(boot));
+}
+
 /** Whether the record lists this ended member as a live voter, or a write of its own whose outcome is unknown may. */
 export function isEndUnrecorded(self: WitnessState): boolean {
   const { recorded: { record }, context: { config: { boot } } } = self;

@@ -7,16 +7,23 @@
 import { onAbort } from "../../base/abort.ts";
 import type { ResolvedOptions } from "../../options/resolved_options.ts";
 import type { ElectionHandle } from "../election_handle.ts";
-import { atExit } from "./exit.ts";
+import { Latch } from "../../ipc/latch.ts";
+import type { Witness } from "../witness.ts";
+import { atExit, type Recording } from "./exit.ts";
 import type { Host } from "../host.ts";
 import { warnOfProcessOne } from "./process_one.ts";
-import { closeOn } from "./signals.ts";
+import { closeOn, type Watch } from "./signals.ts";
 import type { Log } from "../../base/log/events.ts";
 
 /** The signal that a platform sends when it replaces this process. */
 const REPLACED = "SIGTERM";
 const UNRECORDED = "This voter's process exits before close() has resolved, so the witness may not learn of its end. " +
   'Await close() before the exit, or successors may wait for one "outage"';
+const NO_THREAD = `${UNRECORDED}. If a framework calls process.exit(), give the witness a URL instead of a client or ` +
+  'a "driver", keep this package out of the bundle, and leave "handOverOnExit" and "isolation" at their defaults';
+const NO_ANSWER = "This process exits before close() has resolved, and its witness has not recorded that in time. " +
+  'Successors may wait for one "outage", and a running job may lose an attempt. Await close() before the exit, ' +
+  "or keep the store reachable until then, and leave the process some CPU time and memory";
 
 /** The member, as far as its departure needs it. */
 export interface ClosableMember {
@@ -33,29 +40,35 @@ export interface ClosableMember {
 }
 
 /**
- * Closes the member on its signals and at the exit, and returns a function that calls off the latter. A member that a test
+ * Closes the member on its signals and at the exit, and returns a function that calls off both. A member that a test
  * simulates does not end with the process.
  */
 export function closeWithProcess(member: ClosableMember, options: ResolvedOptions, isSimulated: boolean): () => void {
-  const callOff = isSimulated ? (): void => {} : departAtExit(member, options);
+  const signals = closeOnSignals(member, options);
+  const callOff = isSimulated ? undefined : departAtExit(member, options, signals.received);
   if (!isSimulated) warnOfLostSignal(member, options);
-  closeOnSignals(member, options);
-  return callOff;
+  const { signal, witness } = options;
+  if (signal !== undefined) {
+    onAbort(member.over, onAbort(signal, () => member.end({ graceful: witness !== undefined, signal })));
+  }
+  return () => {
+    signals.stop();
+    callOff?.();
+  };
 }
 
-/** Closes the member on its `signals` and its `signal`. */
-function closeOnSignals(member: ClosableMember, { signals, signal, witness }: ResolvedOptions): void {
+/** It listens until the close is complete, because another listener may raise the signal again to end the process. */
+function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
-  if (signals.length > 0) {
-    const close = async (name: NodeJS.Signals, isInsistent: boolean): Promise<boolean> => {
-      if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
-      await member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
-      // Without a witness, released programs rely on dying by the signal.
-      return isRecorded;
-    };
-    onAbort(member.over, closeOn(signals, close));
-  }
-  if (signal !== undefined) onAbort(member.over, onAbort(signal, () => member.end({ graceful: isRecorded, signal })));
+  const watch = closeOn(signals, async (name, isInsistent) => {
+    if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
+    // The work has ended, so this user is waiting for the peers or the store.
+    if (isInsistent && member.over.aborted) watch.stop();
+    else await member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
+    // Without a witness, released programs rely on dying by the signal.
+    return isRecorded;
+  });
+  return watch;
 }
 
 /** Warns if a member that should record its end on SIGTERM may never get that signal. */
@@ -66,22 +79,31 @@ function warnOfLostSignal({ log }: ClosableMember, { signals, witness }: Resolve
 }
 
 /** Hands over when the process exits, unless `handOverOnExit` is off. Returns a function that calls that off. */
-function departAtExit(member: ClosableMember, { witness, handOverOnExit }: ResolvedOptions): () => void {
+function departAtExit(
+  member: ClosableMember,
+  { witness, handOverOnExit }: ResolvedOptions,
+  received: Watch["received"],
+): () => void {
   const nothing = (): void => {};
-  // The witness runs on this thread, which does nothing asynchronous any more.
-  const warn = (): void => {
-    if (witness !== undefined && !member.host.isEndProvable && member.isVoter()) {
-      member.log("warn", "end-unrecorded", UNRECORDED);
+  const warn = (text: string): void => {
+    // The successor of a deploy may be in a new container, where no proof reaches it.
+    if (received.has(REPLACED) || !member.host.isEndProvable) member.log("warn", "end-unrecorded", text);
+  };
+  const record = (): Recording | undefined => {
+    if (witness === undefined) return;
+    if (received.size > 0 && handOverOnExit && member.host.hasWitnessThread) {
+      return beginRecording(member, witness, () => warn(NO_ANSWER));
     }
+    if (member.isVoter()) warn(received.size > 0 ? NO_THREAD : UNRECORDED);
   };
   if (!handOverOnExit) {
     return witness === undefined
       ? nothing
-      : atExit({ leave: warn, handOver: nothing, flush: nothing, settle: nothing });
+      : atExit({ record, leave: nothing, handOver: nothing, flush: nothing, settle: nothing });
   }
   return atExit({
+    record,
     leave: () => {
-      warn();
       void member.end({ graceful: false });
       // Work ends with the process, which cannot wait for it.
       void member.leave();
@@ -90,4 +112,26 @@ function departAtExit(member: ClosableMember, { witness, handOverOnExit }: Resol
     flush: (ms) => member.host.flush(ms),
     settle: (ms) => member.host.settle(ms),
   });
+}
+
+/** Leaves the last writes to the witness's thread, because this one does nothing asynchronous any more. */
+function beginRecording(member: ClosableMember, witness: Witness, onFailure: () => void): Recording {
+  // An earlier listener of the signal may have called the exit.
+  void member.end({ graceful: true });
+  const handles = member.handles();
+  for (const { view } of handles) view.silence(true);
+  const [mayLeave, mayExit, recorded] = [new Latch(), new Latch(), new Latch()];
+  member.host.post({
+    type: "exit",
+    writes: handles.flatMap((handle) => handle.lastWrite(witness) ?? []),
+    mayLeave: mayLeave.buffer,
+    mayExit: mayExit.buffer,
+    recorded: recorded.buffer,
+  });
+  return {
+    beforeLeave: (ms) => void mayLeave.wait(ms),
+    afterLeave(ms): void {
+      if (!mayExit.wait(ms) || !recorded.wait(0)) onFailure();
+    },
+  };
 }

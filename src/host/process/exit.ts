@@ -13,8 +13,18 @@ import process from "node:process";
 import { clearInterval, setInterval } from "node:timers";
 import { LIMITS } from "../../base/limits.ts";
 
-/** A member in an exiting process. */
+/** The writes of an exiting member. Both calls block for at most `ms`. */
+export interface Recording {
+  /** Waits until the store answers, and has all but the member's end. */
+  beforeLeave(ms: number): void;
+  /** Waits until it has the end too. */
+  afterLeave(ms: number): void;
+}
+
+/** A member in an exiting process. Other copies of this library call it too, so its methods must keep their meaning. */
 export interface Departing {
+  /** Begins to record the exit, if it can. Returns immediately. */
+  record(): Recording | undefined;
   /** Leaves the cluster because the process is exiting. Returns immediately. */
   leave(): void;
   /** Hands over leadership because the process will probably exit. Returns immediately. */
@@ -29,6 +39,9 @@ const isDeno = "Deno" in globalThis;
 const TROUBLE = ["error", "unhandledrejection"] as const;
 /** How often the listeners are re-registered to run after any that the application has added since, in ms. */
 const RENEWAL = 1000;
+/** The ms of an exit's wait that are kept for the leave and the end, however slow the store is. */
+const LEAVING_TIME = 200;
+const ALL_DEPARTING = Symbol.for("@polis/democracy/departing");
 
 const departing = new Set<Departing>();
 let renewal: ReturnType<typeof setInterval> | undefined;
@@ -37,9 +50,17 @@ let renewal: ReturnType<typeof setInterval> | undefined;
 export function atExit(member: Departing): () => void {
   if (departing.size === 0) listen();
   departing.add(member);
+  ofAllCopies().add(member);
   return () => {
+    ofAllCopies().delete(member);
     if (departing.delete(member) && departing.size === 0) unlisten();
   };
+}
+
+/** A framework may load several copies of this library, whose waits must not add up. */
+function ofAllCopies(): Set<Departing> {
+  if (!Reflect.has(globalThis, ALL_DEPARTING)) Reflect.set(globalThis, ALL_DEPARTING, new Set());
+  return Reflect.get(globalThis, ALL_DEPARTING);
 }
 
 function listen(): void {
@@ -68,19 +89,32 @@ function comeLast(): void {
   }
 }
 
+/** Work may go on in other threads until the process ends. So its leads are kept for the slow part of the wait. */
 function leaveAll(): void {
-  settleAll((member) => member.leave());
+  const members = [...ofAllCopies()];
+  ofAllCopies().clear();
+  const left = countdown(LIMITS.exitWorkerWait - LIMITS.exitAnswerWait);
+  const recordings = members.flatMap((member) => member.record() ?? []);
+  for (const recording of recordings) recording.beforeLeave(left() - LEAVING_TIME);
+  for (const member of members) member.leave();
+  settleAll(members, left);
+  for (const recording of recordings) recording.afterLeave(left());
 }
 
 function handOverAll(event: Event): void {
-  if (!event.defaultPrevented) settleAll((member) => member.handOver());
+  if (event.defaultPrevented) return;
+  const members = [...departing];
+  for (const member of members) member.handOver();
+  settleAll(members, countdown(LIMITS.exitWorkerWait - LIMITS.exitAnswerWait));
 }
 
-function settleAll(depart: (member: Departing) => void): void {
-  const members = [...departing];
-  members.forEach(depart);
-  const sent = performance.now() + LIMITS.exitWorkerWait;
-  for (const member of members) member.flush(sent - performance.now());
-  const end = performance.now() + LIMITS.exitAnswerWait;
-  for (const member of members) member.settle(end - performance.now());
+function settleAll(members: readonly Departing[], leftToSend: () => number): void {
+  for (const member of members) member.flush(leftToSend());
+  const left = countdown(LIMITS.exitAnswerWait);
+  for (const member of members) member.settle(left());
+}
+
+function countdown(ms: number): () => number {
+  const end = performance.now() + ms;
+  return () => end - performance.now();
 }

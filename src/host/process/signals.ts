@@ -8,6 +8,7 @@ import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { setTimeout } from "node:timers";
 import { builtin } from "../../base/builtin.ts";
+import { soon } from "../../base/soon.ts";
 
 /**
  * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with whether
@@ -24,37 +25,53 @@ const PROCESS_ONE = 1;
 
 /** Marks the listeners of this library, of which a process may load several copies. */
 const OURS = Symbol.for("@polis/democracy/signal-listener");
+const SIGNAL_LOCK = "@polis/democracy/signal/";
 
-const closings = new Map<NodeJS.Signals, Set<Close>>();
-const callOffs = new Map<NodeJS.Signals, () => void>();
-
-/** Calls `close` on any of these signals. Returns a function that unregisters it. */
-export function closeOn(signals: readonly NodeJS.Signals[], close: Close): () => void {
-  for (const name of signals) {
-    const known = closings.get(name);
-    if (known === undefined) listen(name, new Set([close]));
-    else known.add(close);
-  }
-  return () => {
-    for (const name of signals) forget(name, close);
-  };
+interface Locks {
+  request(name: string, options: { mode: "shared" | "exclusive" }, use: () => unknown): Promise<unknown>;
 }
 
-function listen(name: NodeJS.Signals, closes: Set<Close>): void {
+/** One member's use of its signals. */
+export interface Watch {
+  /** The signals that have come, even if the close has yet to begin. */
+  readonly received: ReadonlySet<NodeJS.Signals>;
+  stop(): void;
+}
+
+/** For each signal, the members' ways to close, with their `received`. */
+const closings = new Map<NodeJS.Signals, Map<Close, Set<NodeJS.Signals>>>();
+const callOffs = new Map<NodeJS.Signals, () => void>();
+
+/** Calls `close` on any of these signals. */
+export function closeOn(signals: readonly NodeJS.Signals[], close: Close): Watch {
+  const received = new Set<NodeJS.Signals>();
+  for (const name of signals) {
+    if (!closings.has(name)) listen(name);
+    closings.get(name)!.set(close, received);
+  }
+  return { received, stop: () => signals.forEach((name) => forget(name, close)) };
+}
+
+function listen(name: NodeJS.Signals): void {
+  const closes = new Map<Close, Set<NodeJS.Signals>>();
   closings.set(name, closes);
   let firstAt: number | undefined;
-  const others = watchListeners(name);
+  const others = watchListeners(name, () => closes.forEach((received) => received.add(name)));
   const handler = Object.assign((): void => {
     firstAt ??= performance.now();
     const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
     const isHandled = others.hasJustLeft || hasOwnListener(name);
-    const closed = Promise.all([...closes].map((close) => close(name, isInsistent)));
-    void closed.then((mayExit) => isHandled || end(name, mayExit.includes(true)));
+    const closed = Promise.all([...closes.keys()].map((close) => close(name, isInsistent)));
+    void closed.then((mayExit) => {
+      if (!isHandled && !isAwaited(name)) afterSiblings(name, () => end(name, mayExit.includes(true)));
+    });
   }, { [OURS]: true });
   process.on(name, handler);
+  const release = holdProcess(name);
   callOffs.set(name, () => {
     others.stop();
     process.off(name, handler);
+    release();
   });
 }
 
@@ -63,30 +80,39 @@ function hasOwnListener(name: NodeJS.Signals): boolean {
   return process.listeners(name).filter((each) => !(OURS in each)).length > exitHooks();
 }
 
-/** Notices listeners that were added with `once`. One that runs earlier is gone by the time this library's does. */
-function watchListeners(name: NodeJS.Signals): { hasJustLeft: boolean; stop(): void } {
+/**
+ * Keeps a listener in front of the application's, which may exit at once, or be gone by the time the member closes if
+ * they were added with `once`.
+ */
+function watchListeners(name: NodeJS.Signals, onSignal: () => void): { hasJustLeft: boolean; stop(): void } {
+  let isStopped = false;
   const note = (): void => {
     watch.hasJustLeft = true;
-    setTimeout(() => watch.hasJustLeft = false).unref();
+    // That listener does not handle the next signal, which it may have raised itself.
+    soon(() => watch.hasJustLeft = false);
   };
-  // Bun reports no removals, so a listener that stays in front of all others looks instead.
-  const isBun = "Bun" in globalThis;
-  const look = Object.assign((): void => void (hasOwnListener(name) && note()), { [OURS]: true });
-  const comeFirst = (): void => void (closings.has(name) && process.off(name, look).prependListener(name, look));
+  const look = Object.assign((): void => {
+    onSignal();
+    if (hasOwnListener(name)) note();
+  }, { [OURS]: true });
+  const comeFirst = (): void => void (isStopped || process.off(name, look).prependListener(name, look));
+  // Deno calls even a prepended listener last, so there the removal of an earlier one has to tell.
+  const isDeno = "Deno" in globalThis;
   const onChange = (event: string | symbol, listener: object): void => {
     if (event !== name || OURS in listener) return;
-    if (isBun) queueMicrotask(comeFirst);
-    else note();
+    if (isDeno) note();
+    else soon(comeFirst);
   };
   const events: EventEmitter = process;
-  const change = isBun ? "newListener" : "removeListener";
+  const change = isDeno ? "removeListener" : "newListener";
   const stop = (): void => {
-    events.off(change, onChange);
-    if (isBun) events.off(name, look);
+    isStopped = true;
+    events.off(change, onChange).off(name, look);
   };
   const watch = { hasJustLeft: false, stop };
   events.on(change, onChange);
-  if (isBun) comeFirst();
+  if (isDeno) process.on(name, look);
+  else comeFirst();
   return watch;
 }
 
@@ -107,9 +133,33 @@ function exitHooks(): number {
   return emitters.reduce((sum, emitter) => sum + (Number(emitter?.count) || 0), 0);
 }
 
+/** Whether the application has begun to listen since the signal, or another copy of this library is still closing. */
+function isAwaited(name: NodeJS.Signals): boolean {
+  return process.listenerCount(name) > exitHooks();
+}
+
+/**
+ * Under `deno serve --parallel`, each thread is a main thread that gets the signals and can end the process. They share
+ * Web Locks, which hold even while their thread is blocked.
+ */
+function locks(): Locks | undefined {
+  return "Deno" in globalThis ? Object(globalThis).navigator?.locks : undefined;
+}
+
+/** Keeps other threads from ending the process on this signal, until the result is called. */
+function holdProcess(name: NodeJS.Signals): () => void {
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => release = resolve);
+  void locks()?.request(SIGNAL_LOCK + name, { mode: "shared" }, () => released);
+  return release;
+}
+
+/** Calls `act` once no thread holds the process. */
+function afterSiblings(name: NodeJS.Signals, act: () => void): void {
+  if (locks()?.request(SIGNAL_LOCK + name, { mode: "exclusive" }, act) === undefined) act();
+}
+
 function end(name: NodeJS.Signals, mayExit: boolean): void {
-  // The application has begun to listen since, or another copy of this library is still closing.
-  if (process.listenerCount(name) > exitHooks()) return;
   const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
   // Deno's --watch fakes a SIGTERM before each restart, and a real one would end the watcher.
   const mayBeWatched = name === "SIGTERM" && "Deno" in globalThis;

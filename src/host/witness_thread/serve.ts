@@ -30,6 +30,8 @@ export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witne
       members.delete(guest);
       member!.relay.stop();
       member!.left.abort();
+    } else if (request.type === "exit") {
+      member!.relay.finish(request.writes, (record) => port.post({ type: "exit", guest, record }));
     } else carryOut(member!.relay, request, (found) => port.post({ type: "answer", guest, call: request, ...found }));
   });
 }

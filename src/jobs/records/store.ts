@@ -7,6 +7,7 @@
 import { describe, JobError } from "../../base/errors.ts";
 import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
+import type { LastWrite } from "../../ipc/exit.ts";
 import type { StoreCalls } from "./calls.ts";
 import { lastFiring, retriableIn } from "./firing.ts";
 import { addName } from "./names.ts";
@@ -41,6 +42,8 @@ export class JobStore {
   /** The latest record that this member has seen, and the latest one without a run in progress. */
   #latest: JobRecord | undefined;
   #settled: JobRecord | undefined;
+  /** The text of the last write, while its outcome is unknown. */
+  #unanswered: string | undefined;
 
   constructor(host: JobHost, calls: StoreCalls, name: string) {
     this.#host = host;
@@ -125,7 +128,7 @@ export class JobStore {
   async amend(record: JobRecord, signal: AbortSignal, priority?: Priority): Promise<boolean> {
     const next = formatJob(record);
     for (let base = this.known!; base.text !== next;) {
-      const isOwn = isRunning(base.record) && isSameRun(base.record!.last, record.last);
+      const isOwn = showsRunOf(base.record, record);
       if (!isOwn && !isBehind(base.record, record)) return false;
       const replaced = base;
       base = await this.#put(base, next, signal, priority);
@@ -134,10 +137,20 @@ export class JobStore {
     return true;
   }
 
+  /** As `amend`, for another thread to carry out. Returns undefined if no text of this run can be stored. */
+  lastWrite(record: JobRecord): LastWrite | undefined {
+    const expected = [this.known?.text, this.#unanswered].filter((text): text is string =>
+      text !== undefined && showsRunOf(parseJob(text, this.#key), record)
+    );
+    return expected.length === 0 ? undefined : { key: this.#key, expected, next: formatJob(record) };
+  }
+
   async #put(base: Version, next: string, signal: AbortSignal, priority?: Priority): Promise<Version> {
     const list = (): Promise<void> => addName(this.#calls, this.#host.settings.cluster, this.#name, signal, priority);
     if (base.text === undefined || base.record!.isRemoved) await list();
+    this.#unanswered = next;
     const version = this.#note(await this.#calls.put(this.#key, base.text, next, signal, priority));
+    this.#unanswered = undefined;
     // The removal may have dropped the name only after the first call.
     if (base.record?.isRemoved) list().catch(() => {});
     return version;
@@ -177,6 +190,10 @@ export class JobStore {
       { job: this.#name },
     );
   }
+}
+
+function showsRunOf(stored: JobRecord | undefined, record: JobRecord): boolean {
+  return isRunning(stored) && isSameRun(stored!.last, record.last);
 }
 
 /** Whether a stored record lacks a run, or its end, that `later` has. Tokens and times never fall in a job's history. */

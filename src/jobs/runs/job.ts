@@ -11,6 +11,7 @@ import type { JobHost } from "../../host/job_host.ts";
 import type { NamedHandle } from "../../host/named_handles.ts";
 import { JOB_PREFIX } from "../../host/seams.ts";
 import { watchForStuck } from "../../host/work/stuck_work.ts";
+import type { LastWrite } from "../../ipc/exit.ts";
 import { StoreCalls } from "../records/calls.ts";
 import { History } from "../records/history.ts";
 import { warnOfKilledJob, warnOfSharedKeys } from "../member/warnings.ts";
@@ -32,6 +33,8 @@ export interface CurrentRun {
   isLive(): boolean;
   /** Called when a close or another hand-over begins to wait for it. */
   onHandOver(): void;
+  /** Returns what to write if the process exits now, after a signal. */
+  lastWrite(): LastWrite | undefined;
   /** Ends it without a retry, if it has this id. */
   cancel(id: string): void;
 }
@@ -116,6 +119,7 @@ export class Job {
       isLive: () => this.current?.isLive() === true,
       isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
+      lastWrite: (store) => store === this.terms.store ? this.current?.lastWrite() : undefined,
       reviewLease: () => this.current?.runLease.review(),
       abort: (reason) =>
         this.current?.runLease.expire(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),

@@ -9,6 +9,7 @@ import { describe } from "../../base/errors.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import { explainFailure, setHolder } from "../../host/holder.ts";
+import type { LastWrite } from "../../ipc/exit.ts";
 import { type AttemptRules, describeAttempt } from "../rules/attempts.ts";
 import { withOutcome } from "../rules/endings.ts";
 import type { Due } from "../rules/step.ts";
@@ -99,6 +100,7 @@ class Run {
   /** Whether it was lost for that reason. */
   #wasStoreAway = false;
   #holder: RunHolder | undefined;
+  #outcome: JobRecord | undefined;
 
   constructor(job: Job, handle: ElectionHandle, runLease: RunLease, task: Task) {
     this.#job = job;
@@ -128,12 +130,21 @@ class Run {
     this.#interrupt?.();
   }
 
+  lastWrite(): LastWrite | undefined {
+    const record = this.#outcome ?? (this.#claim && { ...this.#amended(), lease: this.runLease.lastLease() });
+    return record && this.#job.store.lastWrite(record);
+  }
+
   /** The record says at once what follows a loss, because the process may be killed before the work ends. */
   #amendClaim(): void {
     if (this.#holder === undefined || !(this.#isCancelled || this.#isHandedOver)) return;
+    this.runLease.change(this.#amended());
+  }
+
+  #amended(): JobRecord {
     const firing = lastFiring(this.#claim)!;
     const amended: Firing = this.#isCancelled ? asCancelled(firing) : { ...firing, tally: this.#task.attempt.tally };
-    this.runLease.change(withFiring(this.#claim!, amended));
+    return withFiring(this.#claim!, amended);
   }
 
   /** Claims the job and does the work. Returns the record with the outcome, unless the claim has failed. */
@@ -177,6 +188,7 @@ class Run {
   /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */
   async finish(record: JobRecord): Promise<JobRecord | undefined> {
     const { store, calls, host: { over } } = this.#job;
+    this.#outcome = record;
     const hadLease = this.runLease.remaining() > 0;
     await this.runLease.end();
     const isStored = await calls.persist(over, () => store.amend(record, over)).catch((error) => {

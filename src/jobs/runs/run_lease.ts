@@ -14,7 +14,7 @@
  */
 
 import { Backoff } from "../../base/backoff.ts";
-import { DEFAULTS } from "../../base/limits.ts";
+import { DEFAULTS, LIMITS } from "../../base/limits.ts";
 import type { Instant } from "../../core/input.ts";
 import { leaseLength } from "../../core/lease/mod.ts";
 import { ageOf } from "../../core/voters/mod.ts";
@@ -129,6 +129,16 @@ export class RunLease {
     this.#record = record;
     this.#isChanged = true;
     this.review();
+  }
+
+  /**
+   * Returns the lease that an exit leaves in the record. Threads and child processes work on while the exit waits, so it
+   * outlasts that wait, and all that `remaining` has said.
+   */
+  lastLease(): RecordLease {
+    const ms = Math.ceil(Math.max(LIMITS.exitWorkerWait, this.#job.host.settings.timeout, this.#lease?.ms ?? 0));
+    const renewals = ++this.#renewals;
+    return this.#needsWinner ? { duration: NO_END, renewals, leaderWaits: ms } : { duration: ms, renewals };
   }
 
   /** Tells the work to stop. The leases are kept until it has. */

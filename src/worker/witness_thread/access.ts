@@ -6,6 +6,7 @@
 
 import type { Clock } from "../../base/clock.ts";
 import type { Log } from "../../base/log/events.ts";
+import type { LastWrite } from "../../ipc/exit.ts";
 import { localPorts, type Port, portOf } from "../../ipc/port.ts";
 import type { RelayCall } from "../../ipc/protocol.ts";
 import type { ThreadAnswer, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
@@ -40,6 +41,7 @@ export class ThreadAccess {
   #cancelRest: (() => void) | undefined;
   #joinedAt = -Infinity;
   #lastFailure: string | undefined;
+  #onExit: ((record?: string) => void) | undefined;
 
   constructor(owner: AccessOwner, onAnswer: (answer: ThreadAnswer) => void) {
     this.#owner = owner;
@@ -79,6 +81,14 @@ export class ThreadAccess {
     this.#port!.post(call);
   }
 
+  /** Joins and sends the last writes. `answer` gets the record after them, or nothing on a failure. */
+  exit(writes: readonly LastWrite[], answer: (record?: string) => void): void {
+    this.need();
+    if (!this.isJoined) return answer();
+    this.#onExit = answer;
+    this.#port!.post({ type: "exit", writes });
+  }
+
   close(): void {
     this.#leave("closed");
   }
@@ -88,6 +98,7 @@ export class ThreadAccess {
     port.receive((reply) => {
       if (!this.isJoined) return;
       if (reply.type === "answer") this.#onAnswer(reply);
+      else if (reply.type === "exit") this.#onExit!(reply.record);
       else if (port === this.#port) this.#fail(reply.reason);
     });
     if (this.isJoined) this.#join();
@@ -115,6 +126,7 @@ export class ThreadAccess {
   #fail(reason: string): void {
     this.#state = "failed";
     this.#restAfter(RETRY_PAUSE);
+    this.#onExit?.();
     if (reason === this.#lastFailure) return;
     this.#lastFailure = reason;
     const text =

@@ -32,6 +32,8 @@ export class ThreadKeeper {
         this.#joined.set(guest, port);
         if (this.#thread === undefined) this.#start(request.need === "lasting" ? Infinity : this.#freeMemory());
       }
+      // The application's thread will neither use nor close its connections, and may have the last one.
+      if (request.type === "exit") Atomics.store(this.#recipe.taken, 0, 0);
       if (this.#joined.has(guest)) this.#thread!.post({ guest, request });
     });
   }

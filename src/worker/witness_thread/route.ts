@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { LastWrite } from "../../ipc/exit.ts";
 import type { LoopReport, RelayAnswer, RelayCall } from "../../ipc/protocol.ts";
 import type { Stamp } from "../../ipc/stamp.ts";
 import type { ThreadAnswer } from "../../ipc/witness_thread.ts";
@@ -49,6 +50,7 @@ export class WitnessRoute {
   readonly #owner: RouteOwner;
   readonly #open = new Map<number | undefined, OpenCall>();
   #lastId = 0;
+  #isExiting = false;
   #cancelLook: (() => void) | undefined;
 
   constructor(owner: RouteOwner) {
@@ -67,7 +69,7 @@ export class WitnessRoute {
   send(given: RelayCall): void {
     const call = { id: ++this.#lastId, ...given };
     // One call on the application's thread is enough to show when its lag ends.
-    if (this.#lag() > 0 && this.#suitsThread(call)) this.thread.send(call);
+    if ((this.#isExiting || this.#lag() > 0) && this.#suitsThread(call)) this.thread.send(call);
     else this.#post(call, "unsent");
   }
 
@@ -76,6 +78,15 @@ export class WitnessRoute {
     const isRepeated = this.#open.get(answer.id)?.onThread === "answered";
     this.#open.delete(answer.id);
     if (!isRepeated || (answer.type === "witness" && answer.isSplit)) this.#owner.onAnswer(answer);
+  }
+
+  /** Gives the witness's thread these writes, and all calls from now on. `answer` learns whether it reaches the store. */
+  exit(writes: readonly LastWrite[], answer: (isDone: boolean) => void): void {
+    const { link } = this.#owner;
+    if (!link.hasRecord) return answer(false);
+    this.#isExiting = true;
+    this.thread.exit(writes, (record) => answer(link.isKnownLineage(record)));
+    this.#copyToThread();
   }
 
   close(): void {
@@ -123,7 +134,11 @@ export class WitnessRoute {
     if (this.#owner.link.hasRecord && calls.some(({ call, lag }) => lag >= this.#owner.bearableLag(call))) {
       this.thread.need();
     }
-    for (const open of calls) {
+    this.#copyToThread();
+  }
+
+  #copyToThread(): void {
+    for (const open of this.#open.values()) {
       if (open.onThread !== "unsent" || !this.#suitsThread(open.call)) continue;
       open.onThread = "sent";
       this.thread.send({ isCopy: true, ...open.call });

@@ -1,8 +1,12 @@
 // Tests that another member leads well before the lease ends, however a process terminates itself.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import process from "node:process";
 import { describe, it } from "node:test";
+import { fileURLToPath } from "node:url";
 import { freeAddresses, MemberProcess, PACE, until } from "./support.mjs";
 
 /** The lease outlasts the test, so only a hand-over can make another member lead. */
@@ -70,6 +74,43 @@ export function describeEndings(name, start) {
   }
 }
 
+/** Runs `exiting.mjs`. Returns how it has ended, and the last records of its voters and its job. */
+async function endDuringJob(way, { program = process.execPath, args = [], env }) {
+  const directory = mkdtempSync(join(tmpdir(), "democracy_exit_"));
+  const script = fileURLToPath(new URL("./exiting.mjs", import.meta.url));
+  const options = { env: { ...process.env, ...env }, timeout: 90_000, killSignal: "SIGKILL" };
+  const [error, , stderr] = await new Promise((resolve) =>
+    execFile(program, [...args, script, directory, way], options, (...result) => resolve(result))
+  );
+  const records = readdirSync(directory, { recursive: true }).filter((name) => /record\.\d+$/.test(name))
+    .sort((a, b) => b.split(".").at(-1) - a.split(".").at(-1))
+    .map((name) => JSON.parse(readFileSync(join(directory, name), "utf8")));
+  rmSync(directory, { recursive: true });
+  const [{ ended }, job] = ["sets", "last"].map((field) => records.find((record) => field in record));
+  return { status: error?.code ?? error?.signal, stderr, ends: ended.length, job };
+}
+
+function testFrameworkEndings(start) {
+  it("an exit after a signal records the end and spares the run's attempt, unlike other exits", async () => {
+    const ways = ["signal", "no signal", "no hand-over"];
+    const all = await Promise.all(ways.map((way) => endDuringJob(way, start)));
+    assert.deepEqual(
+      all.map(({ status, ends, job, stderr }) => [status, ends, job.used ?? 1, /handOverOnExit/.test(stderr)]),
+      [[7, 1, 0, false], [7, 0, 1, false], [7, 0, 1, true]],
+    );
+    const [{ job: { last, lease }, stderr }] = all;
+    assert.doesNotMatch(stderr, /exits before/);
+    assert.equal(last.outcome, "running");
+    assert.ok((lease.leaderWaits ?? lease.duration) >= 10_000, "a successor should wait for the run's whole lease");
+  });
+
+  it("a listener that raises its signal again ends the process, once the member has closed", async () => {
+    const { status, ends } = await endDuringJob("raise again", start);
+    assert.ok([143, "SIGTERM"].includes(status), String(status));
+    assert.equal(ends, 1);
+  });
+}
+
 /** Declares the tests of signals and of closing, each with a lone member. `start` is as in `describeEndings`. */
 export function describeSignals(name, start) {
   describe(`signals in ${name}`, () => {
@@ -113,6 +154,8 @@ export function describeSignals(name, start) {
       );
       assert.equal(alone.last("resigned")?.reason, "closed");
     });
+
+    testFrameworkEndings(start);
 
     it("work that closes its member does not wait for itself", async () => {
       const alone = await member({ patience: 300_000 });

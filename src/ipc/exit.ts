@@ -1,0 +1,24 @@
+/**
+ * What passes between the threads while an exit waits for the store.
+ *
+ * @module
+ */
+
+/** A write that an exit would cut off. `expected` has the texts that it may replace, the oldest first. */
+export interface LastWrite {
+  readonly key: string;
+  readonly expected: readonly string[];
+  readonly next: string;
+}
+
+/** Says that the application's thread will never run another task. Each buffer is that of a `Latch`. */
+export interface ExitCommand {
+  readonly type: "exit";
+  readonly writes: readonly LastWrite[];
+  /** Opened once the leave has nothing to wait for. */
+  readonly mayLeave: SharedArrayBuffer;
+  /** Opened once the exit has nothing to wait for. */
+  readonly mayExit: SharedArrayBuffer;
+  /** Opened before that, if the store lacks nothing. */
+  readonly recorded: SharedArrayBuffer;
+}

@@ -1,0 +1,19 @@
+/** The order and the bound of an exit's waits, in virtual time. */
+
+import { assertEquals } from "@std/assert";
+import { capture, ROOT } from "../support/harness/process.ts";
+
+Deno.test("with a silent store, the members of all copies of the library wait 2 s together, and leave late", async () => {
+  const program = `
+    let now = 0;
+    performance.now = () => now;
+    const block = (ms) => now += Math.max(0, ms);
+    for (const copy of [1, 1, 2]) {
+      const { atExit } = await import("./src/host/process/exit.ts?" + copy);
+      const record = () => (console.log("records", now), { beforeLeave: block, afterLeave: block });
+      atExit({ record, leave: () => console.log("leaves", now), flush: block, settle: block });
+    }
+    addEventListener("unload", () => console.log("ends", now));`;
+  const { stdout } = await capture(Deno.execPath(), ["eval", program], { cwd: ROOT, env: { NO_COLOR: "1" } });
+  assertEquals(stdout, `${"records 0\n".repeat(3)}${"leaves 1750\n".repeat(3)}ends 2000\n`);
+});
