@@ -33,12 +33,15 @@ import { encodeValue } from "../wire/value.ts";
  * @example
  * ```ts
  * import { Democracy } from "@polis/democracy";
+ * import { local } from "@polis/democracy/witness";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
- * democracy.on("resigned", ({ reason }) => console.log(`Lost the lead: ${reason}`));
- * await democracy.ready;
- * const answer = await democracy.lead(({ token }) => `led with token ${token}`);
- * console.log(answer);
+ * async function main(): Promise<void> {
+ *   await using democracy = new Democracy(local("billing")); // across machines, use a store
+ *   democracy.on("resigned", ({ reason }) => console.log(`Lost the lead: ${reason}`));
+ *   await democracy.ready;
+ *   const answer = await democracy.lead(({ token }) => `led with token ${token}`);
+ *   console.log(answer);
+ * }
  * ```
  */
 export class Democracy extends TypedEvents implements Election {
@@ -108,11 +111,12 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @example
    * ```ts
-   * import { Democracy } from "@polis/democracy";
+   * import type { Democracy } from "@polis/democracy";
    * import { attach } from "@polis/democracy/view";
    *
-   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
-   * console.log(attach(democracy.share()).isLeader());
+   * function logLead(democracy: Democracy): void {
+   *   console.log(attach(democracy.share()).isLeader());
+   * }
    * ```
    */
   share(): ViewHandle {
@@ -140,12 +144,13 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @example
    * ```ts
-   * import { Democracy } from "@polis/democracy";
+   * import type { Democracy } from "@polis/democracy";
    *
-   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
-   * const invoices = democracy.election("invoices");
-   * invoices.on("elected", ({ token }) => console.log(`sends invoices under token ${token}`));
-   * await invoices.lead(() => {});
+   * async function sendInvoices(democracy: Democracy): Promise<void> {
+   *   const invoices = democracy.election("invoices");
+   *   invoices.on("elected", ({ token }) => console.log(`sends invoices under token ${token}`));
+   *   await invoices.lead(() => {});
+   * }
    * ```
    */
   election(name: string, options: ElectionOptions = {}): NamedElection {
@@ -209,12 +214,12 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @example
    * ```ts
-   * import { Democracy } from "@polis/democracy";
+   * import type { Democracy } from "@polis/democracy";
    *
-   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
-   * console.log(democracy.quorum().why); // why nobody leads yet
-   * await democracy.lead(() => {});
-   * console.log(democracy.quorum().why); // null
+   * function explain(democracy: Democracy): void {
+   *   const { why } = democracy.quorum();
+   *   if (why !== null) console.log(why); // why nobody leads
+   * }
    * ```
    */
   quorum(): QuorumInfo {
@@ -244,12 +249,13 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @example
    * ```ts
-   * import { Democracy } from "@polis/democracy";
+   * import type { Democracy } from "@polis/democracy";
    *
-   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
-   * await democracy.lead(async ({ token, signal }) => {
-   *   for (let job = 0; job < 3 && !signal.aborted; job++) await Promise.resolve(`job ${job} under token ${token}`);
-   * });
+   * async function runBatch(democracy: Democracy): Promise<void> {
+   *   await democracy.lead(async ({ token, signal }) => {
+   *     for (let job = 0; job < 3 && !signal.aborted; job++) await Promise.resolve(`job ${job} under token ${token}`);
+   *   });
+   * }
    * ```
    */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result> {
@@ -273,14 +279,13 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @example
    * ```ts
-   * import { Democracy } from "@polis/democracy";
+   * import type { Democracy } from "@polis/democracy";
    *
-   * const democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
-   * const service = democracy.whileLeading(async ({ token, signal }) => {
-   *   while (!signal.aborted) await new Promise((resolve) => setTimeout(resolve, 100, token));
-   * });
-   * await democracy.close();
-   * await service;
+   * async function serve(democracy: Democracy): Promise<void> {
+   *   await democracy.whileLeading(async ({ token, signal }) => {
+   *     while (!signal.aborted) await new Promise((resolve) => setTimeout(resolve, 100, token));
+   *   });
+   * }
    * ```
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void> {
@@ -323,11 +328,12 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @example
    * ```ts
-   * import { Democracy } from "@polis/democracy";
+   * import type { Democracy } from "@polis/democracy";
    *
-   * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
-   * democracy.on("updated", ({ id, metadata }) => console.log(id, metadata?.url));
-   * await democracy.update({ metadata: { url: "http://127.0.0.1:8080" } });
+   * async function announce(democracy: Democracy): Promise<void> {
+   *   democracy.on("updated", ({ id, metadata }) => console.log(id, metadata?.url));
+   *   await democracy.update({ metadata: { url: "http://127.0.0.1:8080" } });
+   * }
    * ```
    */
   update(options: UpdateOptions): Promise<void> {

@@ -28,12 +28,13 @@ export interface NamedElectionOwner {
  *
  * @example
  * ```ts
- * import { Democracy } from "@polis/democracy";
+ * import type { Democracy } from "@polis/democracy";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
- * const invoices = democracy.election("invoices");
- * await invoices.lead(({ token }) => console.log(`sends invoices under token ${token}`));
- * await invoices.withdraw();
+ * async function sendInvoices(democracy: Democracy): Promise<void> {
+ *   const invoices = democracy.election("invoices");
+ *   await invoices.lead(({ token }) => console.log(`sends invoices under token ${token}`));
+ *   await invoices.withdraw();
+ * }
  * ```
  */
 export class NamedElection extends TypedEvents implements Election {

@@ -38,19 +38,15 @@ export interface SpreadOptions {
  *
  * @example The partitions of a queue
  * ```ts
- * import { Democracy } from "@polis/democracy";
+ * import type { Democracy } from "@polis/democracy";
  *
- * await using democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
- * const started = Promise.withResolvers<void>();
- * const partitions = democracy.spread(["orders-0", "orders-1"], {
- *   start: ({ name, token }) => {
- *     console.log(`consumes ${name} under token ${token}`);
- *     if (partitions.owned().length === 2) started.resolve();
- *   },
- *   stop: ({ name }) => console.log(`commits ${name}`),
- * });
- * await started.promise;
- * console.log(partitions.owner("orders-0")?.id === democracy.id);
+ * function consume(democracy: Democracy): void {
+ *   const partitions = democracy.spread(["orders-0", "orders-1"], {
+ *     start: ({ name, token }) => console.log(`consumes ${name} under token ${token}`),
+ *     stop: ({ name }) => console.log(`commits ${name}`),
+ *   });
+ *   console.log(partitions.owner("orders-0")?.id); // undefined until it has an owner
+ * }
  * ```
  */
 export class Spread {
