@@ -30,8 +30,8 @@ export class QuorumWatch {
     this.#trouble = new TroubleLog(log, "election");
   }
 
-  /** Logs what is due. `wall` is in ms since 1970. Call it on every tick. */
-  look(report: QuorumReport, hasLeader: boolean, now: number, wall: number): void {
+  /** Logs what is due. `wall` is in ms since 1970. `isStarting` holds a warning back. Call it on every tick. */
+  look(report: QuorumReport, hasLeader: boolean, now: number, wall: number, isStarting: boolean = false): void {
     // An old pod leads.
     if (isLockedOut(report.witness?.error)) return this.#blockedSince = this.#vacantSince = undefined;
     const { isQuorum, isLate, wait, reachable, needed } = report;
@@ -49,7 +49,7 @@ export class QuorumWatch {
     const isError = now - vacantSince >= Math.max(LASTING, 2 * this.#quietTime);
     // The warning that the witness cannot be used says the same.
     const isSaid = wait?.reason === "unread" && Boolean(report.witness?.error);
-    if (!isError && (isSaid || now - blockedSince < this.#quietTime)) return;
+    if (!isError && (isSaid || isStarting || now - blockedSince < this.#quietTime)) return;
     // The election that ends a long wait is no new trouble.
     const topic = this.#topic = isBlocked ? topicOf(report) : this.#topic;
     const fields = { reachable, needed, ...wait && { waitsFor: wait.reason } };

@@ -18,6 +18,7 @@ import { mismatchText, noticeText, type OwnSettings, refusalText } from "./misma
 import { QuorumWatch } from "./quorum_watch.ts";
 import { RecentProblems } from "./recent_problems.ts";
 import { QuorumReporter } from "./quorum_reporter.ts";
+import { SlowStart } from "./slow_start.ts";
 import { Starvation } from "./starvation.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 import type { Line, Log } from "../../base/log/events.ts";
@@ -37,6 +38,7 @@ export class Warnings {
   readonly #reporter: QuorumReporter;
   readonly #log: Log;
   readonly #witness: TroubleLog;
+  readonly #start: SlowStart;
   /** Ends the latest trouble with the witness. */
   #recoveryText = "";
 
@@ -46,6 +48,7 @@ export class Warnings {
     this.#quorum = new QuorumWatch(own.timeout, this.#log);
     this.#ignored = new IgnoredVoters(own.timeout);
     this.#reporter = new QuorumReporter(this.#ignored, (quorum) => report({ type: "quorum", quorum }));
+    this.#start = new SlowStart(own.timeout, now);
     this.#problems = new RecentProblems(now);
     this.#witness = new TroubleLog(this.#log, "witness");
   }
@@ -95,8 +98,9 @@ export class Warnings {
     const quorum = this.#reporter.look({ ...quorumStatus, isLate }, now, wall, error);
     this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
+    const isStarting = this.#start.excuses(quorumStatus, now, error);
     // A member that is short of CPU hears the store late too.
-    const isToBlame = isAway && (error !== undefined || !isStarved);
+    const isToBlame = isAway && !isStarting && (error !== undefined || !isStarved);
     if (isLockedOut(error)) {
       this.#recoveryText = "The members hold the former lock";
       this.#witness.fail(now, { text: error!, topic: error, isError: false });
@@ -107,7 +111,7 @@ export class Warnings {
       const topic = `${isSilent} ${error === BLOCKED_REASON}`;
       this.#witness.fail(now, { text, topic, fields: { reason: error ?? "it does not answer" } });
     } else if (!isAway && error === undefined) this.#witness.recover(now, this.#recoveryText);
-    this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall);
+    this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall, isStarting);
   }
 
   /** Warns that the witness has lost the record. */
