@@ -31,6 +31,16 @@ export function optional<Fact>(permission: Permission, find: () => Fact): Fact |
   }
 }
 
+/** Returns an environment variable, or undefined if it is unset or withheld. */
+export function optionalVariable(variable: string): string | undefined {
+  return optional({ name: "env", variable }, () => process.env[variable]);
+}
+
+/** Whether the runtime itself evaluates edited modules again, as `bun --hot` does. */
+export function isHotReloaded(): boolean {
+  return process.execArgv.includes("--hot");
+}
+
 const NODE_FLAGS: Readonly<Record<string, string>> = {
   FileSystemRead: "--allow-fs-read",
   FileSystemWrite: "--allow-fs-write",

@@ -1,0 +1,51 @@
+/**
+ * Warns when a development server evaluates a module again, and the member of the last evaluation still runs.
+ *
+ * @module
+ */
+
+import { onAbort } from "../base/abort.ts";
+import { isHotReloaded, optionalVariable } from "../base/permission.ts";
+import type { Options } from "../options/options.ts";
+
+/** A reload may evaluate this module again too. */
+const MEMBERS = Symbol.for("@polis/democracy/reloadable-members");
+/** Matches the stack of code that Vite, SvelteKit or Next.js has loaded. */
+const RELOADER = /node_modules[\\/](vite|@sveltejs[\\/]kit)[\\/]|[\\/]\.next[\\/]|webpack-internal:/u;
+const RELOADED =
+  "This process already has a member of this cluster, probably from before a reload, so work and jobs may run old " +
+  "code. Keep the member on globalThis, and close the former one first: " +
+  "await globalThis.democracy?.close(); globalThis.democracy = new Democracy(options)";
+
+/** What the warning needs of a member. */
+interface ReloadableMember {
+  /** Aborts when the member closes or fails. */
+  readonly over: AbortSignal;
+  /** Whether it has joined, and has not begun to close. */
+  isRunning(): boolean;
+  advise(text: string): void;
+}
+
+/**
+ * Call it from the member's constructor. Members that are created together, or are given different ids or addresses, are
+ * taken to be meant.
+ */
+export function warnOfReload(
+  member: ReloadableMember,
+  { cluster, id, source }: Partial<Pick<Options, "cluster" | "id" | "source">>,
+): void {
+  if (!isReloadable()) return;
+  const members: Map<ReloadableMember, string> = Reflect.get(globalThis, MEMBERS) ?? new Map();
+  Reflect.defineProperty(globalThis, MEMBERS, { value: members });
+  const key = JSON.stringify([cluster, id, source]);
+  if ([...members].some(([other, otherKey]) => otherKey === key && other.isRunning())) member.advise(RELOADED);
+  members.set(member, key);
+  onAbort(member.over, () => members.delete(member));
+}
+
+/** Whether a development server runs the caller. Many shells set NODE_ENV too, and Vitest loads tests with Vite. */
+function isReloadable(): boolean {
+  if (isHotReloaded()) return true;
+  return optionalVariable("NODE_ENV") === "development" && !optionalVariable("VITEST") &&
+    RELOADER.test(String(new Error().stack));
+}
