@@ -259,6 +259,7 @@ export class Democracy extends TypedEvents implements Election {
    * ```
    */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result> {
+    this.#member.idleLeader.noteWork();
     return this.#member.handle.work.lead(work, options);
   }
 
@@ -268,6 +269,9 @@ export class Democracy extends TypedEvents implements Election {
    * consecutive failure.
    *
    * If a late renewal restores a lease that seemed to have expired, `work` starts again with the same token.
+   *
+   * A member that never calls this can lead too, and `work` then runs nowhere. Give it `eligible: false`, or use a named
+   * election. A member that has waited behind such a leader for 30 s warns once.
    *
    * @param work See {@linkcode Democracy.lead}. If it returns while the member still leads, it runs again only at the
    *   next leadership.
@@ -289,7 +293,7 @@ export class Democracy extends TypedEvents implements Election {
    * ```
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void> {
-    return this.#member.handle.work.whileLeading(work, options);
+    return this.#member.handle.work.whileLeading(work, options, () => this.#member.idleLeader.noteLoop());
   }
 
   /**

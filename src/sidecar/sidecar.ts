@@ -10,6 +10,7 @@ import type { Stats } from "../ipc/counters.ts";
 import { type LifecycleEvents, onEach } from "../host/events/events.ts";
 import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
 import type { NodeInfo } from "../host/roster.ts";
+import { markWorkElsewhere } from "../host/work/works_elsewhere.ts";
 import type { NamedElection } from "../api/named_election.ts";
 import { jobsOf } from "../jobs/status.ts";
 import { PrometheusText } from "../metrics/prometheus.ts";
@@ -112,6 +113,7 @@ export class Sidecar {
 
   /** Starts watching the member. */
   constructor({ democracy, cluster, timeout, elections = [] }: SidecarOptions) {
+    markWorkElsewhere(democracy);
     this.democracy = democracy;
     this.cluster = cluster;
     this.#pulse = new Pulse(democracy, timeout);

@@ -134,13 +134,18 @@ export class Work {
     }
   }
 
-  /** Runs `work` for every leadership until the member is closed or `signal` aborts. */
-  async whileLeading(work: LeadWork<unknown>, options: WhileLeadingOptions = {}): Promise<void> {
+  /** Runs `work` for every leadership until the member is closed or `signal` aborts. `onBegin` returns what to call then. */
+  async whileLeading(
+    work: LeadWork<unknown>,
+    options: WhileLeadingOptions = {},
+    onBegin?: () => () => void,
+  ): Promise<void> {
     LEAD.callable("work", work);
     const { signal } = options;
     const standAside = readBackoff(this.#context.clock, options.backoff);
     const { over } = this.#context;
     this.#enter();
+    const onEnd = onBegin?.();
     try {
       for (;;) {
         const token = await this.#elected(signal);
@@ -151,6 +156,7 @@ export class Work {
       if (over.aborted && !(over.reason instanceof ClosedError)) throw over.reason;
     } finally {
       this.#leave(signal?.aborted === true);
+      onEnd?.();
     }
   }
 
