@@ -39,6 +39,8 @@ import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
 import { type Identity, newIdentity } from "./holder.ts";
 import { logCloseWait } from "./close_wait.ts";
 import { EVENT_TEXTS } from "./events/event_lines.ts";
+import { warnOfReload } from "./reloads.ts";
+import { IdleLeaderWatch } from "./work/idle_leader.ts";
 import { foldWorkFailures } from "./work/repeated_failures.ts";
 
 const DELISTED = "This member is no longer in the list of peers, and does not lead until it is listed again";
@@ -56,6 +58,7 @@ export class LocalMember {
   /** The handle in the default election. */
   readonly handle: ElectionHandle;
   readonly named: NamedHandles;
+  readonly idleLeader: IdleLeaderWatch;
   /** The library's own channels, whose messages the application does not see. */
   readonly channels: Map<string, (body: Uint8Array, from: string) => void> = new Map();
   readonly #owner: HandleOwner;
@@ -117,6 +120,8 @@ export class LocalMember {
     this.#owner = this.#asOwner(newIdentity(names, log), fencing, platform);
     this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
     this.named = new NamedHandles(this.host, this.#owner);
+    this.idleLeader = new IdleLeaderWatch(this, listener.target);
+    if (platform === undefined) warnOfReload(this, options);
     secretSourceOf(options)?.follow({
       signal: this.#over.signal,
       update: (changes) => this.update(changes),
@@ -169,6 +174,11 @@ export class LocalMember {
   /** Whether the member has ended or begun to close. */
   isLeaving(): boolean {
     return this.#over.signal.aborted || this.#closing !== undefined;
+  }
+
+  /** Whether it has joined, and has not begun to close. */
+  isRunning(): boolean {
+    return this.#joined && !this.isLeaving();
   }
 
   /** Whether it is willing to lead, and listed. */
@@ -377,6 +387,7 @@ export class LocalMember {
 
   #follow({ election, leader }: Extract<News, { type: "leader" }>): void {
     this.roster.setLeader(election, leader);
+    if (election === undefined) this.idleLeader.noteLeader();
     this.#handleOf(election)?.follow(leader);
   }
 

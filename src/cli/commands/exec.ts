@@ -7,6 +7,7 @@
 import { once } from "node:events";
 import process from "node:process";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import { markWorkElsewhere } from "../../host/work/works_elsewhere.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "../check/checked_democracy.ts";
 import { openHttpServer } from "../http/http_server.ts";
@@ -106,6 +107,7 @@ async function joinAndRun(
   let member: Member | undefined;
   try {
     member = await startMember(values, environment, (prepared) => leave = prepared);
+    markWorkElsewhere(member.democracy);
     await server?.serve(member, values);
     if (signals.request !== undefined) return exitCodeOf(signals.request);
     const inherited = withoutSecrets(process.env, values.witness, values.store);
