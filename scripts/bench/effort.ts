@@ -7,7 +7,7 @@
 import { ROOT } from "../../tests/support/harness/process.ts";
 import { DEFAULT_TIMING, type Timing } from "../../tests/support/harness/stand.ts";
 
-/** The ms until the runtime has compiled the code of an idle member. It uses up to twice the CPU before. */
+/** The ms until the runtime has compiled the code of an idle member. It uses several times the CPU before. */
 export const WARM_UP = 240_000;
 
 /** Chooses a value. A benchmark names the values of a full run and, if it differs, of a quick run. */
@@ -26,6 +26,8 @@ export interface Effort {
   variants<Item>(full: readonly Item[], quick?: readonly Item[]): readonly Item[];
   /** Whether the figures count against their targets. */
   readonly judged: boolean;
+  /** Whether it waits for the whole warm-up. Only then does CPU have a target. */
+  readonly isWarm: boolean;
   /** Systems that take their turn at once in a comparison. */
   readonly jobs: number;
   /** The parent of the reports' folders. */
@@ -34,7 +36,7 @@ export interface Effort {
 
 function measuring(name: Effort["name"], choose: <Value>(full: Value, quick?: Value) => Value): Effort {
   const choices = { samples: choose, ms: choose, size: choose, timing: choose, variants: choose };
-  return { name, ...choices, judged: true, jobs: 1, out: `${ROOT}/tmp` };
+  return { name, ...choices, judged: true, isWarm: name === "full", jobs: 1, out: `${ROOT}/tmp` };
 }
 
 const FULL = measuring("full", (full) => full);
@@ -48,6 +50,7 @@ const SMOKE: Effort = {
   timing: () => DEFAULT_TIMING,
   variants: (full) => full.slice(0, 1),
   judged: false,
+  isWarm: false,
   jobs: 2,
   out: `${ROOT}/tmp/smoke`,
 };

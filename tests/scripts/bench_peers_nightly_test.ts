@@ -58,6 +58,8 @@ Deno.test("bench --peers: CPU is compared window by window, with the peer of the
     ["10 members: CPU against memberlist", [2], false],
   ]);
   assertEquals(targetsOf([rowOf("Deno", { cpu: [2] })]), [], "a ratio needs its peer");
+  const costly = [rowOf("Deno", { cpu: [20] }), rowOf("democracy.js", { cpu: [1] })];
+  assertEquals([[], ["--quick"]].map((args) => targetsOf(costly, effortOf(args).isWarm).length), [1, 0]);
 });
 
 Deno.test("bench --peers: of the witnesses, only local() has a target, for a crash", () => {

@@ -125,7 +125,8 @@ export const ELECTIONS: Section = {
     for (const name of ["packets", "bytes", "cpu"] as const) {
       const totals = measured.map((costs) => costs[name].reduce((sum, value) => sum + value));
       const what = `${measured.at(-1)!.elections} elections against one: ${name}`;
-      yield bounded({ what, unit: "x", values: [totals.at(-1)! / totals[0]!] }, { most: 1.2 });
+      const limit = name !== "cpu" || effort.isWarm ? { most: 1.2 } : {};
+      yield bounded({ what, unit: "x", values: [totals.at(-1)! / totals[0]!] }, limit);
     }
   },
 };

@@ -46,7 +46,7 @@ async function* steady(count: number, effort: Effort, witnessFolder?: string): A
   const values = (what: string, unit: string, values: number[]) => ({ what, unit, values });
   yield bounded(values(what("packets sent"), "/s", rate(({ stats }) => stats?.sent ?? 0)), {});
   yield bounded(values(what("bytes sent"), "/s", rate(({ stats }) => stats?.bytesSent ?? 0)), {});
-  const limit = count === 10 ? { most: 10 } : {};
+  const limit = count === 10 && effort.isWarm ? { most: 10 } : {};
   yield bounded(values(what("CPU of its process"), "ms/s", rate(({ cpu }) => cpu)), limit);
   const added = after.map(({ rss }, index) => (rss - (idle[index]?.rss ?? 0)) / MEBIBYTE);
   yield bounded(values(what("RSS added by joining"), "MiB", added), {});

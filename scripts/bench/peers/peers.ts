@@ -127,7 +127,9 @@ export async function benchPeers(args: readonly string[]): Promise<number> {
   for (const { name, remark } of new Set(rows.map(({ contender }) => contender))) {
     if (remark !== undefined) console.log(`${name}: ${remark}`);
   }
-  const targets = targetsOf(rows).map((figure) => wanted.effort.judged ? figure : unjudged(figure));
+  const targets = targetsOf(rows, wanted.effort.isWarm).map((figure) =>
+    wanted.effort.judged ? figure : unjudged(figure)
+  );
   if (targets.length > 0) console.log(`\n${table(COLUMNS, targets.map(cells)).join("\n")}\n`);
   const node = (await capture("node", ["--version"])).stdout.trim();
   console.log(`${navigator.hardwareConcurrency} cores, Node ${node}, Deno ${Deno.version.deno}; ${out}/peers.json`);

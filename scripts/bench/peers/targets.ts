@@ -19,7 +19,7 @@ const HAND_OVER = 30;
 /** In ms. The host proves the end of the leader, so nobody waits for its lease. */
 const LOCAL_FAILOVER = 50;
 
-function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[]): Generator<Figure> {
+function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[], isWarm: boolean): Generator<Figure> {
   const figure = (what: string, unit: string, values: number[], median: number): Figure =>
     bounded({ what: `${contender.name}, ${members} members: ${what}`, unit, values }, { median });
   if (contender === LOCAL) yield figure("SIGKILL to another leader", "ms", outcome.crash, LOCAL_FAILOVER);
@@ -29,7 +29,7 @@ function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[]):
     const theirs = rows.find((row) => row.contender === cost.peer && row.members === members)?.outcome.cpu ?? [];
     // Windows with the same index ran at the same time, under the same load.
     const ratios = outcome.cpu.slice(0, theirs.length).map((cpu, window) => cpu / (theirs[window] ?? NaN));
-    yield figure(`CPU against ${cost.peer.name}`, "x", ratios, cost.cpu);
+    if (isWarm) yield figure(`CPU against ${cost.peer.name}`, "x", ratios, cost.cpu);
     yield figure("packets of a follower", "/s", outcome.sent, cost.packets);
   }
   yield figure("resign() to another leader", "ms", outcome.resign, HAND_OVER);
@@ -37,9 +37,9 @@ function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[]):
 }
 
 /** Returns the measured figures that have a target. Targets apply to the default timing. */
-export function targetsOf(rows: readonly Row[]): Figure[] {
+export function targetsOf(rows: readonly Row[], isWarm = true): Figure[] {
   return rows
     .filter(({ contender }) => contender.name.startsWith(OURS) && contender.interval === DEFAULT_TIMING.interval)
-    .flatMap((row) => [...figuresOf(row, rows)])
+    .flatMap((row) => [...figuresOf(row, rows, isWarm)])
     .filter(({ values }) => values.length > 0);
 }
