@@ -20,13 +20,14 @@ import { benchPeers } from "./bench/peers/peers.ts";
 import { benchRecovery } from "./bench/recovery/recovery.ts";
 import { benchSchedules } from "./bench/schedules/schedules.ts";
 import { STATE } from "./bench/latency/state.ts";
+import { STORE_RETURN } from "./bench/latency/store_return.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
 import { SMOKE_HELP, SMOKE_NOTICE } from "../tests/support/harness/smoke.ts";
 import { table } from "../tests/support/harness/table.ts";
 import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
 
 /** These need much time or quiet, so they run only if `--only` names them. */
-const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT];
+const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT, STORE_RETURN];
 
 const SECTIONS: readonly Section[] = [
   ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS, FENCE],

@@ -4,8 +4,11 @@
  * @module
  */
 
+import { KV_TOKEN, startKvConnect } from "../../../tests/support/harness/deno_kv_servers.ts";
+import { administer, startMongodb } from "../../../tests/support/harness/mongodb_servers.ts";
 import { startMariadb } from "../../../tests/support/harness/mysql_servers.ts";
 import { capture } from "../../../tests/support/harness/process.ts";
+import { startMinio } from "../../../tests/support/harness/s3_servers.ts";
 import { DURABLE_REDIS, type Server, startPostgres, startRedis } from "../../../tests/support/harness/servers.ts";
 
 const COUNTING = { shared_preload_libraries: "pg_stat_statements", "pg_stat_statements.max": "50000" };
@@ -15,21 +18,18 @@ const TICK = 10;
 /** A kind of server. */
 export interface Database {
   /** The function that makes a witness of it, and the package of its driver. */
-  readonly witness: "postgres" | "redis" | "mysql";
+  readonly witness: "postgres" | "redis" | "mysql" | "mongodb" | "s3" | "denoKv";
   readonly driver: string;
   readonly programs: readonly string[];
-  /** The file in its folder that begins with its process id. */
-  readonly pidFile: string;
   start(): Promise<Server>;
-  /** Returns how many statements or commands it has run. */
-  statements(server: Server): Promise<number>;
+  /** Returns how many statements or commands it has run, if it counts them. */
+  statements?(server: Server): Promise<number>;
 }
 
 export const POSTGRES: Database = {
   witness: "postgres",
   driver: "pg",
   programs: ["initdb", "psql"],
-  pidFile: "postmaster.pid",
   start: startCounting,
   statements: (server) =>
     psql(server, "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE '%pg_stat_statements%'"),
@@ -39,8 +39,7 @@ export const REDIS: Database = {
   witness: "redis",
   driver: "ioredis",
   programs: ["redis-server", "redis-cli"],
-  pidFile: "pid",
-  start: () => startRedis({ settings: { ...DURABLE_REDIS, pidfile: "pid" } }),
+  start: () => startRedis({ settings: DURABLE_REDIS }),
   statements: ({ url }) => numberFrom("redis-cli", ["-u", url, "info", "stats"], /(?<=total_commands_processed:)\d+/u),
 };
 
@@ -48,8 +47,7 @@ export const MARIADB: Database = {
   witness: "mysql",
   driver: "mysql2",
   programs: ["mariadbd", "mariadb"],
-  pidFile: "data/pid",
-  start: () => startMariadb({ settings: { "pid-file": "pid" } }),
+  start: startMariadb,
   statements: ({ folder }) =>
     numberFrom("mariadb", [
       "--no-defaults",
@@ -57,6 +55,26 @@ export const MARIADB: Database = {
       `-S${folder}/mysql.sock`,
       "-eSHOW GLOBAL STATUS LIKE 'Questions'",
     ]),
+};
+
+export const MONGODB: Database = {
+  witness: "mongodb",
+  driver: "mongodb",
+  programs: ["mongod"],
+  start: startMongodb,
+  statements: async (server) => Object(await administer(server, { serverStatus: 1 })).network.numRequests,
+};
+
+export const MINIO: Database = { witness: "s3", driver: "@aws-sdk/client-s3", programs: ["minio"], start: startMinio };
+
+export const KV_CONNECT: Database = {
+  witness: "denoKv",
+  driver: "@deno/kv",
+  programs: [],
+  start(): Promise<Server> {
+    Deno.env.set("DENO_KV_ACCESS_TOKEN", KV_TOKEN);
+    return startKvConnect();
+  },
 };
 
 async function startCounting(): Promise<Server> {
@@ -81,10 +99,9 @@ async function numberFrom(program: string, args: string[], pattern = /\d+/u): Pr
 }
 
 /** Returns the ms of CPU that the server's processes have used, also those that have ended. */
-export function serverCpuOf({ pidFile }: Database, { folder }: Server): number {
-  const pid = parseInt(Deno.readTextFileSync(`${folder}/${pidFile}`));
+export function serverCpuOf({ pid }: Server): number {
   const children = Deno.readTextFileSync(`/proc/${pid}/task/${pid}/children`).match(/\d+/gu) ?? [];
-  return [pid, ...children.map(Number)].reduce((sum, each) => sum + ticksOf(each) * TICK, 0);
+  return [pid, ...children].map(Number).reduce((sum, each) => sum + ticksOf(each) * TICK, 0);
 }
 
 function ticksOf(pid: number): number {

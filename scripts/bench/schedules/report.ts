@@ -83,5 +83,6 @@ function cellsOf(row: Row): string[] {
 }
 
 function rounded(value: number): string {
+  if (Number.isNaN(value)) return "-";
   return value.toFixed(value < 1 ? 2 : value < 10 ? 1 : 0);
 }

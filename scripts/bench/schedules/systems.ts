@@ -8,14 +8,24 @@ import { cacheHome } from "../../../tests/support/harness/cache.ts";
 import { capture } from "../../../tests/support/harness/process.ts";
 import type { Server } from "../../../tests/support/harness/servers.ts";
 import { sleep } from "../../../tests/support/harness/waiting.ts";
-import { INSTALL, NPM } from "../../npm/runtimes.ts";
+import { OUTPUT } from "../../build_npm.ts";
+import { fetchRuntime, INSTALL, NPM } from "../../npm/runtimes.ts";
 import { entriesFor } from "../peers/installs.ts";
 import type { Rival } from "../peers/rival.ts";
 import { UnavailableError } from "../unavailable.ts";
-import { type Database, MARIADB, POSTGRES, REDIS } from "./database.ts";
+import { type Database, KV_CONNECT, MARIADB, MINIO, MONGODB, POSTGRES, REDIS } from "./database.ts";
 
-/** Version 10 is the last that runs on Node 20. */
-const PACKAGES = ["pg-boss@10.4.2", "pg@^8", "ioredis@^5", "mysql2@^3"];
+const PACKAGES = [
+  "pg-boss@12.40.0",
+  "pg@^8",
+  "ioredis@^5",
+  "mysql2@^3",
+  "mongodb@^7",
+  "@aws-sdk/client-s3@^3",
+  "@deno/kv@^0.14",
+];
+/** The oldest Node that pg-boss runs in. */
+const BOSS_NODE = "22";
 const MINUTE = 60_000;
 /** The ms from the launch to our first burst, and from each burst to the next. A runner's last read follows after 7 s. */
 const PACE = { first: 20_000, perSchedule: 2, between: 10_000 } as const;
@@ -35,6 +45,8 @@ export interface Cluster {
 
 /** How one trial starts a system and makes it fire. */
 export interface Course {
+  /** The program that runs its members. */
+  readonly node: string;
   /** What its members need beside the server and the number of schedules. */
   readonly settings: object;
   /** Resolves once any schedule could fire. */
@@ -63,7 +75,10 @@ export const SYSTEMS: readonly System[] = [
   { ...USUAL, name: "postgres(pool)", counts: [1000], course: (schedules) => ownCourse(schedules, true) },
   { ...USUAL, name: "redis(url)", counts: [1000], database: REDIS },
   { ...USUAL, name: "mysql(url)", counts: [1000], database: MARIADB },
-  { ...USUAL, name: "pg-boss", kind: "pg_boss", course: () => Promise.resolve(BOSS_COURSE) },
+  { ...USUAL, name: "mongodb(url)", counts: [1000], database: MONGODB },
+  { ...USUAL, name: "s3(url)", counts: [100], database: MINIO },
+  { ...USUAL, name: "denoKv(url)", counts: [100], database: KV_CONNECT },
+  { ...USUAL, name: "pg-boss", kind: "pg_boss", course: bossCourse },
 ];
 
 /** Installs pg-boss and the drivers. Resolves with a path from which `require` finds them. */
@@ -71,7 +86,7 @@ export async function installPackages(): Promise<string> {
   const folder = `${cacheHome()}/democracy-bench-schedules`;
   await Deno.mkdir(folder, { recursive: true });
   const { ok, stderr } = await capture(NPM, [...INSTALL, "--ignore-scripts", "--prefix", folder, ...PACKAGES]);
-  if (!ok) throw new UnavailableError(`npm could not install pg-boss: ${stderr.trim()}`);
+  if (!ok) throw new UnavailableError(`npm could not install pg-boss and the drivers: ${stderr.trim()}`);
   return `${folder}/package.json`;
 }
 
@@ -82,6 +97,7 @@ async function ownCourse(schedules: number, isPooled = false): Promise<Course> {
   const burstsFrom = (start: number): number[] => Array.from({ length: BURSTS }, (_, n) => start + n * PACE.between);
   const seconds = burstsFrom(first).map((at) => new Date(at).getUTCSeconds());
   return {
+    node: "node",
     settings: { module, isPooled, pattern: `${seconds.join(",")} * * * * *` },
     settle: untilRecordedAndLed,
     arm(): ReturnType<Course["arm"]> {
@@ -92,7 +108,10 @@ async function ownCourse(schedules: number, isPooled = false): Promise<Course> {
 }
 
 /** Returns the members' total of one of their counts. */
-export async function sumOf(members: readonly Rival[], count: "runs" | "calls" | "records" | "led"): Promise<number> {
+export async function sumOf(
+  members: readonly Rival[],
+  count: "runs" | "calls" | "answers" | "records" | "led",
+): Promise<number> {
   const counts = await Promise.all(members.map((member) => member.ask<Record<typeof count, number>>("counts")));
   return counts.reduce((sum, each) => sum + each[count], 0);
 }
@@ -105,12 +124,15 @@ async function untilRecordedAndLed({ members, schedules }: Cluster): Promise<voi
 }
 
 /** It fires only at whole minutes. */
-const BOSS_COURSE: Course = {
-  settings: {},
-  settle: () => Promise.resolve(),
-  async arm({ members: [first] }): ReturnType<Course["arm"]> {
-    const at = Math.ceil((Date.now() + ARMING) / MINUTE) * MINUTE;
-    await first!.ask("arm", { at });
-    return { bursts: [at], end: at + MINUTE };
-  },
-};
+async function bossCourse(): Promise<Course> {
+  return {
+    node: (await fetchRuntime("Node", BOSS_NODE, OUTPUT)).program,
+    settings: {},
+    settle: () => Promise.resolve(),
+    async arm({ members: [first] }): ReturnType<Course["arm"]> {
+      const at = Math.ceil((Date.now() + ARMING) / MINUTE) * MINUTE;
+      await first!.ask("arm", { at });
+      return { bursts: [at], end: at + MINUTE };
+    },
+  };
+}

@@ -14,7 +14,8 @@ import { cpuOf, memoryOf } from "../peers/usage.ts";
 import { serverCpuOf } from "./database.ts";
 import { type Cluster, STARTING, sumOf, type System } from "./systems.ts";
 
-const MEMBER = fileURLToPath(new URL("./members/member.mjs", import.meta.url));
+/** The program of a member. */
+export const MEMBER = fileURLToPath(new URL("./members/member.mjs", import.meta.url));
 /** In ms: the idle time, which spans one look for commands, and the gap between a reading and the first burst. */
 const [IDLE, MARGIN] = [24_000, 1000];
 /** How long runs may be missing after their bursts should be over, in ms. */
@@ -72,7 +73,7 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
   while (members.length < trial.members) {
     const given = { database, url: server.url, source: sources[members.length], folder, packages, schedules };
     const settings = { ...course.settings, ...given, isFirst: !members.length };
-    const member = new Rival({ program: "node", args: [MEMBER, system.kind, JSON.stringify(settings)] });
+    const member = new Rival({ program: course.node, args: [MEMBER, system.kind, JSON.stringify(settings)] });
     members.push(stack.adopt(member, () => member.end()));
     if (system.kind === "pg_boss" && settings.isFirst) await member.started(STARTING);
   }
@@ -109,10 +110,10 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
 
 async function read({ database, server, members }: Cluster): Promise<Reading> {
   return {
-    statements: await database.statements(server),
+    statements: await database.statements?.(server) ?? NaN,
     calls: await sumOf(members, "calls"),
     memberCpu: members.reduce((sum, { pid }) => sum + cpuOf(pid), 0),
-    serverCpu: serverCpuOf(database, server),
+    serverCpu: serverCpuOf(server),
     at: Date.now(),
   };
 }

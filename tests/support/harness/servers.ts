@@ -84,6 +84,11 @@ export class Server implements AsyncDisposable {
     this.#recipe = recipe;
   }
 
+  /** Undefined while it is stopped. */
+  get pid(): number | undefined {
+    return this.#running?.child.pid;
+  }
+
   /** Starts it again after `stop`, with the same port and data. Resolves once it accepts connections. */
   async start(): Promise<void> {
     const [program = "", ...args] = this.#recipe.command;

@@ -12,7 +12,10 @@ export async function join({ module, database, url, source, folder, isPooled, na
       tally.calls++;
       const answer = call(key, expected, ...rest);
       const isNewRecord = expected === undefined && key.startsWith("bench/jobs/");
-      if (isNewRecord) answer.then((isStored) => isStored && tally.records++, () => {});
+      answer.then((isStored) => {
+        tally.answers++;
+        if (isNewRecord && isStored) tally.records++;
+      }, () => {});
       return answer;
     };
   }

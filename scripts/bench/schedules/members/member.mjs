@@ -11,7 +11,7 @@ const [kind, text] = process.argv.slice(2);
 const settings = JSON.parse(text);
 const { join } = await import(`./${kind}.mjs`);
 const names = Array.from({ length: settings.schedules }, (_, index) => `job-${index}`);
-const tally = { runs: [], warnings: [], calls: 0, records: 0, led: 0 };
+const tally = { runs: [], warnings: [], calls: 0, answers: 0, records: 0, led: 0 };
 
 function tell(line) {
   process.stdout.write(`${JSON.stringify(line)}\n`);
@@ -20,7 +20,7 @@ function tell(line) {
 const commands = {
   ...await join({ ...settings, names }, tally, createRequire(settings.packages)),
   tally: () => tally,
-  counts: () => ({ runs: tally.runs.length, calls: tally.calls, records: tally.records, led: tally.led }),
+  counts: () => ({ ...tally, runs: tally.runs.length, warnings: tally.warnings.length }),
 };
 tell({ ready: true });
 

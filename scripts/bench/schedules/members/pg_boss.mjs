@@ -6,7 +6,8 @@ const LEAP_DAY = "0 0 29 2 *";
  * member. Only the first member creates them, as a migration would.
  */
 export async function join({ url, names, isFirst }, tally, load) {
-  const boss = new (load("pg-boss"))(url).on("error", (error) => tally.warnings.push(error.message));
+  const { PgBoss } = load("pg-boss");
+  const boss = new PgBoss(url).on("error", (error) => tally.warnings.push(error.message));
   await boss.start();
   for (const name of isFirst ? names : []) {
     await boss.createQueue(name);
