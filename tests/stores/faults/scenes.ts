@@ -100,7 +100,7 @@ export const SCENES: Readonly<Record<SceneName, Scene>> = {
     async play(trial) {
       await trial.join();
       await trial.write(trial.keys("burst", 16));
-      if (!trial.client.isShared) await trial.time("idle", trial.fallsTo(2, "held"));
+      if (!trial.client.isShared) await trial.time("idle", trial.fallsTo(1, "held"));
       await trial.until("a connection is counted", () => {
         trial.read(trial.seat.name).catch(() => {});
         return trial.peak > 0;
