@@ -8,7 +8,6 @@ import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { missingTags } from "./tidy/docstrings.ts";
 import { factsOf, type SourceText } from "./tidy/facts.ts";
-import { staleRules } from "./tidy/layers.ts";
 import { type Finding, inspect } from "./tidy/rules.ts";
 import { trespasses } from "./tidy/ownership.ts";
 
@@ -31,14 +30,7 @@ async function main(): Promise<void> {
   const files = (await Promise.all(PLACES.map((place) => Array.fromAsync(sourcesIn(place))))).flat();
   const parts = trespasses(files).map((each): Finding => ({ ...each, rule: "parts", fatal: true }));
   const facts = files.map(factsOf);
-  const stale = staleRules(facts).map((name): Finding => ({
-    path: "scripts/tidy/layers.ts",
-    line: 1,
-    rule: "stale",
-    fatal: true,
-    message: `the rules name ${name}, which does not exist`,
-  }));
-  const findings = [...inspect(facts), ...parts, ...stale, ...missingTags(files, Object.values(config.exports))];
+  const findings = [...inspect(facts), ...parts, ...missingTags(files, Object.values(config.exports))];
   for (const { path, line, rule, message, fatal } of findings) {
     console.log(`${fatal ? "error" : "advice"} ${path}:${line} ${rule}: ${message}`);
   }

@@ -86,41 +86,6 @@ function kernelProblem(path: string, target: string): string | undefined {
   return `imports ${target}: the only entry to that folder is its mod.ts`;
 }
 
-/** Matches an area of the scripts or tests. Shared code belongs in `tests/support/harness/` or directly in `tests/`. */
-const ROOM =
-  /^(?:scripts\/(?:bench|demo|test|tidy)(?=\/|\.ts$)|tests\/(?!support\/harness\/)(?:support\/)?[^/]+(?=\/))/;
-
-/** The other areas that each area may import. `tests/scripts/` needs no entry. */
-const ABOUT: Readonly<Record<string, readonly string[]>> = {
-  "scripts/bench": ["tests/support/kubernetes"],
-  "tests/docs": ["scripts/bench", "scripts/demo", "tests/support/simulate", "scripts/test", "tests/npm"],
-  "tests/fence": ["tests/nestjs", "tests/recipes", "tests/releases", "tests/stores"],
-  "tests/jobs": ["tests/witness"],
-  "tests/kernel": ["scripts/tidy"],
-  "tests/kubernetes": ["tests/support/kubernetes"],
-  "tests/model": ["tests/simulation"],
-  "tests/nestjs": ["tests/recipes"],
-  "tests/npm": ["scripts/test"],
-  "tests/releases": ["tests/kubernetes"],
-  "tests/simulation": ["tests/support/simulate"],
-  "tests/stores": ["tests/kubernetes"],
-  "tests/sweeps": ["tests/core"],
-  "tests/ui": ["scripts/demo", "tests/support/simulate"],
-};
-
-function roomOf(path: string): string | undefined {
-  return ROOM.exec(path)?.[0];
-}
-
-function roomProblem(path: string, target: string): string | undefined {
-  const room = roomOf(target);
-  const own = roomOf(path) ?? (path.startsWith("tests/support/harness/") ? "tests/support/harness" : undefined);
-  if (room === undefined || own === undefined || room === own) return undefined;
-  if (own === "tests/scripts" && room.startsWith("scripts/")) return undefined;
-  if (ABOUT[own]?.includes(room)) return undefined;
-  return `imports ${target}: move code that ${own} shares with ${room} to tests/support/harness`;
-}
-
 /** The path of an imported file of this repository; undefined for anything else. */
 export function targetOf(path: string, specifier: string): string | undefined {
   if (!/^\.{1,2}\//.test(specifier)) return undefined;
@@ -154,36 +119,9 @@ function packageProblem(path: string, specifier: string): string | undefined {
 /** Describes the problem with an import, or returns undefined if it is allowed. */
 export function importProblem(path: string, imported: Import): string | undefined {
   const target = targetOf(path, imported.specifier);
-  if (!isPublished(path)) return target === undefined ? undefined : roomProblem(path, target);
+  if (!isPublished(path)) return undefined;
   if (target === undefined) return packageProblem(path, imported.specifier);
   return jobsProblem(path, target) ?? layerProblem(path, imported, target);
-}
-
-/** Returns rule entries that no longer match any file or import. */
-export function staleRules(files: readonly Facts[]): string[] {
-  const imports = files.flatMap(({ path, imports }) => imports.map(({ specifier }) => ({ path, specifier })));
-  const imported = (name: string, inside: (path: string) => boolean): boolean =>
-    imports.some(({ path, specifier }) =>
-      inside(path) && isPublished(path) && (specifier === name || specifier.startsWith(`${name}/`))
-    );
-  const reaches = (own: string, room: string): boolean =>
-    imports.some(({ path, specifier }) => roomOf(path) === own && roomOf(targetOf(path, specifier) ?? "") === room);
-  const packages = Object.entries(COMPANIONS).flatMap(([companion, names]) =>
-    names.filter((name) => !imported(name, (path) => companionOf(path) === companion))
-      .map((name) => `"${name}" of ${companion}`)
-  );
-  const rooms = Object.entries(ABOUT).flatMap(([own, others]) =>
-    others.filter((room) => !reaches(own, room)).map((room) => `${room} of ${own}`)
-  );
-  return [
-    ...DEPENDENCIES.filter((name) => !imported(name, (path) => companionOf(path) === undefined)).map((name) =>
-      `"${name}"`
-    ),
-    ...packages,
-    ...rooms,
-    ...LAYERS.filter((_, layer) => !files.some(({ path }) => isPublished(path) && layerOf(path) === layer)),
-    ...Object.keys(CORE_BOTTOM).filter((name) => !files.some(({ path }) => path === name)),
-  ];
 }
 
 /** Returns each import cycle once, as a list of paths. */

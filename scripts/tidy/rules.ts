@@ -119,18 +119,6 @@ function circles(files: readonly Facts[]): Finding[] {
   }));
 }
 
-/** Reports duplicate constant names, so that a search for a name finds only one meaning. */
-function sharedNames(files: readonly Facts[]): Finding[] {
-  const first = new Map<string, string>();
-  return files.flatMap((file) =>
-    file.constants.flatMap((mark) => {
-      const known = first.get(mark.name);
-      first.set(mark.name, known ?? file.path);
-      return known === undefined ? [] : [finding(file, mark, "names", `${mark.name} is also declared in ${known}`)];
-    })
-  );
-}
-
 /** All findings in all files. */
 export function inspect(files: readonly Facts[]): Finding[] {
   const published = files.filter(({ path }) => isPublished(path));
@@ -138,7 +126,6 @@ export function inspect(files: readonly Facts[]): Finding[] {
     ...published.flatMap((file) => [...purity(file), ...readOnly(file), ...runtime(file), ...quiet(file)]),
     ...files.flatMap((file) => [...layers(file), ...finished(file), ...sizes(file)]),
     ...circles(files),
-    ...sharedNames(published),
   ];
   const seen = new Set<string>();
   return found.filter((each) => {

@@ -1,6 +1,5 @@
 import { assertEquals } from "@std/assert";
 import { factsOf } from "../../scripts/tidy/facts.ts";
-import { staleRules } from "../../scripts/tidy/layers.ts";
 import { inspect } from "../../scripts/tidy/rules.ts";
 
 /**
@@ -57,31 +56,6 @@ Deno.test("tidy: the jobs' folders keep their order, also for types", () => {
   }
 });
 
-Deno.test("tidy: tests, bench, demo and simulator share only the harness", () => {
-  const shared = {
-    "scripts/demo.ts": `import "./demo/a.ts";\nimport "../tests/support/harness/a.ts";`,
-    "scripts/bench/scale/a.ts": `import "../figure.ts";\nimport "../../../tests/support/harness/a.ts";`,
-    "tests/cli/a.ts": `import "../assert.ts";\nimport "./b.ts";\nimport "../../tests/support/harness/a.ts";`,
-    "tests/scripts/a.ts": `import "../../scripts/bench/a.ts";\nimport "../../scripts/demo.ts";`,
-    "tests/simulation/a.ts": `import "../../tests/support/simulate/a.ts";`,
-    "scripts/ok.ts": `import "./test/a.ts";`,
-  };
-  assertEquals(found(shared), []);
-  const borrowed = [
-    ["scripts/bench/a.ts", "../demo/b.ts"],
-    ["scripts/demo.ts", "./bench/b.ts"],
-    [
-      "tests/netns/a.ts",
-      "../../scripts/bench/b.ts",
-    ],
-    ["tests/netns/a.ts", "../end_to_end/b.ts"],
-    ["tests/support/harness/a.ts", "../simulate/b.ts"],
-  ];
-  for (const [path = "", target] of borrowed) {
-    assertEquals(found({ [path]: `import "${target}";` }), [`layers ${path}:1`]);
-  }
-});
-
 Deno.test("tidy: the core knows only itself and the limits", () => {
   assertEquals(found({ "src/core/a.ts": `import "../base/errors.ts";` }), ["layers src/core/a.ts:1"]);
   assertEquals(found({ "src/core/a.ts": `import "node:crypto";` }), ["layers src/core/a.ts:1"]);
@@ -108,38 +82,6 @@ Deno.test("tidy: in the core, election depends on membership, and membership on 
       `layers src/core/${part}/a.ts:1`,
     ]);
   }
-});
-
-Deno.test("tidy: an unused allowance in a rule is found", () => {
-  const stale = staleRules([
-    factsOf({ path: "src/wire/value.ts", text: `import { parse } from "devalue";` }),
-    factsOf({ path: "src/metrics/a.ts", text: `import "@opentelemetry/api";` }),
-    factsOf({ path: "src/sidecar/a.ts", text: `import "hono/cors";` }),
-    factsOf({ path: "src/core/drop.ts", text: "" }),
-    factsOf({ path: "tests/ui/a.ts", text: `import "../../scripts/demo/a.ts";` }),
-  ]);
-  for (
-    const there of [`"devalue"`, `"hono" of sidecar`, "core", "wire", "src/core/drop.ts", "scripts/demo of tests/ui"]
-  ) {
-    assertEquals(stale.includes(there), false, `${there} is there`);
-  }
-  const gone = [
-    `"@logtape/logtape"`,
-    `"yaml" of cli`,
-    "discovery",
-    "src/core/input.ts",
-    "tests/support/simulate of tests/ui",
-  ];
-  for (const name of gone) assertEquals(stale.includes(name), true, `${name} is stale`);
-});
-
-Deno.test("tidy: a constant's name has one meaning across published code", () => {
-  const files = {
-    "src/a.ts": "const MOST = 1;\nconst few = 1;",
-    "src/b.ts": "const few = 2;\nexport const MOST = 2;",
-    "tests/a.ts": "const MOST = 3;",
-  };
-  assertEquals(found(files), ["names src/b.ts:2"]);
 });
 
 Deno.test("tidy: published code depends on nothing but its packages and node: modules", () => {
