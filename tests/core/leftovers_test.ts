@@ -93,7 +93,7 @@ Deno.test("a vote does not rely on a replacement voter's promise, even in the sa
     openRequest(lease, TIMEOUT);
     countAnswer(lease, { address, boot }, { sequence: lease.proposer.sequence, epoch: 5, votes });
   };
-  lease.observer.won = lease.observer.lapsed = () => {};
+  lease.observer.won = () => {};
   answer(boot, [{ election, term, refusal: undefined, limit: 0 }]);
   assert(granted.has(address), "the vote should rely on the promise of that process");
   answer(bootOf(0x200), []);

@@ -66,7 +66,6 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "a vote from an ended epoch counts",
-    first: [9],
     changes: [{ of: "acknowledge", swap: ["delete", "has"] }],
     byTests: "tests/core/support_test.ts",
   },

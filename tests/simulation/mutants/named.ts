@@ -64,7 +64,6 @@ export const NAMED: readonly Mutant[] = [
   },
   {
     bug: "a candidate of a named election never gives up",
-    first: [2],
     changes: [{ of: "endExhausted", instead: "() => {}" }],
     byTests: "tests/core/candidacy_end_test.ts",
   },
