@@ -5,7 +5,7 @@
  */
 
 import { onAbort } from "./abort.ts";
-import type { Clock } from "./clock.ts";
+import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 import { describe } from "./errors.ts";
 import { LIMITS } from "./limits.ts";
 import { unlessAborted } from "./waits.ts";
@@ -127,6 +127,12 @@ export async function callStore<Result>(
     // Node 20 frees a signal only in a full collection, and with it all that it refers to.
     Reflect.set(controller.signal, CALL_TERMS, undefined);
   }
+}
+
+/** Reads the text of a cluster's voters without a member, under the deadline of {@linkcode callStore}. */
+export function readVotersText(store: UncheckedStore, cluster: string): Promise<string | undefined> {
+  const { signal } = new AbortController();
+  return callStore(store, { clock: SYSTEM_CLOCK, timeout: 0, signal, priority: "voters" }, ({ read }) => read(cluster));
 }
 
 /** No call begins after the signal has aborted. */
