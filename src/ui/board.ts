@@ -9,7 +9,7 @@ import { jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import type { JobOperations } from "../jobs/controls.ts";
 import { wordsOf } from "../jobs/patterns/words.ts";
-import { unlessAborted } from "../base/waits.ts";
+import { readVotersText } from "../base/store_calls.ts";
 import type { LoggedCommand } from "../jobs/records/commands.ts";
 import type { RunInfo } from "../jobs/records/record.ts";
 import { parseRecord } from "../wire/record_text.ts";
@@ -152,11 +152,7 @@ function absentVoters(democracy: Democracy): string[] {
 
 /** Returns the addresses of the newest set of voters. The record's key stays here. */
 async function recordedVoters({ cluster, store }: PageStore): Promise<string[]> {
-  const signal = AbortSignal.timeout(BOARD_LIMITS.timeout);
-  // A store may ignore the signal, and no further read begins until this one has ended.
-  const text = await unlessAborted(Promise.resolve(store.read(cluster, signal)), signal).catch((error) => {
-    throw signal.aborted ? new Error(`The store has not answered within ${BOARD_LIMITS.timeout / 1000} s`) : error;
-  }) ?? undefined;
+  const text = await readVotersText(store, cluster);
   const record = text === undefined ? undefined : parseRecord(text, cluster).record;
   const voters = record?.sets.at(-1)?.voters ?? [];
   return voters.filter(({ boot }) => !record?.ended.includes(boot)).map(({ address }) => address);

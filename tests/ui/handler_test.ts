@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
 import { docBlock } from "../doc_pages.ts";
@@ -69,18 +70,13 @@ Deno.test("a store's failure is a 503, and its error has no control or bidi char
 
 Deno.test("a read of the voters ends at its deadline, also if the store ignores its signal", async () => {
   const store = new LoggedStore();
-  const deadline = new AbortController();
-  const { timeout } = AbortSignal;
-  AbortSignal.timeout = () => deadline.signal;
+  const { after } = SYSTEM_CLOCK;
+  SYSTEM_CLOCK.after = (_ms, run) => after(0, run);
   try {
     store.read = (key) => key === "shop" ? new Promise(() => {}) : Promise.resolve(undefined);
-    const asked = overviewFrom(page({ cluster: "shop", store }));
-    const began = performance.now();
-    deadline.abort();
-    assertStringIncludes((await asked).error, "has not answered");
-    assert(performance.now() - began < 9000);
+    assertStringIncludes((await overviewFrom(page({ cluster: "shop", store }))).error, "no answer within 10000 ms");
   } finally {
-    AbortSignal.timeout = timeout;
+    SYSTEM_CLOCK.after = after;
   }
 });
 

@@ -5,6 +5,7 @@
  */
 
 import { JobError } from "../../base/errors.ts";
+import { readVotersText } from "../../base/store_calls.ts";
 import type { RecordedSet, WitnessRecord } from "../../core/message/record.ts";
 import type { Witness } from "../../host/witness.ts";
 import { readJobs } from "../../jobs/listing.ts";
@@ -54,7 +55,7 @@ export async function recordStatus(values: Values, environment: Environment): Pr
   let text: string | undefined;
   let listing: Listing;
   try {
-    text = await reader.read(cluster, signal);
+    text = await readVotersText(reader, cluster);
     listing = await listJobs(reader, cluster, signal);
   } catch (error) {
     complain(`Cannot read the witness: ${Object(error).message}`);

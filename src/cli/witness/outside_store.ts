@@ -10,10 +10,8 @@ import type { Environment, Values } from "../settings/settings.ts";
 
 /** The exit code for a record that cannot be read: `EX_DATAERR` of sysexits.h. */
 export const UNREADABLE = 65;
-/** How long the store has to answer each call, in ms. */
-const STORE_CALL_TIME = 5000;
 
-/** A store whose reads create nothing, and whose calls have a time limit. */
+/** A store whose reads create nothing. */
 export interface OutsideStore {
   readonly cluster: string;
   readonly witness: Witness;
@@ -25,24 +23,10 @@ export async function openOutside(given: Values, environment: Environment): Prom
   // `local:NAME` names the cluster, so `election` can only be the named election of an `exec`.
   const values: Values = Object(given.witness).kind === "local" ? { ...given, election: undefined } : given;
   const { options, store } = await readClusterOptions(values, environment);
+  const witness = options.witness as Witness;
   return {
     cluster: clusterOf(values, options),
-    witness: withTimeLimit(options.witness as Witness, store?.peek),
+    witness: store === undefined ? witness : { jobs: witness.jobs, read: store.peek, swap: witness.swap.bind(witness) },
     close: async () => await store?.close(),
   };
-}
-
-function withTimeLimit(witness: Witness, read: Witness["read"] = witness.read.bind(witness)): Witness {
-  return {
-    jobs: witness.jobs && withTimeLimit(witness.jobs),
-    read: (key) => answerOf((signal) => read(key, signal)),
-    swap: (key, expected, next) => answerOf((signal) => witness.swap(key, expected, next, signal)),
-  };
-}
-
-function answerOf<Answer>(call: (signal: AbortSignal) => Promise<Answer>): Promise<Answer> {
-  const signal = AbortSignal.timeout(STORE_CALL_TIME);
-  return call(signal).catch((error) => {
-    throw signal.aborted ? new Error(`no answer within ${STORE_CALL_TIME} ms`) : error;
-  });
 }
