@@ -239,8 +239,7 @@ function addUi(program: Command, environment: Environment, start: Start): void {
       const witness = flags.witness === true ? undefined : flags.witness;
       const values = readAll(UI_SETTINGS, { ...flags, witness }, environment);
       const { ui } = await import("./commands/ui.ts");
-      // The address in a variable or the file is a member's, and may be open to the network.
-      return ui(flags.http === undefined ? { ...values, http: undefined } : values, environment);
+      return ui(values, environment);
     })
   );
 }

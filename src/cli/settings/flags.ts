@@ -15,8 +15,9 @@ export function optionsOf(settings: readonly Setting[]): Option[] {
   const config = new Option("--config <file>", `YAML or JSON file with any of these options (env DEMOCRACY_CONFIG)`);
   return [
     config,
-    ...settings.map(({ name, value, help, choices, parse }) => {
-      const option = new Option(`${flagOf(name)} ${value}`, `${help} (env ${variableOf(name)})`);
+    ...settings.map(({ name, value, help, choices, parse, isFlagOnly }) => {
+      const source = isFlagOnly ? `ignores ${variableOf(name)} and the file` : `env ${variableOf(name)}`;
+      const option = new Option(`${flagOf(name)} ${value}`, `${help} (${source})`);
       if (choices !== undefined) option.choices(choices);
       if (parse === parseSecrets) {
         // Each flag is read alone: a secret that begins with "#" would be ambiguous beside another.

@@ -47,12 +47,12 @@ export function readSettings(
   const path = parsePath(config, "--config", warn);
   const file = path === "" ? {} : readConfig(path, ALL_SETTINGS.map(({ name }) => name));
   const values: Record<string, unknown> = {};
-  for (const { name, choices, isForOther, isVerbatim, parse = parseText } of settings) {
+  for (const { name, choices, isFlagOnly, isForOther, isVerbatim, parse = parseText } of settings) {
     const variable = variableOf(name);
     const shared = [
       { label: variable, value: isVerbatim ? verbatimIn(environment, variable) : settingIn(environment, variable) },
       { label: `${name} in ${path}`, value: file[name] },
-    ].filter(({ value }) => isForOther?.(wordOf(value)) !== true);
+    ].filter(({ value }) => !isFlagOnly && isForOther?.(wordOf(value)) !== true);
     const source = [{ label: flagOf(name), value: flags[name] }, ...shared].find(({ value }) => value !== undefined);
     if (source === undefined) continue;
     const { label, value } = source;

@@ -19,6 +19,8 @@ export interface Setting<Name extends string = string> {
   readonly parse?: (value: unknown, label: string, warn: Warn) => unknown;
   /** Whether the variable counts even if it is `""`. Running members may share that value. */
   readonly isVerbatim?: true;
+  /** Whether the variable and the file are ignored. */
+  readonly isFlagOnly?: true;
   /** Whether a value is meant for another command's setting of this name. Commands share variables and the file. */
   readonly isForOther?: (value: unknown) => boolean;
 }

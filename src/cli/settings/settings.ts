@@ -353,7 +353,8 @@ export const STATUS_SETTINGS: readonly Setting[] = [...ASKING_SETTINGS, ...RECOR
 export const UI_SETTINGS: readonly Setting[] = [
   { name: "witness", value: "[where]", help: "the store that records the jobs", parse: parseWitness },
   ...RECORD_SETTINGS.filter(({ name }) => name !== "witness"),
-  { name: "http", value: "<address>", help: "default 127.0.0.1:4041; only the flag counts", parse: parseAddress },
+  // The address in a variable or the file is a member's, and may be open to the network.
+  { name: "http", value: "<address>", help: "default 127.0.0.1:4041", parse: parseAddress, isFlagOnly: true },
   ...SIDECAR_SETTINGS.filter(({ name }) => name === "httpHosts"),
   {
     name: "actions",
