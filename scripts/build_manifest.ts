@@ -9,14 +9,26 @@ import { ROOT } from "../tests/support/harness/process.ts";
 import { type Config, manifestOf, readConfig } from "./npm/manifest.ts";
 
 const NOTICE = 'Generated from deno.json by "deno task build:manifest".';
+/** Builds an install from git. `.ci/deno` reads it from `package.json`. */
+const DENO = "deno@2.9.6";
+
+/** Returns the tests' imports, which need nothing from JSR. */
+function npmOnlyImports({ name, imports, exports }: Config): Record<string, string> {
+  return Object.fromEntries([
+    ...Object.entries(imports).filter(([, target]) => target.startsWith("npm:")),
+    ["@std/assert", "./assert.ts"],
+    ...Object.entries(exports).map(([entry, path]) => [name + entry.slice(1), `.${path}`]),
+  ]);
+}
 
 /** Returns the text of each generated file, by its path in the repository. */
 function generatedFrom(config: Config): Record<string, string> {
   // Releases are published from `npm/package`. Deno would prefer an `@types/node` from here to its own.
   const { publishConfig: _publish, devDependencies: _dev, ...manifest } = manifestOf(config, undefined);
-  const scripts = { prepare: "npx -y deno@2 run -A scripts/build_npm.ts --in-place" };
+  const scripts = { prepare: `npx -y ${DENO} run -A scripts/build_npm.ts --in-place` };
   return {
     "package.json": `${JSON.stringify({ "//": NOTICE, ...manifest, private: true, scripts }, null, 2)}\n`,
+    "tests/npm_only.import_map.json": `${JSON.stringify({ imports: npmOnlyImports(config) }, null, 2)}\n`,
     "src/cli/version.ts": `/**\n * ${NOTICE}\n *\n * @module\n */\n\n` +
       `export const VERSION = "${config.version}";\n`,
   };

@@ -55,7 +55,8 @@ async function emptied(path: string): Promise<void> {
 async function fetchInlined(config: Config): Promise<string> {
   const packages = Object.entries(rangesOf(config, INLINED)).map(([name, range]) => `${name}@${range}`);
   const flags = ["--prefix", BUILDER, "--no-save", "--no-fund", "--no-audit", "--no-package-lock", "--ignore-scripts"];
-  await mustRun(NPM, ["install", ...flags, ...NESTED, ...packages], { cwd: BUILDER });
+  const pin = config.minimumDependencyAge === undefined ? [] : [`--before=${config.minimumDependencyAge}`];
+  await mustRun(NPM, ["install", ...flags, ...pin, ...NESTED, ...packages], { cwd: BUILDER });
   return `${BUILDER}/node_modules`;
 }
 

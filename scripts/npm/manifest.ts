@@ -14,6 +14,8 @@ export interface Config {
   readonly license: string;
   readonly exports: Readonly<Record<string, string>>;
   readonly imports: Readonly<Record<string, string>>;
+  /** The date that pins the packages. */
+  readonly minimumDependencyAge?: string;
 }
 
 /** Version ranges by package name. */
