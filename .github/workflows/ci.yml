@@ -34,6 +34,17 @@ jobs:
       job: ${{ matrix.job }}
       node: ${{ matrix.node }}
 
+  # The tasks replace @std/assert with tests/assert.ts.
+  std-assert:
+    needs: checks
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - run: >-
+          bash .ci/deno test -A --no-check --coverage --ignore='**/*_slow_test.ts,**/*_nightly_test.ts'
+          tests/core tests/wire tests/host tests/jobs
+
   systems:
     needs: checks
     # A release waits only for Linux.
