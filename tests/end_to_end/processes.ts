@@ -7,37 +7,30 @@
 import { fileURLToPath } from "node:url";
 import type { Options } from "../../mod.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
-import { readLines } from "../support/harness/lines.ts";
 import { QUICK } from "../support/harness/members.ts";
 import { until } from "../support/harness/waiting.ts";
 import type { Line } from "./member.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { Child } from "../support/harness/child.ts";
 
 const MEMBER = fileURLToPath(new URL("./member.ts", import.meta.url));
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 
 /** A member process and its output. */
-export class MemberProcess {
+export class MemberProcess extends Child {
   readonly id: string;
   /** `ip:port`. */
   readonly source: string;
   readonly lines: Line[] = [];
-  readonly #child: Deno.ChildProcess;
-  readonly #stdin: WritableStreamDefaultWriter;
-  readonly #exit: Promise<number>;
 
   constructor(options: Options & { readonly id: string; readonly source: string }) {
+    const args = ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, MEMBER, JSON.stringify(options)];
+    super([Deno.execPath(), ...args], { stderr: "inherit" });
     this.id = options.id;
     this.source = options.source;
-    const args = ["run", "-A", "--quiet", "--no-check", "--import-map", IMPORT_MAP, MEMBER, JSON.stringify(options)];
-    this.#child = new Deno.Command(Deno.execPath(), { args, stdin: "piped", stdout: "piped" }).spawn();
-    this.#stdin = this.#child.stdin.getWriter();
-    this.#exit = this.#readToExit();
   }
 
-  async #readToExit(): Promise<number> {
-    for await (const line of readLines(this.#child.stdout)) this.lines.push(JSON.parse(line));
-    return (await this.#child.status).code;
+  protected override hear(line: string): void {
+    this.lines.push(JSON.parse(line));
   }
 
   /** Returns the output lines of the given type. */
@@ -56,28 +49,15 @@ export class MemberProcess {
   }
 
   order(line: string): void {
-    this.#stdin.write(new TextEncoder().encode(`${line}\n`)).catch(() => {});
-  }
-
-  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
-    sendSignal(this.#child, name);
+    void this.say(line);
   }
 
   /** Closes the member and resolves to the exit code. */
   async close(): Promise<number> {
     this.order("close");
     // An open standard input would keep the process alive.
-    this.#stdin.close().catch(() => {});
-    const limit = setTimeout(() => this.signal("SIGKILL"), 10_000);
-    const code = await this.#exit;
-    clearTimeout(limit);
-    return code;
-  }
-
-  /** Kills the process and waits for it to exit. */
-  async kill(): Promise<void> {
-    this.signal("SIGKILL");
-    await this.#exit;
+    void this.closeInput();
+    return (await this.overWithin(10_000)).code;
   }
 }
 

@@ -5,10 +5,10 @@
  */
 
 import { IN_DENO } from "../support/harness/member_process.ts";
-import { readLines } from "../support/harness/lines.ts";
 import { capture, ROOT } from "../support/harness/process.ts";
 import type { Network } from "../support/harness/netns/network.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { Child } from "../support/harness/child.ts";
+import { until } from "../support/harness/waiting.ts";
 
 const PROGRAM = "tests/netns/relay_program.ts";
 const RELAY_ANSWER_TIME = 15_000;
@@ -33,31 +33,16 @@ export interface Deeds {
 }
 
 /** A running relay. */
-export class RelayProcess {
-  readonly #child: Deno.ChildProcess;
-  readonly #stdin: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
-  readonly #lines: AsyncGenerator<string>;
-
-  private constructor(child: Deno.ChildProcess) {
-    this.#child = child;
-    this.#stdin = child.stdin.getWriter();
-    this.#lines = readLines(child.stdout);
-  }
+export class RelayProcess extends Child {
+  readonly #unread: Deeds[] = [];
 
   /** Starts a relay. Resolves once its sockets are bound. */
   static async start(network: Network, place: string, manners: Manners): Promise<RelayProcess> {
     await capture(IN_DENO.program, ["cache", "--quiet", PROGRAM]);
-    const [command = "", ...enter] = network.enter(place);
-    const child = new Deno.Command(command, {
-      args: [...enter, IN_DENO.program, "run", "--quiet", "--cached-only", "-A", PROGRAM, JSON.stringify(manners)],
-      cwd: ROOT,
-      stdin: "piped",
-      stdout: "piped",
-      stderr: "inherit",
-    }).spawn();
-    const relay = new RelayProcess(child);
+    const run = [IN_DENO.program, "run", "--quiet", "--cached-only", "-A", PROGRAM, JSON.stringify(manners)];
+    const relay = new RelayProcess([...network.enter(place), ...run], { cwd: ROOT, stderr: "inherit" });
     try {
-      await relay.#hear();
+      await relay.#next();
       return relay;
     } catch (error) {
       await relay.end();
@@ -67,33 +52,23 @@ export class RelayProcess {
 
   /** Returns the current counters. */
   async deeds(): Promise<Deeds> {
-    await this.#stdin.write(new TextEncoder().encode("?\n"));
-    return await this.#hear();
+    await this.say("?");
+    return await this.#next();
   }
 
   /** Stops the relay, and kills it if it does not exit in time. */
   async end(): Promise<void> {
-    this.#stdin.close().catch(() => {});
-    const timer = setTimeout(() => sendSignal(this.#child, "SIGKILL"), RELAY_ANSWER_TIME);
-    while (!(await this.#lines.next()).done);
-    await this.#child.status;
-    clearTimeout(timer);
+    void this.closeInput();
+    await this.overWithin(RELAY_ANSWER_TIME);
   }
 
-  async #hear(): Promise<Deeds> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(
-        () => reject(new Error(`The relay said nothing for ${RELAY_ANSWER_TIME} ms`)),
-        RELAY_ANSWER_TIME,
-      );
-    });
-    try {
-      const { value, done } = await Promise.race([this.#lines.next(), late]);
-      if (done) throw new Error("The relay has ended");
-      return JSON.parse(value);
-    } finally {
-      clearTimeout(timer);
-    }
+  protected override hear(line: string): void {
+    this.#unread.push(JSON.parse(line));
+  }
+
+  async #next(): Promise<Deeds> {
+    await until("the relay answers", () => this.#unread.length > 0 || this.isOver, RELAY_ANSWER_TIME);
+    if (this.#unread.length === 0) throw new Error("The relay has ended");
+    return this.#unread.shift()!;
   }
 }

@@ -8,11 +8,10 @@ import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { cacheHome, lockFolder } from "../support/harness/cache.ts";
-import { readLines } from "../support/harness/lines.ts";
 import { capture, mustRun, type RunResult } from "../support/harness/process.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { Child } from "../support/harness/child.ts";
 import { treeOf } from "./history.ts";
 
 /** The package's folder in a project. */
@@ -121,35 +120,22 @@ export async function runIn(
 }
 
 /** A program that keeps running, with a temporary HOME. Disposal kills it. */
-export class Running implements AsyncDisposable {
+export class Running extends Child {
   /** The lines of its standard output so far. */
   readonly lines: string[] = [];
   /** Resolves to its exit code, once all its output is here. */
   readonly ended: Promise<number>;
-  readonly #child: Deno.ChildProcess;
-  readonly #home = temporaryFolder();
-  #isOver = false;
-  stderr = "";
+  readonly #home: Folder;
 
   constructor({ cwd, node = "node" }: Project, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
-    const options = { args: [...args], cwd, stdin: "null", stdout: "piped", stderr: "piped" } as const;
-    this.#child = new Deno.Command(node, { ...options, env: { HOME: this.#home.cwd, ...env } }).spawn();
-    const errors = (async () => {
-      for await (const text of this.#child.stderr.pipeThrough(new TextDecoderStream())) this.stderr += text;
-    })();
-    const output = (async () => {
-      for await (const line of readLines(this.#child.stdout)) this.lines.push(line);
-    })();
-    const status = this.#child.status.finally(() => this.#isOver = true);
-    this.ended = Promise.all([status, output, errors]).then(([{ code }]) => code);
+    const home = temporaryFolder();
+    super([node, ...args], { cwd, stdin: "null", env: { HOME: home.cwd, ...env } });
+    this.#home = home;
+    this.ended = this.over.then(({ code }) => code);
   }
 
-  get isOver(): boolean {
-    return this.#isOver;
-  }
-
-  signal(name: Deno.Signal): void {
-    sendSignal(this.#child, name);
+  protected override hear(line: string): void {
+    this.lines.push(line);
   }
 
   /** Sends the signal, and resolves to the exit code. */
@@ -158,8 +144,8 @@ export class Running implements AsyncDisposable {
     return this.ended;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.end("SIGKILL");
+  override async [Symbol.asyncDispose](): Promise<void> {
+    await this.kill();
     rmSync(this.#home.cwd, { recursive: true, force: true });
   }
 }

@@ -73,7 +73,7 @@ async function play(load: Load, effort: Effort, signal: AbortSignal): Promise<[S
     REPLICA,
     JSON.stringify({ ...await entriesFor("Node"), packages: await peerPackages(), url, schedules }),
   ];
-  const replicas = quotas.map(() => stack.adopt(new Rival({ program: "node", args }), (replica) => replica.end()));
+  const replicas = quotas.map(() => stack.use(new Rival({ program: "node", args })));
   const pass = (ms: number): Promise<Stretch> => watch(replicas, effort.ms(ms), signal);
   await Promise.all(replicas.map((replica) => replica.started()));
   await until("a replica leads", () => replicas.some(({ leads }) => leads), PHASES.start);

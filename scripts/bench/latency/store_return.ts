@@ -36,8 +36,7 @@ async function measure(database: Database, packages: string, effort: Effort): Pr
   const folder = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
   const given = { module, database, url: server.url, source: "127.0.0.1:0", folder, packages };
   const settings = JSON.stringify({ ...given, schedules: 1, pattern: "* * * * * *" });
-  const member = new Rival({ program: "node", args: [MEMBER, "democracy", settings] });
-  stack.defer(() => member.end());
+  const member = stack.use(new Rival({ program: "node", args: [MEMBER, "democracy", settings] }));
   await member.started(STARTING);
   await secondsToNext(member, "runs");
   const samples: [answer: number, run: number][] = [];

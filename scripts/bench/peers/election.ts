@@ -65,7 +65,7 @@ export class Election {
 
   /** Restarts a member and waits until it has joined. */
   async restart(rival: Rival): Promise<void> {
-    await rival.end();
+    await rival.kill();
     await this.#spawn(this.rivals.indexOf(rival)).started();
   }
 
@@ -111,7 +111,7 @@ export class Election {
   }
 
   async endAll(): Promise<void> {
-    await Promise.all(this.rivals.map((rival) => rival.end()));
+    await Promise.all(this.rivals.map((rival) => rival.kill()));
     this.rivals.length = 0;
   }
 

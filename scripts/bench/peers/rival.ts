@@ -5,10 +5,9 @@
  */
 
 import { Conversation } from "../../../tests/support/harness/conversation.ts";
-import { readLines } from "../../../tests/support/harness/lines.ts";
 import { until } from "../../../tests/support/harness/waiting.ts";
 import type { Program } from "./contender.ts";
-import { sendSignal } from "../../../tests/support/harness/signals.ts";
+import { Child } from "../../../tests/support/harness/child.ts";
 
 /** The result of a member's leadership check. */
 export interface Answer {
@@ -32,49 +31,32 @@ const FAREWELL = 10_000;
 /** Characters of stderr to keep. */
 const KEPT_COMPLAINT = 2000;
 
-const encoder = new TextEncoder();
-
 /** One member. */
-export class Rival {
-  readonly pid: number;
+export class Rival extends Child {
   /** In chronological order. */
   readonly answers: Answer[] = [];
-  readonly #conversation = new Conversation("A member", (line) => {
-    this.#stdin.write(encoder.encode(`${line}\n`)).catch(() => {});
-  });
+  readonly #conversation = new Conversation("A member", (line) => void this.say(line));
   /** Undefined until it has started. */
   #offers: readonly string[] | undefined;
-  #hasEnded = false;
-  readonly #child: Deno.ChildProcess;
-  readonly #stdin: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
-  readonly #over: Promise<void>;
-  #complaint = "";
 
   constructor({ program, args }: Program) {
-    this.#child = new Deno.Command(program, {
-      args: [...args],
-      stdin: "piped",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
-    this.pid = this.#child.pid;
-    this.#stdin = this.#child.stdin.getWriter();
-    const reading = [this.#readAnswers(), this.#readComplaints()];
-    this.#over = Promise.all([this.#child.status, ...reading]).then(() => {
-      this.#hasEnded = true;
-      this.#conversation.end(new Error(`A member has ended: ${this.#complaint.trim()}`));
-    });
+    super([program, ...args]);
+    void this.over.then(() => this.#conversation.end(new Error(`A member has ended: ${this.#complaint}`)));
+  }
+
+  get #complaint(): string {
+    return this.stderr.slice(-KEPT_COMPLAINT).trim();
   }
 
   /** Whether it last reported leading. */
   get leads(): boolean {
-    return !this.#hasEnded && this.answers.at(-1)?.leads === true;
+    return !this.isOver && this.answers.at(-1)?.leads === true;
   }
 
   /** Resolves once it has joined the election. */
   async started(timeout = REPLY_TIMEOUT): Promise<void> {
-    await until("a member has started", () => this.#offers !== undefined || this.#hasEnded, timeout);
-    if (this.#offers === undefined) throw new Error(`A member exited before it joined: ${this.#complaint.trim()}`);
+    await until("a member has started", () => this.#offers !== undefined || this.isOver, timeout);
+    if (this.#offers === undefined) throw new Error(`A member exited before it joined: ${this.#complaint}`);
   }
 
   /** Stops polling, so that the process runs only the election. */
@@ -94,7 +76,7 @@ export class Rival {
 
   /** Makes it end by an uncaught error or by `process.exit`, and waits until it is gone. */
   async fail(how: "throw" | "exit"): Promise<void> {
-    await this.#stdin.write(encoder.encode(`${JSON.stringify({ name: how })}\n`));
+    await this.say(JSON.stringify({ name: how }));
     await this.gone();
   }
 
@@ -114,38 +96,21 @@ export class Rival {
   }
 
   /** Sends a signal and returns the time in Unix ms. */
-  signal(name: Deno.Signal): number {
+  override signal(name: Deno.Signal): number {
     const at = Date.now();
-    sendSignal(this.#child, name);
+    super.signal(name);
     return at;
   }
 
   /** Waits until the process is gone; kills it if it takes too long. */
   async gone(): Promise<void> {
-    const limit = setTimeout(() => sendSignal(this.#child, "SIGKILL"), FAREWELL);
-    await this.#over;
-    clearTimeout(limit);
-    await this.#stdin.close().catch(() => {});
+    await this.overWithin(FAREWELL);
   }
 
-  /** Kills the process and waits until it is gone. */
-  async end(): Promise<void> {
-    sendSignal(this.#child, "SIGKILL");
-    await this.gone();
-  }
-
-  async #readAnswers(): Promise<void> {
-    for await (const line of readLines(this.#child.stdout)) {
-      const told = JSON.parse(line);
-      if (told.ready === true) this.#offers = told.offers ?? [];
-      else if ("reply" in told) this.#conversation.hear(told);
-      else this.answers.push({ at: told.at, leads: told.leads, woke: told.woke });
-    }
-  }
-
-  async #readComplaints(): Promise<void> {
-    for await (const line of readLines(this.#child.stderr)) {
-      this.#complaint = `${this.#complaint}${line}\n`.slice(-KEPT_COMPLAINT);
-    }
+  protected override hear(line: string): void {
+    const told = JSON.parse(line);
+    if (told.ready === true) this.#offers = told.offers ?? [];
+    else if ("reply" in told) this.#conversation.hear(told);
+    else this.answers.push({ at: told.at, leads: told.leads, woke: told.woke });
   }
 }

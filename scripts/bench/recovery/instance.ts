@@ -16,7 +16,7 @@ import type { Lifetime } from "./gaps.ts";
 export type Ending = "kill" | "stop" | "nodemon" | "throw" | "exit";
 
 const ENDINGS: Record<Ending, (rival: Rival) => Promise<void>> = {
-  kill: (rival) => rival.end(),
+  kill: (rival) => rival.kill(),
   stop(rival) {
     terminateInit(rival.pid);
     return rival.gone();

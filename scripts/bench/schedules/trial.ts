@@ -74,7 +74,7 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
     const given = { database, url: server.url, source: sources[members.length], folder, packages, schedules };
     const settings = { ...course.settings, ...given, isFirst: !members.length };
     const member = new Rival({ program: course.node, args: [MEMBER, system.kind, JSON.stringify(settings)] });
-    members.push(stack.adopt(member, () => member.end()));
+    members.push(stack.use(member));
     if (system.kind === "pg_boss" && settings.isFirst) await member.started(STARTING);
   }
   await Promise.all(members.map((member) => member.started(STARTING)));

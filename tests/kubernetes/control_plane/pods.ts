@@ -5,7 +5,7 @@
  */
 
 import { capture, ROOT } from "../../support/harness/process.ts";
-import { sendSignal } from "../../support/harness/signals.ts";
+import { Child } from "../../support/harness/child.ts";
 
 /** The runtime of a pod's program. */
 export type Runtime = "deno" | "node";
@@ -39,22 +39,13 @@ export class PodStarter {
     const [program, library] = runtime === "node"
       ? [["node"], `file://${this.#folder}/library.mjs`]
       : [[Deno.execPath(), "run", "-A", "--quiet"], `file://${HERE}/entry.ts`];
-    const [command = "", ...args] = [...program, `${HERE}/pod.mjs`, library, JSON.stringify(task)];
+    const command = [...program, `${HERE}/pod.mjs`, library, JSON.stringify(task)];
     const inherited = ["PATH", "HOME", "DENO_DIR", "XDG_CACHE_HOME"].flatMap((name) => {
       const value = Deno.env.get(name);
       return value === undefined ? [] : [[name, value]];
     });
-    return new Pod(
-      new Deno.Command(command, {
-        args,
-        cwd: ROOT,
-        clearEnv: true,
-        env: { ...Object.fromEntries(inherited), ...environment },
-        stdin: "piped",
-        stdout: "piped",
-        stderr: "inherit",
-      }).spawn(),
-    );
+    const env = { ...Object.fromEntries(inherited), ...environment };
+    return new Pod(command, { cwd: ROOT, clearEnv: true, env, stderr: "inherit" });
   }
 
   /** Removes the build output. */
@@ -64,26 +55,11 @@ export class PodStarter {
 }
 
 /** A running pod. */
-export class Pod {
+export class Pod extends Child {
   /** All lines so far. */
   readonly lines: Line[] = [];
-  readonly #child: Deno.ChildProcess;
-  readonly #input: WritableStreamDefaultWriter<Uint8Array>;
-  readonly #reading: Promise<void>;
   #read = 0;
   #wake = (): void => {};
-
-  /** Starts reading the output of the process. */
-  constructor(child: Deno.ChildProcess) {
-    this.#child = child;
-    this.#input = child.stdin.getWriter();
-    this.#reading = this.#follow();
-  }
-
-  /** Writes a line to the pod's standard input. */
-  async say(line: string): Promise<void> {
-    await this.#input.write(new TextEncoder().encode(`${line}\n`));
-  }
 
   /** Returns the next unread line that matches `condition`. Rejects after 30 s with the pod's output. */
   async next(condition: (line: Line) => boolean): Promise<Line> {
@@ -113,26 +89,12 @@ export class Pod {
 
   /** Stops the pod gracefully. */
   async stop(): Promise<void> {
-    await this.#input.close().catch(() => {});
-    const timer = setTimeout(() => sendSignal(this.#child, "SIGKILL"), POD_TIME);
-    await Promise.all([this.#child.status, this.#reading]);
-    clearTimeout(timer);
+    await this.closeInput();
+    await this.overWithin(POD_TIME);
   }
 
-  /** Kills the pod to simulate a crash. */
-  async kill(): Promise<void> {
-    sendSignal(this.#child, "SIGKILL");
-    await Promise.all([this.#child.status, this.#reading]);
-    await this.#input.abort().catch(() => {});
-  }
-
-  async #follow(): Promise<void> {
-    let rest = "";
-    for await (const chunk of this.#child.stdout.pipeThrough(new TextDecoderStream())) {
-      const parts = (rest + chunk).split("\n");
-      rest = parts.pop() ?? "";
-      for (const part of parts) this.lines.push(JSON.parse(part));
-      this.#wake();
-    }
+  protected override hear(line: string): void {
+    this.lines.push(JSON.parse(line));
+    this.#wake();
   }
 }

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { readLines } from "../../support/harness/lines.ts";
 import { capture } from "../../support/harness/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import type { Network } from "../../support/harness/netns/network.ts";
 import type { Task, Word } from "./member.ts";
+import { Child } from "../../support/harness/child.ts";
 import { sendSignal } from "../../support/harness/signals.ts";
 
 const MEMBER = "tests/netns/field/member.ts";
@@ -59,21 +59,17 @@ export async function startMute(network: Network, place: string): Promise<() => 
 }
 
 /** A member process and its output. */
-export class Actor {
+export class Actor extends Child {
   readonly id: string;
   readonly words: Word[] = [];
-  readonly #child: Deno.ChildProcess;
-  readonly #read: Promise<void>;
-  #stderr = "";
 
   constructor(network: Network, place: string, runtime: Runtime, task: Task) {
     const { options } = task;
-    this.id = options.id ?? place;
+    const id = options.id ?? place;
     const more = runtime.workerUrl === undefined ? {} : { workerUrl: runtime.workerUrl };
-    const full: Task = { ...task, options: { ...options, id: this.id, broadcast: false, ...more } };
-    const [program = "", ...args] = [...network.enter(place), ...runtime.command, JSON.stringify(full)];
-    this.#child = new Deno.Command(program, { args, stdin: "piped", stdout: "piped", stderr: "piped" }).spawn();
-    this.#read = Promise.all([this.#readStdout(), this.#readStderr()]).then(() => {});
+    const full: Task = { ...task, options: { ...options, id, broadcast: false, ...more } };
+    super([...network.enter(place), ...runtime.command, JSON.stringify(full)]);
+    this.id = id;
   }
 
   /** Returns the last output line of the given type. */
@@ -84,36 +80,22 @@ export class Actor {
   /** Waits until `condition` holds. On timeout, the error includes the member's recent output. */
   async says(what: string, condition: () => boolean, ms = 20_000): Promise<void> {
     await until(`${this.id} says ${what}`, condition, ms).catch((error) => {
-      throw new Error(`${error.message}\nIt said: ${JSON.stringify(this.words.slice(-5))}\n${this.#stderr}`);
+      throw new Error(
+        `${error.message}\nIt said: ${JSON.stringify(this.words.slice(-5))}\n${this.stderr.slice(-2000)}`,
+      );
     });
   }
 
   /** Asks the member to close. Resolves to the time its process took to exit on its own, in ms. */
   async close(): Promise<number> {
-    const writer = this.#child.stdin.getWriter();
     const from = performance.now();
-    await writer.write(new TextEncoder().encode("close\n"));
-    await this.#child.status;
-    const ms = performance.now() - from;
-    await writer.close().catch(() => {});
-    await this.#read;
-    return ms;
+    await this.say("close");
+    await this.over;
+    return performance.now() - from;
   }
 
-  /** Kills the process with SIGKILL. */
-  async kill(): Promise<void> {
-    sendSignal(this.#child, "SIGKILL");
-    await this.#child.status;
-    await this.#read;
-    await this.#child.stdin.close().catch(() => {});
-  }
-
-  async #readStdout(): Promise<void> {
-    for await (const line of readLines(this.#child.stdout)) this.words.push(JSON.parse(line));
-  }
-
-  async #readStderr(): Promise<void> {
-    for await (const line of readLines(this.#child.stderr)) this.#stderr = `${this.#stderr}${line}\n`.slice(-2000);
+  protected override hear(line: string): void {
+    this.words.push(JSON.parse(line));
   }
 }
 

@@ -39,9 +39,9 @@ async function leadThroughWitness(site: Site): Promise<void> {
   await sleep(1.5 * TIMING.outage);
   assertEquals([first.state?.leads, first.state?.beliefs.at(-1)?.token], [true, token]);
   await first.kill();
-  const second = await site.leaderAmong(all.filter(({ isRunning }) => isRunning));
+  const second = await site.leaderAmong(all.filter(({ isOver }) => !isOver));
   await second.close();
-  await site.leaderAmong(all.filter(({ isRunning }) => isRunning));
+  await site.leaderAmong(all.filter(({ isOver }) => !isOver));
 }
 
 const SCENES: Readonly<Record<string, Scene>> = {

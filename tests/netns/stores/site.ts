@@ -6,13 +6,12 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { contradiction } from "../../support/harness/belief.ts";
-import { readLines } from "../../support/harness/lines.ts";
 import { ROOT } from "../../support/harness/process.ts";
 import { type Server, startPostgres, startRedis } from "../../support/harness/servers.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { Network } from "../../support/harness/netns/network.ts";
 import type { Command, Driver, State, Task } from "./member.ts";
-import { sendSignal } from "../../support/harness/signals.ts";
+import { Child } from "../../support/harness/child.ts";
 
 /** The member program. */
 export const APPLICATION = `${ROOT}/tests/netns/stores/member.ts`;
@@ -30,50 +29,31 @@ const SHARED_IP = "10.77.0.200";
 const WAITING = 60_000;
 
 /** A member's process. */
-export class Instance {
+export class Instance extends Child {
   readonly id: string;
   readonly place: string;
   state: State | undefined;
-  stderr = "";
-  isRunning = true;
-  readonly #child: Deno.ChildProcess;
-  readonly #input: WritableStreamDefaultWriter<Uint8Array>;
-  readonly #ended: Promise<unknown>;
 
   constructor(network: Network, place: string, task: Task) {
+    const run = [Deno.execPath(), "run", "-A", "--quiet", "--cached-only", APPLICATION, JSON.stringify(task)];
+    super([...network.enter(place), ...run]);
     this.id = task.options.id ?? place;
     this.place = place;
-    const run = [Deno.execPath(), "run", "-A", "--quiet", "--cached-only", APPLICATION, JSON.stringify(task)];
-    const [program = "", ...args] = [...network.enter(place), ...run];
-    this.#child = new Deno.Command(program, { args, stdin: "piped", stdout: "piped", stderr: "piped" }).spawn();
-    this.#input = this.#child.stdin.getWriter();
-    this.#ended = Promise.all([this.#child.status, this.#readStates(), this.#readErrors()])
-      .then(() => this.#input.close().catch(() => {})).then(() => this.isRunning = false);
   }
 
   async tell(command: Command): Promise<void> {
-    await this.#input.write(new TextEncoder().encode(`${command}\n`));
+    await this.say(command);
   }
 
   /** Closes the member and then its client, and waits until the process has ended by itself. */
   async close(): Promise<void> {
     await this.tell("close");
-    await until(`${this.id} has exited`, () => !this.isRunning, WAITING);
-    assert((await this.#child.status).success, this.stderr);
+    await until(`${this.id} has exited`, () => this.isOver, WAITING);
+    assert((await this.over).success, this.stderr);
   }
 
-  async kill(): Promise<void> {
-    sendSignal(this.#child, "SIGKILL");
-    await this.#ended;
-  }
-
-  async #readStates(): Promise<void> {
-    // A killed process may leave half a line.
-    for await (const line of readLines(this.#child.stdout)) if (line.endsWith("]}")) this.state = JSON.parse(line);
-  }
-
-  async #readErrors(): Promise<void> {
-    for await (const line of readLines(this.#child.stderr)) this.stderr += `${line}\n`;
+  protected override hear(line: string): void {
+    if (line.endsWith("]}")) this.state = JSON.parse(line);
   }
 }
 

@@ -6,9 +6,8 @@
 
 import { ROOT } from "./process.ts";
 import { Conversation } from "./conversation.ts";
-import { readLines } from "./lines.ts";
 import type { Answers, Command, Line, MemberStatus } from "./protocol.ts";
-import { sendSignal } from "./signals.ts";
+import { Child } from "./child.ts";
 
 /** The known state of a process. */
 export type Condition = "starting" | "running" | "blocked" | "paused" | "killed" | "ended";
@@ -31,38 +30,20 @@ export const IN_DENO: Launch = {
   args: ["run", "--quiet", "--allow-net", "--allow-read", "tests/support/harness/member.ts"],
 };
 
-const encoder = new TextEncoder();
-
 /** A process that runs `member.ts`. */
-export class MemberProcess {
+export class MemberProcess extends Child {
   readonly id: string;
-  readonly pid: number;
   condition: Condition = "starting";
   /** The last reported status. */
   status: MemberStatus | undefined;
   /** Called on every status report. */
   onStatus: () => void = () => {};
-  readonly #child: Deno.ChildProcess;
-  readonly #stdin: WritableStreamDefaultWriter<Uint8Array<ArrayBuffer>>;
   readonly #conversation: Conversation;
-  #stderr = "";
 
   constructor(id: string, { program, args }: Launch = IN_DENO) {
+    super([program, ...args], { cwd: ROOT });
     this.id = id;
-    this.#child = new Deno.Command(program, {
-      args: [...args],
-      cwd: ROOT,
-      stdin: "piped",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
-    this.pid = this.#child.pid;
-    this.#stdin = this.#child.stdin.getWriter();
-    this.#conversation = new Conversation(id, (line) => {
-      this.#stdin.write(encoder.encode(`${line}\n`)).catch(() => {});
-    });
-    void this.#readStdout();
-    void this.#readStderr();
+    this.#conversation = new Conversation(id, (line) => void this.say(line));
     void this.#awaitEnd();
   }
 
@@ -80,53 +61,39 @@ export class MemberProcess {
   }
 
   /** Sends a signal, unless the process is gone already. */
-  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
+  override signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
     if (this.condition === "killed" || this.condition === "ended") return;
     this.condition = name === "SIGKILL" ? "killed" : name === "SIGSTOP" ? "paused" : "running";
-    sendSignal(this.#child, name);
+    super.signal(name);
   }
 
   /** Resolves when the process is gone. */
   async gone(): Promise<void> {
-    await this.#child.status;
+    await this.exited;
   }
 
   /** Asks the process to exit and kills it after a timeout. Resolves with whether it exited cleanly. */
   async end(): Promise<boolean> {
     if (this.condition === "killed") {
-      await this.#child.status;
+      await this.exited;
       return true;
     }
     if (this.condition === "paused") this.signal("SIGCONT");
     // Closing stdin makes it exit.
-    this.#stdin.close().catch(() => {});
-    let forced = false;
-    const timer = setTimeout(() => {
-      forced = true;
-      this.signal("SIGKILL");
-    }, FAREWELL);
-    const { success } = await this.#child.status;
-    clearTimeout(timer);
-    return success && !forced;
-  }
-
-  async #readStdout(): Promise<void> {
-    for await (const line of readLines(this.#child.stdout)) this.#hear(JSON.parse(line));
-  }
-
-  async #readStderr(): Promise<void> {
-    for await (const line of readLines(this.#child.stderr)) {
-      this.#stderr = `${this.#stderr}${line}\n`.slice(-KEPT_STDERR);
-    }
+    void this.closeInput();
+    return (await this.overWithin(FAREWELL)).success;
   }
 
   async #awaitEnd(): Promise<void> {
-    const { code, signal } = await this.#child.status;
+    const { code, signal } = await this.exited;
     if (this.condition !== "killed") this.condition = "ended";
-    this.#conversation.end(new Error(`${this.id} has ended with ${signal ?? `code ${code}`}\n${this.#stderr}`));
+    this.#conversation.end(
+      new Error(`${this.id} has ended with ${signal ?? `code ${code}`}\n${this.stderr.slice(-KEPT_STDERR)}`),
+    );
   }
 
-  #hear(line: Line): void {
+  protected override hear(text: string): void {
+    const line: Line = JSON.parse(text);
     if ("status" in line) {
       this.status = line.status;
       if (this.condition === "starting") this.condition = "running";
