@@ -51,8 +51,8 @@ Deno.test("democracy ui serves a store on loopback, with buttons only by its fla
   }
 });
 
-Deno.test("democracy ui asks for a store", async () => {
-  const { code, stderr } = await runCli(["ui"]);
+Deno.test("democracy ui asks for a store, and does not read a member's address", async () => {
+  const { code, stderr } = await runCli(["ui"], { DEMOCRACY_HTTP: "user:password@127.0.0.1:0" });
   assertEquals(code, 2);
   assertStringIncludes(stderr, "set --witness");
 });
