@@ -11,6 +11,8 @@ import type { Trial } from "./trial.ts";
 
 /** How long a fault lasts at least, in ms. */
 const FAULT_TIME = 8000;
+/** A spare connection is kept for 5 s, and then gets the usual time to close. In ms. */
+const IDLING_TIME = 25_000;
 /** New connections per second. A connection for each call would make 10. */
 const MAX_RATE = 6;
 /** Jobs that each try again after about `pause` ms, and the round trips per second that they may cause, with logins. */
@@ -100,7 +102,7 @@ export const SCENES: Readonly<Record<SceneName, Scene>> = {
     async play(trial) {
       await trial.join();
       await trial.write(trial.keys("burst", 16));
-      if (!trial.client.isShared) await trial.time("idle", trial.fallsTo(1, "held"));
+      if (!trial.client.isShared) await trial.time("idle", trial.fallsTo(1, "held", IDLING_TIME));
       await trial.until("a connection is counted", () => {
         trial.read(trial.seat.name).catch(() => {});
         return trial.peak > 0;
