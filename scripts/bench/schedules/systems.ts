@@ -75,7 +75,7 @@ export const SYSTEMS: readonly System[] = [
   { ...USUAL, name: "postgres(pool)", counts: [1000], course: (schedules) => ownCourse(schedules, true) },
   { ...USUAL, name: "redis(url)", counts: [1000], database: REDIS },
   { ...USUAL, name: "mysql(url)", counts: [1000], database: MARIADB },
-  { ...USUAL, name: "mongodb(url)", counts: [1000], database: MONGODB },
+  { ...USUAL, name: "mongodb(url)", counts: [100], database: MONGODB },
   { ...USUAL, name: "s3(url)", counts: [100], database: MINIO },
   { ...USUAL, name: "denoKv(url)", counts: [100], database: KV_CONNECT },
   { ...USUAL, name: "pg-boss", kind: "pg_boss", course: bossCourse },
