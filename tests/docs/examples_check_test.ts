@@ -21,6 +21,7 @@ import { JOBS_SETTINGS } from "../../src/cli/jobs/request.ts";
 import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
 import * as cli from "../../src/cli/settings/settings.ts";
 import { type Block, docBlock, docBlocks, docCommands, readPages } from "../doc_pages.ts";
+import { readExample } from "../examples.ts";
 
 /** The language and beginning that each call of `docBlock` in the tests asks for. */
 function requestedBlocks(): { language: string; beginning: string }[] {
@@ -35,10 +36,37 @@ function isDocTest({ path, language, ignored }: Block): boolean {
   return ["ts", "js"].includes(language) && !ignored && !path.startsWith("tests/");
 }
 
+/** A block that names a file of `examples/` in its first line, and then has lines of that file. */
+const QUOTE = /^\/\/ examples\/(\S+)(\n.*)/su;
+
+Deno.test("what a page quotes from examples/ is in that file", async () => {
+  const wholeFiles = {
+    "first-leader/invoices.mjs": await docBlock(
+      "ts",
+      'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
+    ),
+    "kubernetes/main.mjs": await docBlock("js", 'import { createServer } from "node:http";\nimport { Democracy }'),
+    "pod-label/leader_label.mjs": await docBlock("js", "import { X509Certificate }"),
+  };
+  for (const [file, text] of Object.entries(wholeFiles)) assertEquals(text, readExample(file), file);
+  for (const { path, text } of await docBlocks()) {
+    const [, file, lines] = QUOTE.exec(text) ?? [];
+    if (file) assert(`\n${readExample(file)}`.includes(lines), `${path} should quote examples/${file} as it is`);
+  }
+});
+
+Deno.test("the pod label's application is the one that the cluster's tests run, with the label added", () => {
+  assertEquals(
+    readExample("pod-label/main.mjs").replaceAll(/.*labelLeader.*\n/gu, ""),
+    readExample("kubernetes/main.mjs"),
+  );
+});
+
 Deno.test("every example is a doc test or is read by a test, and every test finds its example", async () => {
   const [blocks, requested] = [await docBlocks(), requestedBlocks()];
   const untested = new Set(
-    blocks.filter((block) => !["sh", "text", "mermaid"].includes(block.language) && !isDocTest(block)),
+    blocks.filter((block) => !["sh", "text", "mermaid"].includes(block.language) && !isDocTest(block))
+      .filter(({ text }) => !QUOTE.test(text)),
   );
   for (const { language, beginning } of requested) {
     const found = blocks.filter((block) => block.language === language && block.text.startsWith(beginning));

@@ -1,9 +1,10 @@
 /** Links resolve in the repository and in the JSR package. `tests/npm/suite/package.mjs` checks the npm tarball. */
 
 import { assert, assertEquals } from "@std/assert";
-import { relative } from "node:path/posix";
+import { dirname, relative } from "node:path/posix";
 import { capture, ROOT } from "../support/harness/process.ts";
 import { documentPaths, pagePaths } from "../../scripts/npm/documents.ts";
+import { examplePaths } from "../examples.ts";
 import { brokenLinks } from "../npm/suite/links.mjs";
 
 const read = (path: string): string => Deno.readTextFileSync(`${ROOT}/${path}`);
@@ -17,8 +18,9 @@ Deno.test("the link checker finds a missing file and a missing heading", () => {
   assertEquals(broken, ["a.md: c.md", "a.md: b/b.md#comment", "b/b.md: a.md"]);
 });
 
-Deno.test("every link leads to a document that the packages ship, and to a heading in it", async () => {
-  const paths = [...await documentPaths(), ".github/CONTRIBUTING.md", ".github/SECURITY.md"];
+Deno.test("every link leads to an example or a document that the packages ship, and to a heading in it", async () => {
+  const examples = examplePaths().flatMap((path) => [path, dirname(path), `${dirname(path)}/`]);
+  const paths = [...await documentPaths(), ...examples, ".github/CONTRIBUTING.md", ".github/SECURITY.md"];
   assertEquals(brokenLinks(paths, read), [], "fix these links; name source files in backticks instead of linking them");
 });
 
@@ -36,5 +38,6 @@ Deno.test("the JSR package has every document, and its links resolve", async () 
   const paths = stderr.split(/\s+/u).filter((word) => word.startsWith(root)).map((url) => url.slice(root.length));
   const missing = (await documentPaths()).filter((path) => !paths.includes(path));
   assertEquals(missing, [], "add these to publish.include in deno.json");
+  assertEquals(paths.filter((path) => path.startsWith("examples/")), []);
   assertEquals(brokenLinks(paths, read), [], "these links are broken on JSR");
 });

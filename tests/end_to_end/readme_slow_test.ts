@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { docBlock, firstSteps } from "../doc_pages.ts";
+import { readExample } from "../examples.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
@@ -55,12 +56,7 @@ class Program {
   }
 }
 
-function firstProgram(): Promise<string> {
-  return docBlock(
-    "ts",
-    'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
-  );
-}
+const FIRST_PROGRAM = readExample("first-leader/invoices.mjs");
 
 async function withPrograms(
   test: (programs: Program[], addresses: string[], folder: string) => Promise<void>,
@@ -82,10 +78,7 @@ async function withPrograms(
 Deno.test("the README's first program runs as written: the first of three works, and then each of the others", async () => {
   using folder = temporaryFolder();
   const file = `${folder.cwd}/invoices.mjs`;
-  await Deno.writeTextFile(
-    file,
-    await firstProgram(),
-  );
+  await Deno.writeTextFile(file, FIRST_PROGRAM);
   const programs = [new Program(file, "", folder.cwd)];
   try {
     await until("the first works alone", () => programs[0]!.tokens.length > 0, 60_000);
@@ -109,7 +102,7 @@ Deno.test("the README's first program runs as written: the first of three works,
 Deno.test("the README's listener hears of the election and of the resignation, and lets the process end", async () => {
   using folder = temporaryFolder();
   const file = `${folder.cwd}/events.mjs`;
-  await Deno.writeTextFile(file, await docBlock("js", "new BroadcastChannel(") + await firstProgram());
+  await Deno.writeTextFile(file, await docBlock("js", "new BroadcastChannel(") + FIRST_PROGRAM);
   const program = new Program(file, "", folder.cwd);
   try {
     await until(
@@ -126,7 +119,7 @@ Deno.test("the README's listener hears of the election and of the resignation, a
 
 Deno.test("the README's jobs run as written: one of two migrates, and each report is made once", async () => {
   using folder = temporaryFolder();
-  const [head] = (await firstProgram()).split("// Runs each time");
+  const [head] = FIRST_PROGRAM.split("// Runs each time");
   const file = `${folder.cwd}/jobs.mjs`;
   await Deno.writeTextFile(file, head + await docBlock("js", "import { runOnce, schedule }"));
   const programs = [new Program(file, "", folder.cwd), new Program(file, "", folder.cwd)];
@@ -142,7 +135,7 @@ Deno.test("the README's jobs run as written: one of two migrates, and each repor
 
 Deno.test("the README's jobs print no error if SIGTERM comes while another process migrates", async () => {
   using folder = temporaryFolder();
-  const [head] = (await firstProgram()).split("// Runs each time");
+  const [head] = FIRST_PROGRAM.split("// Runs each time");
   const file = `${folder.cwd}/jobs.mjs`;
   const jobs = await docBlock("js", "import { runOnce, schedule }");
   await Deno.writeTextFile(file, head + jobs.replace('wait for me")', "$& ?? sleep(600_000)"));

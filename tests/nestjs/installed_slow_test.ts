@@ -1,8 +1,9 @@
-/** The installed package with the manual's examples: in NestJS 11 as CommonJS, and in 12 as ES modules. */
+/** The installed package with `examples/nestjs`: in NestJS 11 as CommonJS, and in 12 as ES modules. */
 
 import { assertEquals, assertMatch } from "@std/assert";
 import type { ChildProcess } from "node:child_process";
 import { docBlock } from "../doc_pages.ts";
+import { copyExample } from "../examples.ts";
 import { Project } from "../recipes/project.ts";
 import { assertHandsOver } from "../recipes/shutdown.ts";
 
@@ -68,25 +69,15 @@ const SCRIPT = `// script.ts
     await app.close();
   }).catch((error) => console.log("caught", error.message));`;
 
-const COMPILER_OPTIONS = {
-  module: "nodenext",
-  target: "es2023",
-  strict: true,
-  allowJs: true,
-  skipLibCheck: true,
-  experimentalDecorators: true,
-  emitDecoratorMetadata: true,
-  isolatedModules: true,
-  outDir: "dist",
-};
-
 const TSC = "node_modules/typescript/bin/tsc";
 const TOOLS = ["reflect-metadata@^0.2", "rxjs@^7", "typescript@^5", "@types/node@^20", "jest@30"];
 
 /** Terminates one of two replicas in a report, and returns the last steps of that replica. */
 async function lastStepsOnSigterm(project: Project): Promise<string[]> {
   await project.reset();
-  const processes: ChildProcess[] = [0, 1].map(() => project.start(["node", "dist/main.js"]));
+  const processes: ChildProcess[] = [0, 1].map(() =>
+    project.start(["node", "dist/main.js"], { HOST: "127.0.0.1", PORT: "0" })
+  );
   await project.until("both listen", () => project.output.match(/successfully started/g)?.length === 2);
   const { pid } = await assertHandsOver(project, processes);
   await project.until("the other replica relays", () => project.steps("relays").some((step) => step.pid !== pid));
@@ -99,17 +90,9 @@ for (const [major, type, flags] of [[11, "commonjs", []], [12, "module", ["--exp
   Deno.test(`NestJS ${major}`, async (test) => {
     await using project = new Project();
     const nest = ["common", "core", "platform-express", "testing"].map((name) => `@nestjs/${name}@${major}`);
+    copyExample("nestjs", project.folder);
     await project.install([...nest, ...TOOLS], type);
-    project.add(
-      DATABASE,
-      SCRIPT,
-      await docBlock("ts", "// report.service.ts"),
-      await docBlock("ts", "// report.service.spec.ts"),
-      await docBlock("ts", "// main.ts"),
-      await docBlock("ts", "// cluster.ts"),
-    );
-    project.edit("main.ts", "process.env.PORT ?? 3000", '0, "127.0.0.1"');
-    project.write("tsconfig.json", JSON.stringify({ compilerOptions: COMPILER_OPTIONS, include: ["*.ts"] }));
+    project.add(DATABASE, SCRIPT, await docBlock("ts", "// cluster.ts"));
     await project.node(TSC);
     const script = (zone: string, step: string, ...nodeFlags: string[]): Promise<string> => {
       project.write("zone.cjs", `process.env.TZ = "${zone}";`);

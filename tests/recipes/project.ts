@@ -11,6 +11,7 @@ import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
 import { currentNpm } from "../../scripts/build_npm.ts";
+import { copyExample } from "../examples.ts";
 import { capture, mustRun, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
@@ -44,6 +45,9 @@ export class Project implements AsyncDisposable {
     HOME: this.folder,
     STEPS: `${this.folder}/steps.log`,
     NODE_OPTIONS: `--require ${JSON.stringify(`${ROOT}/tests/recipes/offline.cjs`)}`,
+    DATABASE_URL: "",
+    npm_config_update_notifier: "false",
+    NUXT_TELEMETRY_DISABLED: "1",
     NEXT_TELEMETRY_DISABLED: "1",
     DENO_NO_UPDATE_CHECK: "1",
     DO_NOT_TRACK: "1",
@@ -56,6 +60,13 @@ export class Project implements AsyncDisposable {
     this.write("steps.log", "");
     this.write("report.mjs", await Deno.readTextFile(`${ROOT}/tests/recipes/report.mjs`));
     await mustRun(NPM, [...INSTALL, "--ignore-scripts", await currentNpm(), ...packages], { cwd: this.folder });
+  }
+
+  /** Copies a folder of `examples/`, and installs its dependencies and the package. */
+  async installExample(name: string): Promise<void> {
+    copyExample(name, this.folder);
+    this.write("steps.log", "");
+    await mustRun(NPM, [...INSTALL, "--ignore-scripts", await currentNpm()], { cwd: this.folder });
   }
 
   write(path: string, text: string): void {
@@ -98,9 +109,9 @@ export class Project implements AsyncDisposable {
   }
 
   /** Waits until `find` returns something. */
-  async until<Found>(what: string, find: () => Found | undefined | false): Promise<Found> {
+  async until<Found>(what: string, find: () => Found | undefined | false, limit = LONGEST_WAIT): Promise<Found> {
     let found: Found | undefined | false;
-    await until(what, () => Boolean(found = find()), LONGEST_WAIT).catch((error) => {
+    await until(what, () => Boolean(found = find()), limit).catch((error) => {
       throw new Error(`${error.message}\n${this.output}\n${JSON.stringify(this.steps().slice(-20))}`);
     });
     return found as Found;

@@ -7,7 +7,7 @@ export function logStep(type, facts = {}) {
   appendFileSync(process.env.STEPS, `${JSON.stringify({ type, pid: process.pid, edition: "first", ...facts })}\n`);
 }
 
-export async function sendReport(date) {
+export async function sendReport(date, _signal) {
   const at = date.getTime();
   const isHeld = () => existsSync(/* turbopackIgnore: true */ `${process.env.STEPS}.hold`);
   logStep("began", { at });

@@ -5,7 +5,7 @@ import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { OUTPUT } from "../../scripts/build_npm.ts";
 import { capture } from "../support/harness/process.ts";
 import { freePort, missingServer } from "../support/harness/servers.ts";
-import { docBlock } from "../doc_pages.ts";
+import { readExample } from "../examples.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { startTlsPostgres, startTlsRedis } from "../support/harness/tls_servers.ts";
 import { Project } from "./project.ts";
@@ -92,8 +92,7 @@ Deno.test(skipIf(await missingServer("postgres", "redis"), "a store's URL"), asy
     const register = 'if (process.env.NEXT_RUNTIME === "nodejs") await (await import("./run.mjs")).run();';
     project.write("instrumentation.js", `export async function register() { ${register} }`);
     project.write("app/route.js", "export const GET = () => new Response();");
-    project.add(await docBlock("js", "// next.config.mjs"));
-    project.edit("next.config.mjs", "{", '{ output: "standalone",');
+    project.write("next.config.mjs", readExample("next/next.config.mjs"));
     await project.node("node_modules/next/dist/bin/next", "build");
     await Deno.rename(`${project.folder}/.next/standalone`, `${elsewhere.cwd}/next`);
     project.start(["node", `${elsewhere.cwd}/next/server.js`], { HOSTNAME: "127.0.0.1", PORT: `${await freePort()}` });

@@ -1,8 +1,9 @@
-/** Runs the service of docs/deno.md with the package from JSR. Only its ports differ from the page. */
+/** Runs `examples/deno` with the package from JSR, and with the fixed voters and permissions of docs/deno.md. */
 
 import { assertEquals, assertMatch } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { commandsLike, docBlock } from "../doc_pages.ts";
+import { readExample } from "../examples.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { capture, follow, mustRun } from "../support/harness/process.ts";
 import { freePort } from "../support/harness/servers.ts";
@@ -28,8 +29,9 @@ Deno.test("the documented Deno service", async (t) => {
   const files = {
     "deno.json": JSON.stringify({ imports, minimumDependencyAge: config.minimumDependencyAge }),
     "log.ts": STAND_IN,
-    "service.ts": moved(await docBlock("ts", "// service.ts")),
-    "listener.ts": await docBlock("ts", "// listener.ts"),
+    "options.ts": moved(await docBlock("ts", "// options.ts")),
+    "service.ts": readExample("deno/service.ts"),
+    "listener.ts": readExample("deno/listener.ts"),
   };
   for (const [name, text] of Object.entries(files)) Deno.writeTextFileSync(`${cwd}/${name}`, text);
   await mustRun(Deno.execPath(), ["check", "service.ts", "listener.ts"], options);

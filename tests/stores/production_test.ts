@@ -1,10 +1,13 @@
-/** Runs the service of docs/production.md against a real Postgres. */
+/** Runs `examples/postgres`, the service of docs/production.md, against a real Postgres. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { NPM_IMPORTS } from "../support/harness/process.ts";
+import { currentNpm } from "../../scripts/build_npm.ts";
+import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
+import { mustRun } from "../support/harness/process.ts";
 import { freePort, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
-import { docBlock } from "../doc_pages.ts";
+import { copyExample } from "../examples.ts";
+import { temporaryFolder } from "../repository_copy.ts";
 import { administer, openClient } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
 import { sendSignal } from "../support/harness/signals.ts";
@@ -20,11 +23,19 @@ class Replica implements AsyncDisposable {
   readonly #ended: Promise<Deno.CommandStatus>;
   #status: Deno.CommandStatus | undefined;
 
-  constructor(program: string, url: string, port: number) {
+  constructor(cwd: string, url: string, port: number) {
     this.#port = port;
-    this.#child = new Deno.Command(Deno.execPath(), {
-      args: ["eval", "--quiet", NPM_IMPORTS, program],
-      env: { DATABASE_URL: url, DEMOCRACY_SECRET: "a secret of enough bytes", HOST: "127.0.0.1", PORT: String(port) },
+    this.#child = new Deno.Command("node", {
+      args: ["billing.mjs"],
+      cwd,
+      env: {
+        HOME: cwd,
+        DEMOCRACY_SOURCE: "127.0.0.1:0",
+        DATABASE_URL: url,
+        DEMOCRACY_SECRET: "a secret of enough bytes",
+        HOST: "127.0.0.1",
+        PORT: String(port),
+      },
       stdin: "null",
       stdout: "piped",
       stderr: "piped",
@@ -65,12 +76,12 @@ class Replica implements AsyncDisposable {
 }
 
 await serverTest(["postgres"], "docs/production.md: the service migrates, hands over and fences", async () => {
-  // It stays on loopback and out of the home directory.
-  const program = (await docBlock("js", "// billing.mjs")).replace('"pg"', '"npm:pg@^8"')
-    .replace('cluster: "billing"', 'source: "127.0.0.1:0", $&')
-    .replace("postgres(DATABASE_URL", "$&, { proofs: false, driver: pg }");
+  using folder = temporaryFolder();
+  const { cwd } = folder;
+  copyExample("postgres", cwd);
+  await mustRun(NPM, [...INSTALL, await currentNpm()], { cwd });
   await using server = await startPostgres({ settings: { fsync: "off" } });
-  const start = async (): Promise<Replica> => new Replica(program, server.url, await freePort());
+  const start = async (): Promise<Replica> => new Replica(cwd, server.url, await freePort());
 
   // An open transaction that creates the same table holds the migration up.
   await using blocker = await openClient(server.url);

@@ -11,6 +11,7 @@ import { capture, mustRun, ROOT } from "../../support/harness/process.ts";
 import { onPath } from "../../support/kubernetes/program_cache.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
 import { docBlock } from "../../doc_pages.ts";
+import { readExample } from "../../examples.ts";
 import { copyProgram, packImage } from "./image.ts";
 import { PAUSE } from "./node.ts";
 
@@ -100,7 +101,7 @@ async function installApplication(folder: string, cache: string): Promise<void> 
   const lock = ["--package-lock", "--omit-lockfile-registry-resolved=false"];
   await mustRun(NPM, [...INSTALL, ...lock, `--cache=${cache}`, "./democracy.tgz"], { cwd: folder });
   await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/sample.mjs`, `${folder}/sample.mjs`);
-  const program = await docBlock("js", 'import { createServer } from "node:http";\nimport { Democracy }');
+  const program = readExample("kubernetes/main.mjs");
   const made = "new Democracy(kubernetes())";
   if (!program.includes(made)) throw new Error(`The documented program should contain ${made}`);
   const watched = program.replace(made, '(await import("./sample.mjs")).sampled(kubernetes())');

@@ -1,13 +1,14 @@
 import { assertEquals } from "@std/assert";
+import { parseAllDocuments } from "yaml";
 import { until } from "../../support/harness/waiting.ts";
 import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
-import { docBlock } from "../../doc_pages.ts";
+import { readExample } from "../../examples.ts";
 import { LOOPBACKS } from "../../support/harness/loopbacks.ts";
 import { Proxy } from "../proxy.ts";
 import { makePodAccess, planeTest } from "./plane.ts";
 import { PodStarter } from "./pods.ts";
 
-const PODS = { apiGroups: [""], resources: ["pods"], verbs: ["list", "patch"] };
+const MANIFESTS = parseAllDocuments(readExample("pod-label/leader.yaml")).map((document) => document.toJS());
 const LOST = { app: "x", election: "leader" };
 
 /** Creates a Pod object. The pod never runs, because there is no kubelet. */
@@ -30,16 +31,17 @@ planeTest("the documented recipe labels the pod of the leader, and no other", as
   const starter = await PodStarter.make();
   const folder = await Deno.makeTempDir({ prefix: "democracy_recipe_" });
   try {
-    await Deno.writeTextFile(
-      `${folder}/leader_label.mjs`,
-      await docBlock("js", "import { X509Certificate }"),
-    );
+    await Deno.writeTextFile(`${folder}/leader_label.mjs`, readExample("pod-label/leader_label.mjs"));
     const pairs = starter.runtimes.flatMap((runtime) => LOOPBACKS.map((host) => ({ runtime, host })));
     for (const [index, { runtime, host }] of pairs.entries()) {
       await t.step(`${runtime}, with the API server at ${host}`, async () => {
         const namespace = `label-${index}`;
         const proxy = await Proxy.listen(plane.port, host);
-        const mount = await makePodAccess(plane, namespace, [PODS]);
+        const mount = await makePodAccess(plane, namespace, []);
+        for (const manifest of MANIFESTS) {
+          const api = manifest.apiVersion === "v1" ? "/api/v1" : `/apis/${manifest.apiVersion}`;
+          await plane.admin.call("POST", `${api}/namespaces/${namespace}/${manifest.kind.toLowerCase()}s`, manifest);
+        }
         await makePod(plane, namespace, "app-0", { app: "x" });
         await makePod(plane, namespace, "app-1", LOST);
         const pod = starter.start(runtime, { do: "label", recipe: `file://${folder}/leader_label.mjs` }, {

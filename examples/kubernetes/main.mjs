@@ -1,0 +1,21 @@
+import { createServer } from "node:http";
+import { Democracy } from "@polis/democracy";
+import { kubernetes } from "@polis/democracy/kubernetes";
+
+const democracy = new Democracy(kubernetes());
+democracy.on("leader", (leader) => console.log(leader ? `${leader.id} leads` : "nobody leads"));
+
+// Readiness must not depend on leading, or a rollout would wait for the followers forever.
+createServer(({ url }, response) => {
+  response.statusCode = url === "/readyz" && !democracy.isReady() ? 503 : 200;
+  response.end(JSON.stringify({ name: democracy.leader()?.id ?? "" }));
+}).listen(4040);
+
+// Hand over first, then keep voting for as long as the other pods need this vote.
+process.once("SIGTERM", async () => {
+  await democracy.close({ graceful: true });
+  process.exit(0);
+});
+
+await democracy.ready;
+democracy.on("elected", ({ token }) => console.log(`I lead, with token ${token}`));

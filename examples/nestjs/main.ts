@@ -1,0 +1,16 @@
+import { Module } from "@nestjs/common";
+import { NestFactory } from "@nestjs/core";
+import { DemocracyModule } from "@polis/democracy/nestjs";
+import { Database } from "./database.js";
+import { options } from "./options.js";
+import { ReportService } from "./report.service.js";
+
+@Module({ imports: [DemocracyModule.forRoot(options)], providers: [Database, ReportService] })
+class AppModule {}
+
+async function bootstrap(): Promise<void> {
+  const app = await NestFactory.create(AppModule);
+  app.enableShutdownHooks();
+  await app.listen(process.env.PORT ?? 3000, process.env.HOST ?? "127.0.0.1");
+}
+void bootstrap();

@@ -1,0 +1,4 @@
+export function GET(): Response {
+  const { democracy } = globalThis;
+  return Response.json({ id: democracy?.id, members: Object.keys(democracy?.nodes() ?? {}) });
+}

@@ -1,0 +1,16 @@
+import { Democracy } from "@polis/democracy";
+import { runOnce, schedule } from "@polis/democracy/jobs";
+import { options } from "./options.mjs";
+import { sendReport } from "./report.mjs";
+
+declare global {
+  var democracy: Democracy | undefined;
+}
+
+export async function join(): Promise<void> {
+  await globalThis.democracy?.close(); // the member from before an edit
+  const democracy = globalThis.democracy = new Democracy(options);
+  await democracy.ready;
+  await runOnce(democracy, "migration-1", () => console.log("Migrating"));
+  schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
+}

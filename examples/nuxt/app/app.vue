@@ -1,0 +1,3 @@
+<template>
+  <a href="/member">This server's member</a>
+</template>

@@ -1,0 +1,2 @@
+// Nuxt does not await its plugins, so requests wait for the migration here.
+export default defineEventHandler(() => globalThis.joined);

@@ -1,0 +1,8 @@
+import process from "node:process";
+import driver from "pg"; // imported here, so that the build includes it
+import { local, postgres } from "@polis/democracy/witness";
+
+const { DATABASE_URL: url, DEMOCRACY_SECRET: secret, DEMOCRACY_SOURCE: source } = process.env;
+
+// local() elects within one machine or container. Remove it before you deploy to several.
+export const options = url ? { cluster: "nuxt", witness: postgres(url, { driver }), secret, source } : local("nuxt");

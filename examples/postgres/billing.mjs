@@ -1,0 +1,71 @@
+import { createServer } from "node:http";
+import process from "node:process";
+import pg from "pg";
+import { ClosedError, Democracy } from "@polis/democracy";
+import { fence } from "@polis/democracy/fence";
+import { runOnce, schedule } from "@polis/democracy/jobs";
+import { PROMETHEUS_CONTENT_TYPE, PrometheusText } from "@polis/democracy/metrics";
+import { page } from "@polis/democracy/ui";
+import { postgres } from "@polis/democracy/witness";
+
+const { DATABASE_URL, DEMOCRACY_SECRET: secret, DEMOCRACY_SOURCE: source, HOST, PORT = 4040 } = process.env;
+const pool = new pg.Pool({ connectionString: DATABASE_URL }).on("error", ({ message }) => console.error(message));
+pool.on("connect", (client) => client.on("error", () => {})); // a lost connection fails its query, not the process
+
+// 1. The member
+const democracy = new Democracy({ cluster: "billing", witness: postgres(DATABASE_URL), secret, source });
+let isMigrated = false;
+
+// 2. The migration
+async function migrate() {
+  console.log("Migrating");
+  await pool.query("CREATE TABLE IF NOT EXISTS invoices (due timestamptz NOT NULL)");
+}
+
+// 3. The scheduled work, with a fenced write
+async function writeInvoice(run) {
+  const tx = await pool.connect();
+  try {
+    await tx.query("BEGIN");
+    const { progress, save } = await fence(tx, run);
+    if (progress !== "done") {
+      await tx.query("INSERT INTO invoices VALUES ($1)", [run.at]);
+      await save("done");
+    }
+    await tx.query("COMMIT");
+    tx.release();
+  } catch (error) {
+    tx.release(true); // closes the connection, which rolls back
+    throw error;
+  }
+  console.log(`Wrote the invoice for ${run.at.toISOString()}`);
+}
+
+// 4. Readiness, the page and the metrics. This port has no login, so keep it private.
+const showPage = page(democracy);
+const metrics = new PrometheusText(democracy, { "democracy.cluster": "billing" });
+const server = createServer((request, response) => {
+  const [path] = request.url.split("?");
+  if (path === "/readyz") response.writeHead(isMigrated && democracy.isReady() ? 200 : 503).end();
+  else if (path === "/metrics") response.setHeader("content-type", PROMETHEUS_CONTENT_TYPE).end(metrics.render());
+  else if (path === "/cluster") showPage(request, response);
+  else response.writeHead(404).end();
+}).listen(PORT, HOST);
+
+// 5. Shutdown
+let stopping;
+async function stop() {
+  await democracy.close(); // first, because a running job still needs the pool
+  server.close();
+  await pool.end();
+}
+for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => stopping ??= stop());
+
+try {
+  await democracy.ready;
+  await runOnce(democracy, "migration-1", migrate);
+  isMigrated = true;
+  schedule(democracy, "invoices", "* * * * * *", writeInvoice); // every second, so that you can watch
+} catch (error) {
+  if (!(error instanceof ClosedError)) throw error; // a signal during the start is not a failure
+}

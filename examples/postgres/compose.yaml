@@ -1,0 +1,29 @@
+# Two replicas and their database. Set POSTGRES_PASSWORD and DEMOCRACY_SECRET for anything but a trial.
+services:
+  billing:
+    image: node:24-slim
+    user: node
+    working_dir: /app
+    volumes: [".:/app:ro"]
+    command: ["node", "billing.mjs"] # without a shell or npm, so that SIGTERM reaches it
+    stop_grace_period: 35s # for a running job
+    environment:
+      - DATABASE_URL=postgres://postgres:${POSTGRES_PASSWORD:-trial}@postgres/postgres
+      - DEMOCRACY_SECRET
+    ports: ["127.0.0.1::4040"] # `docker compose ps` shows each replica's port
+    deploy:
+      replicas: 2
+    depends_on: # also stops the replicas before the database
+      postgres:
+        condition: service_healthy
+  postgres:
+    image: postgres:17
+    environment:
+      - POSTGRES_PASSWORD=${POSTGRES_PASSWORD:-trial}
+    volumes: ["data:/var/lib/postgresql/data"]
+    healthcheck:
+      test: ["CMD", "pg_isready", "--host=127.0.0.1", "--username=postgres"]
+      interval: 2s
+      retries: 30
+volumes:
+  data: {}

@@ -1,0 +1,14 @@
+import { building } from "$app/env";
+import { Democracy } from "@polis/democracy";
+import { runOnce, schedule } from "@polis/democracy/jobs";
+import { options } from "./options.mjs";
+import { sendReport } from "./report.mjs";
+
+export async function init() {
+  if (building) return; // the build must run no job
+  await globalThis.democracy?.close(); // the member from before an edit
+  const democracy = globalThis.democracy = new Democracy(options);
+  await democracy.ready;
+  await runOnce(democracy, "migration-1", () => console.log("Migrating"));
+  schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
+}

@@ -1,0 +1,1 @@
+<a href="/member" rel="external">This server's member</a>

@@ -1,0 +1,8 @@
+import process from "node:process";
+import adapter from "@sveltejs/adapter-node";
+import { sveltekit } from "@sveltejs/kit/vite";
+
+export default {
+  plugins: [sveltekit({ adapter: adapter() })],
+  server: { host: "127.0.0.1", port: Number(process.env.PORT ?? 3000) },
+};
