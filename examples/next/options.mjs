@@ -1,8 +1,8 @@
 import process from "node:process";
-import driver from "pg"; // imported here, so that the build includes it
+import "pg"; // for the standalone build; with the option `driver`, a deploy would count as a crash
 import { local, postgres } from "@polis/democracy/witness";
 
 const { DATABASE_URL: url, DEMOCRACY_SECRET: secret, DEMOCRACY_SOURCE: source } = process.env;
 
 // local() elects within one machine or container. Remove it before you deploy to several.
-export const options = url ? { cluster: "next", witness: postgres(url, { driver }), secret, source } : local("next");
+export const options = url ? { cluster: "next", witness: postgres(url), secret, source } : local("next");

@@ -113,7 +113,7 @@ async function assertDeploys(project, { name, output, entry }) {
     });
   holdReport(project);
   if (name === "next") {
-    // Next.js cuts the run off. Three crashes would give the firing up.
+    // Next.js cuts the run off.
     for (let deploy = 0; deploy < 4; deploy++) {
       const { child } = await start();
       const { at } = await project.until("a report is held", () => project.steps("held")[deploy]);
@@ -121,6 +121,11 @@ async function assertDeploys(project, { name, output, entry }) {
       Deno.kill(child.pid, "SIGTERM");
       await project.until("the server has exited", () => child.exitCode !== null || child.signalCode !== null);
     }
+    assertEquals(
+      project.output.match(/.*may not learn of its end.*/gu),
+      null,
+      "the build should have the witness's thread",
+    );
   } else {
     await terminateInReport(project, [(await start()).child]);
     await start();
