@@ -5,7 +5,7 @@ import { readExample } from "../examples.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { Child } from "../support/harness/child.ts";
 
 const IMPORT_MAP = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
 /** The programs get another home directory, but keep Deno's cache. */
@@ -16,30 +16,11 @@ const { denoDir: DENO_DIR } = JSON.parse(
 /**
  * Runs a documented program in a separate process, with the documented permissions for local sources.
  */
-class Program {
-  stdout = "";
-  stderr = "";
-  readonly ended: Promise<Deno.CommandStatus>;
-  readonly #child: Deno.ChildProcess;
-
+class Program extends Child {
   constructor(file: string, address: string, home?: string) {
     const permissions = home === undefined ? ["--no-prompt", "--allow-net", "--allow-read"] : ["-A"];
-    this.#child = new Deno.Command(Deno.execPath(), {
-      args: ["run", ...permissions, "--quiet", "--no-check", "--import-map", IMPORT_MAP, file, address],
-      env: { NO_COLOR: "1", ...home && { HOME: home, DENO_DIR } },
-      stdin: "null",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
-    const reading = [
-      this.#read(this.#child.stdout, (text) => this.stdout += text),
-      this.#read(this.#child.stderr, (text) => this.stderr += text),
-    ];
-    this.ended = Promise.all([this.#child.status, ...reading]).then(([status]) => status);
-  }
-
-  async #read(stream: ReadableStream<Uint8Array>, take: (text: string) => void): Promise<void> {
-    for await (const text of stream.pipeThrough(new TextDecoderStream())) take(text);
+    const args = ["run", ...permissions, "--quiet", "--no-check", "--import-map", IMPORT_MAP, file, address];
+    super([Deno.execPath(), ...args], { env: { NO_COLOR: "1", ...home && { HOME: home, DENO_DIR } } });
   }
 
   /** The fencing token of each unit of work done so far. */
@@ -48,11 +29,6 @@ class Program {
       this.stdout.matchAll(/^I lead, and send an invoice under token (\d+)$/gm),
       ([, token]) => Number(token),
     );
-  }
-
-  async kill(signal: Deno.Signal = "SIGKILL"): Promise<void> {
-    sendSignal(this.#child, signal);
-    await this.ended;
   }
 }
 
@@ -110,7 +86,8 @@ Deno.test("the README's listener hears of the election and of the resignation, a
       () => /was elected/u.test(program.stdout) && /leader is \S*\d/u.test(program.stdout),
       60_000,
     );
-    await program.kill("SIGINT");
+    program.signal("SIGINT");
+    await program.over;
     assertMatch(program.stdout, /^This process resigned: \w+$/mu);
   } finally {
     await program.kill();
@@ -145,7 +122,8 @@ Deno.test("the README's jobs print no error if SIGTERM comes while another proce
     const waiting = new Program(file, "", folder.cwd);
     programs.push(waiting);
     await until("the second has started", () => waiting.stdout.includes("I am here"), 60_000);
-    await waiting.kill("SIGTERM");
+    waiting.signal("SIGTERM");
+    await waiting.over;
     assertEquals(waiting.stderr.match(/^error: .*/gmu), null);
     assertEquals(waiting.stdout.match(/^I (migrate|report)/gmu), null, "it should not go on without the migration");
   } finally {
@@ -200,7 +178,7 @@ Deno.test("the program for three voters exits with an error if its address is in
   await withPrograms(async (programs, addresses, folder) => {
     await until("one of the three works", () => programs.some(({ tokens }) => tokens.length > 0), 60_000);
     const second = new Program(`${folder}/voter.mjs`, addresses[0] ?? "");
-    const { code } = await second.ended;
+    const { code } = await second.over;
     assertEquals([code, second.stdout], [1, ""], second.stderr);
     assertEquals(second.stderr.match(/^democracy: .*/gm), null, "only the runtime should print the error");
     assertMatch(second.stderr, /^error: .*AddressInUseError/m);

@@ -10,23 +10,17 @@ import { copyExample } from "../examples.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { administer, openClient } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { Child } from "../support/harness/child.ts";
 
 /** How long a step may take on a busy machine, in ms. */
 const LIMIT = 60_000;
 
 /** One process of the service. */
-class Replica implements AsyncDisposable {
-  output = "";
+class Replica extends Child {
   readonly #port: number;
-  readonly #child: Deno.ChildProcess;
-  readonly #ended: Promise<Deno.CommandStatus>;
-  #status: Deno.CommandStatus | undefined;
 
   constructor(cwd: string, url: string, port: number) {
-    this.#port = port;
-    this.#child = new Deno.Command("node", {
-      args: ["billing.mjs"],
+    super(["node", "billing.mjs"], {
       cwd,
       env: {
         HOME: cwd,
@@ -36,14 +30,12 @@ class Replica implements AsyncDisposable {
         HOST: "127.0.0.1",
         PORT: String(port),
       },
-      stdin: "null",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
-    const reading = [this.#child.stdout, this.#child.stderr].map(async (stream) => {
-      for await (const text of stream.pipeThrough(new TextDecoderStream())) this.output += text;
     });
-    this.#ended = Promise.all(reading).then(async () => this.#status = await this.#child.status);
+    this.#port = port;
+  }
+
+  get output(): string {
+    return this.stdout + this.stderr;
   }
 
   /** The due times of the invoices that it has written. */
@@ -63,15 +55,10 @@ class Replica implements AsyncDisposable {
 
   /** Sends SIGTERM, after which the process must exit by itself and without an error. */
   async stop(): Promise<void> {
-    sendSignal(this.#child, "SIGTERM");
-    await until("the replica exits", () => this.#status !== undefined, LIMIT);
-    assertEquals(this.#status?.code, 0, this.output);
+    this.signal("SIGTERM");
+    await until("the replica exits", () => this.isOver, LIMIT);
+    assertEquals((await this.over).code, 0, this.output);
     assert(!this.output.includes("ClosedError"), this.output);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    sendSignal(this.#child, "SIGKILL");
-    await this.#ended;
   }
 }
 
