@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { OUTPUT } from "../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { temporaryFolder } from "../repository_copy.ts";
@@ -25,7 +25,7 @@ const FRAMEWORKS = [
   { ...NEXT, flags: ["--turbopack"] },
   { ...NEXT, flags: ["--webpack"] },
   { name: "nuxt", job: "server/report.mjs", output: ".output", entry: "server/index.mjs", flags: [] },
-  { name: "sveltekit", job: "src/report.mjs", output: "build", entry: "index.js", flags: [] },
+  { name: "sveltekit", job: join("src", "report.mjs"), output: "build", entry: "index.js", flags: [] },
 ];
 
 /** Starts a server on loopback. `answer()` asks its route until the answer is the wanted one. */
@@ -80,7 +80,7 @@ async function assertReplacesMember(project, framework) {
 }
 
 async function assertBuilds(project, { flags }) {
-  const build = project.start(["npm", "run", "build", "--", ...flags]);
+  const build = project.start(["npm", "run", "--quiet", "build", "--", ...flags]);
   const hasMember = () => existsSync(`${project.folder}/.local/state/democracy`);
   await project.until("the build ends", () => build.exitCode !== null || hasMember(), 900_000);
   assertEquals([build.exitCode, hasMember()], [0, false], project.output);
