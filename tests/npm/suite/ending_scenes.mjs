@@ -104,6 +104,11 @@ function testFrameworkEndings(start) {
     assert.ok((lease.leaderWaits ?? lease.duration) >= 10_000, "a successor should wait for the run's whole lease");
   });
 
+  it("a run that finishes just before such an exit gets its outcome written", async () => {
+    const { status, ends, job } = await endDuringJob("finish", start);
+    assert.deepEqual([status, ends, job.last.outcome], [7, 1, "succeeded"]);
+  });
+
   it("a listener that raises its signal again ends the process, once the member has closed", async () => {
     const { status, ends } = await endDuringJob("raise again", start);
     assert.ok([143, "SIGTERM"].includes(status), String(status));

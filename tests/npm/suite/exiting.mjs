@@ -15,14 +15,23 @@ function exit() {
   process.exit(7);
 }
 
+let finish;
+// Without another task, this thread cannot write the outcome.
+async function finishAndExit() {
+  finish();
+  for (let i = 0; i < 1000; i++) await null;
+  exit();
+}
+
 if (way === "raise again") process.once("SIGTERM", () => process.kill(process.pid, "SIGTERM"));
 const options = local("app", { directory });
 const member = new Democracy({ ...options, timeout: 10_000, handOverOnExit: way !== "no hand-over" });
-if (way !== "raise again") process.prependListener("SIGTERM", exit);
+if (way !== "raise again") process.prependListener("SIGTERM", way === "finish" ? finishAndExit : exit);
 const work = ({ signal }) => {
   setTimeout(way === "no signal" ? exit : () => process.kill(process.pid, "SIGTERM"));
-  return new Promise((resolve) => signal.addEventListener("abort", resolve));
+  return new Promise((resolve) => signal.addEventListener("abort", finish = resolve));
 };
+const patience = way === "finish" ? 300_000 : 0;
 // As a server does.
 setInterval(() => {}, 1000);
-member.lead(() => {}).then(() => runOnce(member, "job", work, { patience: 0 })).catch(() => {});
+member.lead(() => {}).then(() => runOnce(member, "job", work, { patience })).catch(() => {});
