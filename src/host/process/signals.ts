@@ -85,7 +85,6 @@ function hasOwnListener(name: NodeJS.Signals): boolean {
  * they were added with `once`.
  */
 function watchListeners(name: NodeJS.Signals, onSignal: () => void): { hasJustLeft: boolean; stop(): void } {
-  let isStopped = false;
   const note = (): void => {
     watch.hasJustLeft = true;
     // That listener does not handle the next signal, which it may have raised itself.
@@ -95,7 +94,10 @@ function watchListeners(name: NodeJS.Signals, onSignal: () => void): { hasJustLe
     onSignal();
     if (hasOwnListener(name)) note();
   }, { [OURS]: true });
-  const comeFirst = (): void => void (isStopped || process.off(name, look).prependListener(name, look));
+  const comeFirst = (): void => {
+    // After `removeAllListeners`, it would swallow the signal.
+    if (process.listeners(name).includes(look)) process.off(name, look).prependListener(name, look);
+  };
   // Deno calls even a prepended listener last, so there the removal of an earlier one has to tell.
   const isDeno = "Deno" in globalThis;
   const onChange = (event: string | symbol, listener: object): void => {
@@ -105,14 +107,11 @@ function watchListeners(name: NodeJS.Signals, onSignal: () => void): { hasJustLe
   };
   const events: EventEmitter = process;
   const change = isDeno ? "removeListener" : "newListener";
-  const stop = (): void => {
-    isStopped = true;
-    events.off(change, onChange).off(name, look);
-  };
+  const stop = (): void => void events.off(change, onChange).off(name, look);
   const watch = { hasJustLeft: false, stop };
   events.on(change, onChange);
   if (isDeno) process.on(name, look);
-  else comeFirst();
+  else process.prependListener(name, look);
   return watch;
 }
 

@@ -74,20 +74,25 @@ export function describeEndings(name, start) {
   }
 }
 
-/** Runs `exiting.mjs`. Returns how it has ended, and the last records of its voters and its job. */
-async function endDuringJob(way, { program = process.execPath, args = [], env }) {
-  const directory = mkdtempSync(join(tmpdir(), "democracy_exit_"));
-  const script = fileURLToPath(new URL("./exiting.mjs", import.meta.url));
+async function runScript(name, words, { program = process.execPath, args = [], env }) {
+  const script = fileURLToPath(new URL(name, import.meta.url));
   const options = { env: { ...process.env, ...env }, timeout: 90_000, killSignal: "SIGKILL" };
   const [error, , stderr] = await new Promise((resolve) =>
-    execFile(program, [...args, script, directory, way], options, (...result) => resolve(result))
+    execFile(program, [...args, script, ...words], options, (...result) => resolve(result))
   );
+  return { status: error?.code ?? error?.signal, stderr };
+}
+
+/** Runs `exiting.mjs`. Returns how it has ended, and the last records of its voters and its job. */
+async function endDuringJob(way, start) {
+  const directory = mkdtempSync(join(tmpdir(), "democracy_exit_"));
+  const ending = await runScript("./exiting.mjs", [directory, way], start);
   const records = readdirSync(directory, { recursive: true }).filter((name) => /record\.\d+$/.test(name))
     .sort((a, b) => b.split(".").at(-1) - a.split(".").at(-1))
     .map((name) => JSON.parse(readFileSync(join(directory, name), "utf8")));
   rmSync(directory, { recursive: true });
   const [{ ended }, job] = ["sets", "last"].map((field) => records.find((record) => field in record));
-  return { status: error?.code ?? error?.signal, stderr, ends: ended.length, job };
+  return { ...ending, ends: ended.length, job };
 }
 
 function testFrameworkEndings(start) {
@@ -114,6 +119,13 @@ function testFrameworkEndings(start) {
     assert.ok([143, "SIGTERM"].includes(status), String(status));
     assert.equal(ends, 1);
   });
+
+  for (const habit of ["replaces all others"]) {
+    it(`a listener that ${habit} has the signal to itself`, async () => {
+      const { status, stderr } = await runScript("./listening.mjs", [habit], start);
+      assert.equal(status, 7, stderr);
+    });
+  }
 }
 
 /** Declares the tests of signals and of closing, each with a lone member. `start` is as in `describeEndings`. */
