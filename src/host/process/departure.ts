@@ -12,7 +12,7 @@ import type { Witness } from "../witness.ts";
 import { atExit, type Recording } from "./exit.ts";
 import type { Host } from "../host.ts";
 import { warnOfProcessOne } from "./process_one.ts";
-import { closeOn, type Watch } from "./signals.ts";
+import { closeOn, hasOwnListener, type Watch } from "./signals.ts";
 import type { Log } from "../../base/log/events.ts";
 
 /** The signal that a platform sends when it replaces this process. */
@@ -57,7 +57,7 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
   };
 }
 
-/** It listens until the close is complete, because another listener may raise the signal again to end the process. */
+/** It listens until the close is complete, because a listener that has left may have raised the signal again. */
 function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
   const watch = closeOn(signals, async (name, isInsistent) => {
@@ -68,6 +68,8 @@ function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOp
     // Without a witness, released programs rely on dying by the signal.
     return isRecorded;
   });
+  // A listener that is still there may end the process only if it is the last one.
+  onAbort(member.over, () => [...watch.received].some(hasOwnListener) && watch.stop());
   return watch;
 }
 

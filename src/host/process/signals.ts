@@ -76,7 +76,7 @@ function listen(name: NodeJS.Signals): void {
 }
 
 /** Whether the application itself listens for the signal. */
-function hasOwnListener(name: NodeJS.Signals): boolean {
+export function hasOwnListener(name: NodeJS.Signals): boolean {
   return process.listeners(name).filter((each) => !(OURS in each)).length > exitHooks();
 }
 

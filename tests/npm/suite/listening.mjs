@@ -4,6 +4,7 @@ import process from "node:process";
 const { Democracy } = await import(process.env.DEMOCRACY_MODULE ?? "@polis/democracy");
 const habits = {
   "replaces all others": () => process.removeAllListeners("SIGTERM").once("SIGTERM", exitIfLeft(0)),
+  "counts the others": () => process.on("SIGTERM", exitIfLeft(1)),
 };
 const exitIfLeft = (count) => () => process.exit(process.listenerCount("SIGTERM") === count ? 7 : 1);
 
