@@ -80,17 +80,28 @@ Deno.test("an exit gives the shards away without waiting for them to stop", asyn
   assertEquals(lines.at(-1), "owns 0");
 });
 
-Deno.test(skipIf(LACKS.signals, "under deno serve --parallel, a signal lets the work of each thread end"), async () => {
-  const server = fileURLToPath(new URL("./parallel_server.ts", import.meta.url));
-  await using child = new Deno.Command(Deno.execPath(), {
+function serveInParallel(file: string): Deno.ChildProcess {
+  const server = fileURLToPath(new URL(file, import.meta.url));
+  return new Deno.Command(Deno.execPath(), {
     args: ["serve", "-Aq", "--parallel", "--host=127.0.0.1", "--port=0", "--import-map", IMPORT_MAP, server],
     env: { DENO_JOBS: "2" },
     stdout: "piped",
   }).spawn();
+}
+
+Deno.test(skipIf(LACKS.signals, "under deno serve --parallel, a signal lets the work of each thread end"), async () => {
+  await using child = serveInParallel("./parallel_server.ts");
   let output = "";
   for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
     output += text;
     if (text.includes("begins") && /begins.*begins/s.test(output)) child.kill("SIGTERM");
   }
   assert(output.includes("finishes"), output);
+});
+
+Deno.test(skipIf(LACKS.signals, "a thread that has missed the signal does not keep the process alive"), async () => {
+  await using child = serveInParallel("./late_server.ts");
+  const limit = setTimeout(() => child.kill("SIGKILL"), 60_000);
+  const { code } = await child.output().finally(() => clearTimeout(limit));
+  assertEquals(code, 143);
 });

@@ -62,8 +62,11 @@ function listen(name: NodeJS.Signals): void {
     const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
     const isHandled = others.hasJustLeft || hasOwnListener(name);
     const closed = Promise.all([...closes.keys()].map((close) => close(name, isInsistent)));
+    if (isHandled) return;
+    // A thread that begins to listen later has missed this signal, and would never let go.
+    const released = allReleased(name);
     void closed.then((mayExit) => {
-      if (!isHandled && !isAwaited(name)) afterSiblings(name, () => end(name, mayExit.includes(true)));
+      if (!isAwaited(name)) void released.then(() => end(name, mayExit.includes(true)));
     });
   }, { [OURS]: true });
   process.on(name, handler);
@@ -153,9 +156,9 @@ function holdProcess(name: NodeJS.Signals): () => void {
   return release;
 }
 
-/** Calls `act` once no thread holds the process. */
-function afterSiblings(name: NodeJS.Signals, act: () => void): void {
-  if (locks()?.request(SIGNAL_LOCK + name, { mode: "exclusive" }, act) === undefined) act();
+/** Resolves once the threads that now hold the process have let go. */
+async function allReleased(name: NodeJS.Signals): Promise<void> {
+  await locks()?.request(SIGNAL_LOCK + name, { mode: "exclusive" }, () => {});
 }
 
 function end(name: NodeJS.Signals, mayExit: boolean): void {
