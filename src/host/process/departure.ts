@@ -19,8 +19,10 @@ import type { Log } from "../../base/log/events.ts";
 const REPLACED = "SIGTERM";
 const UNRECORDED = "This voter's process exits before close() has resolved, so the witness may not learn of its end. " +
   'Await close() before the exit, or successors may wait for one "outage"';
-const NO_THREAD = `${UNRECORDED}. If a framework calls process.exit(), give the witness a URL instead of a client or ` +
-  'a "driver", keep this package out of the bundle, and leave "handOverOnExit" and "isolation" at their defaults';
+const NO_THREAD =
+  `${UNRECORDED}. In Next.js, set NEXT_MANUAL_SIG_HANDLE=true. In Nuxt, await it in the "close" hook. ` +
+  'An exit can write only to local() or to a witness with a URL and no "driver", with this package outside the ' +
+  'bundle, and with "handOverOnExit" and "isolation" at their defaults';
 const NO_ANSWER = "This process exits before close() has resolved, and its witness has not recorded that in time. " +
   'Successors may wait for one "outage", and a running job may lose an attempt. Await close() before the exit, ' +
   "or keep the store reachable until then, and leave the process some CPU time and memory";

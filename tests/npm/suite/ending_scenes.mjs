@@ -100,7 +100,7 @@ function testFrameworkEndings(start) {
     const ways = ["signal", "no signal", "no hand-over"];
     const all = await Promise.all(ways.map((way) => endDuringJob(way, start)));
     assert.deepEqual(
-      all.map(({ status, ends, job, stderr }) => [status, ends, job.used ?? 1, /handOverOnExit/.test(stderr)]),
+      all.map(({ status, ends, job, stderr }) => [status, ends, job.used ?? 1, /SIG_HANDLE/.test(stderr)]),
       [[7, 1, 0, false], [7, 0, 1, false], [7, 0, 1, true]],
     );
     const [{ job: { last, lease }, stderr }] = all;
