@@ -17,3 +17,24 @@ Deno.test("with a silent store, the members of all copies of the library wait 2 
   const { stdout } = await capture(Deno.execPath(), ["eval", program], { cwd: ROOT, env: { NO_COLOR: "1" } });
   assertEquals(stdout, `${"records 0\n".repeat(3)}${"leaves 1750\n".repeat(3)}ends 2000\n`);
 });
+
+Deno.test("an exit does not linger after its leave if the store has taken no lease for its runs", async () => {
+  const program = `
+    import { closeWithProcess } from "./src/host/process/departure.ts";
+    let now = 0;
+    performance.now = () => now;
+    Atomics.wait = (_cells, _index, _value, ms) => (now += ms, "timed-out");
+    const nothing = () => {};
+    closeWithProcess({
+      host: { hasWitnessThread: true, post: nothing, flush: nothing, settle: nothing },
+      over: new AbortController().signal,
+      handles: () => [],
+      end: nothing,
+      leave: () => console.log("leaves", now),
+      log: (_level, event) => console.log(event, now),
+    }, { signals: ["SIGINT"], witness: {}, handOverOnExit: true }, false);
+    process.listeners("SIGINT").forEach((listener) => listener());
+    Deno.exit();`;
+  const { stdout } = await capture(Deno.execPath(), ["eval", program], { cwd: ROOT, env: { NO_COLOR: "1" } });
+  assertEquals(stdout, "leaves 1750\nend-unrecorded 1750\n");
+});

@@ -132,10 +132,12 @@ function beginRecording(member: ClosableMember, witness: Witness, onFailure: () 
     mayExit: mayExit.buffer,
     recorded: recorded.buffer,
   });
+  let wasInTime = false;
   return {
-    beforeLeave: (ms) => void mayLeave.wait(ms),
+    beforeLeave: (ms) => void (wasInTime = mayLeave.wait(ms)),
     afterLeave(ms): void {
-      if (!mayExit.wait(ms) || !recorded.wait(0)) onFailure();
+      // Without the store's answer, no lease keeps a successor's run from this process's other threads.
+      if (!mayExit.wait(wasInTime ? ms : 0) || !recorded.wait(0)) onFailure();
     },
   };
 }
