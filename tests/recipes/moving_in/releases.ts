@@ -25,21 +25,30 @@ const MEMBER = `${OPTIONS}
   const democracy = new Democracy(options);
   democracy.ready.then(() => log("up"));`;
 
-/** No test can foresee when a starved rollout ends, so `MOVED_AT` stays in the future until it has. */
+/**
+ * No test can foresee when a starved rollout ends, so `MOVED_AT` stays in the future until it has. A slow claim can
+ * begin its run after the pause, so a triggered run, which comes last, stands for the recipe's wait.
+ */
 const OPERATOR = `import { jobAdmin, jobsOf } from "@polis/democracy/jobs";
   MOVED_AT.setFullYear(9999);
   process.on("SIGHUP", () => MOVED_AT.setTime(Date.now()));
-  process.on("SIGUSR2", () => jobAdmin(democracy).pause("report"));
+  let pausedAt = 0;
+  process.on("SIGUSR2", async () => {
+    pausedAt = Infinity;
+    await jobAdmin(democracy).pause("report");
+    pausedAt = Date.now();
+    await jobAdmin(democracy).trigger("report");
+  });
   setInterval(() => {
     const [{ last, isPaused } = {}] = jobsOf(democracy);
-    if (last?.outcome === "succeeded") log(isPaused ? "paused" : "passed", last.at);
+    if (last?.outcome === "succeeded") log(isPaused && last.at >= pausedAt ? "paused" : "passed", last.at);
   }, 100).unref();`;
 
 const EXITS = 'process.on("SIGTERM", () => { log("ended"); process.exit(); });';
 
 export const NODE_CRON: Move = {
   old: `import cron from "node-cron"; ${EXITS}
-    cron.schedule("* * * * * *", ({ date }) => sendReport(date));`,
+    cron.schedule("* * * * * *", ({ date }) => sendReport(new Date(date).setMilliseconds(0)));`,
   recipe: MEMBER + withPattern(await docBlock("js", "// In place of cron.schedule")) + OPERATOR,
 };
 
@@ -55,7 +64,12 @@ const scheduled = withPattern(await docBlock("ts", "// In place of @Cron"));
 /** In TypeScript. */
 export const NEST: Move = {
   old: `import { Cron, ScheduleModule } from "@nestjs/schedule"; ${EXITS}
-    ${nestApplication("ScheduleModule.forRoot()", '@Cron("* * * * * *") report() { return sendReport(new Date()); }')}`,
+    ${
+    nestApplication(
+      "ScheduleModule.forRoot()",
+      '@Cron("* * * * * *") report() { return sendReport(new Date().setMilliseconds(0)); }',
+    )
+  }`,
   recipe: `import { DemocracyModule, Scheduled } from "@polis/democracy/nestjs"; ${OPTIONS}
     const MOVED_AT = new Date("9999");
     ${nestApplication("DemocracyModule.forRoot(options)", scheduled)}

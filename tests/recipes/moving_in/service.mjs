@@ -9,7 +9,7 @@ export function log(type, at) {
 }
 
 export async function sendReport(at) {
-  log("began", Math.floor(at / 1000) * 1000);
+  log("began", Number(at));
   await sleep(200);
   log("ended");
 }
