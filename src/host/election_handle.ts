@@ -388,6 +388,11 @@ export class ElectionHandle {
     return this.#runs?.lastWrite(store);
   }
 
+  /** Whether a job's work has yet to end. */
+  isRunWorking(): boolean {
+    return this.#runs?.isWorking() === true;
+  }
+
   /** Wakes a run that sleeps until its lease runs low. */
   reviewLease(): void {
     this.#runs?.reviewLease();

@@ -52,13 +52,14 @@ export class WitnessRelay {
     this.#run("read", (store) => store.read(this.#key), answer, () => answer(undefined));
   }
 
-  /** As `peek`, after these writes. */
+  /** As `peek`, after these writes. It finds nothing if one is refused. */
   finish(writes: readonly LastWrite[], answer: (text: string | undefined) => void): void {
     const use = async (store: CheckedStore): Promise<string | undefined> => {
-      await Promise.all(writes.map(async ({ key, expected, next }) => {
-        for (const text of expected) if (await store.swap(key, text, next)) return;
+      const stored = await Promise.all(writes.map(async ({ key, expected, next }) => {
+        for (const text of expected) if (await store.swap(key, text, next)) return true;
+        return false;
       }));
-      return store.read(this.#key);
+      return stored.includes(false) ? undefined : store.read(this.#key);
     };
     this.#run("swap", use, answer, () => answer(undefined));
   }

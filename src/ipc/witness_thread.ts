@@ -23,7 +23,7 @@ export interface ThreadAnswer {
   readonly record: string | undefined;
 }
 
-/** Answers `exit`. It has the record only if the store has answered all writes. */
+/** Answers `exit`. It has the record only if the store has taken all writes. */
 interface ExitAnswer {
   readonly type: "exit";
   readonly record: string | undefined;

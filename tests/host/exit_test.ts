@@ -1,6 +1,8 @@
 /** The order and the bound of an exit's waits, in virtual time. */
 
 import { assertEquals } from "@std/assert";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
+import { WitnessRelay } from "../../src/host/witness_relay.ts";
 import { capture, ROOT } from "../support/harness/process.ts";
 
 Deno.test("with a silent store, the members of all copies of the library wait 2 s together, and leave late", async () => {
@@ -18,17 +20,23 @@ Deno.test("with a silent store, the members of all copies of the library wait 2 
   assertEquals(stdout, `${"records 0\n".repeat(3)}${"leaves 1750\n".repeat(3)}ends 2000\n`);
 });
 
-Deno.test("an exit does not linger after its leave if the store has taken no lease for its runs", async () => {
+/** Exits during a run, and returns when the member has left and given up. The store never takes the member's end. */
+async function exitInRun({ isAnswered, lastWrite }) {
   const program = `
     import { closeWithProcess } from "./src/host/process/departure.ts";
+    import { Latch } from "./src/ipc/latch.ts";
     let now = 0;
     performance.now = () => now;
-    Atomics.wait = (_cells, _index, _value, ms) => (now += ms, "timed-out");
+    Atomics.wait = (cells, index, value, ms) => cells[index] !== value ? "not-equal" : (now += ms, "timed-out");
     const nothing = () => {};
+    const post = ({ mayLeave }) => ${isAnswered} && new Latch(mayLeave).open();
+    const run = { view: { silence: nothing }, isRunWorking: () => true, lastWrite: () => (${
+    JSON.stringify(lastWrite)
+  }) };
     closeWithProcess({
-      host: { hasWitnessThread: true, post: nothing, flush: nothing, settle: nothing },
+      host: { hasWitnessThread: true, post, flush: nothing, settle: nothing },
       over: new AbortController().signal,
-      handles: () => [],
+      handles: () => [run],
       end: nothing,
       leave: () => console.log("leaves", now),
       log: (_level, event) => console.log(event, now),
@@ -36,5 +44,19 @@ Deno.test("an exit does not linger after its leave if the store has taken no lea
     process.listeners("SIGINT").forEach((listener) => listener());
     Deno.exit();`;
   const { stdout } = await capture(Deno.execPath(), ["eval", program], { cwd: ROOT, env: { NO_COLOR: "1" } });
-  assertEquals(stdout, "leaves 1750\nend-unrecorded 1750\n");
+  return stdout;
+}
+
+Deno.test("an exit lingers after its leave only if the store has taken a lease for its runs", async () => {
+  assertEquals(await exitInRun({ isAnswered: true, lastWrite: {} }), "leaves 0\nend-unrecorded 1950\n");
+  assertEquals(await exitInRun({ isAnswered: false, lastWrite: {} }), "leaves 1750\nend-unrecorded 1750\n");
+  assertEquals(await exitInRun({ isAnswered: true }), "leaves 0\nend-unrecorded 0\n");
+});
+
+Deno.test("a last write counts only if it has replaced one of its texts", async () => {
+  const witness = { read: () => Promise.resolve("voters"), swap: (_key, text) => Promise.resolve(text === "stored") };
+  const relay = new WitnessRelay(witness, { cluster: "a", timeout: 1000 }, SYSTEM_CLOCK);
+  const finish = (...expected) =>
+    new Promise((resolve) => relay.finish([{ key: "job", expected, next: "last" }], resolve));
+  assertEquals([await finish("old", "stored"), await finish("old")], ["voters", undefined]);
 });

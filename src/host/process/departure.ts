@@ -63,6 +63,7 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
 function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
   const watch = closeOn(signals, async (name, isInsistent) => {
+    if (member.over.aborted) giveWay();
     if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
     // The work has ended, so this user is waiting for the peers or the store.
     if (isInsistent && member.over.aborted) watch.stop();
@@ -71,7 +72,8 @@ function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOp
     return isRecorded;
   });
   // A listener that is still there may end the process only if it is the last one.
-  onAbort(member.over, () => [...watch.received].some(hasOwnListener) && watch.stop());
+  const giveWay = (): void => void ([...watch.received].some(hasOwnListener) && watch.stop());
+  onAbort(member.over, giveWay);
   return watch;
 }
 
@@ -124,20 +126,20 @@ function beginRecording(member: ClosableMember, witness: Witness, onFailure: () 
   void member.end({ graceful: true });
   const handles = member.handles();
   for (const { view } of handles) view.silence(true);
+  const writes = handles.map((handle) => handle.lastWrite(witness));
+  const coversRuns = handles.every((handle, index) => writes[index] !== undefined || !handle.isRunWorking());
   const [mayLeave, mayExit, recorded] = [new Latch(), new Latch(), new Latch()];
   member.host.post({
     type: "exit",
-    writes: handles.flatMap((handle) => handle.lastWrite(witness) ?? []),
+    writes: writes.filter((write) => write !== undefined),
     mayLeave: mayLeave.buffer,
     mayExit: mayExit.buffer,
     recorded: recorded.buffer,
   });
-  let wasInTime = false;
   return {
-    beforeLeave: (ms) => void (wasInTime = mayLeave.wait(ms)),
+    beforeLeave: (ms) => mayLeave.wait(ms) && coversRuns,
     afterLeave(ms): void {
-      // Without the store's answer, no lease keeps a successor's run from this process's other threads.
-      if (!mayExit.wait(wasInTime ? ms : 0) || !recorded.wait(0)) onFailure();
+      if (!mayExit.wait(ms) || !recorded.wait(0)) onFailure();
     },
   };
 }

@@ -15,8 +15,8 @@ import { LIMITS } from "../../base/limits.ts";
 
 /** The writes of an exiting member. Both calls block for at most `ms`. */
 export interface Recording {
-  /** Waits until the store answers, and has all but the member's end. */
-  beforeLeave(ms: number): void;
+  /** Waits until the store has all but the member's end. Returns false if a run may be left without a lease there. */
+  beforeLeave(ms: number): boolean;
   /** Waits until it has the end too. */
   afterLeave(ms: number): void;
 }
@@ -95,10 +95,11 @@ function leaveAll(): void {
   ofAllCopies().clear();
   const left = countdown(LIMITS.exitWorkerWait - LIMITS.exitAnswerWait);
   const recordings = members.flatMap((member) => member.record() ?? []);
-  for (const recording of recordings) recording.beforeLeave(left() - LEAVING_TIME);
+  const areRunsLeased = recordings.map((recording) => recording.beforeLeave(left() - LEAVING_TIME)).every(Boolean);
   for (const member of members) member.leave();
   settleAll(members, left);
-  for (const recording of recordings) recording.afterLeave(left());
+  // From here on, only such a lease keeps a successor's run from this process's other threads.
+  for (const recording of recordings) recording.afterLeave(areRunsLeased ? left() : 0);
 }
 
 function handOverAll(event: Event): void {

@@ -5,9 +5,14 @@ const { Democracy } = await import(process.env.DEMOCRACY_MODULE ?? "@polis/democ
 const habits = {
   "replaces all others": () => process.removeAllListeners("SIGTERM").once("SIGTERM", exitIfLeft(0)),
   "counts the others": () => process.on("SIGTERM", exitIfLeft(1)),
+  "counts them during a close"() {
+    member.close();
+    process.on("SIGTERM", exitIfLeft(1)).emit("SIGTERM");
+  },
 };
 const exitIfLeft = (count) => () => process.exit(process.listenerCount("SIGTERM") === count ? 7 : 1);
 
-await new Democracy({ source: "127.0.0.1:0", peers: [], timeout: 60_000, signals: ["SIGTERM"] }).ready;
+const member = new Democracy({ source: "127.0.0.1:0", peers: [], timeout: 60_000, signals: ["SIGTERM"] });
+await member.ready;
 habits[process.argv[2]]();
 setTimeout(() => process.kill(process.pid, "SIGTERM"));
