@@ -1,12 +1,13 @@
 // Starts an example. The first time, it builds the package from this clone and installs it there.
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
+import { constants } from "node:os";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 
 function run(command, cwd) {
-  const { status } = spawnSync(command, { cwd, shell: true, stdio: "inherit" });
-  if (status !== 0) process.exit(status ?? 1);
+  const { status, signal } = spawnSync(command, { cwd, shell: true, stdio: "inherit" });
+  if (status !== 0) process.exit(status ?? 128 + (constants.signals[signal] ?? 0));
 }
 
 process.chdir(fileURLToPath(new URL(".", import.meta.url)));

@@ -19,13 +19,14 @@ import type { Log } from "../../base/log/events.ts";
 const REPLACED = "SIGTERM";
 const UNRECORDED = "This voter's process exits before close() has resolved, so the witness may not learn of its end. " +
   'Await close() before the exit, or successors may wait for one "outage"';
-const NO_THREAD =
-  `${UNRECORDED}. In Next.js, set NEXT_MANUAL_SIG_HANDLE=true. In Nuxt, await it in the "close" hook. ` +
+const IN_FRAMEWORKS = 'In Next.js, set NEXT_MANUAL_SIG_HANDLE=true. In Nuxt, await it in the "close" hook';
+const NO_THREAD = `${UNRECORDED}. ${IN_FRAMEWORKS}. ` +
   'An exit can write only to local() or to a witness with a URL and no "driver", with this package outside the ' +
   'bundle, and with "handOverOnExit" and "isolation" at their defaults';
-const NO_ANSWER = "This process exits before close() has resolved, and its witness has not recorded that in time. " +
-  'Successors may wait for one "outage", and a running job may lose an attempt. Await close() before the exit, ' +
-  "or keep the store reachable until then, and leave the process some CPU time and memory";
+const NO_ANSWER =
+  "This process exits before close() has resolved, and its witness has not confirmed the end in time. " +
+  'The store is distant or away, CPU or memory is short, or a running job has its own "store". Successors may wait ' +
+  `for one "outage", and a running job may lose an attempt. Await close() before the exit. ${IN_FRAMEWORKS}`;
 
 /** The member, as far as its departure needs it. */
 export interface ClosableMember {
