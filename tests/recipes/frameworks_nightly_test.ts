@@ -25,7 +25,15 @@ const FRAMEWORKS = [
   { ...NEXT, flags: ["--turbopack"] },
   { ...NEXT, flags: ["--webpack"] },
   { name: "nuxt", job: "server/report.mjs", output: ".output", entry: "server/index.mjs", flags: [] },
-  { name: "sveltekit", job: join("src", "report.mjs"), output: "build", entry: "index.js", flags: [] },
+  // Vite takes the last scene's killed server for alive until the system has reaped it.
+  {
+    name: "sveltekit",
+    job: join("src", "report.mjs"),
+    output: "build",
+    entry: "index.js",
+    flags: [],
+    devFlags: ["--bypass-lock"],
+  },
 ];
 
 /** Starts a server on loopback. `answer()` asks its route until the answer is the wanted one. */
@@ -47,8 +55,8 @@ async function serve(project, command, variables = {}) {
 }
 
 // Where Nuxt detects CI, it does not wait for its `close` hook after an edit.
-const develop = (project, { flags }) =>
-  serve(project, ["npm", "start", "--", ...flags], { CI: "", GITHUB_ACTIONS: "" });
+const develop = (project, { flags, devFlags = flags }) =>
+  serve(project, ["npm", "start", "--", ...devFlags], { CI: "", GITHUB_ACTIONS: "" });
 
 async function assertStarts(project, framework) {
   await develop(project, framework);
