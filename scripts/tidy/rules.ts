@@ -20,7 +20,7 @@ const SIZES = { advisedLines: 400, maxFunctionLines: 70 };
 
 /** The only files that may detect the runtime. */
 const RUNTIME_AWARE =
-  /^src\/(base\/(?:builtin|permission)\.ts$|transport\/|(ipc\/port|host\/process\/(?:exit|signals))\.ts$)/;
+  /^src\/(base\/(?:builtin|permission)\.ts$|transport\/|(ipc\/port|host\/process\/(?:exit|signals|signal_listeners))\.ts$)/;
 
 const IMPURE_NAMES = new Set([
   ...["Date", "performance", "crypto", "fetch", "console", "process", "Deno", "globalThis"],
@@ -76,7 +76,7 @@ function runtime(file: Facts): Finding[] {
       file,
       mark,
       "runtime",
-      `uses ${mark.name}: only src/transport, builtin and permission of src/base, src/ipc/port.ts, and exit and signals of src/host/process may detect the runtime`,
+      `uses ${mark.name}: only src/transport, builtin and permission of src/base, src/ipc/port.ts, and exit and the signals of src/host/process may detect the runtime`,
     )
   );
 }

@@ -12,7 +12,7 @@ import type { Witness } from "../witness.ts";
 import { atExit, type Recording } from "./exit.ts";
 import type { Host } from "../host.ts";
 import { warnOfProcessOne } from "./process_one.ts";
-import { closeOn, hasOwnListener, type Watch } from "./signals.ts";
+import { closeOn, type Watch } from "./signals.ts";
 import type { Log } from "../../base/log/events.ts";
 
 /** The signal that a platform sends when it replaces this process. */
@@ -60,7 +60,7 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
   };
 }
 
-/** It listens until the close is complete, because a listener that has left may have raised the signal again. */
+/** It listens until the close is complete, so that a repeated signal does not cut off the last write. */
 function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
   const watch = closeOn(signals, async (name, isInsistent) => {
@@ -72,8 +72,8 @@ function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOp
     // Without a witness, released programs rely on dying by the signal.
     return isRecorded;
   });
-  // A listener that is still there may end the process only if it is the last one.
-  const giveWay = (): void => void ([...watch.received].some(hasOwnListener) && watch.stop());
+  // The application's listener may end the process only if no other is left.
+  const giveWay = (): void => void (watch.isTaken() && watch.stop());
   onAbort(member.over, giveWay);
   return watch;
 }

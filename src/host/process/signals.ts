@@ -4,11 +4,9 @@
  * @module
  */
 
-import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { setTimeout } from "node:timers";
-import { builtin } from "../../base/builtin.ts";
-import { soon } from "../../base/soon.ts";
+import { isAwaited, numberOf, OURS, watchListeners } from "./signal_listeners.ts";
 
 /**
  * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with whether
@@ -23,8 +21,6 @@ const INSISTENCE = 1000;
 /** PID 1 in a container is not terminated by unhandled signals. */
 const PROCESS_ONE = 1;
 
-/** Marks the listeners of this library, of which a process may load several copies. */
-const OURS = Symbol.for("@polis/democracy/signal-listener");
 const SIGNAL_LOCK = "@polis/democracy/signal/";
 
 interface Locks {
@@ -35,32 +31,41 @@ interface Locks {
 export interface Watch {
   /** The signals that have come, even if the close has yet to begin. */
   readonly received: ReadonlySet<NodeJS.Signals>;
+  /** Whether the application has taken one of them, and so will end the process itself. */
+  isTaken(): boolean;
   stop(): void;
 }
 
-/** For each signal, the members' ways to close, with their `received`. */
-const closings = new Map<NodeJS.Signals, Map<Close, Set<NodeJS.Signals>>>();
-const callOffs = new Map<NodeJS.Signals, () => void>();
+/** What all members share of one signal. */
+interface Listening extends Omit<Watch, "received"> {
+  /** The members' ways to close, with their `received`. */
+  readonly closes: Map<Close, Set<NodeJS.Signals>>;
+}
+
+const listenings = new Map<NodeJS.Signals, Listening>();
 
 /** Calls `close` on any of these signals. */
 export function closeOn(signals: readonly NodeJS.Signals[], close: Close): Watch {
   const received = new Set<NodeJS.Signals>();
   for (const name of signals) {
-    if (!closings.has(name)) listen(name);
-    closings.get(name)!.set(close, received);
+    if (!listenings.has(name)) listenings.set(name, listen(name));
+    listenings.get(name)!.closes.set(close, received);
   }
-  return { received, stop: () => signals.forEach((name) => forget(name, close)) };
+  return {
+    received,
+    isTaken: () => [...received].some((name) => listenings.get(name)?.isTaken()),
+    stop: () => signals.forEach((name) => forget(name, close)),
+  };
 }
 
-function listen(name: NodeJS.Signals): void {
+function listen(name: NodeJS.Signals): Listening {
   const closes = new Map<Close, Set<NodeJS.Signals>>();
-  closings.set(name, closes);
   let firstAt: number | undefined;
   const others = watchListeners(name, () => closes.forEach((received) => received.add(name)));
   const handler = Object.assign((): void => {
     firstAt ??= performance.now();
     const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
-    const isHandled = others.hasJustLeft || hasOwnListener(name);
+    const isHandled = others.isHandled();
     const closed = Promise.all([...closes.keys()].map((close) => close(name, isInsistent)));
     if (isHandled) return;
     // A thread that begins to listen later has missed this signal, and would never let go.
@@ -71,73 +76,19 @@ function listen(name: NodeJS.Signals): void {
   }, { [OURS]: true });
   process.on(name, handler);
   const release = holdProcess(name);
-  callOffs.set(name, () => {
+  const stop = (): void => {
     others.stop();
     process.off(name, handler);
     release();
-  });
-}
-
-/** Whether the application itself listens for the signal. */
-export function hasOwnListener(name: NodeJS.Signals): boolean {
-  return process.listeners(name).filter((each) => !(OURS in each)).length > exitHooks();
-}
-
-/**
- * Keeps a listener in front of the application's, which may exit at once, or be gone by the time the member closes if
- * they were added with `once`.
- */
-function watchListeners(name: NodeJS.Signals, onSignal: () => void): { hasJustLeft: boolean; stop(): void } {
-  const note = (): void => {
-    watch.hasJustLeft = true;
-    // That listener does not handle the next signal, which it may have raised itself.
-    soon(() => watch.hasJustLeft = false);
   };
-  const look = Object.assign((): void => {
-    onSignal();
-    if (hasOwnListener(name)) note();
-  }, { [OURS]: true });
-  const comeFirst = (): void => {
-    // After `removeAllListeners`, it would swallow the signal.
-    if (process.listeners(name).includes(look)) process.off(name, look).prependListener(name, look);
-  };
-  // Deno calls even a prepended listener last, so there the removal of an earlier one has to tell.
-  const isDeno = "Deno" in globalThis;
-  const onChange = (event: string | symbol, listener: object): void => {
-    if (event !== name || OURS in listener) return;
-    if (isDeno) note();
-    else soon(comeFirst);
-  };
-  const events: EventEmitter = process;
-  const change = isDeno ? "removeListener" : "newListener";
-  const stop = (): void => void events.off(change, onChange).off(name, look);
-  const watch = { hasJustLeft: false, stop };
-  events.on(change, onChange);
-  if (isDeno) process.on(name, look);
-  else process.prependListener(name, look);
-  return watch;
+  return { closes, isTaken: others.isTaken, stop };
 }
 
 function forget(name: NodeJS.Signals, close: Close): void {
-  const closes = closings.get(name);
-  if (closes?.delete(close) !== true || closes.size > 0) return;
-  closings.delete(name);
-  callOffs.get(name)?.();
-  callOffs.delete(name);
-}
-
-/** Counts the listeners of the package signal-exit, versions 4 and 3. They end the process only if they are alone. */
-function exitHooks(): number {
-  const emitters = [
-    Reflect.get(globalThis, Symbol.for("signal-exit emitter")),
-    Reflect.get(process, "__signal_exit_emitter__"),
-  ];
-  return emitters.reduce((sum, emitter) => sum + (Number(emitter?.count) || 0), 0);
-}
-
-/** Whether the application has begun to listen since the signal, or another copy of this library is still closing. */
-function isAwaited(name: NodeJS.Signals): boolean {
-  return process.listenerCount(name) > exitHooks();
+  const listening = listenings.get(name);
+  if (listening?.closes.delete(close) !== true || listening.closes.size > 0) return;
+  listenings.delete(name);
+  listening.stop();
 }
 
 /**
@@ -162,7 +113,7 @@ async function allReleased(name: NodeJS.Signals): Promise<void> {
 }
 
 function end(name: NodeJS.Signals, mayExit: boolean): void {
-  const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
+  const exit = (): never => process.exit(128 + numberOf(name));
   // Deno's --watch fakes a SIGTERM before each restart, and a real one would end the watcher.
   const mayBeWatched = name === "SIGTERM" && "Deno" in globalThis;
   if ((mayExit && mayBeWatched) || process.pid === PROCESS_ONE) return exit();

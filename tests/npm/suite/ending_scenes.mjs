@@ -120,7 +120,13 @@ function testFrameworkEndings(start) {
     assert.equal(ends, 1);
   });
 
-  for (const habit of ["replaces all others", "counts the others", "counts them during a close"]) {
+  const habits = [
+    "replaces all others",
+    "counts the others",
+    "counts them during a close",
+    "comes first, awaits, and counts them",
+  ];
+  for (const habit of habits) {
     it(`a listener that ${habit} has the signal to itself`, async () => {
       const { status, stderr } = await runScript("./listening.mjs", [habit], start);
       assert.equal(status, 7, stderr);

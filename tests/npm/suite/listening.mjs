@@ -9,9 +9,11 @@ const habits = {
     member.close();
     process.on("SIGTERM", exitIfLeft(1)).emit("SIGTERM");
   },
+  "comes first, awaits, and counts them"() {},
 };
 const exitIfLeft = (count) => () => process.exit(process.listenerCount("SIGTERM") === count ? 7 : 1);
 
+if (process.argv[2].startsWith("comes first")) process.once("SIGTERM", () => Promise.resolve().then(exitIfLeft(0)));
 const member = new Democracy({ source: "127.0.0.1:0", peers: [], timeout: 60_000, signals: ["SIGTERM"] });
 await member.ready;
 habits[process.argv[2]]();
