@@ -4,9 +4,8 @@
  * @module
  */
 
-import process from "node:process";
 import { describe } from "../../base/errors.ts";
-import { optional } from "../../base/permission.ts";
+import { optionalVariable } from "../../base/permission.ts";
 import { DECLARE } from "../options.ts";
 import { Recent } from "./recent.ts";
 
@@ -35,7 +34,7 @@ export function chooseZone(ofLine: string | undefined, option: unknown): string 
 /** Returns the variable by which cron would choose its zone, unless that is UTC. */
 export function zoneVariable(): ZoneVariable | undefined {
   for (const variable of ["CRON_TZ", "TZ"]) {
-    const value = optional({ name: "env", variable }, () => process.env[variable])?.trim();
+    const value = optionalVariable(variable)?.trim();
     if (!value) continue;
     const path = value.replace(/^:/u, "");
     const name = path === "/etc/localtime"

@@ -6,9 +6,8 @@
 
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import process from "node:process";
 import type { ConnectionOptions } from "node:tls";
-import { optional } from "../../base/permission.ts";
+import { optionalVariable } from "../../base/permission.ts";
 import type { StoreUrl } from "./store_url.ts";
 
 type UrlParameters = StoreUrl["parameters"];
@@ -66,7 +65,7 @@ function modeOf(parameters: UrlParameters): string | undefined {
   const hasFiles = (sslrootcert ?? sslcert ?? sslkey ?? sslidentity) !== undefined;
   if (!hasFiles && sslnegotiation !== "direct" && sslaccept !== "strict") return ssl;
   // These parameters turn TLS on, so `ssl` and the variable can only add a check.
-  const wanted = ssl ?? optional({ name: "env", variable: "PGSSLMODE" }, () => process.env.PGSSLMODE) ?? "require";
+  const wanted = ssl ?? optionalVariable("PGSSLMODE") ?? "require";
   return PLAIN_MODES.includes(wanted) || UNCHECKED_MODES.includes(wanted) ? "require" : wanted;
 }
 

@@ -6,8 +6,7 @@
 
 import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import process from "node:process";
-import { isGranted, optional } from "../../base/permission.ts";
+import { isGranted, optional, optionalVariable } from "../../base/permission.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
@@ -60,7 +59,7 @@ export function clientRisk(kv: DenoKvClient): string | undefined {
 
 /** Returns a warning if an open database may be remote. It does not tell, but only a server needs a token. */
 export function remoteRisk(): string | undefined {
-  const token = optional({ name: "env", variable: KV_TOKEN_VARIABLE }, () => process.env[KV_TOKEN_VARIABLE]);
+  const token = optionalVariable(KV_TOKEN_VARIABLE);
   return token ? sharingWarning("it cannot copy an open database") : undefined;
 }
 

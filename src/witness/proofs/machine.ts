@@ -9,7 +9,7 @@ import { existsSync, readlinkSync } from "node:fs";
 import process from "node:process";
 import { linuxBootId } from "../../base/boot_id.ts";
 import { codeOf } from "../../base/error_code.ts";
-import { isGranted, optional, ownHostName } from "../../base/permission.ts";
+import { isGranted, optional, optionalVariable, ownHostName } from "../../base/permission.ts";
 
 /** Digests of what tells one kernel from another. Each is empty if it is unknown. */
 export interface Machine {
@@ -52,7 +52,7 @@ export function hasDescriptorLinks(): boolean {
 /** Whether there is a sign of a container. */
 export function isInContainer(): boolean {
   return CONTAINER_FILES.some((path) => optional({ name: "read", path }, () => existsSync(path))) ||
-    CONTAINER_VARIABLES.some((variable) => optional({ name: "env", variable }, () => process.env[variable]));
+    CONTAINER_VARIABLES.some(optionalVariable);
 }
 
 /** Whether this process's namespace is known to have no process with that pid. */

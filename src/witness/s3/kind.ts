@@ -5,10 +5,9 @@
  */
 
 import { readFileSync } from "node:fs";
-import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
-import { optional } from "../../base/permission.ts";
+import { optionalVariable } from "../../base/permission.ts";
 import { hasMethods } from "../clients.ts";
 import type { StoreKind } from "../connection/kind.ts";
 import type { Connector } from "../connection/link.ts";
@@ -114,7 +113,7 @@ function s3Config({ user, password, parameters }: StoreUrl, connectionTimeout: n
   if (endpoint !== undefined) {
     config.endpoint = withScheme(endpoint);
     // Most such stores have no regions, and no DNS name for each bucket.
-    config.region = optional({ name: "env", variable: "AWS_REGION" }, () => process.env.AWS_REGION) || "us-east-1";
+    config.region = optionalVariable("AWS_REGION") || "us-east-1";
     // R2 refuses Amazon's regions, which the variable may hold for other services.
     if (/\.r2\.cloudflarestorage\.com\b/iu.test(endpoint)) config.region = "auto";
     config.forcePathStyle = true;
