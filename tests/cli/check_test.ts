@@ -7,6 +7,7 @@ import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
+import { QUICK } from "../support/harness/members.ts";
 
 const MAX_WAIT = 60_000;
 const ALONE = ["--source=127.0.0.1:0", "--peers=", "--interval=50ms", "--timeout=2m", "--quarantine=until-idle"];
@@ -72,7 +73,7 @@ Deno.test("a check and a cordon do not undo each other", async () => {
   let failure: string | undefined;
   const told: string[] = [];
   await using member = new CheckedDemocracy(
-    { source: "127.0.0.1:0", peers: [], interval: 20, timeout: 100, isolation: "none", broadcast: false },
+    { source: "127.0.0.1:0", peers: [], ...QUICK, isolation: "none", broadcast: false },
     { interval: 5, run: () => Promise.resolve(failure) },
     (message) => told.push(message),
   );

@@ -5,7 +5,7 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
 import { Command, runCli } from "../support/harness/command.ts";
 
-const ALONE = ["--source", "127.0.0.1:0", "--peers", "", "--interval", "50", "--timeout", "500ms"];
+const ALONE = ["--source", "127.0.0.1:0", "--peers", "", "--interval", "100", "--timeout", "1500ms"];
 
 Deno.test("--help names the commands, and each has examples", async () => {
   const { code, stdout } = await runCli(["--help"]);

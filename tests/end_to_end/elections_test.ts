@@ -161,7 +161,7 @@ class Plant {
 
 Deno.test("shards are spread, move when members come and go, and are never started before they were stopped", async () => {
   // Use a long lease. Losing it on a busy machine would stop a shard abruptly.
-  await withCluster({ interval: 100, timeout: 1500 }, async (members) => {
+  await withCluster({}, async (members) => {
     const plant = new Plant();
     const all = (): boolean => plant.running.size === NAMES.length;
     const [first, second, third] = members;

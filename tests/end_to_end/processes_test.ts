@@ -37,7 +37,7 @@ Deno.test("the leader's process is killed: another leads, under a greater token"
 Deno.test("the leader's main thread is blocked, but not for stallTimeout: it keeps the lead", async () => {
   await withProcesses({ stallTimeout: 10_000 }, async (members) => {
     const [leader, one, other] = byOffice(members);
-    leader.order("block 1500");
+    leader.order(`block ${3 * QUICK.timeout}`);
     await leader.hears("unblocked");
     const [blocked] = leader.said("unblocked");
     assertEquals([blocked?.before, blocked?.after], [true, true]);
@@ -48,7 +48,7 @@ Deno.test("the leader's main thread is blocked, but not for stallTimeout: it kee
 });
 
 Deno.test("the leader's main thread is blocked for longer: another leads, and it knows at its first instruction", async () => {
-  await withProcesses({ stallTimeout: 800 }, async (members) => {
+  await withProcesses({ stallTimeout: QUICK.timeout + 300 }, async (members) => {
     const [leader, one, other] = byOffice(members);
     leader.order("block 6000");
     await until("the others agree on a new leader", () => {

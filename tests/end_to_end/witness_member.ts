@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import { Democracy } from "../../mod.ts";
+import { QUICK } from "../support/harness/members.ts";
 
 const [way] = process.argv.slice(2);
 let text;
@@ -18,8 +19,7 @@ const democracy = new Democracy({
   cluster: "billing",
   source: "127.0.0.1:0",
   witness,
-  interval: 50,
-  timeout: 500,
+  ...QUICK,
   handOverOnExit: way !== "exit alone",
 });
 await democracy.lead(() => {});

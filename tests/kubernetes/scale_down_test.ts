@@ -7,6 +7,7 @@ import { endpointsPeers, kubernetesPeers } from "../../src/kubernetes/mod.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
+import { QUICK, quiet } from "../support/harness/members.ts";
 
 const SLICE = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices/app-x";
 const ENDPOINTS = "/api/v1/namespaces/shop/endpoints/app";
@@ -33,7 +34,6 @@ Deno.test(
       await t.step(kind, async () => {
         const port = Number((await freeAddresses(1))[0]!.split(":")[1]);
         const warnings: string[] = [];
-        const quiet = { debug() {}, info() {}, warn() {}, error() {} };
         scale(3);
         const watches = api.requests("watch").length + (kind === "dns" ? 0 : PODS.length);
         const [last, ...others] = PODS.map((ip, index) =>
@@ -41,8 +41,7 @@ Deno.test(
             source: `${ip}:${port}`,
             peers: discover(port),
             clusterSize: 3,
-            interval: 50,
-            timeout: 300,
+            ...QUICK,
             isolation: "none",
             logger: index === 0 ? { ...quiet, warn: (text: string) => void warnings.push(text) } : quiet,
           })

@@ -9,6 +9,7 @@ import { Trace } from "../../src/ui/page/trace.ts";
 import { witnessOf } from "../../src/ui/page/words.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { Hono } from "hono";
+import { QUICK } from "../support/harness/members.ts";
 
 /** Reads a page's stream until the trace satisfies `holds`. Fails after 15 s. */
 async function followUntil(page: MemberPage, holds: (trace: Trace, now: number) => boolean): Promise<Trace> {
@@ -39,10 +40,9 @@ Deno.test("member page: the leader, its lease and its end are reported, even to 
     id: "m1",
     weight: 3,
     broadcast: false,
-    interval: 50,
-    timeout: 300,
+    ...QUICK,
   });
-  const page = new MemberPage({ democracy, cluster: "test", timeout: 300 });
+  const page = new MemberPage({ democracy, cluster: "test", timeout: QUICK.timeout });
   await democracy.ready;
   try {
     const trace = await followUntil(page, (trace, now) => trace.sceneAt(now).leader?.remaining !== undefined);
@@ -64,10 +64,10 @@ Deno.test("member page: the leader, its lease and its end are reported, even to 
 });
 
 Deno.test("member page: joins and departures are reported", async () => {
-  const options = { broadcast: false, interval: 50, timeout: 300, quorum: "none" } as const;
+  const options = { broadcast: false, ...QUICK, quorum: "none" } as const;
   const one = new Democracy({ ...options, source: "127.0.0.1:0", peers: [], id: "m1", weight: 2 });
   await one.ready;
-  const page = new MemberPage({ democracy: one, cluster: "democracy", timeout: 300 });
+  const page = new MemberPage({ democracy: one, cluster: "democracy", timeout: QUICK.timeout });
   const two = new Democracy({ ...options, source: "127.0.0.1:0", peers: [one.source], id: "m2", weight: 1 });
   await two.ready;
   try {

@@ -9,8 +9,8 @@ import type { Options } from "../../../mod.ts";
 import { freeAddresses } from "./addresses.ts";
 import { until } from "./waiting.ts";
 
-/** Quick enough for tests, slow enough for a busy machine. */
-export const QUICK = { interval: 50, timeout: 500 } as const;
+/** Three members keep their leases at this pace even while they start together on a fifth of a processor. */
+export const QUICK = { interval: 100, timeout: 1500 } as const;
 
 /** The members that believe that they lead. */
 export function leaders(members: readonly Democracy[]): Democracy[] {
