@@ -60,7 +60,7 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
   };
 }
 
-/** It listens until the close is complete, so that a repeated signal does not cut off the last write. */
+/** It listens until the close is complete, or only until the work has ended if the application took the signal. */
 function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
   const watch = closeOn(signals, async (name, isInsistent) => {

@@ -6,7 +6,6 @@
 
 import type { EventEmitter } from "node:events";
 import process from "node:process";
-import { builtin } from "../../base/builtin.ts";
 import { soon } from "../../base/soon.ts";
 
 /** Marks the listeners of this library, of which a process may load several copies. */
@@ -26,15 +25,22 @@ export interface Listeners {
  * they were added with `once`.
  */
 export function watchListeners(name: NodeJS.Signals, onSignal: () => void): Listeners {
-  let [hasJustLeft, isTaken] = [false, false];
+  let [hasCome, hasJustLeft, isTaken] = [false, false, false];
   let stopWatchingRaises: (() => void) | undefined;
   const note = (): void => {
     hasJustLeft = isTaken = true;
-    stopWatchingRaises ??= watchRaises(name, () => isTaken = false);
-    // That listener does not handle the next signal, which it may have raised itself.
-    soon(() => hasJustLeft = false);
+    stopWatchingRaises ??= watchRaises(() => isTaken = false);
+    soon(() => {
+      // That listener does not handle the next signal, which it may have raised itself.
+      hasJustLeft = false;
+      // Deno also reports removals that no signal has caused.
+      if (hasCome) return;
+      stopWatchingRaises?.();
+      stopWatchingRaises = undefined;
+    });
   };
   const look = Object.assign((): void => {
+    hasCome = true;
     onSignal();
     if (hasOwnListener(name)) note();
     else if (!hasJustLeft) isTaken = false;
@@ -66,25 +72,20 @@ export function watchListeners(name: NodeJS.Signals, onSignal: () => void): List
 }
 
 /**
- * Calls `onRaise` when this process sends itself the signal, until the result is called. A runtime drops a pending
+ * Calls `onRaise` when this process sends itself a signal, until the result is called. A runtime drops a pending
  * signal with its last listener, and has no other way to tell that one is pending.
  */
-function watchRaises(name: NodeJS.Signals, onRaise: () => void): () => void {
+function watchRaises(onRaise: () => void): () => void {
   const { kill } = process;
   const watched = new Proxy(kill, {
     apply(target, self, args): unknown {
-      const [pid, signal = "SIGTERM"] = args;
-      if (pid === process.pid && (signal === name || signal === numberOf(name))) onRaise();
+      const [pid, signal] = args;
+      if ([process.pid, -process.pid, 0].includes(pid) && signal !== 0) onRaise();
       return Reflect.apply(target, self, args);
     },
   });
   Reflect.set(process, "kill", watched);
   return () => void (process.kill === watched && Reflect.set(process, "kill", kill));
-}
-
-/** Returns a signal's number on this system. */
-export function numberOf(name: NodeJS.Signals): number {
-  return builtin("node:os").constants.signals[name] ?? 0;
 }
 
 function hasOwnListener(name: NodeJS.Signals): boolean {

@@ -6,7 +6,8 @@
 
 import process from "node:process";
 import { setTimeout } from "node:timers";
-import { isAwaited, numberOf, OURS, watchListeners } from "./signal_listeners.ts";
+import { builtin } from "../../base/builtin.ts";
+import { isAwaited, OURS, watchListeners } from "./signal_listeners.ts";
 
 /**
  * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with whether
@@ -113,7 +114,7 @@ async function allReleased(name: NodeJS.Signals): Promise<void> {
 }
 
 function end(name: NodeJS.Signals, mayExit: boolean): void {
-  const exit = (): never => process.exit(128 + numberOf(name));
+  const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
   // Deno's --watch fakes a SIGTERM before each restart, and a real one would end the watcher.
   const mayBeWatched = name === "SIGTERM" && "Deno" in globalThis;
   if ((mayExit && mayBeWatched) || process.pid === PROCESS_ONE) return exit();

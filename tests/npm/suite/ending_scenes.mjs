@@ -124,6 +124,7 @@ function testFrameworkEndings(start) {
     "replaces all others",
     "counts the others",
     "counts them during a close",
+    "leaves and comes back",
     "comes first, awaits, and counts them",
   ];
   for (const habit of habits) {

@@ -9,11 +9,22 @@ const habits = {
     member.close();
     process.on("SIGTERM", exitIfLeft(1)).emit("SIGTERM");
   },
+  "leaves and comes back"() {
+    const listener = exitIfLeft(1);
+    process.on("SIGTERM", listener).off("SIGTERM", listener);
+    setTimeout(() => process.kill === kill ? process.on("SIGTERM", listener) : process.exit(2));
+  },
   "comes first, awaits, and counts them"() {},
 };
+const { kill } = process;
 const exitIfLeft = (count) => () => process.exit(process.listenerCount("SIGTERM") === count ? 7 : 1);
 
-if (process.argv[2].startsWith("comes first")) process.once("SIGTERM", () => Promise.resolve().then(exitIfLeft(0)));
+if (process.argv[2].startsWith("comes first")) {
+  process.once(
+    "SIGTERM",
+    () => Promise.resolve().then(() => process.kill === kill ? exitIfLeft(0)() : process.exit(2)),
+  );
+}
 const member = new Democracy({ source: "127.0.0.1:0", peers: [], timeout: 60_000, signals: ["SIGTERM"] });
 await member.ready;
 habits[process.argv[2]]();
