@@ -38,7 +38,7 @@ Deno.test("usage errors exit with 2, and suggest a fix", async () => {
     [["join", "--peer", "a:1"], "(Did you mean --peers?)"],
     [["join"], "Cannot join without peers: set --peers"],
     [["join", "--source", "127.0.0.1:0"], "Cannot join without peers: set --peers"],
-    [["join", ...ALONE, "--interval", "400"], '"timeout" must be at least 3 times "interval" (400)'],
+    [["join", ...ALONE, "--interval", "600"], '"timeout" must be at least 3 times "interval" (600)'],
     [["join", ...ALONE, "--format", "xml"], "Allowed choices are text, json."],
     [["join", ...ALONE, "--config", "/none/such"], "Cannot read the configuration /none/such"],
     [["sidecar", ...ALONE, "--http", "nowhere"], 'must look like "127.0.0.1:4040", got "nowhere"'],
@@ -48,7 +48,7 @@ Deno.test("usage errors exit with 2, and suggest a fix", async () => {
     [["exec", ...ALONE, "--", ""], 'Cannot run a command without a name, got ""'],
     [["exec", ...ALONE, "--grace", "5s", "--", "true"], '"grace" must be from 0 to'],
     [["exec", ...ALONE, "--preempt", "--", "true"], "Cannot run a command with preempt"],
-    [["exec", ...ALONE, "--stall-timeout", "600ms", "--", "true"], '"stallTimeout" must be at least twice'],
+    [["exec", ...ALONE, "--stall-timeout", "1600ms", "--", "true"], '"stallTimeout" must be at least twice'],
   ];
   for (const [args, expected] of cases) {
     const { code, stderr, stdout } = await runCli(args);

@@ -29,6 +29,7 @@ export async function withSidecar(
     ...QUICK,
     source: "127.0.0.1:0",
     peers: [],
+    quarantine: "until-idle",
     id: "m0",
     cluster: `test ${crypto.randomUUID()}`,
     broadcast: false,

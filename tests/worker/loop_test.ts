@@ -13,6 +13,7 @@ import { serve } from "../../src/worker/serve.ts";
 import { localPorts, type Port } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
 import { createWire } from "../../src/wire/wire.ts";
+import { QUICK } from "../support/harness/members.ts";
 import { block, until } from "../support/harness/waiting.ts";
 
 interface Bench {
@@ -27,7 +28,9 @@ interface Bench {
 }
 
 /** Starts a loop on this thread with a stub socket. */
-function start(options: { readonly watched?: boolean; readonly bind?: Bind; readonly clock?: Clock } = {}): Bench {
+function start(
+  options: { readonly watched?: boolean; readonly bind?: Bind; readonly clock?: Clock; readonly timing?: object } = {},
+): Bench {
   const [port, far] = localPorts<LoopCommand, LoopReport>();
   const reports: LoopReport[] = [];
   const sockets: Bench["sockets"] = [];
@@ -54,6 +57,7 @@ function start(options: { readonly watched?: boolean; readonly bind?: Bind; read
     interval: 20,
     timeout: 200,
     stallTimeout: 200,
+    ...options.timing,
     broadcast: false,
   });
   stamp.write(performance.now());
@@ -143,7 +147,7 @@ Deno.test("incoming traffic is counted", async () => {
 });
 
 Deno.test("a thread that stops stamping loses the lead, and regains it", async () => {
-  const bench = start({ watched: true });
+  const bench = start({ watched: true, timing: { ...QUICK, stallTimeout: QUICK.timeout } });
   lead(bench);
   const stamping = setInterval(() => bench.stamp.write(performance.now()), 10);
   await bench.hears("elected");
