@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.5.0";
+export const VERSION = "0.6.0";

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { pathToFileURL } from "node:url";
 import { capture, mustRun } from "../support/harness/process.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
 
@@ -20,4 +21,11 @@ export async function treeOf(commit: string, ...paths: string[]): Promise<Folder
   await mustRun("git", ["archive", "--output", `${tree.cwd}/tree.tar`, commit, ...paths]);
   await mustRun("tar", ["-xf", "tree.tar"], tree);
   return tree;
+}
+
+/** Imports these modules of a commit's `src`, such as `jobs/mod`, and returns all their exports. */
+export async function loadRelease(commit: string, ...modules: string[]) {
+  using tree = await treeOf(commit, "src");
+  const load = (path: string) => import(pathToFileURL(`${tree.cwd}/src/${path}.ts`).href);
+  return Object.assign({}, ...await Promise.all(modules.map(load)));
 }

@@ -1,25 +1,20 @@
-/** Gives the jobs of releases the records that today's runs write under a lease, and after a cancel or a retry. */
+/** Passes the records of jobs between releases and today: under a lease, after a cancel or a retry, and with optional fields. */
 
 import { assertEquals } from "@std/assert";
-import { pathToFileURL } from "node:url";
 import { quiet } from "../support/harness/members.ts";
 import { holderOf } from "../../src/host/holder.ts";
 import * as today from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { skipIf } from "../tools.ts";
-import { treeOf, whyNoHistory } from "./history.ts";
+import { loadRelease, whyNoHistory } from "./history.ts";
 
 const SECOND = 1000;
+const MODULES = ["jobs/mod", "testing/mod"];
+const current = { ...today, memoryNetwork, holderOf };
 const DECLARE = {
   schedule: ({ schedule }, member, work, store) => schedule(member, "a", "*/20 * * * * *", work, { store }),
   runOnce: ({ runOnce }, member, work, store) => runOnce(member, "a", work, { store }).catch(() => {}),
 };
-
-async function loadRelease(commit, ...more) {
-  using tree = await treeOf(commit, "src");
-  const load = (path) => import(pathToFileURL(`${tree.cwd}/src/${path}.ts`).href);
-  return Object.assign({}, ...await Promise.all(["jobs/mod", "testing/mod", ...more].map(load)));
-}
 
 /** Returns the texts of a run that is cut off from its election for a while. */
 async function textsOfRun(declare) {
@@ -42,7 +37,7 @@ async function textsOfRun(declare) {
 }
 
 Deno.test(skipIf(await whyNoHistory(), "0becef5 begins no run beside a lease in the record"), async () => {
-  const release = await loadRelease("0becef5");
+  const release = await loadRelease("0becef5", ...MODULES);
   const runsAfter = async (declare, text, ms) => {
     await using fake = new release.FakeDemocracy({ logger: quiet });
     const swap = (_, expected, next) => Promise.resolve(text === expected && (text = next) === next);
@@ -65,7 +60,7 @@ Deno.test(skipIf(await whyNoHistory(), "0becef5 begins no run beside a lease in 
 });
 
 Deno.test(skipIf(await whyNoHistory(), "0.3.0 retries no cancelled run, and still takes commands"), async () => {
-  const release = await loadRelease("608ed1cf");
+  const release = await loadRelease("608ed1cf", ...MODULES);
   for (const [patience, outcome] of [[0, "failed"], [60 * SECOND, "lost"]]) {
     await using network = memoryNetwork();
     const [store, attempts] = [network.witness(), []];
@@ -91,29 +86,36 @@ Deno.test(skipIf(await whyNoHistory(), "0.3.0 retries no cancelled run, and stil
 class Handovers {
   /** What the work does. */
   work = () => Promise.reject(new Error("no luck"));
+  pattern = "0 3 29 2 *";
   runs = [];
+  warnings = [];
   admin;
   #texts = new Map();
   #network;
   #member;
 
-  /** Crashes the last member, and starts one of this version. */
-  async start(version) {
-    const now = this.#network?.now ?? 0;
+  /**
+   * Crashes the last member, and starts one of this version. Its clock is `later` seconds ahead of the last one's, and
+   * the store fails for its first `away` seconds.
+   */
+  async start(version, { later = 0, away = 0 } = {}) {
+    const now = (this.#network?.now ?? 0) + later * SECOND;
     await this[Symbol.asyncDispose]();
     this.#network = version.memoryNetwork();
     await this.#network.advance(now);
-    [this.#member] = this.#network.cluster(1, { logger: quiet });
+    const logger = { ...quiet, warn: (_, { event }) => this.warnings.push(event) };
+    [this.#member] = this.#network.cluster(1, { logger });
     const texts = this.#texts;
+    const isAway = () => this.#network.now < now + away * SECOND;
     const store = {
-      read: (key) => Promise.resolve(texts.get(key)),
+      read: (key) => isAway() ? Promise.reject(new Error("away")) : Promise.resolve(texts.get(key)),
       swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
     };
     const work = (run) => {
       this.runs.push({ at: run.at.getTime(), isTriggered: version.holderOf(run).firing.isTriggered === true });
       return this.work();
     };
-    version.schedule(this.#member, "a", "0 3 29 2 *", work, {
+    version.schedule(this.#member, "a", this.pattern, work, {
       store,
       retries: 1,
       backoff: 10 * SECOND,
@@ -123,8 +125,16 @@ class Handovers {
     await this.pass(60);
   }
 
+  get record() {
+    return JSON.parse(this.#texts.get([...this.#texts.keys()].find((key) => key.endsWith("/jobs/a"))));
+  }
+
   pass(seconds) {
     return this.#network.advance(seconds * SECOND);
+  }
+
+  sleep(seconds) {
+    return this.#network.sleep(seconds * SECOND);
   }
 
   async give(verb, seconds, ...rest) {
@@ -138,7 +148,7 @@ class Handovers {
 }
 
 Deno.test(skipIf(await whyNoHistory(), "0.4.0 shares a store with retries and cancels"), async ({ step }) => {
-  const [old, current] = [await loadRelease("0353c7dd", "host/holder"), { ...today, memoryNetwork, holderOf }];
+  const old = await loadRelease("0353c7dd", ...MODULES, "host/holder");
   const afterFailure = (name, play) =>
     step(name, async () => {
       await using job = new Handovers();
@@ -191,4 +201,88 @@ Deno.test(skipIf(await whyNoHistory(), "0.4.0 shares a store with retries and ca
       }
     },
   );
+});
+
+const hang = () => new Promise(() => {});
+
+/** For each optional field of 0.5.0, a scene that goes otherwise if `reader` does not understand what `writer` stored. */
+const FIELDS = {
+  async givenUp(job, writer, reader) {
+    await job.start(writer);
+    await job.give("trigger", 30);
+    await job.start(reader);
+    await job.give("retry", 30);
+    assertEquals(job.runs, Array(4).fill({ at: job.runs[0].at, isTriggered: true }));
+  },
+  async retries(job, writer, reader) {
+    await job.start(writer);
+    await job.give("trigger", 30);
+    await job.give("pause", 1);
+    await job.give("retry", 0);
+    assertEquals(job.runs.length, 2);
+    await job.start(reader);
+    await job.give("resume", 30);
+    assertEquals(job.runs.length, 4);
+  },
+  async isCancelled(job, writer, reader) {
+    await job.start(writer);
+    await job.give("trigger", 3);
+    await job.give("cancel", 3);
+    await job.start(reader);
+    assertEquals([job.runs.length, (await job.admin.list())[0].last.isCancelled], [1, true]);
+  },
+  async lastTrigger(job, writer, reader) {
+    await job.start(writer);
+    await job.give("trigger", 200);
+    job.work = () => {};
+    await job.give("trigger", 3);
+    // The retry lowers the trigger in the job's record, so only the commands still know the second one.
+    await job.give("retry", 3);
+    await job.start(reader, { later: -150 });
+    await job.give("trigger", 3);
+    const [first, , second] = job.runs.map(({ at }) => at);
+    assertEquals(job.runs.map(({ at }) => at), [first, first, second, first, second + 1]);
+  },
+  async isCatchingUp(job, writer, reader) {
+    Object.assign(job, { pattern: "0 * * * *", work: () => job.sleep(25) });
+    await job.start(writer);
+    await job.start(writer, { later: 10 * 3600 });
+    await job.start(reader);
+    assertEquals([job.record.isCatchingUp, job.runs.length > 4], [true, true]);
+    assertEquals(job.warnings.filter((event) => event === "job-catching-up").length, 1);
+  },
+  async outages(job, writer, reader) {
+    job.work = hang;
+    await job.start(writer);
+    await job.give("trigger", 3);
+    await job.start(writer, { away: 20 });
+    await job.start(reader, { away: 20 });
+    assertEquals([job.runs.length, job.record.outages], [3, 2]);
+  },
+  async "postponed.outages"(job, writer, reader) {
+    Object.assign(job, { pattern: "0 * * * *", work: hang });
+    await job.start(writer);
+    await job.start(writer, { later: 3600 });
+    await job.give("pause", 1);
+    await job.start(writer, { away: 20 });
+    job.work = () => {};
+    await job.give("trigger", 3);
+    assertEquals(job.record.postponed.outages, 1);
+    job.work = hang;
+    await job.start(reader);
+    await job.give("resume", 30);
+    assertEquals([job.runs.at(-1), job.record.outages], [job.runs[0], 1]);
+  },
+};
+
+Deno.test(skipIf(await whyNoHistory(), "0.5.0 and today read each other's optional fields"), async ({ step }) => {
+  const old = await loadRelease("2ec2b144", ...MODULES, "host/holder");
+  for (const [field, play] of Object.entries(FIELDS)) {
+    for (const [way, writer, reader] of [["an upgrade", old, current], ["a rollback", current, old]]) {
+      await step(`${field}, after ${way}`, async () => {
+        await using job = new Handovers();
+        await play(job, writer, reader);
+      });
+    }
+  }
 });

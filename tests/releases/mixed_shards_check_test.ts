@@ -1,13 +1,12 @@
 /** Runs the core and the wire of 0f30aa5, which moves each shard to its top rank, beside today's in virtual time. */
 
 import { assert, assertEquals } from "@std/assert";
-import { pathToFileURL } from "node:url";
 import { resignationFor } from "../support/harness/relocation.ts";
 import type { InputEvent } from "../../src/core/input.ts";
 import { createMember, type MemberState, step } from "../../src/core/step.ts";
 import { createWire, type Wire } from "../../src/wire/wire.ts";
 import { skipIf } from "../tools.ts";
-import { treeOf, whyNoHistory } from "./history.ts";
+import { loadRelease, whyNoHistory } from "./history.ts";
 
 const SHARDS = Array.from({ length: 12 }, (_, index) => `orders-${index}`);
 const ADDRESSES = [1, 2, 3].map((host) => `10.0.0.${host}:7000`);
@@ -24,14 +23,6 @@ interface Member {
   readonly state: MemberState;
   readonly wire: Wire;
   readonly inbox: { readonly source: string; readonly bytes: Uint8Array }[];
-}
-
-async function loadRelease(): Promise<Code> {
-  using tree = await treeOf("0f30aa5", "src");
-  const [core, wire] = await Promise.all(
-    ["core/citizen.ts", "wire/wire.ts"].map((path) => import(pathToFileURL(`${tree.cwd}/src/${path}`).href)),
-  );
-  return { createMember: core.createMember, step: core.step, createWire: wire.createWire };
 }
 
 class MixedCluster {
@@ -111,7 +102,7 @@ class MixedCluster {
 }
 
 Deno.test(skipIf(await whyNoHistory(), "shards rest at each stage of an upgrade and a rollback"), async () => {
-  const release = await loadRelease();
+  const release = await loadRelease("0f30aa5", "core/citizen", "wire/wire");
   const cluster = new MixedCluster();
   for (const index of ADDRESSES.keys()) cluster.start(index, release);
   cluster.run();

@@ -1,21 +1,23 @@
-/** Runs members of 0.4.0, which want three voters on two machines, beside today's in virtual time. */
+/**
+ * Runs members of releases beside today's in virtual time. On two machines, those of 0.4.0 want three voters. Later ones
+ * say with a flag of wire 2.3 that they accept two.
+ */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { pathToFileURL } from "node:url";
+import { Democracy } from "../../src/api/democracy.ts";
 import { onPlatform } from "../../src/host/seams.ts";
+import { localPorts } from "../../src/ipc/port.ts";
 import { MemoryWitness } from "../../src/testing/memory_witness.ts";
 import { Switchboard } from "../../src/testing/switchboard.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+import { serve } from "../../src/worker/serve.ts";
 import { quiet } from "../support/harness/members.ts";
 import { skipIf } from "../tools.ts";
-import { treeOf, whyNoHistory } from "./history.ts";
+import { loadRelease, whyNoHistory } from "./history.ts";
 
 const [SHORT, LONG] = [15_000, 120_000];
-
-async function load(root) {
-  const paths = ["api/democracy.ts", "worker/serve.ts", "ipc/port.ts"];
-  return Object.assign({}, ...await Promise.all(paths.map((path) => import(new URL(`src/${path}`, root).href))));
-}
+const MODULES = ["api/democracy", "worker/serve", "ipc/port"];
+const today = { Democracy, serve, localPorts };
 
 class MixedFleet {
   members = [];
@@ -76,8 +78,7 @@ class MixedFleet {
 }
 
 Deno.test(skipIf(await whyNoHistory(), "three members on two machines roll from 0.4.0 and back"), async () => {
-  using tree = await treeOf("0353c7dd", "src");
-  const [old, today] = [await load(pathToFileURL(`${tree.cwd}/`)), await load(new URL("../../", import.meta.url))];
+  const old = await loadRelease("0353c7dd", ...MODULES);
   // Without a leader, every member tends the record.
   for (const eligible of [true, false]) {
     const fleet = new MixedFleet(eligible);
@@ -98,3 +99,17 @@ Deno.test(skipIf(await whyNoHistory(), "three members on two machines roll from 
     while (fleet.members.length > 0) await fleet.closeOldest();
   }
 });
+
+Deno.test(
+  skipIf(await whyNoHistory(), "members of 0.5.0 and of today agree on two voters on two machines"),
+  async () => {
+    const old = await loadRelease("2ec2b144", ...MODULES);
+    for (const [many, one] of [[old, today], [today, old]]) {
+      const fleet = new MixedFleet(true);
+      // Whichever of them leads must read the flag of the other version.
+      for (const [code, host] of [[many, 1], [one, 1], [many, 2]]) fleet.start(code, `10.0.0.${host}`);
+      assertEquals(await fleet.atRest(), [2, LONG]);
+      while (fleet.members.length > 0) await fleet.closeOldest();
+    }
+  },
+);

@@ -66,4 +66,13 @@ export const RELEASES: readonly Release[] = [
     hasJobControl: true,
     fences: ["postgres", "mysql"],
   },
+  {
+    commit: "2ec2b144",
+    version: "0.5.0",
+    wire: 2,
+    consumers: ["fake_calendar.mts", "former_lock.mts", "retry.mts"],
+    stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
+    hasJobControl: true,
+    fences: ["postgres", "mysql"],
+  },
 ];

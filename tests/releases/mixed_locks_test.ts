@@ -1,0 +1,55 @@
+/** The locks that members of 0.5.0 and of today share during an upgrade: the former lock, and the fence's in Postgres. */
+
+import { assertEquals } from "@std/assert";
+import { fence } from "../../src/fence/mod.ts";
+import { kubernetes } from "../../src/kubernetes/mod.ts";
+import { leads, openDatabase } from "../fence/support.ts";
+import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
+import { skipIf } from "../tools.ts";
+import { loadRelease, whyNoHistory } from "./history.ts";
+import { Stores, whyNo } from "./stores.ts";
+
+const RELEASE = "2ec2b144";
+const LOCK = "/apis/coordination.k8s.io/v1/namespaces/shop/leases/old";
+const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };
+const OWN_LOCKS = `
+  SELECT concat_ws(' ', classid, objid, objsubid, mode) AS lock FROM pg_locks
+  WHERE locktype = 'advisory' AND pid = pg_backend_pid() ORDER BY lock`;
+
+const why = await whyNoHistory();
+
+Deno.test(skipIf(why, "0.5.0 and today renew each other's hold of the former lock"), async () => {
+  const release = await loadRelease(RELEASE, "kubernetes/mod");
+  await using api = await FakeApiServer.start();
+  api.put(LOCK, { spec: {} });
+  const { server, serviceAccount } = api.options;
+  const holds = [];
+  for (const setUp of [release.kubernetes, kubernetes, release.kubernetes]) {
+    const { witness } = setUp({ server, serviceAccount, environment: POD, witness: true, formerLock: "lease/old" });
+    // It rejects if it takes the holder for an old pod.
+    await witness.read("app", new AbortController().signal);
+    const { holderIdentity, acquireTime, leaseTransitions } = api.get(LOCK).spec;
+    holds.push([holderIdentity, acquireTime, leaseTransitions]);
+  }
+  assertEquals(holds, [1, 2, 3].map((renewals) => ["democracy/shop/app", holds[0][1], renewals]));
+});
+
+Deno.test(
+  skipIf(why ?? await whyNo("postgres"), "the fence takes the advisory locks that 0.5.0 looks for"),
+  async () => {
+    const release = await loadRelease(RELEASE, "fence/mod");
+    await using stores = new Stores();
+    await using store = await stores.open("postgres");
+    await using db = openDatabase(store.address.url);
+    const [lead] = await leads(1);
+    await db.commit(lead);
+    const locksOf = async (fence) => {
+      await using tx = await db.begin();
+      await fence(tx, lead);
+      return (await db.rows(OWN_LOCKS, tx)).map(({ lock }) => lock);
+    };
+    const [expected, taken] = [await locksOf(release.fence), await locksOf(fence)];
+    assertEquals(expected.length, 4, "the row, the queue, and the two marks of a session that may be ended");
+    assertEquals(taken, expected);
+  },
+);
