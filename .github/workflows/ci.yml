@@ -61,7 +61,7 @@ jobs:
       job: ${{ matrix.job }}
       os: ${{ matrix.os }}
 
-  # The README's commands, in each system's own shell. On Linux, the slow tests run them.
+  # The demo and the install from git, in each system's own shell. On Linux, the slow tests run them.
   readme:
     needs: checks
     if: github.ref_type != 'tag'
@@ -79,7 +79,7 @@ jobs:
         with:
           node-version: "24"
       - run: npx -y deno@2 task demo
-      - run: npm install "git+$(node -p 'url.pathToFileURL(process.env.GITHUB_WORKSPACE).href')"
+      - run: npm install --allow-git=root "git+$(node -p 'url.pathToFileURL(process.env.GITHUB_WORKSPACE).href')"
         working-directory: ${{ runner.temp }}
       - run: npx --no -- democracy --version
         working-directory: ${{ runner.temp }}
