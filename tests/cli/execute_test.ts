@@ -10,6 +10,7 @@ import type { ResignReason } from "../../src/core/effect.ts";
 import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
+import { type Family, familyIn, SHOWS_GUARD, sweep } from "./guard_family.ts";
 
 const TIMEOUT = 1000;
 const MAX_WAIT = 30_000;
@@ -21,6 +22,7 @@ const CLEANS_UP = `trap "echo TERM" TERM; echo on; until [ -e go ]; do sleep 0.0
 const WRAPPED = `sh -c '${CLEANS_UP}'; true`;
 
 const test = (name, body) => Deno.test(skipIf(LACKS.processGroups, name), body);
+const linuxTest = (name, body) => Deno.test(skipIf(LACKS.linux, name), body);
 
 /** One `exec --once` of a shell script. */
 class Trial {
@@ -44,7 +46,7 @@ class Trial {
         lead: (work, { signal } = {}) => this.#tasks.run(work, 1, { signal, holds: () => true, wait: () => ENDLESS }),
       },
       source: "127.0.0.1:0",
-      command: ["sh", "-c", `cd "$0"; exec >log 2>/dev/null; ${script}`, this.#folder],
+      command: ["sh", "-c", `cd "$0"; exec >log 2>/dev/null; ${SHOWS_GUARD}; ${script}`, this.#folder],
       environment: process.env,
       timing: { grace, patience, margin: 10, period: 20 },
       signals: this.signals,
@@ -62,6 +64,10 @@ class Trial {
 
   async logs(text: string): Promise<void> {
     await until(`the command logs "${text}"`, () => this.log === text, MAX_WAIT);
+  }
+
+  family(): Promise<Family> {
+    return familyIn(this.#folder);
   }
 
   lose(reason: ResignReason): void {
@@ -181,3 +187,52 @@ test("before the command starts, a reload is dropped and a request to stop stand
   trial.now += ENDLESS;
   await trial.endsWith(130, "");
 });
+
+/** Signals are forwarded in order, so once the command has logged a later one, no copy of an earlier one is to come. */
+const COUNTS = `for name in INT QUIT; do trap "echo $name" $name; done; ${CLEANS_UP}`;
+
+for (const [name, later] of [["TERM", "INT"], ["INT", "QUIT"], ["QUIT", "INT"]] as const) {
+  linuxTest(`SIG${name} to every process reaches the command once, and a later one is forwarded`, async () => {
+    await using trial = new Trial(`ulimit -c 0; ${COUNTS}`);
+    await trial.logs("on");
+    let log = "on";
+    for (const isSwept of [true, false, true]) {
+      const family = await trial.family();
+      // A parent such as npx forwards its own signal.
+      trial.signals.receive(`SIG${name}`);
+      trial.signals.receive(`SIG${name}`);
+      if (isSwept) sweep(family, `SIG${name}`);
+      await trial.logs(log += ` ${name}`);
+      trial.signals.receive(`SIG${later}`);
+      await trial.logs(log += ` ${later}`);
+    }
+    await trial.finishesWith(0, log);
+  });
+}
+
+linuxTest("a program gets no second SIGTERM if its wrapper dies before exec has its own signal", async () => {
+  await using trial = new Trial(`sh -c '${COUNTS}'; true`);
+  await trial.logs("on");
+  const family = await trial.family();
+  sweep(family, "SIGTERM");
+  await trial.logs("on TERM");
+  // Long enough for a second signal to show. The test does not depend on it to pass.
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  await trial.finishesWith(143, "on TERM");
+});
+
+for (const [what, sent] of [["gets the signal too", "SIGTERM"], ["is stopped", "SIGSTOP"]] as const) {
+  linuxTest(`the command is told to stop if its guard ${what}`, async () => {
+    await using trial = new Trial(COUNTS);
+    await trial.logs("on");
+    // After this round trip, the guard has reported the command's start.
+    trial.signals.receive("SIGINT");
+    await trial.logs("on INT");
+    const { guard } = await trial.family();
+    process.kill(guard, sent);
+    trial.signals.receive("SIGTERM");
+    await trial.logs("on INT TERM");
+    process.kill(guard, "SIGCONT");
+    await trial.finishesWith(0, "on INT TERM");
+  });
+}

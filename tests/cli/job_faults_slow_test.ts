@@ -1,9 +1,13 @@
 /** `exec --job` among real processes that fail, are killed, or are asked to stop. */
 
+import process from "node:process";
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import type { Command } from "../support/harness/command.ts";
 import { commandsLike } from "../doc_pages.ts";
+import { LACKS } from "../support/harness/system.ts";
+import { skipIf } from "../tools.ts";
+import { SHOWS_GUARD, sweep } from "./guard_family.ts";
 import { JobStage, UNTIL_ALLOWED } from "./job_stage.ts";
 
 const UNIX = { ignore: Deno.build.os === "windows" };
@@ -94,6 +98,32 @@ for (const rerun of [true, false]) {
     assertEquals([Date.parse(next) - Date.parse(due), attempt], rerun ? [0, "2"] : [1000, "1"]);
   });
 }
+
+Deno.test(skipIf(LACKS.linux, "a firing that SIGTERM to every process cuts off runs again"), async () => {
+  await using stage = new JobStage({ DEMOCRACY_SCHEDULE: "* * * * * *", DEMOCRACY_CATCH_UP: "all" });
+  const script = `echo "$DEMOCRACY_DUE_AT $DEMOCRACY_ATTEMPT"; ${SHOWS_GUARD}; ${UNTIL_ALLOWED}`;
+  const member = await stage.runnerAmong([stage.job(script)]);
+  const family = await stage.family();
+  member.signal("SIGTERM");
+  sweep(family, "SIGTERM");
+  assertEquals(await stage.codes(member), [143], stage.output);
+  assertStringIncludes(member.stderr, "KillMode=mixed");
+  stage.job(script);
+  await stage.until("another member fires", () => stage.log.length === 2);
+  assertEquals(stage.log[1], stage.log[0].replace(/1$/u, "2"));
+});
+
+Deno.test(skipIf(LACKS.linux, "a command ends even if the member and its guard are killed together"), async () => {
+  await using stage = new JobStage();
+  const member = await stage.runnerAmong([stage.job(`echo on; ${SHOWS_GUARD}; ${UNTIL_ALLOWED}`)]);
+  const { guard } = await stage.family();
+  // Stopped first, the member cannot act on the guard's death.
+  member.signal("SIGSTOP");
+  process.kill(guard, "SIGKILL");
+  member.signal("SIGKILL");
+  // The command shares the member's standard error, which `codes` waits for.
+  assertEquals(await stage.codes(member).finally(() => stage.allow()), [null]);
+});
 
 Deno.test("three members run each firing once, and an idle one ends at SIGTERM", UNIX, async () => {
   await using stage = new JobStage({ DEMOCRACY_SCHEDULE: "* * * * * *", DEMOCRACY_CATCH_UP: "all" });

@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Command } from "../support/harness/command.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { Commands } from "./commands.ts";
+import { type Family, familyIn } from "./guard_family.ts";
 
 /** A lease that outlasts a busy machine, and retries that do not wait for two such leases. */
 const CALM = { DEMOCRACY_TIMEOUT: "3s", DEMOCRACY_BACKOFF: "10ms" };
@@ -30,6 +31,11 @@ export class JobStage extends Commands {
   job(script: string, ...flags: string[]): Command {
     const command = ["sh", "-c", `cd "$0"; exec >>log; ${script}`, this.#folder.cwd];
     return this.start("exec", "--job", "work", ...flags, "--", ...command);
+  }
+
+  /** The processes around a script that has run `SHOWS_GUARD`. */
+  family(): Promise<Family> {
+    return familyIn(this.#folder.cwd);
   }
 
   allow(): void {

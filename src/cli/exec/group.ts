@@ -1,6 +1,6 @@
 /**
- * Finds out whether anything still runs in a process group. Signal 0 cannot tell: it also counts the guard, and zombies
- * that nobody reaps.
+ * Finds out what still runs in a process group. Signal 0 cannot tell: it also counts the guard, and zombies that nobody
+ * reaps.
  *
  * @module
  */
@@ -12,6 +12,8 @@ import { codeOf } from "../../base/error_code.ts";
 
 /** How many times one search lists the processes, to find those that were forked meanwhile. */
 const MOST_LISTINGS = 8;
+/** `PF_EXITING` among the flags in `/proc/PID/stat`. */
+const EXITING = 0x4;
 
 /** The process group of a guard and its command. */
 export class Group {
@@ -33,13 +35,30 @@ export class Group {
     }
   }
 
+  /** Whether all that runs in the group shares the guard's control group. False if that cannot be found out. */
+  async isInOneCgroup(): Promise<boolean> {
+    if (process.platform !== "linux") return true;
+    try {
+      if (!await isOwnProc()) return false;
+      const home = await readOf(String(this.#id), "cgroup");
+      for (const pid of await listProc()) {
+        if (!await this.#runs(pid) || await readOf(pid, "cgroup") === home) continue;
+        // With cgroup v1, a process that is exiting shows in the root.
+        const stat = await readOf(pid, "stat");
+        if (stat !== undefined && (Number(fieldsOf(stat)[6]) & EXITING) === 0) return false;
+      }
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
   async #searchProc(): Promise<boolean> {
     if (this.#witness !== undefined && await this.#runs(this.#witness)) return true;
-    // The /proc of another PID namespace numbers processes differently.
-    if (Number.parseInt(await readFile("/proc/self/stat", "utf8")) !== process.pid) return true;
+    if (!await isOwnProc()) return true;
     const seen = new Set([String(this.#id)]);
     for (let listing = 0; listing < MOST_LISTINGS; listing++) {
-      const unseen = (await readdir("/proc")).filter((name) => /^\d+$/u.test(name) && !seen.has(name));
+      const unseen = (await listProc()).filter((pid) => !seen.has(pid));
       if (unseen.length === 0) return false;
       for (const pid of unseen.reverse()) {
         seen.add(pid);
@@ -52,20 +71,39 @@ export class Group {
   }
 
   async #runs(pid: string): Promise<boolean> {
-    try {
-      return runsIn(this.#id, await readFile(`/proc/${pid}/stat`, "utf8"));
-    } catch (error) {
-      // Only a lack of resources leaves the question open. Otherwise the process has ended, or is another user's.
-      if (["EMFILE", "ENFILE", "ENOMEM"].includes(codeOf(error) ?? "")) throw error;
-      return false;
-    }
+    const stat = await readOf(pid, "stat");
+    return stat !== undefined && runsIn(this.#id, stat);
   }
+}
+
+/** The /proc of another PID namespace numbers processes differently. */
+async function isOwnProc(): Promise<boolean> {
+  return Number.parseInt(await readFile("/proc/self/stat", "utf8")) === process.pid;
+}
+
+async function listProc(): Promise<string[]> {
+  return (await readdir("/proc")).filter((name) => /^\d+$/u.test(name));
+}
+
+/** Reads one of a process's files. Returns undefined if the process has ended, or is another user's. */
+async function readOf(pid: string, file: "stat" | "cgroup"): Promise<string | undefined> {
+  try {
+    return await readFile(`/proc/${pid}/${file}`, "utf8");
+  } catch (error) {
+    // Only a lack of resources leaves the question open.
+    if (["EMFILE", "ENFILE", "ENOMEM"].includes(codeOf(error) ?? "")) throw error;
+    return undefined;
+  }
+}
+
+/** Returns the fields of a `/proc/PID/stat` after the name, which may contain spaces and parentheses. */
+function fieldsOf(stat: string): string[] {
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
 }
 
 /** Whether the process with this `/proc/PID/stat` runs in the group. */
 export function runsIn(group: number, stat: string): boolean {
-  // The name before the fields may contain spaces and parentheses.
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const fields = fieldsOf(stat);
   const [state, , itsGroup] = fields;
   const threads = Number(fields[17]);
   // A process also shows as a zombie if only its first thread has ended.

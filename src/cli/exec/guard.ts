@@ -16,6 +16,7 @@ import { codeOf } from "../../base/error_code.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import { COURIER, COURIER_VARIABLE, runCourier, startCourier } from "./courier.ts";
 import { Group } from "./group.ts";
+import { OutsideSignals } from "./outside_signals.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { GUARDED_SIGNALS } from "./signals.ts";
 import { type Lease, leftOf } from "./timing.ts";
@@ -26,6 +27,7 @@ const DRAIN_PERIOD = 10;
 class Guard {
   readonly #assignment: Assignment;
   #child: ChildProcess | undefined;
+  #outside: OutsideSignals | undefined;
   #lease: Lease = { until: -Infinity, wallUntil: -Infinity };
   #token = 0;
   #leave: PreparedLeave = [];
@@ -54,12 +56,24 @@ class Guard {
   }
 
   #obey(command: GuardCommand): void {
-    if (command.type === "arm") {
-      this.#armed = true;
-      return this.#beat();
+    switch (command.type) {
+      case "arm":
+        this.#armed = true;
+        return this.#beat();
+      case "signal":
+        if (this.#child !== undefined) process.kill(-process.pid, command.name);
+        return;
+      case "cancel":
+        if (this.#child === undefined) this.#kill();
+        return;
+      case "inquire":
+        return void this.#answer(command.name);
+      case "lease":
+        return this.#renew(command);
     }
-    if (command.type === "signal") return this.#pass(command);
-    const { at, wall, remaining, token, leave } = command;
+  }
+
+  #renew({ at, wall, remaining, token, leave }: Extract<GuardCommand, { type: "lease" }>): void {
     this.#leave = leave;
     if (this.#child !== undefined && token !== this.#token) return this.#kill();
     this.#lease = { until: at + remaining, wallUntil: wall + remaining };
@@ -67,9 +81,8 @@ class Guard {
     else this.#watch();
   }
 
-  #pass({ name, ends }: Extract<GuardCommand, { type: "signal" }>): void {
-    if (this.#child !== undefined) process.kill(-process.pid, name);
-    else if (ends) this.#kill();
+  async #answer(name: NodeJS.Signals): Promise<void> {
+    this.#say({ type: "answer", name, isSwept: await this.#outside?.takeSweep(name) ?? false });
   }
 
   #beat(): void {
@@ -99,9 +112,12 @@ class Guard {
       return failed(error);
     }
     this.#child = child;
+    // A sentinel that was older than the command could get a signal that the command has missed.
+    if (child.pid !== undefined) this.#outside = new OutsideSignals(child.pid);
     child.on("spawn", () => this.#say({ type: "started" }));
     child.on("error", failed);
     child.on("exit", (code, signal) => {
+      this.#outside?.noteExit();
       this.#say({ type: "exited", code, signal });
       void this.#drain();
     });
@@ -111,7 +127,7 @@ class Guard {
   /** Gives the command's children time to end. The real program is one of them if the command is a wrapper. */
   async #drain(): Promise<void> {
     const group = new Group(process.pid);
-    const { grace, patience = grace } = this.#assignment.timing;
+    const { timing: { grace, patience = grace }, linger = 0 } = this.#assignment;
     const began = performance.now();
     let isBusy: boolean;
     while ((isBusy = await group.isBusy()) && performance.now() < began + patience) {
@@ -123,9 +139,12 @@ class Guard {
       await sleep(DRAIN_PERIOD);
     }
     this.#drained = true;
+    const rest = began + linger - performance.now();
+    if (rest > 0 && !this.#orphaned) await sleep(rest);
+    const disturbance = await this.#outside?.end() ?? "unlikely";
     // A living member does the killing, so that it cannot see the guard's end before the command's exit code.
     if (this.#orphaned) this.#kill();
-    else this.#say({ type: "drained", isBusy });
+    else this.#say({ type: "drained", isBusy, disturbance });
   }
 
   /** Stops the command when the lease has just enough time left for that. */

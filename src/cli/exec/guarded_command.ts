@@ -11,8 +11,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Environment } from "../settings/settings.ts";
 import { Group } from "./group.ts";
 import { guardEntry } from "./guard_entry.ts";
-import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
+import type { Assignment, Disturbance, GuardCommand, GuardReport } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
+import { StopRequests } from "./stop_requests.ts";
+import { spreadOf } from "./timing.ts";
 
 /** The member's reply to the guard's lease query. */
 export type Renewal = Omit<Extract<GuardCommand, { type: "lease" }>, "type" | "at" | "wall">;
@@ -40,10 +42,13 @@ export class GuardedCommand {
   readonly outcome: Promise<Outcome>;
   /** Whether children of the command were still running when their time was up. */
   hasKilledChildren = false;
+  /** Whether someone else has asked the command to stop. It is known with the outcome. */
+  disturbance: Disturbance = "unlikely";
   readonly #child: ChildProcess;
   /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
   readonly #grace: number;
+  readonly #stops: StopRequests;
   /** Once this is set, the group has been asked to stop. */
   #said: Outcome | undefined;
   /** Whether the guard has reported the command's start. The command may run before the report arrives. */
@@ -56,6 +61,10 @@ export class GuardedCommand {
   constructor(assignment: Assignment, environment: Environment, lease: () => Renewal) {
     this.#lease = lease;
     this.#grace = assignment.timing.grace;
+    this.#stops = new StopRequests(spreadOf(assignment.timing), {
+      inquire: (name) => this.#tell({ type: "inquire", name }),
+      forward: (name) => this.#forward(name),
+    });
     this.#child = startGuard(assignment, environment);
     this.#child.on("message", (report: GuardReport) => this.#hear(report));
     const gone = new Promise<void>((resolve) => {
@@ -75,6 +84,8 @@ export class GuardedCommand {
       // The command must never outlive its guard.
       this.kill();
       await this.#bury();
+      // The group is gone, so this only ends their timers.
+      this.#stops.flush();
       return this.#said ?? { kind: "lost" };
     });
   }
@@ -90,24 +101,34 @@ export class GuardedCommand {
   }
 
   /**
-   * Forwards a signal to the command and its children. If the command has not started, `ends` prevents it from
-   * starting.
+   * Forwards a signal to the command and its children. With `ends`, that is left out if they have it from its sender,
+   * and a command that has not started never does.
    */
   signal(name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void {
-    if (ends) this.#request = { name, at: performance.now() };
-    this.#forward(name, ends);
+    if (!ends) return this.#forward(name);
+    this.#request = { name, at: performance.now() };
+    this.#cancelStart();
+    if (!this.#buried) this.#stops.add(name);
   }
 
-  #forward(name: NodeJS.Signals, ends: boolean): void {
+  #forward(name: NodeJS.Signals): void {
     if (this.#started) return void this.#signal(name);
     // A starting guard has no signal handlers yet, and only the guard knows whether the command has started.
-    this.#tell({ type: "signal", name, ends });
-    if (ends) setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
+    this.#tell({ type: "signal", name });
+  }
+
+  #cancelStart(): void {
+    if (this.#started) return;
+    this.#tell({ type: "cancel" });
+    setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
   }
 
   /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after `grace` ms. */
   terminate(grace: number = this.#grace): Promise<Outcome> {
-    if (this.#said === undefined && !this.#justGot("SIGTERM")) this.#forward("SIGTERM", true);
+    this.#cancelStart();
+    if (this.#said === undefined && !this.#justGot("SIGTERM")) this.#stops.add("SIGTERM");
+    // The grace period begins now, so no signal can wait.
+    this.#stops.flush();
     this.#said ??= { kind: "lost" };
     const limit = setTimeout(() => this.kill(), grace);
     return this.outcome.finally(() => clearTimeout(limit));
@@ -130,14 +151,17 @@ export class GuardedCommand {
         return;
       case "exited":
         // A second signal could cut their clean-up.
-        if (this.#said === undefined && this.#request === undefined) this.#signal("SIGTERM");
+        if (this.#said === undefined && this.#request === undefined) this.#stops.add("SIGTERM");
         this.#said = {
           kind: this.#said?.kind === "lost" ? "lost" : "exited",
           code: report.code,
           signal: report.signal,
         };
         return;
+      case "answer":
+        return this.#stops.answer(report.name, report);
       case "drained":
+        this.disturbance = report.disturbance;
         this.hasKilledChildren = report.isBusy;
         return this.kill();
       case "failed":

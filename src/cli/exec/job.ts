@@ -113,6 +113,7 @@ function closeOnSignal(
       if (!ends) return command.guarded?.signal(name, { ends });
       if (firstAt === undefined) {
         firstAt = performance.now();
+        command.closedBy = name;
         if (command.isRunning) tell(`Waiting up to ${plan.patience} ms for the command; a second signal stops it`);
         const graceful = signals.isReplaced ? { graceful: true } : {};
         democracy.close(graceful).then(() => resolve(exitCodeOf(name)), reject);

@@ -10,13 +10,19 @@ import { type JobContext, StoppedRun } from "../../jobs/context.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
+import type { Disturbance } from "./protocol.ts";
+import { exitCodeOf } from "./signals.ts";
 import { isCutShort, renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
+import { spreadOf } from "./timing.ts";
 
 /** The share of `patience` that a command has after its time limit. It must be gone when the job goes on without it. */
 const OVERTIME_SHARE = 0.8;
 
 /** The command and its settings. */
 export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "leave" | "tell">;
+
+/** How a run ended, and whether others had a hand in that. */
+type Ending = Outcome & { readonly disturbance?: Disturbance };
 
 /** Formats a firing for the command and the log. Some parsers refuse a fraction of a second. */
 export function timeOf(at: Date): string {
@@ -29,6 +35,8 @@ export class JobCommand {
   guarded: GuardedCommand | undefined;
   /** Whether a run has begun and not ended. */
   isRunning = false;
+  /** The signal that has begun to close the member, if any. */
+  closedBy: NodeJS.Signals | undefined;
   readonly #options: JobCommandOptions;
   readonly #overtime: number;
   #isStopped = false;
@@ -52,10 +60,15 @@ export class JobCommand {
       const run = `attempt ${attempt}${at === undefined ? "" : ` for ${timeOf(at)}`}`;
       const isCalledOff = signal.aborted || this.#isStopped;
       if (!isCalledOff) tell(`Running ${run} with token ${token}: ${command.map(withoutPasswords).join(" ")}`);
-      const outcome: Outcome = isCalledOff ? { kind: "lost" } : await this.#guard(context);
+      const outcome: Ending = isCalledOff ? { kind: "lost" } : await this.#guard(context);
       if (outcome.kind === "failed") throw new Error(whyUnstarted(command, outcome));
       if (isCutShort(signal)) throw signal.reason;
       if (outcome.kind === "lost") throw new StoppedRun(await this.#tellOfStop(context));
+      if (this.closedBy !== undefined && isCutOff(outcome, this.closedBy)) {
+        const why = `The command was cut off, because it got ${this.closedBy} too`;
+        tell(`${why}. To let a run finish, signal only exec, as systemd does with KillMode=mixed`);
+        throw new StoppedRun(why);
+      }
       if (outcome.code === null) throw new Error(`The command was ended by ${outcome.signal}`);
       if (outcome.code !== 0) throw new Error(`The command exited with ${outcome.code}`);
     } finally {
@@ -69,15 +82,16 @@ export class JobCommand {
     void this.guarded?.terminate();
   }
 
-  async #guard({ token, signal, attempt, at, remaining }: JobContext & { readonly at?: Date }): Promise<Outcome> {
+  async #guard({ token, signal, attempt, at, remaining }: JobContext & { readonly at?: Date }): Promise<Ending> {
     const { command, environment, timing, leave, tell } = this.#options;
     const variables = { ...environment, DEMOCRACY_ATTEMPT: String(attempt), DEMOCRACY_DUE_AT: at && timeOf(at) };
     if (at === undefined) delete variables.DEMOCRACY_DUE_AT;
     const renewals = renewalsOf({ token, signal, remaining }, leave);
-    const guarded = this.guarded = new GuardedCommand({ member: process.pid, command, timing }, variables, renewals);
+    const assignment = { member: process.pid, command, timing, linger: spreadOf(timing) };
+    const guarded = this.guarded = new GuardedCommand(assignment, variables, renewals);
     const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;
-    return outcome;
+    return { ...outcome, disturbance: guarded.disturbance };
   }
 
   /** Waits until the lease has ended or been renewed, or the guard would stop the next attempt at once too. */
@@ -93,4 +107,13 @@ export class JobCommand {
     tell(why);
     return why;
   }
+}
+
+/**
+ * Whether the signal that stops `exec` has also ended the command. A command that was told to stop may exit with 0
+ * before its work is done. But a success is thrown away only if the command certainly got the signal.
+ */
+function isCutOff({ code, signal, disturbance }: Extract<Ending, { kind: "exited" }>, name: NodeJS.Signals): boolean {
+  if (disturbance === "certain") return true;
+  return code !== 0 && (disturbance === "possible" || signal === name || code === exitCodeOf(name));
 }

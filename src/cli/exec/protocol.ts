@@ -7,6 +7,15 @@
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { Timing } from "./timing.ts";
 
+/** Whether someone other than `exec` has asked the command to stop. */
+export type Disturbance =
+  /** Nothing points to that. */
+  | "unlikely"
+  /** The guard or its sentinel got such a signal, but the command may have been left out, or ignores it. */
+  | "possible"
+  /** Every process got such a signal. */
+  | "certain";
+
 /** A message from the guard. */
 export type GuardReport =
   /**
@@ -19,7 +28,9 @@ export type GuardReport =
   /** The command has exited. Its children may still run. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
   /** The command's children have exited too, or have used up their time and are still busy. */
-  | { readonly type: "drained"; readonly isBusy: boolean }
+  | { readonly type: "drained"; readonly isBusy: boolean; readonly disturbance: Disturbance }
+  /** The reply to `inquire`. */
+  | { readonly type: "answer"; readonly name: NodeJS.Signals; readonly isSwept: boolean }
   /** The command cannot be started. */
   | { readonly type: "failed"; readonly code: string | undefined; readonly message: string }
   /** The guard is stopping the command because the lease is about to expire or is lost. */
@@ -29,11 +40,12 @@ export type GuardReport =
 export type GuardCommand =
   /** This member leads. The guard starts polling and runs the command after the first sufficient lease. */
   | { readonly type: "arm" }
-  /**
-   * A signal for a command that may not have started yet. A running command receives it. Otherwise `ends` prevents the
-   * start.
-   */
-  | { readonly type: "signal"; readonly name: NodeJS.Signals; readonly ends: boolean }
+  /** A signal for a command that may not have started yet. Only a running command receives it. */
+  | { readonly type: "signal"; readonly name: NodeJS.Signals }
+  /** Prevents the start of the command, unless it is too late for that. */
+  | { readonly type: "cancel" }
+  /** Asks whether the sender of a signal to the member has given it to the command too. */
+  | { readonly type: "inquire"; readonly name: NodeJS.Signals }
   /** The reply to `ask`: the remaining lease time under this token in ms, or 0. */
   | {
     readonly type: "lease";
@@ -51,6 +63,8 @@ export interface Assignment {
   readonly member: number;
   readonly command: readonly string[];
   readonly timing: Timing;
+  /** How long the guard looks out for signals after the command's exit, in ms. Their sender may have begun with it. */
+  readonly linger?: number;
 }
 
 /** The courier's startup parameters. */

@@ -9,6 +9,9 @@ import { constants } from "node:os";
 /** Signals that ask the command, and then this program, to stop. */
 export const ENDING_SIGNALS = ["SIGINT", "SIGTERM", "SIGQUIT"] as const;
 
+/** One of {@linkcode ENDING_SIGNALS}. */
+export type EndingSignal = typeof ENDING_SIGNALS[number];
+
 /** Signals that concern only the command. */
 const OTHER_SIGNALS = ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
 

@@ -34,6 +34,8 @@ const LEAST_MARGIN = 50;
 const MOST_MARGIN = 1000;
 const SHORTEST_PERIOD = 10;
 const LONGEST_PERIOD = 250;
+/** systemd signals a unit's processes within a millisecond, unless the machine is busy. */
+const LONGEST_SPREAD = 100;
 /** The intervals between two renewals if one heartbeat is lost. That must not cause a SIGTERM. */
 const RENEWAL_GAP = 2;
 /** Further intervals for the round trip and the guard's polling. */
@@ -94,6 +96,14 @@ function divide(lease: number, interval: number, fullMargin: number): Omit<Timin
   const slack = Math.min(SLACK * interval, (spare - margin) / 2);
   const period = Math.min(LONGEST_PERIOD, interval / 4, Math.max(SHORTEST_PERIOD, slack / 2));
   return { room: Math.max(0, Math.floor(spare - margin - slack)), margin, period };
+}
+
+/**
+ * Returns the time that a sender has to signal all processes of the service, in ms. It is well below half of `patience`,
+ * after which the guard itself signals the children of a command that has exited.
+ */
+export function spreadOf({ grace, patience = grace }: Timing): number {
+  return Math.min(LONGEST_SPREAD, patience / 4);
 }
 
 /** The lease deadline on this process's monotonic clock and wall clock. */
