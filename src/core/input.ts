@@ -140,6 +140,8 @@ export type InputEvent =
   | { readonly kind: "advance-term"; readonly term: number; readonly election?: ElectionName }
   /** The member is about to close: it stops standing, and hands over. */
   | ({ readonly kind: "step-down" } & Kept)
+  /** The process of this closing member is exiting, and needs to know at once whether the recorded voters stay. */
+  | { readonly kind: "ping-voters" }
   | {
     readonly kind: "close";
     /** Whether to keep voting while the peers lack a quorum without this member, for at most two timeouts. */

@@ -25,6 +25,7 @@ import { confirmByAnswer, noteLeave, noteStatus, takeFromPeer } from "./voters/m
 import { acceptsRecord, dropsOtherKind, hear, mayHaveStatus, owesConfirmation } from "./witness/exchange.ts";
 import { applyRecord } from "./witness/review.ts";
 import type { WitnessState } from "./witness/state.ts";
+import { noteAck } from "./witness/staying_voters.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 
@@ -88,7 +89,9 @@ function hearOfRecord(witness: WitnessState, heard: Heard, askedAt: Instant | un
     noteStatus(recorded, received.boot, fact(message.witness!));
     if (askedAt !== undefined) confirmByAnswer(context.voters, message.witness, fact(askedAt));
   }
-  return hear(witness, heard);
+  const counts = hear(witness, heard);
+  if (counts && askedAt !== undefined) noteAck(witness, heard, askedAt.now);
+  return counts;
 }
 
 /** Marks a leave message as acknowledged if the ack matches it. */

@@ -61,6 +61,7 @@ import { removeGone } from "./witness/ends.ts";
 import { noteResignation } from "./witness/pardon.ts";
 import { takeAnswer } from "./witness/requests.ts";
 import { applyRecord, noteAsked, noteRefusal, noteTerminating, reviewWitness } from "./witness/review.ts";
+import { pingVoters } from "./witness/staying_voters.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
 
 export { createMember } from "./state.ts";
@@ -69,6 +70,9 @@ export type { MemberState } from "./state.ts";
 
 /** The state of the voters, and of the witness if there is one. */
 export type QuorumStatus = VotersStatus & { readonly witness?: WitnessStatus };
+
+/** The handlers of the events that carry no data, and that only a member with a witness gets. */
+const WITNESS_EVENTS = { "asked": noteAsked, "refused": noteRefusal, "ping-voters": pingVoters };
 
 /** Processes one input and returns its effects. Apply them in order before the next step, which overwrites them. */
 export function step(self: MemberState, input: Input): readonly Effect[] {
@@ -120,10 +124,9 @@ function obey(self: MemberState, input: Input | ElectionEvent): void {
       hearWitness(self, input);
       break;
     case "asked":
-      noteAsked(self.witness!);
-      break;
     case "refused":
-      noteRefusal(self.witness!);
+    case "ping-voters":
+      WITNESS_EVENTS[input.kind](self.witness!);
       break;
     case "mismatched":
       noteMismatch(election.witnessNews, self.context.now);

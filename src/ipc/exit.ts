@@ -15,10 +15,12 @@ export interface LastWrite {
 export interface ExitCommand {
   readonly type: "exit";
   readonly writes: readonly LastWrite[];
+  /** Whether the exit cuts off a job's run. A run whose record is in another store has no entry in `writes`. */
+  readonly hasRuns: boolean;
   /** Opened once the leave has nothing to wait for. */
   readonly mayLeave: SharedArrayBuffer;
   /** Opened once the exit has nothing to wait for. */
   readonly mayExit: SharedArrayBuffer;
-  /** Opened before that, if the store lacks nothing. */
+  /** Opened before that, if the store lacks nothing, or the voters that stay will write what it lacks. */
   readonly recorded: SharedArrayBuffer;
 }

@@ -194,7 +194,13 @@ export class Loop {
   /** Executes a command from the application thread. */
   obey(command: Command): void {
     if (command.type === "exit") {
-      this.#reviewExit = recordExit(command, this.#member, this.#route, () => this.#over);
+      this.#reviewExit = recordExit(command, {
+        member: this.#member,
+        route: this.#route,
+        clock: this.#clock,
+        isOver: () => this.#over,
+        pingVoters: () => this.#run({ kind: "ping-voters" }),
+      });
       this.#reviewExit();
     } else if (!this.#over) this.#execute(command);
     for (const each of command.type === "batch" ? command.commands : [command]) {

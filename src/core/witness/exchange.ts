@@ -117,6 +117,7 @@ function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerSta
       hasQuorum,
       acceptsFewer,
       heardAt: now,
+      stayedAt: -Infinity,
       told: 0,
       toldAt: -Infinity,
     };

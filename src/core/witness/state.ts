@@ -27,6 +27,8 @@ export interface PeerStatus {
   hasQuorum: boolean;
   readonly acceptsFewer: boolean;
   heardAt: number;
+  /** When this member sent the latest ping that the process answered while it was not leaving. */
+  stayedAt: number;
   /** The number of this member's adoption whose record it was last sent, and when. */
   told: number;
   toldAt: number;

@@ -133,6 +133,7 @@ function beginRecording(member: ClosableMember, witness: Witness, onFailure: () 
   member.host.post({
     type: "exit",
     writes: writes.filter((write) => write !== undefined),
+    hasRuns: !coversRuns || writes.some((write) => write !== undefined),
     mayLeave: mayLeave.buffer,
     mayExit: mayExit.buffer,
     recorded: recorded.buffer,

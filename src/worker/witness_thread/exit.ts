@@ -1,26 +1,47 @@
 /**
  * Records what an exit would cut off, through the witness's thread, and tells the application's thread how far that is.
+ * An exit that cuts off no run, and leaves a majority of the voters behind, needs nothing of the store.
  *
  * @module
  */
 
+import type { Clock } from "../../base/clock.ts";
 import type { MemberState } from "../../core/step.ts";
 import { mayBeListedAsLive } from "../../core/witness/review.ts";
+import { hasStayingMajority } from "../../core/witness/staying_voters.ts";
 import type { ExitCommand } from "../../ipc/exit.ts";
 import { Latch } from "../../ipc/latch.ts";
 import type { WitnessRoute } from "./route.ts";
 
-/** Returns a function to call now, after each step, and when the loop ends. The member has a witness. */
+/** The ms for which an exit waits for the voters' acks before it turns to the store. Later acks still count. */
+const ACK_WAIT = 100;
+
+/** What an exit needs of the loop, whose member has a witness. */
+export interface ExitOwner {
+  readonly member: MemberState;
+  readonly route: Pick<WitnessRoute, "exit">;
+  readonly clock: Pick<Clock, "after">;
+  isOver(): boolean;
+  pingVoters(): void;
+}
+
+/** Returns a function to call now, after each step, and when the loop ends. */
 export function recordExit(
-  { writes, mayLeave, mayExit, recorded }: ExitCommand,
-  member: MemberState,
-  route: Pick<WitnessRoute, "exit">,
-  isOver: () => boolean,
+  { writes, hasRuns, mayLeave, mayExit, recorded }: ExitCommand,
+  { member, route, clock, isOver, pingVoters }: ExitOwner,
 ): () => void {
+  const witness = member.witness!;
+  // "unconfirmed" means that the voters were not asked, or that their acks are overdue.
+  let voters: "unconfirmed" | "asked" | "staying" = "unconfirmed";
   let store: "unasked" | "asked" | "answered" | "failed" = "unasked";
+  let pingedAt = Infinity;
+
   const review = (): void => {
-    const isOwed = mayBeListedAsLive(member.witness!) || (writes.length > 0 && store !== "answered");
-    if (isOwed && store === "unasked") {
+    if (hasStayingMajority(witness, pingedAt)) voters = "staying";
+    if (voters === "staying") return [recorded, mayExit, mayLeave].forEach((buffer) => new Latch(buffer).open());
+    const isOwed = mayBeListedAsLive(witness) || (writes.length > 0 && store !== "answered");
+    const awaitsAcks = voters === "asked" && hasStayingMajority(witness);
+    if (isOwed && store === "unasked" && !awaitsAcks) {
       store = "asked";
       route.exit(writes, (isDone) => {
         store = isDone ? "answered" : "failed";
@@ -32,5 +53,16 @@ export function recordExit(
     if (isFinal) new Latch(mayExit).open();
     if (isFinal || !isOwed || store === "answered") new Latch(mayLeave).open();
   };
+
+  // A member that has announced its departure sends no more pings.
+  if (!hasRuns && !isOver() && member.closing?.departure === undefined && hasStayingMajority(witness)) {
+    pingVoters();
+    voters = "asked";
+    pingedAt = member.context.now;
+    clock.after(ACK_WAIT, () => {
+      if (voters === "asked") voters = "unconfirmed";
+      review();
+    });
+  }
   return review;
 }

@@ -46,6 +46,8 @@ export class Stage {
   /** The members that follow the real policy instead. */
   readonly free = new Set<Member>();
   readonly policies = new Map<Member, Policy>();
+  /** The state of each member's core, as of its latest step. */
+  readonly states = new Map<Member, core.MemberState>();
   /** Returns an effect as it is carried out, or undefined if it is lost. */
   tamper: (member: Member, effect: Effect) => Effect | undefined = (_, effect) => effect;
 
@@ -165,6 +167,7 @@ export class Stage {
 
   #step(state: core.MemberState, input: Input): readonly Effect[] {
     const member = this.world.machines.find(({ plan }) => plan.address === state.context.config.address)!;
+    this.states.set(member, state);
     const isFree = this.free.has(member);
     const effects = core.step(state, input).filter(({ kind }) => isFree || kind !== "witness");
     if (input.kind === "tick" && !isFree) {
