@@ -2,8 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Democracy } from "@polis/democracy";
 import { options } from "./options.ts";
 
-// The member cannot see Deno's signal listeners, and would end the process before the clean-up below.
-const democracy = new Democracy({ ...options, signals: [] });
+const democracy = new Democracy(options);
 await democracy.ready;
 
 const listener = new Worker(new URL("./listener.ts", import.meta.url), { type: "module" });

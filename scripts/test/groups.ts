@@ -55,6 +55,7 @@ export const PLACES = {
     "tests/fence",
     "tests/ui/browser",
     "tests/local",
+    "tests/signals",
     "tests/install_slow_test.ts",
     "tests/nestjs",
   ],

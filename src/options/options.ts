@@ -260,14 +260,15 @@ export interface Options {
    * Whether to hand over on process exit, as `close()` does. This covers uncaught exceptions, unhandled rejections,
    * `process.exit`, `Deno.exit` and an empty event loop. The exit waits up to 50 ms for the peers, and before that up
    * to 2 s if the worker gets no CPU time. After one of `signals`, it also uses those 2 s to write the member's end to
-   * its witness. In Deno, an uncaught exception hands over leadership, but peers must detect the departure themselves.
+   * its witness, unless no job runs and a majority of the voters stays. In Deno, an uncaught exception hands over
+   * leadership, but peers must detect the departure themselves.
    *
    * @default true
    */
   handOverOnExit?: boolean;
   /**
-   * Signals that close the member, such as `["SIGTERM", "SIGINT"]`. The signal then terminates the process as usual,
-   * unless the application also listens for it.
+   * Signals that close the member, such as `["SIGTERM", "SIGINT"]`. The process then ends as it would without the
+   * member. If the signal would end it, or the application raises the signal again, that waits for the close.
    *
    * @default [], or SIGTERM and SIGINT with `witness` on the main thread
    */

@@ -80,17 +80,17 @@ Deno.test("an exit gives the shards away without waiting for them to stop", asyn
   assertEquals(lines.at(-1), "owns 0");
 });
 
-function serveInParallel(file: string): Deno.ChildProcess {
+function serve(file: string, ...flags: string[]): Deno.ChildProcess {
   const server = fileURLToPath(new URL(file, import.meta.url));
   return new Deno.Command(Deno.execPath(), {
-    args: ["serve", "-Aq", "--parallel", "--host=127.0.0.1", "--port=0", "--import-map", IMPORT_MAP, server],
+    args: ["serve", "-Aq", ...flags, "--host=127.0.0.1", "--port=0", "--import-map", IMPORT_MAP, server],
     env: { DENO_JOBS: "2" },
     stdout: "piped",
   }).spawn();
 }
 
 Deno.test(skipIf(LACKS.signals, "under deno serve --parallel, a signal lets the work of each thread end"), async () => {
-  await using child = serveInParallel("./parallel_server.ts");
+  await using child = serve("./parallel_server.ts", "--parallel");
   let output = "";
   for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
     output += text;
@@ -100,8 +100,14 @@ Deno.test(skipIf(LACKS.signals, "under deno serve --parallel, a signal lets the 
 });
 
 Deno.test(skipIf(LACKS.signals, "a thread that has missed the signal does not keep the process alive"), async () => {
-  await using child = serveInParallel("./late_server.ts");
+  await using child = serve("./late_server.ts", "--parallel");
   const limit = setTimeout(() => child.kill("SIGKILL"), 60_000);
   const { code } = await child.output().finally(() => clearTimeout(limit));
   assertEquals(code, 143);
+});
+
+Deno.test(skipIf(LACKS.signals, "deno serve answers its open requests after a signal"), async () => {
+  await using child = serve("./started_server.ts");
+  const { code, stdout } = await child.output();
+  assertEquals([code, new TextDecoder().decode(stdout)], [0, "answered\n"]);
 });

@@ -19,4 +19,7 @@ void navigator.locks.request("work", { ifAvailable: true }, async (lock) => {
   });
 });
 
+// As during a migration. Once the module has loaded, Deno listens for the signal itself, and the members end nothing.
+await new Promise(() => {});
+
 export default { fetch: () => new Response() };

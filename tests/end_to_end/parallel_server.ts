@@ -16,4 +16,7 @@ void navigator.locks.request("work", { ifAvailable: true }, (lock) =>
     console.log("finishes");
   }));
 
+// As during a migration. Once the module has loaded, Deno listens for the signal itself, and the members end nothing.
+await new Promise(() => {});
+
 export default { fetch: () => new Response() };

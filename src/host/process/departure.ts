@@ -27,6 +27,8 @@ const NO_ANSWER =
   "This process exits before close() has resolved, and its witness has not confirmed the end in time. " +
   'The store is distant or away, CPU or memory is short, or a running job has its own "store". Successors may wait ' +
   `for one "outage", and a running job may lose an attempt. Await close() before the exit. ${IN_FRAMEWORKS}`;
+const ENDS_IN_DENO = "has closed this member, and now ends the process. If a listener of Deno.addSignalListener " +
+  "needs more time, set signals: [] and call close() in that listener";
 
 /** The member, as far as its departure needs it. */
 export interface ClosableMember {
@@ -60,21 +62,21 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
   };
 }
 
-/** It listens until the close is complete, or only until the work has ended if the application took the signal. */
 function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
-  const watch = closeOn(signals, async (name, isInsistent) => {
-    if (member.over.aborted) giveWay();
-    if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
-    // The work has ended, so this user is waiting for the peers or the store.
-    if (isInsistent && member.over.aborted) watch.stop();
-    else await member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
+  const watch = closeOn(signals, {
     // Without a witness, released programs rely on dying by the signal.
-    return isRecorded;
+    mayExit: isRecorded,
+    close(name, isInsistent): void {
+      if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
+      // The work has ended, so this user is waiting for the peers or the store.
+      if (isInsistent && member.over.aborted) watch.stop();
+      else void member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
+    },
+    isWorking: () => !member.over.aborted && member.handles().some(({ running }) => running.isRunning),
+    onUnseenListener: (name) => member.log("warn", "configuration", `${name} ${ENDS_IN_DENO}`),
   });
-  // The application's listener may end the process only if no other is left.
-  const giveWay = (): void => void (watch.isTaken() && watch.stop());
-  onAbort(member.over, giveWay);
+  onAbort(member.over, watch.noteWorkEnded);
   return watch;
 }
 

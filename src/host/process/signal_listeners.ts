@@ -1,5 +1,5 @@
 /**
- * Tells whether the application has taken a signal, so that it decides when the process ends.
+ * This library's listeners for a signal, and what can be known of the application's.
  *
  * @module
  */
@@ -9,99 +9,98 @@ import process from "node:process";
 import { soon } from "../../base/soon.ts";
 
 /** Marks the listeners of this library, of which a process may load several copies. */
-export const OURS = Symbol.for("@polis/democracy/signal-listener");
+const OURS = Symbol.for("@polis/democracy/signal-listener");
 
-/** The application's listeners for one signal. */
-export interface Listeners {
-  /** Whether one gets the signal that is now being emitted. */
-  isHandled(): boolean;
-  /** Whether one is there, or has left with the latest signal and not raised it again. */
-  isTaken(): boolean;
-  stop(): void;
+const events: EventEmitter = process;
+
+/** The moments at which the library looks at a signal. */
+export interface SignalHandlers {
+  /** Called before the application's listeners, which may exit at once. Deno calls it just before `onTurn`. */
+  onArrival(): void;
+  /** Called after the listeners that the application added before the member, and before its later ones. */
+  onTurn(): void;
+  /** Deno only: the application has removed a listener. It may be one of `once`, about to get a signal. */
+  onRemoval(): void;
+}
+
+/** A pair of listeners for one signal, which can leave `process` and return. */
+export class OurListeners {
+  readonly #name: NodeJS.Signals;
+  readonly #first: () => void;
+  readonly #inTurn: () => void;
+  readonly #stopFollowing: () => void;
+
+  constructor(name: NodeJS.Signals, { onArrival, onTurn, onRemoval }: SignalHandlers) {
+    this.#name = name;
+    this.#first = Object.assign(() => onArrival(), { [OURS]: true });
+    this.#inTurn = Object.assign(() => onTurn(), { [OURS]: true });
+    // Deno calls listeners in the order in which they were added, even prepended ones.
+    this.#stopFollowing = "Deno" in globalThis
+      ? follow("removeListener", name, onRemoval)
+      : follow("newListener", name, () => soon(() => this.#comeFirst()));
+  }
+
+  /** Listens, unless it does already. */
+  add(): void {
+    if (this.#isListening()) return;
+    process.prependListener(this.#name, this.#first).on(this.#name, this.#inTurn);
+  }
+
+  /** Stops listening until the next {@linkcode add}. */
+  remove(): void {
+    process.off(this.#name, this.#first).off(this.#name, this.#inTurn);
+  }
+
+  /** Stops for good. */
+  close(): void {
+    this.#stopFollowing();
+    this.remove();
+  }
+
+  /** The application may have called `removeAllListeners`, so `process` is asked each time. */
+  #isListening(): boolean {
+    return process.listeners(this.#name).includes(this.#first);
+  }
+
+  #comeFirst(): void {
+    if (this.#isListening()) process.off(this.#name, this.#first).prependListener(this.#name, this.#first);
+  }
+}
+
+/** Calls `onChange` when the application adds or removes a listener for the signal, until the result is called. */
+function follow(change: "newListener" | "removeListener", name: NodeJS.Signals, onChange: () => void): () => void {
+  const follower = (event: string | symbol, listener: object): void => {
+    if (event === name && !(OURS in listener)) onChange();
+  };
+  events.on(change, follower);
+  return () => void events.off(change, follower);
+}
+
+/** Whether the application listens for the signal. */
+export function hasOwnListener(name: NodeJS.Signals): boolean {
+  return process.listeners(name).filter((each) => !(OURS in each)).length > countExitHooks();
+}
+
+/** Whether the application is known to have a listener that outlasts one signal, because it was not added with `once`. */
+export function hasLastingListener(name: NodeJS.Signals): boolean {
+  // Bun's `rawListeners` shows both kinds alike.
+  if ("Bun" in globalThis) return false;
+  return events.rawListeners(name).filter((each) => !(OURS in each) && !("listener" in each)).length > countExitHooks();
+}
+
+/** Whether the application or any copy of this library listens for the signal. */
+export function hasAnyListener(name: NodeJS.Signals): boolean {
+  return process.listenerCount(name) > countExitHooks();
 }
 
 /**
- * Keeps a listener in front of the application's, which may exit at once, or be gone by the time the member closes if
- * they were added with `once`.
+ * Counts the listeners of the package signal-exit, versions 4 and 3. They do not count as the application's, because
+ * they act only if they are alone: they run their hooks, and end the process. That happens after the members' close.
  */
-export function watchListeners(name: NodeJS.Signals, onSignal: () => void): Listeners {
-  let [hasCome, hasJustLeft, isTaken] = [false, false, false];
-  let stopWatchingRaises: (() => void) | undefined;
-  const note = (): void => {
-    hasJustLeft = isTaken = true;
-    stopWatchingRaises ??= watchRaises(() => isTaken = false);
-    soon(() => {
-      // That listener does not handle the next signal, which it may have raised itself.
-      hasJustLeft = false;
-      // Deno also reports removals that no signal has caused.
-      if (hasCome) return;
-      stopWatchingRaises?.();
-      stopWatchingRaises = undefined;
-    });
-  };
-  const look = Object.assign((): void => {
-    hasCome = true;
-    onSignal();
-    if (hasOwnListener(name)) note();
-    else if (!hasJustLeft) isTaken = false;
-  }, { [OURS]: true });
-  const comeFirst = (): void => {
-    // After `removeAllListeners`, it would swallow the signal.
-    if (process.listeners(name).includes(look)) process.off(name, look).prependListener(name, look);
-  };
-  // Deno calls even a prepended listener last, so there the removal of an earlier one has to tell.
-  const isDeno = "Deno" in globalThis;
-  const onChange = (event: string | symbol, listener: object): void => {
-    if (event !== name || OURS in listener) return;
-    if (isDeno) note();
-    else soon(comeFirst);
-  };
-  const events: EventEmitter = process;
-  const change = isDeno ? "removeListener" : "newListener";
-  events.on(change, onChange);
-  if (isDeno) process.on(name, look);
-  else process.prependListener(name, look);
-  return {
-    isHandled: () => hasJustLeft || hasOwnListener(name),
-    isTaken: () => isTaken || hasOwnListener(name),
-    stop(): void {
-      events.off(change, onChange).off(name, look);
-      stopWatchingRaises?.();
-    },
-  };
-}
-
-/**
- * Calls `onRaise` when this process sends itself a signal, until the result is called. A runtime drops a pending
- * signal with its last listener, and has no other way to tell that one is pending.
- */
-function watchRaises(onRaise: () => void): () => void {
-  const { kill } = process;
-  const watched = new Proxy(kill, {
-    apply(target, self, args): unknown {
-      const [pid, signal] = args;
-      if ([process.pid, -process.pid, 0].includes(pid) && signal !== 0) onRaise();
-      return Reflect.apply(target, self, args);
-    },
-  });
-  Reflect.set(process, "kill", watched);
-  return () => void (process.kill === watched && Reflect.set(process, "kill", kill));
-}
-
-function hasOwnListener(name: NodeJS.Signals): boolean {
-  return process.listeners(name).filter((each) => !(OURS in each)).length > exitHooks();
-}
-
-/** Counts the listeners of the package signal-exit, versions 4 and 3. They end the process only if they are alone. */
-function exitHooks(): number {
+function countExitHooks(): number {
   const emitters = [
     Reflect.get(globalThis, Symbol.for("signal-exit emitter")),
     Reflect.get(process, "__signal_exit_emitter__"),
   ];
   return emitters.reduce((sum, emitter) => sum + (Number(emitter?.count) || 0), 0);
-}
-
-/** Whether the application has begun to listen since the signal, or another copy of this library is still closing. */
-export function isAwaited(name: NodeJS.Signals): boolean {
-  return process.listenerCount(name) > exitHooks();
 }

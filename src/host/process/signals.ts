@@ -1,128 +1,233 @@
 /**
- * Closes members on a signal, then ends the process as the signal would have.
+ * The rule for signals. On one of its `signals`, a member closes. The process then ends as it would without the member,
+ * except that the signal itself ends it only once the close is complete.
+ *
+ * From a signal's arrival until the members have closed, it is in one of two states:
+ *
+ * - It is `taken` if a listener of the application got it. The application then decides when the process ends, and the
+ *   library's listeners keep out of its way.
+ * - It is `fatal` if it would have ended the process: it came, or the program raised it, while the application had no
+ *   listener. The library's listeners then keep the process alive, and raise the signal after the close.
+ *
+ * A taken signal can become fatal, as when a framework cleans up, removes its listener and raises the signal.
  *
  * @module
  */
 
-import process from "node:process";
-import { setTimeout } from "node:timers";
-import { builtin } from "../../base/builtin.ts";
-import { isAwaited, OURS, watchListeners } from "./signal_listeners.ts";
+import { setImmediate } from "node:timers";
+import { soon } from "../../base/soon.ts";
+import { hasDenoListener, observeDenoRemovals } from "./deno_listeners.ts";
+import { observeRaises } from "./raises.ts";
+import { hasAnyListener, hasLastingListener, hasOwnListener, OurListeners } from "./signal_listeners.ts";
+import { allReleased, holdProcess, terminate } from "./termination.ts";
 
-/**
- * `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. It resolves with whether
- * the process may exit with the signal's code instead of dying by it.
- */
-type Close = (name: NodeJS.Signals, isInsistent: boolean) => Promise<boolean>;
-
-/** How long to wait for a re-raised signal to end the process before exiting explicitly, in ms. */
-const EXIT_DELAY = 100;
 /** A launcher such as npm repeats Ctrl-C at once. One that comes this many ms later is the user's. */
 const INSISTENCE = 1000;
-/** PID 1 in a container is not terminated by unhandled signals. */
-const PROCESS_ONE = 1;
 
-const SIGNAL_LOCK = "@polis/democracy/signal/";
-
-interface Locks {
-  request(name: string, options: { mode: "shared" | "exclusive" }, use: () => unknown): Promise<unknown>;
+/** A member, as far as its signals need it. */
+export interface SignalUser {
+  /** Whether the process may exit with the signal's code, instead of dying by the signal. */
+  readonly mayExit: boolean;
+  /** Begins to close. `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. */
+  close(name: NodeJS.Signals, isInsistent: boolean): void;
+  /** Whether a close would have to wait for the application's work. */
+  isWorking(): boolean;
+  /** Called before the signal ends the process, if that may cut off a listener that only Deno knows of. */
+  onUnseenListener(name: NodeJS.Signals): void;
 }
 
 /** One member's use of its signals. */
 export interface Watch {
   /** The signals that have come, even if the close has yet to begin. */
   readonly received: ReadonlySet<NodeJS.Signals>;
-  /** Whether the application has taken one of them, and so will end the process itself. */
-  isTaken(): boolean;
+  /** Reports that the member's work has ended. */
+  noteWorkEnded(): void;
+  /** Reports that the member has closed, or that nothing should wait for it any more. */
   stop(): void;
 }
 
-/** What all members share of one signal. */
-interface Listening extends Omit<Watch, "received"> {
-  /** The members' ways to close, with their `received`. */
-  readonly closes: Map<Close, Set<NodeJS.Signals>>;
+/** The time from a signal's arrival until the members that got it have closed. */
+interface Shutdown {
+  state: "taken" | "fatal";
+  readonly since: number;
+  /** The members that got the signal. They stay in this set after their close. */
+  readonly users: Set<SignalUser>;
+  /** Whether the next arrival is the program's own raise, which was judged when it was made. */
+  expectsRaise: boolean;
+  /** Resolves once the members of other threads have closed too. */
+  readonly released: Promise<void>;
+  readonly stopObserving: () => void;
 }
 
-const listenings = new Map<NodeJS.Signals, Listening>();
+const watches = new Map<string, SignalWatch>();
 
-/** Calls `close` on any of these signals. */
-export function closeOn(signals: readonly NodeJS.Signals[], close: Close): Watch {
+/** Closes the member on any of these signals. */
+export function closeOn(signals: readonly NodeJS.Signals[], user: SignalUser): Watch {
   const received = new Set<NodeJS.Signals>();
-  for (const name of signals) {
-    if (!listenings.has(name)) listenings.set(name, listen(name));
-    listenings.get(name)!.closes.set(close, received);
-  }
+  for (const name of signals) (watches.get(name) ?? new SignalWatch(name)).add(user, received);
   return {
     received,
-    isTaken: () => [...received].some((name) => listenings.get(name)?.isTaken()),
-    stop: () => signals.forEach((name) => forget(name, close)),
+    noteWorkEnded: () => signals.forEach((name) => watches.get(name)?.reviewListeners()),
+    stop: () => signals.forEach((name) => watches.get(name)?.delete(user)),
   };
 }
 
-function listen(name: NodeJS.Signals): Listening {
-  const closes = new Map<Close, Set<NodeJS.Signals>>();
-  let firstAt: number | undefined;
-  const others = watchListeners(name, () => closes.forEach((received) => received.add(name)));
-  const handler = Object.assign((): void => {
-    firstAt ??= performance.now();
-    const isInsistent = name === "SIGINT" && performance.now() - firstAt >= INSISTENCE;
-    const isHandled = others.isHandled();
-    const closed = Promise.all([...closes.keys()].map((close) => close(name, isInsistent)));
-    if (isHandled) return;
-    // A thread that begins to listen later has missed this signal, and would never let go.
-    const released = allReleased(name);
-    void closed.then((mayExit) => {
-      if (!isAwaited(name)) void released.then(() => end(name, mayExit.includes(true)));
+/** A program may answer one signal by raising another, which a member may watch too. */
+function observeAllRaises(): () => void {
+  return observeRaises((name) => watches.get(name)?.noteRaise());
+}
+
+/** What all members share of one signal. It is in `watches` for as long as it has a member. */
+class SignalWatch {
+  readonly #name: NodeJS.Signals;
+  /** The members that have yet to close, each with its `received`. */
+  readonly #users = new Map<SignalUser, Set<NodeJS.Signals>>();
+  readonly #listeners: OurListeners;
+  readonly #releaseProcess: () => void;
+  /** Set if a listener of Deno's is older than this library's, and so could remove itself before their turn. */
+  readonly #stopObservingRemovals: (() => void) | undefined;
+  #shutdown: Shutdown | undefined;
+  /** The close that the latest arrival has yet to begin. */
+  #dueClose: "usual" | "insistent" | undefined;
+  /** Whether the application has removed a listener in the current task, which Deno does before it calls one of `once`. */
+  #hasJustRemoved = false;
+
+  constructor(name: NodeJS.Signals) {
+    this.#name = name;
+    if (hasDenoListener(name)) this.#stopObservingRemovals = observeDenoRemovals(name, () => this.#noteRemoval());
+    this.#listeners = new OurListeners(name, {
+      onArrival: () => this.#noteArrival(),
+      onTurn: () => this.#closeUsers(),
+      onRemoval: () => this.#noteRemoval(),
     });
-  }, { [OURS]: true });
-  process.on(name, handler);
-  const release = holdProcess(name);
-  const stop = (): void => {
-    others.stop();
-    process.off(name, handler);
-    release();
-  };
-  return { closes, isTaken: others.isTaken, stop };
-}
-
-function forget(name: NodeJS.Signals, close: Close): void {
-  const listening = listenings.get(name);
-  if (listening?.closes.delete(close) !== true || listening.closes.size > 0) return;
-  listenings.delete(name);
-  listening.stop();
-}
-
-/**
- * Under `deno serve --parallel`, each thread is a main thread that gets the signals and can end the process. They share
- * Web Locks, which hold even while their thread is blocked.
- */
-function locks(): Locks | undefined {
-  return "Deno" in globalThis ? Object(globalThis).navigator?.locks : undefined;
-}
-
-/** Keeps other threads from ending the process on this signal, until the result is called. */
-function holdProcess(name: NodeJS.Signals): () => void {
-  let release = (): void => {};
-  const released = new Promise<void>((resolve) => release = resolve);
-  void locks()?.request(SIGNAL_LOCK + name, { mode: "shared" }, () => released);
-  return release;
-}
-
-/** Resolves once the threads that now hold the process have let go. */
-async function allReleased(name: NodeJS.Signals): Promise<void> {
-  await locks()?.request(SIGNAL_LOCK + name, { mode: "exclusive" }, () => {});
-}
-
-function end(name: NodeJS.Signals, mayExit: boolean): void {
-  const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
-  // Deno's --watch fakes a SIGTERM before each restart, and a real one would end the watcher.
-  const mayBeWatched = name === "SIGTERM" && "Deno" in globalThis;
-  if ((mayExit && mayBeWatched) || process.pid === PROCESS_ONE) return exit();
-  try {
-    process.kill(process.pid, name);
-  } catch {
-    // Deno may not be allowed to send signals.
-    exit();
+    this.#listeners.add();
+    this.#releaseProcess = holdProcess(name);
+    watches.set(name, this);
   }
-  setTimeout(exit, EXIT_DELAY);
+
+  add(user: SignalUser, received: Set<NodeJS.Signals>): void {
+    this.#users.set(user, received);
+  }
+
+  /** Forgets a member. The shutdown ends with the last member that got the signal. */
+  delete(user: SignalUser): void {
+    if (!this.#users.delete(user)) return;
+    const shutdown = this.#shutdown;
+    if (shutdown !== undefined && ![...shutdown.users].some((each) => this.#users.has(each))) this.#finish(shutdown);
+    if (this.#users.size === 0) this.#close();
+  }
+
+  /**
+   * Takes the program's raise of the signal, just before it is sent. A raise that the application's own listener will
+   * get does not give the signal up: the runtime drops it if that listener is one of `once` and runs first.
+   */
+  noteRaise(): void {
+    const shutdown = this.#begin(hasOwnListener(this.#name) ? "taken" : "fatal");
+    if (shutdown.state === "fatal") this.#listeners.add();
+    // In Deno, the signal that the raising listener has got may still be on its way to this library's.
+    soon(() => shutdown.expectsRaise = true);
+  }
+
+  /**
+   * Leaves a taken signal to the application once the work has ended, because its listener may end the process only if
+   * no other is left. Until then, a repeated signal must not end the process, and Ctrl-C again must end the wait.
+   */
+  reviewListeners(): void {
+    if (this.#shutdown === undefined) return;
+    if (this.#shutdown.state === "taken" && !this.#isWorking()) this.#listeners.remove();
+    else this.#listeners.add();
+  }
+
+  #noteArrival(): void {
+    const [name, earlier] = [this.#name, this.#shutdown];
+    const isRaise = earlier?.expectsRaise === true;
+    const shutdown = this.#begin(isRaise || this.#hasJustRemoved || hasOwnListener(name) ? "taken" : "fatal");
+    shutdown.expectsRaise = false;
+    if (name === "SIGINT" && !isRaise && performance.now() - shutdown.since >= INSISTENCE) this.#dueClose = "insistent";
+    if (shutdown.state === "taken") {
+      // The application's listeners run next, and may count the others. A lasting one guards the process meanwhile.
+      if (!this.#isWorking() || hasLastingListener(name)) this.#listeners.remove();
+    } else if (earlier === undefined) {
+      // Deno's later listeners run next. One that stays is found after the close.
+      soon(observeDenoRemovals(name, () => shutdown.state = "taken"));
+    }
+  }
+
+  /** Opens a shutdown or adds to it, and sees to it that the members close. A fatal signal stays fatal. */
+  #begin(state: Shutdown["state"]): Shutdown {
+    const shutdown = this.#shutdown ??= {
+      state,
+      since: performance.now(),
+      users: new Set(),
+      expectsRaise: false,
+      // A thread that begins to listen later has missed this signal, and would never let go.
+      released: allReleased(this.#name),
+      stopObserving: observeAllRaises(),
+    };
+    if (state === "fatal") shutdown.state = state;
+    for (const [user, received] of this.#users) {
+      shutdown.users.add(user);
+      received.add(this.#name);
+    }
+    this.#dueClose ??= "usual";
+    // The listener that closes the members in its turn may have been removed by then.
+    soon(() => {
+      this.#closeUsers();
+      this.reviewListeners();
+    });
+    return shutdown;
+  }
+
+  #closeUsers(): void {
+    const due = this.#dueClose;
+    if (due === undefined) return;
+    this.#dueClose = undefined;
+    for (const user of [...this.#users.keys()]) user.close(this.#name, due === "insistent");
+  }
+
+  /** In Deno, an earlier listener gets the signal first. It is gone by this library's turn, and may have raised the signal. */
+  #noteRemoval(): void {
+    if (this.#hasJustRemoved) return;
+    this.#hasJustRemoved = true;
+    const stopObserving = observeAllRaises();
+    soon(() => {
+      this.#hasJustRemoved = false;
+      stopObserving();
+    });
+  }
+
+  #isWorking(): boolean {
+    return [...this.#users.keys()].some((user) => user.isWorking());
+  }
+
+  #finish(shutdown: Shutdown): void {
+    this.#shutdown = undefined;
+    shutdown.stopObserving();
+    // A member that was made since the signal waits for the next one.
+    if (this.#users.size > 0) this.#listeners.add();
+    // The code that awaits the close runs first.
+    if (shutdown.state === "fatal") setImmediate(() => this.#endProcess(shutdown));
+  }
+
+  #endProcess({ users, released }: Shutdown): void {
+    const name = this.#name;
+    // The application has begun to listen since the signal.
+    if (hasOwnListener(name)) return;
+    // Without members, the process would have ended by now. So a member that was made since must not keep it alive.
+    const late = watches.get(name);
+    if (late !== undefined) late.#close();
+    // Another copy of this library is still closing, and ends the process after that.
+    if (hasAnyListener(name)) return;
+    const isHeard = hasDenoListener(name);
+    if (isHeard === true) return;
+    if (isHeard === undefined) [...users][0]?.onUnseenListener(name);
+    void released.then(() => terminate(name, [...users].some(({ mayExit }) => mayExit)));
+  }
+
+  #close(): void {
+    watches.delete(this.#name);
+    this.#stopObservingRemovals?.();
+    this.#listeners.close();
+    this.#releaseProcess();
+  }
 }

@@ -119,20 +119,6 @@ function testFrameworkEndings(start) {
     assert.ok([143, "SIGTERM"].includes(status), String(status));
     assert.equal(ends, 1);
   });
-
-  const habits = [
-    "replaces all others",
-    "counts the others",
-    "counts them during a close",
-    "leaves and comes back",
-    "comes first, awaits, and counts them",
-  ];
-  for (const habit of habits) {
-    it(`a listener that ${habit} has the signal to itself`, async () => {
-      const { status, stderr } = await runScript("./listening.mjs", [habit], start);
-      assert.equal(status, 7, stderr);
-    });
-  }
 }
 
 /** Declares the tests of signals and of closing, each with a lone member. `start` is as in `describeEndings`. */
