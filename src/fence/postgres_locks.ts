@@ -107,6 +107,20 @@ const END_RIVAL = `
     END IF;
   END IF;`;
 
+/**
+ * A session belongs to its login, so after SET ROLE or `ALTER ROLE … SET role` a member may not end even its like. This
+ * tries again as the login. The error undoes the change of role, and leaves the verdict.
+ */
+const END_RIVAL_AS_LOGIN = `
+  IF verdict = 'spared' AND rival IS NOT NULL AND current_user <> session_user THEN
+    BEGIN
+      PERFORM set_config('role', 'none', true);
+      ${END_RIVAL}
+      RAISE 'undo';
+    EXCEPTION WHEN OTHERS THEN NULL;
+    END;
+  END IF;`;
+
 /** It pauses in the lock's queue, or an earlier holder with one transaction after another would never let it in. */
 const WAIT_SQL = `DO ${
   literal(`
@@ -126,6 +140,7 @@ const WAIT_SQL = `DO ${
       ${END_RIVAL}
     EXCEPTION WHEN insufficient_privilege THEN NULL;
     END;
+    ${END_RIVAL_AS_LOGIN}
     PERFORM set_config('democracy.rival', concat_ws(' ', ${given("row")}, verdict, rival), true);
     ${briefly(`${given("pause")}, lock_left, statement_left`, `PERFORM pg_advisory_xact_lock(${given("row")});`)};
   END`)
@@ -134,7 +149,7 @@ const WAIT_SQL = `DO ${
 const WHY_BLOCKED: Readonly<Record<string, string>> = {
   unmarked: 'Its driver is not known to survive the end of its session, so limit it with the option "idleTimeout"',
   later: 'It is not of an earlier leader or run, so check that each service has its own "cluster" name',
-  spared: "This role may not see or end it, so let all members use one role",
+  spared: "Neither this role nor its login may see or end it, so let all members log in as one role",
   ended: "It was told to end, but goes on",
 };
 

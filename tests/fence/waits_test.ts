@@ -128,6 +128,20 @@ const SCENES = {
     assert(/session (\d+)\..*idleTimeout.*pg_terminate_backend\(\1\)/u.test(text), text);
   },
 
+  async "a login that has set another role ends its like, and keeps that role"(_, urls) {
+    const { first, current, errors } = await member();
+    await using db = openDatabase(urls.withSetRole);
+    await using frozen = await db.begin();
+    await using tx = await db.begin();
+    await fence(frozen, first);
+    await fence(tx, current);
+    const role = () => db.rows("SELECT current_user::text AS name", tx);
+    const during = await role();
+    await tx.query("COMMIT");
+    await assertRejects(() => frozen.query("COMMIT"));
+    assertEquals([during, await role(), errors], [[{ name: "owner" }], [{ name: "owner" }], []]);
+  },
+
   async "a role that may not see or end the session goes on waiting"(db, urls) {
     await Promise.all(urls.otherRoles.map(async (url) => {
       const { first, current, errors } = await member();
@@ -142,11 +156,16 @@ await serverTest(["postgres", "pgbouncer"], "the waits for a row", async ({ step
   await using admin = openDatabase(server.url);
   await using bouncer = await startPgBouncer(server, { settings: { default_pool_size: "40" } });
   const as = (role) => server.url.replace("postgres@", `${role}@`);
-  const urls = { otherDatabase: server.url.replace(/postgres$/u, "other"), otherRoles: [as("blind"), as("watcher")] };
+  const urls = {
+    otherDatabase: server.url.replace(/postgres$/u, "other"),
+    otherRoles: [as("blind"), as("watcher"), as("deputy")],
+    withSetRole: as("deputy"),
+  };
   await admin.rows("CREATE DATABASE other");
   await using other = openDatabase(urls.otherDatabase);
   for (const db of [admin, other]) await db.commit((await leads(1))[0]);
   await admin.rows(`CREATE USER app; CREATE USER blind; CREATE USER watcher IN ROLE pg_read_all_stats;
+    CREATE ROLE owner; CREATE USER deputy IN ROLE owner; ALTER ROLE deputy SET role = owner;
     GRANT USAGE ON SCHEMA _democracy TO PUBLIC; GRANT SELECT, INSERT, UPDATE ON ${admin.table} TO PUBLIC`);
 
   const played = new Map<string, Promise<void>>();
