@@ -1,12 +1,17 @@
 /**
  * Runs statements in the transactions of other libraries, which it knows by their methods.
  *
+ * A `tx` can be a proxy that later stands for another transaction, or for the pool. So an adapter takes the methods and
+ * objects that it needs at once, and does not read `tx` again.
+ *
  * @module
  */
 
+import { AsyncResource } from "node:async_hooks";
 import { describe } from "../base/errors.ts";
 import { FENCE, noTransactionError } from "./errors.ts";
-import { type Foreign, guardDrizzle, guardKnex, guardKysely, guardSequelize, guardTypeOrm } from "./guards.ts";
+import { type Foreign, ownerOf } from "./foreign.ts";
+import { guardDrizzle, guardKnex, guardKysely, guardSequelize, guardTypeOrm } from "./guards.ts";
 import type { Transaction } from "./row.ts";
 
 /**
@@ -24,6 +29,8 @@ export const LIBRARY_CONFLICTS: readonly string[] = ["P2028", "P2034"];
 const ROW_WAIT = 250;
 /** The earliest Bun that is known to survive the end of a session. 1.4.0 commits the remaining statements. */
 const SAFE_BUN = "1.4.5";
+/** The releases of Prisma before 6.15, whose `adapter-pg` does not listen to the errors of a transaction's client. */
+const EARLY_PRISMA = /^(?:[1-5]|6\.(?:\d|1[0-4]))\./u;
 const HAS_ROWS = /^(?:SELECT|SHOW) |RETURNING/u;
 
 interface Adapter {
@@ -33,10 +40,10 @@ interface Adapter {
   readonly isOpen?: boolean;
   /** The driver's own object, if the library shows it. */
   readonly connection?: Foreign;
-  /** Whether the library hides a client of `pg`, and listens to its errors. */
-  readonly hidesPg?: boolean;
-  /** Makes the transaction refuse statements after a rollback. */
-  readonly guard?: (isMysql: boolean) => void;
+  /** For a library that hides its client of `pg`. Otherwise `connection` tells. */
+  readonly sessionEnd?: Transaction["sessionEnd"];
+  /** Makes the transaction refuse statements after a rollback. Returns false if it needs that and may still send them. */
+  readonly guard?: (isMysql: boolean) => boolean;
   /** Whether it takes `?` on Postgres too. */
   readonly numbersValues?: boolean;
 }
@@ -45,50 +52,62 @@ interface Adapter {
 const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], adapt: (tx: Foreign) => Adapter])[] = [
   ["Prisma", ["$queryRawUnsafe"], (tx) => {
     if (tx.$connect !== undefined) throw noTransactionError();
+    const query = methodOf(tx, "$queryRawUnsafe");
     const run: RunStatement = async (sql, values) => {
       const sentAt = performance.now();
-      const rows = await tx.$queryRawUnsafe(sql, ...values);
+      const rows = await query(sql, ...values);
       // Only the next statement shows that the transaction has timed out in a wait, and the work's own would fail the run.
-      if (performance.now() - sentAt > ROW_WAIT) await tx.$queryRawUnsafe("SELECT 1");
+      if (performance.now() - sentAt > ROW_WAIT) await query("SELECT 1");
       return rows;
     };
-    const hidesPg = tx._engineConfig?.adapter?.adapterName === "@prisma/adapter-pg";
-    return { database: tx._activeProvider, isOpen: true, hidesPg, run };
+    return { database: tx._activeProvider, isOpen: true, sessionEnd: sessionEndOfPrisma(tx), run };
   }],
   // Prisma 8. A plan that names no columns leaves the rows as they are.
-  ["Prisma", ["query", "execute", "toSql"], (tx) => ({
-    database: tx.raw.sql`SELECT 1`.affectedCount().build().meta.target,
-    hidesPg: true,
-    numbersValues: true,
-    run: (sql, values) => tx.query(tx.raw.sql(sql.split("?"), ...values).affectedCount().build()),
-  })],
-  ["Drizzle", ["transaction", "selectDistinct"], (tx) => ({
-    database: databaseOf(tx.dialect.escapeName("a") + tx.dialect.escapeParam(0)),
-    connection: tx.session.client,
-    guard: (isMysql) => guardDrizzle(tx, isMysql),
-    run: (sql, params) => tx.execute({ getSQL: () => ({ toQuery: () => ({ sql, params }) }) }),
-  })],
-  ["Kysely", ["executeQuery", "selectFrom"], (tx) => ({
-    database: databaseOf(tx.withoutPlugins().selectFrom("a").where("a", "=", 1).compile().sql),
-    guard: (isMysql) => isMysql && guardKysely(tx),
-    run: (sql, parameters) =>
-      tx.withoutPlugins().executeQuery({
-        sql,
-        parameters,
-        query: { kind: "RawNode", sqlFragments: [sql], parameters: [] },
-        queryId: {},
-      }),
-  })],
-  ["Knex", ["raw", "queryBuilder"], (tx) => ({
-    database: tx.client.dialect,
-    numbersValues: true,
-    hidesPg: tx.client.driverName === "pg",
+  ["Prisma", ["query", "execute", "toSql"], (tx) => {
+    const [query, raw] = [methodOf(tx, "query"), tx.raw];
+    return {
+      database: raw.sql`SELECT 1`.affectedCount().build().meta.target,
+      sessionEnd: "survives",
+      numbersValues: true,
+      run: (sql, values) => query(raw.sql(sql.split("?"), ...values).affectedCount().build()),
+    };
+  }],
+  ["Drizzle", ["transaction", "selectDistinct"], (tx) => {
+    const execute = methodOf(tx, "execute");
+    return {
+      database: databaseOf(tx.dialect.escapeName("a") + tx.dialect.escapeParam(0)),
+      connection: tx.session?.client,
+      guard: (isMysql) => guardDrizzle(tx, isMysql),
+      run: (sql, params) => execute({ getSQL: () => ({ toQuery: () => ({ sql, params }) }) }),
+    };
+  }],
+  ["Kysely", ["executeQuery", "selectFrom"], (tx) => {
+    const plain = tx.withoutPlugins();
+    return {
+      database: databaseOf(plain.selectFrom("a").where("a", "=", 1).compile().sql),
+      guard: (isMysql) => !isMysql || guardKysely(tx),
+      run: (sql, parameters) =>
+        plain.executeQuery({
+          sql,
+          parameters,
+          query: { kind: "RawNode", sqlFragments: [sql], parameters: [] },
+          queryId: {},
+        }),
+    };
+  }],
+  ["Knex", ["raw", "queryBuilder"], (tx) => {
+    const { client } = tx;
+    const plain = Object.create(client, { postProcessResponse: { value: (rows: unknown) => rows } });
     // Knex does not listen to the clients of a `connectionPool` that it was given.
-    guard: (isMysql) =>
-      isMysql ? guardKnex(tx) : tx.client.transacting && tx.client.acquireConnection().then(ignoreErrorsOf),
-    run: (sql, values) =>
-      Object.create(tx.client, { postProcessResponse: { value: (rows: unknown) => rows } }).raw(sql, values),
-  })],
+    if (client.transacting) client.acquireConnection().then(ignoreErrorsOf);
+    return {
+      database: client.dialect,
+      numbersValues: true,
+      sessionEnd: client.driverName === "pg" ? "survives" : undefined,
+      guard: (isMysql) => !isMysql || guardKnex(tx),
+      run: (sql, values) => plain.raw(sql, values),
+    };
+  }],
   // Its transaction is one of Knex, or since version 7 of Kysely.
   ["MikroORM", ["getTransactionContext", "transactional"], (em) => {
     if (!em.getTransactionContext()) throw noTransactionError();
@@ -96,9 +115,10 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
     const options = em.config.get("driverOptions");
     const hasOwnPool = options?.constructor === Object && options.createDriver === undefined;
     const hidesPg = hasOwnPool && em.getConnection().handlePoolErrors !== undefined;
-    return { hidesPg, ...adapterOf(em.getTransactionContext()) };
+    return { sessionEnd: hidesPg ? "survives" : undefined, ...adapterOf(em.getTransactionContext()) };
   }],
-  ["Sequelize", ["afterCommit", "rollback"], (transaction) => {
+  ["Sequelize", ["afterCommit", "rollback"], (tx) => {
+    const transaction = ownerOf(tx, "connection") ?? tx;
     const { sequelize, connection } = transaction;
     const database = sequelize.dialect.name;
     const run: RunStatement = (sql, values) => {
@@ -115,56 +135,68 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
         ...parameters,
       });
     };
-    return { database, connection, run, guard: (isMysql) => isMysql && guardSequelize(transaction) };
+    return { database, connection, run, guard: (isMysql) => !isMysql || guardSequelize(transaction) };
   }],
   ["Sequelize", ["authenticate", "transaction"], () => {
     throw noTransactionError();
   }],
-  ["TypeORM", ["query", "getRepository"], (tx) => ({
-    database: (tx.dataSource ?? tx.connection ?? tx).options.type,
-    connection: tx.queryRunner?.databaseConnection,
-    guard: () => guardTypeOrm(tx.queryRunner),
-    run: (sql, values) => tx.query(sql, values),
-  })],
+  ["TypeORM", ["query", "getRepository"], (tx) => {
+    // Under typeorm-transactional, a data source has the manager of the current transaction.
+    const runner = tx.queryRunner ?? tx.manager?.queryRunner;
+    return {
+      database: (tx.dataSource ?? tx.connection ?? tx).options.type,
+      connection: runner?.databaseConnection,
+      guard: () => guardTypeOrm(runner),
+      run: methodOf(tx, "query"),
+    };
+  }],
   ["TypeORM", ["query", "startTransaction", "hasTable"], (runner) => adapterOf(runner.manager)],
   ["Bun.sql", ["unsafe", "beginDistributed"], (tx) => ({
     database: tx.options?.adapter,
     connection: tx,
-    run: (sql, values) => tx.unsafe(sql, values),
+    run: methodOf(tx, "unsafe"),
   })],
-  ["postgres", ["unsafe"], (tx) => ({
-    database: "postgres",
-    connection: tx,
-    run: (sql, values) => tx.unsafe(sql, values, { prepare: true }),
-  })],
+  ["postgres", ["unsafe"], (tx) => {
+    const unsafe = methodOf(tx, "unsafe");
+    return { database: "postgres", connection: tx, run: (sql, values) => unsafe(sql, values, { prepare: true }) };
+  }],
   ["mysql2", ["query", "execute", "escapeId"], (tx) => ({
     database: "mysql",
-    run: (sql, values) => (tx.promise?.() ?? tx).query(sql, values),
+    run: methodOf(tx.promise?.() ?? tx, "query"),
   })],
   ["pg", ["query", "connect", "on"], (tx) => ({
     database: "postgres",
     connection: tx,
-    run: (sql, values) => tx.query(sql, values),
+    run: methodOf(tx, "query"),
   })],
 ];
 
 /** Throws a TypeError unless `tx` is of a known library and database, or a function. */
 export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undefined): Transaction {
-  const { database = "postgres", run, isOpen, connection, hidesPg, guard, numbersValues } = adapterOf(tx);
+  const { database = "postgres", run, isOpen, connection, sessionEnd, guard, numbersValues } = adapterOf(tx);
   const dialect = given ?? dialectOf(database);
-  guard?.(dialect === "mysql");
+  const lacksGuard = guard?.(dialect === "mysql") === false;
   ignoreErrorsOf(connection);
   return {
     dialect,
     isOpen,
-    sessionEnd: dialect === "mysql" ? "unknown" : hidesPg ? "survives" : sessionEndOf(connection),
-    async run(sql, values = []): Promise<string[]> {
+    lacksGuard,
+    sessionEnd: dialect === "mysql" ? "unknown" : sessionEnd ?? sessionEndOf(connection),
+    // A function, or a method whose `this` is a proxy, looks up the current transaction for each statement. It must find
+    // this one, also when `save` is called from a callback that has another async context.
+    run: AsyncResource.bind(async (sql: string, values: readonly string[] = []): Promise<string[]> => {
       let count = 0;
       const text = dialect === "mysql" || numbersValues ? sql : sql.replaceAll("?", () => `$${++count}`);
       const result = await run(text, [...values]);
       return HAS_ROWS.test(sql) ? rowsIn(result, sql).map((row) => lastColumnOf(row, dialect === "mysql" ? 2 : 1)) : [];
-    },
+    }),
   };
+}
+
+/** Reads the method now. A missing one throws only when called, so that a wrong database gets its own error first. */
+function methodOf(tx: Foreign, name: string): Foreign {
+  const method = tx[name];
+  return (...args: unknown[]): unknown => Reflect.apply(method, tx, args);
 }
 
 function adapterOf(tx: Foreign): Adapter {
@@ -178,9 +210,13 @@ function adapterOf(tx: Foreign): Adapter {
   ));
 }
 
-/** `pg` emits an error when the server ends its session, and its pool does not listen to a client in use. */
+/**
+ * `pg` emits an error when the server ends its session, and its pool does not listen to a client in use. The listener
+ * stays, because a successor's order to end the session can arrive just after the transaction.
+ */
 function ignoreErrorsOf(connection: Foreign): void {
-  if (connection?.escapeLiteral !== undefined) connection.off("error", ignoreError).on("error", ignoreError);
+  if (connection?.escapeLiteral === undefined || connection.listeners("error").includes(ignoreError)) return;
+  connection.on("error", ignoreError);
 }
 
 function dialectOf(database: string): Transaction["dialect"] {
@@ -197,6 +233,16 @@ function sessionEndOf(connection: Foreign): Transaction["sessionEnd"] {
   // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
   if (connection.unsafe("").canceller !== undefined) return "commits";
   return connection.savepoint === undefined ? "unknown" : "survives";
+}
+
+/** The adapter does not show its version. It is released together with the client, which does. */
+function sessionEndOfPrisma(tx: Foreign): Transaction["sessionEnd"] {
+  const adapter = tx._engineConfig?.adapter;
+  if (adapter?.adapterName !== "@prisma/adapter-pg") return "unknown";
+  if (!EARLY_PRISMA.test(tx._clientVersion)) return "survives";
+  // An application that has passed its own pool may listen to the clients itself.
+  const isHeard = adapter.externalPool?._clients?.every((client: Foreign) => client.listenerCount("error") > 0);
+  return isHeard ? "survives" : "crashes";
 }
 
 /** Tells the database by how a query builder writes names and parameters. */

@@ -21,6 +21,13 @@ const SHARED_ROWS = 'This member fences without the option "cluster", so another
 const UNSAFE_DRIVER = "This driver can crash, or commit unfenced statements, if its connection closes, so it gets no " +
   '"idleTimeout", and a frozen process blocks its successor. Install version 4 of the package "postgres", or for ' +
   "Bun.sql, Bun 1.4.5 or later";
+const CRASHING_DRIVER =
+  "Before Prisma 6.15, its adapter-pg crashes the process if a transaction's connection closes, " +
+  'so it gets no "idleTimeout", and a frozen process blocks its successor. Install Prisma 6.15 or later';
+const NO_GUARD =
+  'The fence cannot guard this "tx", so a statement that follows its rollback can commit by itself, as ' +
+  "from another branch of a Promise.all. Pass the object that your library gives to the callback of a transaction, " +
+  "and not a wrapper. If you do, the fence does not know this version or driver, so await each statement in turn";
 const NO_IDLE_LIMIT = 2 ** 31 - 1;
 
 /** Options for {@linkcode fence}. */
@@ -99,6 +106,8 @@ export async function fence<Progress = unknown>(
   const transaction = transactionOf(tx, options.dialect);
   const since = SYSTEM_CLOCK.now();
   const row = await takeRow(transaction, holder, context.signal, idleTimeoutFor(transaction, holder, options));
+  // Only now is it certain that `tx` is a transaction. A pool gets an error instead.
+  if (transaction.lacksGuard) holder.identity.warnOnce(NO_GUARD);
   if (typeof row === "number") throw await refuse(transaction, holder, row);
   if (row.idleTimeout !== undefined) holder.idleLimit = { ms: row.idleTimeout, since };
   const write = async (next: Saved): Promise<void> => {
@@ -130,6 +139,10 @@ function checkOptions(options: FenceOptions): void {
 }
 
 function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceOptions): number | undefined {
+  if (tx.sessionEnd === "crashes") {
+    holder.identity.warnOnce(CRASHING_DRIVER);
+    return NO_IDLE_LIMIT;
+  }
   if (tx.sessionEnd !== "commits") return idleTimeout;
   // Version 0.4.0 accepts the option for `Bun.sql`, so there it is only ignored.
   if (idleTimeout !== undefined && !("Bun" in globalThis)) throw new TypeError(UNSAFE_DRIVER);

@@ -8,7 +8,7 @@
 import { Buffer } from "node:buffer";
 import { StateError } from "../base/errors.ts";
 import { FENCE, hasCode, noTransactionError } from "./errors.ts";
-import { REFUSAL_SQL } from "./guards.ts";
+import { REFUSAL_SQL } from "./gate.ts";
 import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
 import type { Waiter } from "./waiter.ts";
 

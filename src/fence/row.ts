@@ -11,8 +11,13 @@ export interface Transaction {
   readonly dialect: "postgres" | "mysql";
   /** Set if its library vouches for it. */
   readonly isOpen?: boolean;
-  /** What its driver does if Postgres ends the session. One that "commits" sends the remaining statements in a new one. */
-  readonly sessionEnd: "survives" | "unknown" | "commits";
+  /** Whether its library needs a guard, which has not found its place. */
+  readonly lacksGuard: boolean;
+  /**
+   * What its driver does if Postgres ends the session. One that "commits" sends the remaining statements in a new one,
+   * and one that "crashes" takes the process with it.
+   */
+  readonly sessionEnd: "survives" | "unknown" | "commits" | "crashes";
   /** Runs a statement that has a `?` for each value. Resolves to the last column of each row. */
   run(sql: string, values?: readonly string[]): Promise<string[]>;
 }

@@ -1,10 +1,11 @@
 /** What a fenced handle does once its transaction or its session has ended. */
 
-import { assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects, fail } from "@std/assert";
 import { EventEmitter } from "node:events";
 import { StateError } from "../../mod.ts";
 import { transactionOf } from "../../src/fence/adapters.ts";
-import { guardDrizzle, guardTypeOrm, REFUSAL_SQL } from "../../src/fence/guards.ts";
+import { REFUSAL_SQL } from "../../src/fence/gate.ts";
+import { guardDrizzle, guardKnex, guardKysely, guardSequelize, guardTypeOrm } from "../../src/fence/guards.ts";
 
 function connection() {
   const query = (sql) => sql === "deadlock" ? Promise.reject({ errno: 1213 }) : Promise.resolve(sql);
@@ -38,18 +39,76 @@ Deno.test("no write gets between a refusal and its read-only transaction", async
   for (const sql of ["START TRANSACTION READ ONLY", "COMMIT"]) await query(sql);
 });
 
-Deno.test("a runner goes on after a deadlock outside a transaction", async () => {
-  const runner = { databaseConnection: connection() };
-  guardTypeOrm(runner);
-  const { query } = runner.databaseConnection;
-  await query("COMMIT");
-  await assertRejects(() => query("deadlock"));
-  await query("SELECT 1");
+Deno.test("a handle goes on after a deadlock outside a transaction", async () => {
   for (const signOfTransaction of ["START TRANSACTION", "RELEASE SAVEPOINT democracy_fence"]) {
+    const tx = { rollback() {}, session: { client: connection() } };
+    guardDrizzle(tx, true);
+    const { query } = tx.session.client;
+    await query("COMMIT");
+    await assertRejects(() => query("deadlock"));
+    await query("SELECT 1");
     await query(signOfTransaction);
     for (const sql of ["deadlock", "SELECT 1"]) await assertRejects(() => query(sql));
-    await query("ROLLBACK");
   }
+});
+
+Deno.test("a runner has one gate for each fenced transaction, and none between them", async () => {
+  const own = connection();
+  const runner = { databaseConnection: own };
+  let earlier = own;
+  for (const end of ["COMMIT", "ROLLBACK", "COMMIT"]) {
+    guardTypeOrm(runner);
+    const view = runner.databaseConnection;
+    guardTypeOrm(runner);
+    await earlier.query("COMMIT");
+    assert(view !== own && runner.databaseConnection === view);
+    await view.query(end);
+    assert(runner.databaseConnection === own);
+    earlier = view;
+  }
+});
+
+Deno.test("a guard leaves alone what may be shared, and says so", () => {
+  const hidden = (object) => new Proxy(object, { set: () => fail("a write through a proxy") });
+  const session = { client: connection() };
+  const forwarding = {
+    rollback() {},
+    get session() {
+      return session;
+    },
+  };
+  const results = [
+    ...[{ session }, hidden({ rollback() {}, session }), forwarding].map((tx) => guardDrizzle(tx, true)),
+    guardTypeOrm(hidden({ databaseConnection: connection() })),
+    ...[{ _query() {} }, hidden({ transacting: true, _query() {} })].map((client) => guardKnex({ client })),
+    guardKysely({ isTransaction: false, getExecutor: () => ({ executeQuery() {} }) }),
+    guardKysely({ isTransaction: true, getExecutor: () => hidden({ executeQuery() {} }) }),
+    guardSequelize(hidden({ connection: connection(), forceCleanup() {} })),
+  ];
+  assertEquals(results, Array(9).fill(false));
+});
+
+Deno.test("a guard does not throw at a shape that it does not know", () => {
+  const results = [
+    guardDrizzle({ rollback() {}, session: {} }, true),
+    guardTypeOrm({}),
+    guardKnex({ client: { transacting: true } }),
+    guardKysely({ isTransaction: true }),
+    guardSequelize({}),
+  ];
+  assertEquals(results, Array(5).fill(false));
+});
+
+Deno.test("Prisma's adapter-pg may be ended from 6.15 on, or if the application listens to its clients", () => {
+  const endOf = (_clientVersion, externalPool?) => {
+    const _engineConfig = { adapter: { adapterName: "@prisma/adapter-pg", externalPool } };
+    return transactionOf({ $queryRawUnsafe() {}, _clientVersion, _engineConfig }, undefined).sessionEnd;
+  };
+  const heard = connection().on("error", () => {});
+  for (const version of ["5.22.0", "6.9.0", "6.14.1"]) assertEquals(endOf(version), "crashes");
+  for (const version of ["6.15.0", "7.0.0", "10.1.0"]) assertEquals(endOf(version), "survives");
+  assertEquals(endOf("6.14.0", { _clients: [heard, connection()] }), "crashes");
+  assertEquals(endOf("6.14.0", { _clients: [heard] }), "survives");
 });
 
 Deno.test("the client under Knex gets a listener for its errors", async () => {

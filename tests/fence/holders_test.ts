@@ -223,6 +223,34 @@ const SCENES = {
     }
   },
 
+  async "a transaction that cannot be guarded warns once, and a pool does not"(db) {
+    const { logger, warnings } = listening();
+    const [lead] = await leads(1, new FakeDemocracy({ logger }));
+    const managerOf = (on) => ({ query: on.query.bind(on), getRepository() {}, options: { type: "postgres" } });
+    await assertRejects(() => fence(managerOf(db.pool), lead), TypeError);
+    assertEquals(warnings, []);
+    await using tx = await db.begin();
+    for (let count = 0; count < 2; count++) await fence(managerOf(tx), lead);
+    assertEquals(warnings.map((text) => text.includes('cannot guard this "tx"')), [true]);
+  },
+
+  async "a Prisma that would crash warns, and gets neither an idle limit nor the marks to be ended by"(db) {
+    const { logger, warnings } = listening();
+    const [lead] = await leads(1, new FakeDemocracy({ logger }));
+    const found = [];
+    for (const _clientVersion of ["6.14.0", "6.15.0"]) {
+      await using tx = await db.begin();
+      const _engineConfig = { adapter: { adapterName: "@prisma/adapter-pg" } };
+      const prisma = { $queryRawUnsafe: (sql, ...values) => tx.query(sql, values), _clientVersion, _engineConfig };
+      await fence(prisma, lead, { idleTimeout: 60_000 });
+      const sql = `SELECT current_setting('idle_in_transaction_session_timeout') AS idle, count(*)::integer AS marks
+        FROM pg_locks WHERE locktype = 'advisory' AND mode = 'ShareLock' AND pid = pg_backend_pid()`;
+      found.push(...await db.rows(sql, tx));
+    }
+    assertEquals(found, [{ idle: "2147483647ms", marks: 0 }, { idle: "1min", marks: 2 }]);
+    assertEquals(warnings.map((text) => text.includes("Install Prisma 6.15")), [true]);
+  },
+
   async "the methods that NestJS calls can fence"(db) {
     const contexts = [];
     class Service {

@@ -28,7 +28,7 @@ const read = (path: string): string => Deno.readTextFileSync(new URL(path, impor
 /** Installs that version of Prisma, the other `packages`, and `rules.mjs`. */
 export async function installLibraries(project: Project, prisma: string, packages: readonly string[]): Promise<void> {
   await project.install([...COMMON, ...PRISMA.map((name) => `${name}@${prisma}`), ...packages]);
-  for (const name of ["clients.mjs", "rules.mjs"]) project.write(name, read(name));
+  for (const name of ["clients.mjs", "proxies.mjs", "rules.mjs"]) project.write(name, read(name));
   project.write(
     "manual.mjs",
     `export const MYSQL_TABLE = ${JSON.stringify(MYSQL_TABLE)};

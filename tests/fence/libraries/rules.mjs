@@ -15,13 +15,17 @@ import { Kysely, SqliteDialect } from "kysely";
 import { transactionOf } from "./adapters.mjs";
 import { ON_MYSQL, ON_POSTGRES, ON_POSTGRES_3, ON_REQUEST } from "./clients.mjs";
 import { MYSQL_TABLE } from "./manual.mjs";
+import { behindProxy } from "./proxies.mjs";
 
 const [adminUrl, url = adminUrl, ...named] = process.argv.slice(2);
 const isPostgres = url.startsWith("postgres");
-const admin = (isPostgres ? ON_POSTGRES.pg : ON_MYSQL.mysql2)(adminUrl);
+const admin = (isPostgres ? ON_POSTGRES.pg : ON_MYSQL.mysql2)(adminUrl, 1);
 const rows = async (sql) => (await admin.root.query(sql))[isPostgres ? "rows" : 0];
 const WRITE = "INSERT INTO writes VALUES (1)";
 const ignore = () => {};
+const SILENT = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+/** The libraries that work behind a proxy which does not bind their methods. */
+const WORKS_UNBOUND = /Drizzle|Knex|TypeORM|Prisma|^postgres/u;
 
 /** Returns the progress that it found. */
 function commit(db, context, next) {
@@ -66,15 +70,9 @@ const RULES = {
     await commit(db, first);
   },
 
-  async "a save after the end is refused"(db, lead) {
-    const { save } = await db.transaction((tx) => db.fence(tx, lead));
-    await assert.rejects(save("late"));
-    assert.equal(await commit(db, lead), undefined);
-  },
-
   async "a conflict makes a run lost"(db) {
     const warnings = [];
-    const logger = { debug: ignore, info: ignore, error: ignore, warn: (text) => warnings.push(text) };
+    const logger = { ...SILENT, warn: (text) => warnings.push(text) };
     await runOnce(new FakeDemocracy({ logger }), "job", async (run) => {
       if (run.attempt > 1) return;
       if (!isPostgres) return await admin.transaction((tx) => fence(tx, run).then(() => commit(db, run)));
@@ -90,7 +88,7 @@ const RULES = {
   async "a wait for the row that outlasts Prisma's timeout makes a run lost"(db) {
     if (!isPostgres || db.root.$connect === undefined) return;
     const warnings = [];
-    const logger = { debug: ignore, info: ignore, error: ignore, warn: (text) => warnings.push(text) };
+    const logger = { ...SILENT, warn: (text) => warnings.push(text) };
     await runOnce(new FakeDemocracy({ logger }), "job", async (run) => {
       if (run.attempt > 1) return;
       let waiting;
@@ -159,6 +157,77 @@ const RULES = {
     }
   },
 
+  async "a transaction goes on after a rollback to a savepoint"(db, lead) {
+    if (!/Drizzle|Knex|TypeORM$/u.test(db.library)) return;
+    await db.transaction(async (tx) => {
+      const { save } = await db.fence(tx, lead);
+      const inner = tx.transaction((nested) => db.query(nested, WRITE).then(() => db.query(nested, "WRONG")));
+      await assert.rejects(inner, /WRONG/u);
+      await save("kept");
+    });
+    assert.equal(await commit(db, lead), "kept");
+  },
+
+  async "the application's own QueryRunner streams, and is as before after its transaction"(db, lead) {
+    if (db.library !== "TypeORM") return;
+    const runner = db.root.createQueryRunner();
+    const connection = await runner.connect();
+    for (const end of ["rollbackTransaction", "commitTransaction", "rollbackTransaction"]) {
+      await runner.startTransaction("SERIALIZABLE");
+      await fence(runner, lead);
+      assert.deepEqual(await (await runner.stream("SELECT 'a' AS a")).toArray(), [{ a: "a" }]);
+      await runner[end]();
+      assert(await runner.connect() === connection);
+      await runner.query("SELECT 1");
+    }
+    await runner.release();
+  },
+
+  async "Drizzle on a single client works after a rollback"(db) {
+    if (db.library !== "Drizzle on pg") return;
+    const [lead] = await leadsOf(new FakeDemocracy({ logger: SILENT }));
+    const client = await db.root.$client.connect();
+    const single = drizzlePg(client);
+    for (const wrap of [(tx) => tx, (tx) => new Proxy(tx, {})]) {
+      await assert.rejects(single.transaction((tx) => fence(wrap(tx), lead).then(() => tx.rollback())), /Rollback/u);
+      await single.execute("SELECT 1");
+      assert(single.session.client === client);
+    }
+    client.release();
+  },
+
+  async "a timeout of Knex cancels its statement"(db, lead) {
+    if (isPostgres || db.library !== "Knex") return;
+    await db.transaction(async (tx) => {
+      await fence(tx, lead);
+      await assert.rejects(tx.raw("SELECT SLEEP(100)").timeout(50, { cancel: true }), /timeout/u);
+    });
+  },
+
+  async "the option dialect wins over a guess"(db, lead) {
+    if (db.library !== "mysql2") return;
+    await db.transaction((tx) => fence({ unsafe: (sql, values) => tx.query(sql, values) }, lead, { dialect: "mysql" }));
+  },
+};
+
+/** These also hold if `fence` gets a proxy of the current transaction. */
+const PROXY_RULES = {
+  async "a save after the end is refused"(db, lead) {
+    const { save } = await db.transaction((tx) => db.fence(tx, lead));
+    await assert.rejects(save("late"));
+    assert.equal(await commit(db, lead), undefined);
+  },
+
+  async "a save from another async context reaches its transaction"(db, lead) {
+    let call;
+    const elsewhere = new Promise((resolve) => call = resolve).then((save) => save("elsewhere"));
+    await db.transaction(async (tx) => {
+      call((await db.fence(tx, lead)).save);
+      await elsewhere;
+    });
+    assert.equal(await commit(db, lead), "elsewhere");
+  },
+
   async "no branch of a Promise.all writes after another has thrown"(db, lead) {
     if (db.isPooledClient) return;
     let branches;
@@ -196,70 +265,46 @@ const RULES = {
     });
     await commit(db, lead);
   },
-
-  async "a transaction goes on after a rollback to a savepoint"(db, lead) {
-    if (!/Drizzle|Knex|TypeORM$/u.test(db.library)) return;
-    await db.transaction(async (tx) => {
-      const { save } = await db.fence(tx, lead);
-      const inner = tx.transaction((nested) => db.query(nested, WRITE).then(() => db.query(nested, "WRONG")));
-      await assert.rejects(inner, /WRONG/u);
-      await save("kept");
-    });
-    assert.equal(await commit(db, lead), "kept");
-  },
-
-  async "the application's own QueryRunner streams, and works after its rollback"(db, lead) {
-    if (db.library !== "TypeORM") return;
-    const runner = db.root.createQueryRunner();
-    for (let count = 0; count < 2; count++) {
-      await runner.startTransaction("SERIALIZABLE");
-      await fence(runner, lead);
-      assert.deepEqual(await (await runner.stream("SELECT 'a' AS a")).toArray(), [{ a: "a" }]);
-      await runner.rollbackTransaction();
-      await runner.query("SELECT 1");
-    }
-    await runner.release();
-  },
-
-  async "Drizzle on a single client works after a rollback"(db, lead) {
-    if (db.library !== "Drizzle on pg") return;
-    const client = await db.root.$client.connect();
-    const single = drizzlePg(client);
-    await assert.rejects(single.transaction((tx) => fence(tx, lead).then(() => tx.rollback())), /Rollback/u);
-    await single.execute("SELECT 1");
-    client.release();
-  },
-
-  async "a timeout of Knex cancels its statement"(db, lead) {
-    if (isPostgres || db.library !== "Knex") return;
-    await db.transaction(async (tx) => {
-      await fence(tx, lead);
-      await assert.rejects(tx.raw("SELECT SLEEP(100)").timeout(50, { cancel: true }), /timeout/u);
-    });
-  },
-
-  async "the option dialect wins over a guess"(db, lead) {
-    if (db.library !== "mysql2") return;
-    await db.transaction((tx) => fence({ unsafe: (sql, values) => tx.query(sql, values) }, lead, { dialect: "mysql" }));
-  },
 };
+
+/** Needs a pool of two connections. */
+async function leavesOthersAlone(db, first, second) {
+  await commit(db, second);
+  const undone = db.transaction((tx) => db.fence(tx, second).then(() => Promise.reject(new Error("roll back"))));
+  await assert.rejects(undone, /roll back/u);
+  await assert.rejects(commit(db, first), { name: "FencedError" });
+  // On a shared connection, the inner commit would take the outer write with it.
+  const outer = db.transaction(async (tx) => {
+    await db.query(tx, WRITE);
+    await db.transaction((other) => db.query(other, "INSERT INTO writes VALUES (2)"));
+    throw new Error("roll back");
+  });
+  await assert.rejects(outer, /roll back/u);
+  assert.deepEqual(await rows("SELECT n FROM writes"), [{ n: 2 }]);
+  await db.query(db.root, "DELETE FROM writes");
+}
 
 async function untilRow(sql) {
   while ((await rows(sql)).length === 0) await sleep(2);
 }
 
-async function check(name, rule) {
-  const fail = (error) => {
-    console.error(`FAILED ${name}:`, error);
-    process.exitCode = 1;
-  };
-  const democracy = new FakeDemocracy();
+async function leadsOf(democracy) {
   const leads = [];
   while (leads.length < 2) {
     await democracy.lose();
     await democracy.elect();
     leads.push(await democracy.lead((lead) => lead));
   }
+  return leads;
+}
+
+async function check(name, rule, mayLackGuard = false) {
+  const fail = (error) => {
+    console.error(`FAILED ${name}:`, error);
+    process.exitCode = 1;
+  };
+  const warn = (text) => text.includes("cannot guard") && !mayLackGuard && fail(text);
+  const leads = await leadsOf(new FakeDemocracy({ logger: { ...SILENT, warn } }));
   process.on("uncaughtException", fail);
   await Promise.race([rule(...leads), sleep(60_000).then(() => assert.fail("it hangs"))]).catch(fail);
   process.off("uncaughtException", fail);
@@ -270,13 +315,32 @@ async function check(name, rule) {
 await rows("CREATE TABLE IF NOT EXISTS writes (n integer)");
 await rows("CREATE TABLE IF NOT EXISTS locks (n integer PRIMARY KEY)");
 const usual = isPostgres ? ON_POSTGRES : ON_MYSQL;
-for (const library of named.length > 0 ? named : Object.keys(usual)) {
-  const { wrap = (tx) => tx, options, ...db } = await (usual[library] ?? ON_REQUEST[library])(url);
+async function connect(library, size) {
+  const { wrap = (tx) => tx, options, ...db } = await (usual[library] ?? ON_REQUEST[library])(url, size);
   db.library = library;
   db.adapt = (tx) => transactionOf(wrap(tx), options?.dialect);
   db.fence = (tx, context, more) => fence(wrap(tx), context, { ...options, ...more });
-  for (const [name, rule] of Object.entries(RULES)) {
-    await check(`${library}: ${name}`, (...leads) => rule(db, ...leads));
+  return db;
+}
+
+async function checkAll(db, rules) {
+  const subject = db.proxy === undefined ? db.library : `${db.library} behind a ${db.proxy} proxy`;
+  // Only a method that is bound leads to the transaction of Drizzle.
+  const mayLackGuard = db.proxy === "bare" && ["Drizzle", "Drizzle on pg"].includes(db.library);
+  for (const [name, rule] of Object.entries(rules)) {
+    await check(`${subject}: ${name}`, (...leads) => rule(db, ...leads), mayLackGuard);
+  }
+}
+
+for (const library of named.length > 0 ? named : Object.keys(usual)) {
+  const kinds = WORKS_UNBOUND.test(library) ? ["binding", "bare"] : ["binding"];
+  const withProxies = (db) => [db, ...kinds.map((kind) => behindProxy(db, kind))];
+  // With one connection, a statement that outlives its transaction meets the next user of the pool.
+  const narrow = await connect(library, 1);
+  await checkAll(narrow, RULES);
+  for (const db of withProxies(narrow)) await checkAll(db, PROXY_RULES);
+  for (const db of withProxies(await connect(library, 2))) {
+    await checkAll(db, { "unfenced transactions roll back, and have their own connections": leavesOthersAlone });
   }
 }
 for (const [library, open] of Object.entries(isPostgres && named.length === 0 ? ON_POSTGRES_3 : {})) {

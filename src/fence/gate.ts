@@ -1,0 +1,110 @@
+/**
+ * Keeps statements from following a rollback, where each would commit by itself. The other branches of a `Promise.all`
+ * send such statements when one has failed.
+ *
+ * @module
+ */
+
+import { EventEmitter } from "node:events";
+import { StateError } from "../base/errors.ts";
+import { hasCode } from "./errors.ts";
+import type { Foreign } from "./foreign.ts";
+
+/** Calls `send` in its turn, or rejects. */
+type Gate = (sql: string, send: () => unknown) => Promise<unknown>;
+
+interface GateOptions {
+  /** Whether to send one statement at a time. After a deadlock, a driver would still send those in its own queue. */
+  readonly isSerial?: boolean;
+  /** Called once the transaction has committed or rolled back. A gate that has this then lets statements pass again. */
+  readonly onEnd?: () => void;
+}
+
+/** The fence's own rollback in MySQL. The read-only start that follows it would commit any write in between. */
+export const REFUSAL_SQL = "ROLLBACK WORK AND CHAIN";
+/** MySQL rolls back by itself after a deadlock, and MariaDB also if a row has changed since the snapshot. */
+const ROLLBACK_CODES = ["1213", "1020"];
+const ROLLBACK = /^ROLLBACK;?$/iu;
+const BEGIN = /^(?:BEGIN|START TRANSACTION)\b/iu;
+const COMMIT = /^COMMIT;?$/iu;
+/** Each fence sends this. It succeeds only in a transaction, which needs no BEGIN if `autocommit` is off. */
+const RELEASE = /^RELEASE SAVEPOINT\b/iu;
+const ANY_ROLLBACK = /^ROLLBACK\b/iu;
+const SETTING = /^SET\b(?! STATEMENT)[^;]*;?\s*$/iu;
+
+/** Returns the gate of a transaction that is open. */
+export function createGate({ isSerial = true, onEnd }: GateOptions = {}): Gate {
+  let last: Promise<unknown> = Promise.resolve();
+  let isRolledBack = false;
+  let isOpen = true;
+  // Why the transaction was rolled back without the application.
+  let failure: unknown;
+  return (sql, send) => {
+    const [isRollback, isBegin] = [ROLLBACK.test(sql), BEGIN.test(sql)];
+    const mayWrite = !isBegin && !ANY_ROLLBACK.test(sql) && !SETTING.test(sql);
+    // The connection may have its next user, whose transaction must not be begun, chained or partly undone.
+    if (isRolledBack && !isRollback && !SETTING.test(sql)) {
+      return Promise.reject(rolledBack());
+    }
+    if (isRollback) isRolledBack = true;
+    const result = last.then(async () => {
+      // The same error, so that the application retries whichever branch it hears from.
+      if (failure !== undefined && mayWrite) throw failure;
+      if (isRollback || isBegin) failure = undefined;
+      if (sql === REFUSAL_SQL) failure = rolledBack();
+      if (isRollback || isBegin || COMMIT.test(sql)) isOpen = isBegin;
+      try {
+        const answer = await send();
+        if (RELEASE.test(sql)) isOpen = true;
+        if (COMMIT.test(sql)) onEnd?.();
+        return answer;
+      } catch (error) {
+        if (isOpen && hasCode(error, ROLLBACK_CODES)) failure = error;
+        throw error;
+      } finally {
+        if (isRollback && onEnd !== undefined) {
+          isRolledBack = false;
+          onEnd();
+        }
+      }
+    });
+    if (isSerial) last = result.catch(() => {});
+    return result;
+  };
+}
+
+function rolledBack(): StateError {
+  return new StateError("Cannot run the statement: its fenced transaction has rolled back");
+}
+
+/** Returns a view of a driver's connection, whose statements pass the gate. */
+export function behindGate(connection: Foreign, gate: Gate): Foreign {
+  function call(name: string, ...args: Foreign[]): unknown {
+    const callback = typeof args.at(-1) === "function" ? args.pop() : undefined;
+    if (callback === undefined) {
+      // `pg` takes a stream, and the MySQL drivers with callbacks return one.
+      const isStream = args[0]?.submit !== undefined || connection.config?.trace !== undefined && !connection.Promise;
+      return isStream ? connection[name](...args) : gate(textOf(args[0]), () => connection[name](...args));
+    }
+    const send = (): Promise<unknown[]> =>
+      new Promise((resolve, reject) => {
+        connection[name](...args, (error: unknown, ...results: unknown[]) => error ? reject(error) : resolve(results));
+      });
+    gate(textOf(args[0]), send).then((results) => callback(null, ...results as unknown[]), callback);
+    // Sequelize expects the emitter that `mysql2` returns.
+    return new EventEmitter();
+  }
+  return new Proxy(connection, {
+    get(_, name): unknown {
+      const value = connection[name];
+      if (typeof value !== "function") return value;
+      if (name === "promise") return (): unknown => behindGate(connection.promise(), gate);
+      return name === "query" || name === "execute" ? call.bind(undefined, name) : value.bind(connection);
+    },
+  });
+}
+
+/** Returns the statement in the argument of a driver's `query`. */
+export function textOf(query: Foreign): string {
+  return String(query?.sql ?? query?.text ?? query);
+}
