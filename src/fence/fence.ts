@@ -80,7 +80,7 @@ export interface Fence<Progress = unknown> {
  * does a witness that has no table yet.
  *
  * @param tx An open transaction of `pg`, `postgres`, `mysql2`, `Bun.sql`, Prisma, Drizzle, Kysely, Knex, TypeORM,
- * Sequelize or MikroORM, or a function that runs a statement in one.
+ * Sequelize or MikroORM, a proxy of the current one, or a function that runs a statement in one.
  * @param context The argument that the work of a leader, shard or job was called with.
  * @param options The idle limit, and the database.
  * @returns The progress so far, and the function that saves more.

@@ -187,7 +187,7 @@ const RULES = {
     if (db.library !== "Drizzle on pg") return;
     const [lead] = await leadsOf(new FakeDemocracy({ logger: SILENT }));
     const client = await db.root.$client.connect();
-    const single = drizzlePg(client);
+    const single = drizzlePg({ client });
     for (const wrap of [(tx) => tx, (tx) => new Proxy(tx, {})]) {
       await assert.rejects(single.transaction((tx) => fence(wrap(tx), lead).then(() => tx.rollback())), /Rollback/u);
       await single.execute("SELECT 1");
