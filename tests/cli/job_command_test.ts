@@ -1,13 +1,12 @@
 /** How a run of `exec --job` counts when a signal reaches more than `exec`. The guards and commands are real. */
 
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { assertEquals } from "@std/assert";
 import { JobCommand } from "../../src/cli/exec/job_command.ts";
 import { StoppedRun } from "../../src/jobs/context.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { LACKS } from "../support/harness/system.ts";
-import { until } from "../support/harness/waiting.ts";
 import { skipIf } from "../tools.ts";
 import { type Family, familyIn, SHOWS_GUARD, sweep } from "./guard_family.ts";
 import { UNTIL_ALLOWED } from "./job_stage.ts";
@@ -25,8 +24,8 @@ const SENDERS = {
 /** The signal, who gets it, the command's traps, and how the run counts. */
 const ROWS = [
   ["SIGTERM", "all", "true", "lost"],
-  ["SIGTERM", "all", 'trap "exit 0" TERM', "lost"],
-  ["SIGINT", "all", 'trap "exit 0" INT', "lost"],
+  ["SIGTERM", "all", 'trap "exit 0" TERM', "succeeded"],
+  ["SIGINT", "all", 'trap "exit 1" INT', "lost"],
   ["SIGTERM", "all", 'trap "" TERM', "succeeded"],
   ["SIGTERM", "exec, the guard and the command", 'trap "exit 1" TERM', "lost"],
   ["SIGTERM", "exec and the guard", "true", "succeeded"],
@@ -57,10 +56,6 @@ for (const [name, sender, traps, expected] of ROWS) {
         SENDERS[sender](family, name);
         if (sender !== "all but exec") {
           command.closedBy = name;
-        }
-        // The guard can see that a command ignores the signal only while that command runs.
-        if (sender === "all" && expected === "succeeded") {
-          await until("the guard has noticed", () => !existsSync(`/proc/${family.sentinel}`), 30_000);
         }
       } finally {
         writeFileSync(`${folder.cwd}/go`, "");

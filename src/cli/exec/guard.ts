@@ -113,21 +113,21 @@ class Guard {
     }
     this.#child = child;
     // A sentinel that was older than the command could get a signal that the command has missed.
-    if (child.pid !== undefined) this.#outside = new OutsideSignals(child.pid);
+    if (child.pid !== undefined) this.#outside = new OutsideSignals();
     child.on("spawn", () => this.#say({ type: "started" }));
     child.on("error", failed);
     child.on("exit", (code, signal) => {
       this.#outside?.noteExit();
       this.#say({ type: "exited", code, signal });
-      void this.#drain();
+      void this.#drain(code === 0 ? 0 : this.#assignment.linger);
     });
     this.#watch();
   }
 
   /** Gives the command's children time to end. The real program is one of them if the command is a wrapper. */
-  async #drain(): Promise<void> {
+  async #drain(linger = 0): Promise<void> {
     const group = new Group(process.pid);
-    const { timing: { grace, patience = grace }, linger = 0 } = this.#assignment;
+    const { grace, patience = grace } = this.#assignment.timing;
     const began = performance.now();
     let isBusy: boolean;
     while ((isBusy = await group.isBusy()) && performance.now() < began + patience) {
@@ -141,10 +141,10 @@ class Guard {
     this.#drained = true;
     const rest = began + linger - performance.now();
     if (rest > 0 && !this.#orphaned) await sleep(rest);
-    const disturbance = await this.#outside?.end() ?? "unlikely";
+    const isSignalled = await this.#outside?.end() ?? false;
     // A living member does the killing, so that it cannot see the guard's end before the command's exit code.
     if (this.#orphaned) this.#kill();
-    else this.#say({ type: "drained", isBusy, disturbance });
+    else this.#say({ type: "drained", isBusy, isSignalled });
   }
 
   /** Stops the command when the lease has just enough time left for that. */

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Environment } from "../settings/settings.ts";
 import { Group } from "./group.ts";
 import { guardEntry } from "./guard_entry.ts";
-import type { Assignment, Disturbance, GuardCommand, GuardReport } from "./protocol.ts";
+import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
 import { StopRequests } from "./stop_requests.ts";
 import { spreadOf } from "./timing.ts";
@@ -42,8 +42,8 @@ export class GuardedCommand {
   readonly outcome: Promise<Outcome>;
   /** Whether children of the command were still running when their time was up. */
   hasKilledChildren = false;
-  /** Whether someone else has asked the command to stop. It is known with the outcome. */
-  disturbance: Disturbance = "unlikely";
+  /** Whether someone else has probably asked the command to stop. It is known with the outcome. */
+  isSignalled = false;
   readonly #child: ChildProcess;
   /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
@@ -161,7 +161,7 @@ export class GuardedCommand {
       case "answer":
         return this.#stops.answer(report.name, report);
       case "drained":
-        this.disturbance = report.disturbance;
+        this.isSignalled = report.isSignalled;
         this.hasKilledChildren = report.isBusy;
         return this.kill();
       case "failed":

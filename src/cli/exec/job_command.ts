@@ -10,7 +10,6 @@ import { type JobContext, StoppedRun } from "../../jobs/context.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
-import type { Disturbance } from "./protocol.ts";
 import { exitCodeOf } from "./signals.ts";
 import { isCutShort, renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
 import { spreadOf } from "./timing.ts";
@@ -22,7 +21,7 @@ const OVERTIME_SHARE = 0.8;
 export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "leave" | "tell">;
 
 /** How a run ended, and whether others had a hand in that. */
-type Ending = Outcome & { readonly disturbance?: Disturbance };
+type Ending = Outcome & { readonly isSignalled?: boolean };
 
 /** Formats a firing for the command and the log. Some parsers refuse a fraction of a second. */
 export function timeOf(at: Date): string {
@@ -91,7 +90,7 @@ export class JobCommand {
     const guarded = this.guarded = new GuardedCommand(assignment, variables, renewals);
     const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;
-    return { ...outcome, disturbance: guarded.disturbance };
+    return { ...outcome, isSignalled: guarded.isSignalled };
   }
 
   /** Waits until the lease has ended or been renewed, or the guard would stop the next attempt at once too. */
@@ -109,11 +108,7 @@ export class JobCommand {
   }
 }
 
-/**
- * Whether the signal that stops `exec` has also ended the command. A command that was told to stop may exit with 0
- * before its work is done. But a success is thrown away only if the command certainly got the signal.
- */
-function isCutOff({ code, signal, disturbance }: Extract<Ending, { kind: "exited" }>, name: NodeJS.Signals): boolean {
-  if (disturbance === "certain") return true;
-  return code !== 0 && (disturbance === "possible" || signal === name || code === exitCodeOf(name));
+/** Whether the signal that stops `exec` has also ended the command. An exit with 0 says that the work is done. */
+function isCutOff({ code, signal, isSignalled }: Extract<Ending, { kind: "exited" }>, name: NodeJS.Signals): boolean {
+  return code !== 0 && (isSignalled === true || signal === name || code === exitCodeOf(name));
 }

@@ -4,11 +4,8 @@
  * @module
  */
 
-import { readFileSync } from "node:fs";
-import { constants } from "node:os";
 import process from "node:process";
 import { Group } from "./group.ts";
-import type { Disturbance } from "./protocol.ts";
 import { Sentinel } from "./sentinel.ts";
 import { ENDING_SIGNALS, type EndingSignal } from "./signals.ts";
 
@@ -17,19 +14,16 @@ const SWEEP_LIFE = 2000;
 
 /** Follows the signals around one command, from its start. */
 export class OutsideSignals {
-  readonly #command: number;
   /** When each signal was last sent to all, unless `exec` has been told of that. */
   readonly #sweeps = new Map<NodeJS.Signals, number>();
-  #disturbance: Disturbance = "unlikely";
+  #isSignalled = false;
   #commandState: "running" | "exited" = "running";
   #sentinel: Sentinel;
   /** Resolves once all sentinels so far are gone, and their ends are noted. */
   #noted: Promise<unknown> = Promise.resolve();
 
-  /** `command` is the command's pid. */
-  constructor(command: number) {
-    this.#command = command;
-    for (const name of ENDING_SIGNALS) process.on(name, () => this.#commandState === "running" && this.#suspect());
+  constructor() {
+    for (const name of ENDING_SIGNALS) process.on(name, () => this.#isSignalled ||= this.#commandState === "running");
     this.#sentinel = this.#post();
   }
 
@@ -48,15 +42,11 @@ export class OutsideSignals {
     return (this.#sweeps.get(name) ?? -Infinity) > since && this.#sweeps.delete(name);
   }
 
-  /** Ends the watch, and leaves no process behind. */
-  async end(): Promise<Disturbance> {
+  /** Ends the watch, and leaves no process behind. Resolves with whether the guard or a sentinel got a signal. */
+  async end(): Promise<boolean> {
     this.#sentinel.dismiss();
     await this.#noted;
-    return this.#disturbance;
-  }
-
-  #suspect(): void {
-    if (this.#disturbance === "unlikely") this.#disturbance = "possible";
+    return this.#isSignalled;
   }
 
   #post(): Sentinel {
@@ -67,21 +57,8 @@ export class OutsideSignals {
 
   async #noteSweep(name: EndingSignal): Promise<void> {
     const at = performance.now();
-    const isIgnored = ignores(this.#command, name);
-    this.#suspect();
+    this.#isSignalled = true;
     // systemd misses a process that has left the unit, as with `runuser -l` or `systemd-run --scope`.
-    if (!await new Group(process.pid).isInOneCgroup()) return;
-    this.#sweeps.set(name, at);
-    if (!isIgnored) this.#disturbance = "certain";
-  }
-}
-
-/** Whether the process has told the system to discard this signal. False if that cannot be found out. */
-function ignores(pid: number, name: EndingSignal): boolean {
-  try {
-    const [, mask = "0"] = /^SigIgn:\s*(\w+)/mu.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
-    return (BigInt(`0x${mask}`) >> BigInt(constants.signals[name] - 1) & 1n) === 1n;
-  } catch {
-    return false;
+    if (await new Group(process.pid).isInOneCgroup()) this.#sweeps.set(name, at);
   }
 }

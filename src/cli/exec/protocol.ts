@@ -7,15 +7,6 @@
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { Timing } from "./timing.ts";
 
-/** Whether someone other than `exec` has asked the command to stop. */
-export type Disturbance =
-  /** Nothing points to that. */
-  | "unlikely"
-  /** The guard or its sentinel got such a signal, but the command may have been left out, or ignores it. */
-  | "possible"
-  /** Every process got such a signal. */
-  | "certain";
-
 /** A message from the guard. */
 export type GuardReport =
   /**
@@ -27,8 +18,11 @@ export type GuardReport =
   | { readonly type: "started" }
   /** The command has exited. Its children may still run. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
-  /** The command's children have exited too, or have used up their time and are still busy. */
-  | { readonly type: "drained"; readonly isBusy: boolean; readonly disturbance: Disturbance }
+  /**
+   * The command's children have exited too, or have used up their time and are still busy. `isSignalled` means that the
+   * guard or its sentinel got a request to stop, so that the command probably got it too.
+   */
+  | { readonly type: "drained"; readonly isBusy: boolean; readonly isSignalled: boolean }
   /** The reply to `inquire`. */
   | { readonly type: "answer"; readonly name: NodeJS.Signals; readonly isSwept: boolean }
   /** The command cannot be started. */
@@ -63,7 +57,7 @@ export interface Assignment {
   readonly member: number;
   readonly command: readonly string[];
   readonly timing: Timing;
-  /** How long the guard looks out for signals after the command's exit, in ms. Their sender may have begun with it. */
+  /** How long the guard looks out for signals after the command has failed, in ms. Their sender may have begun with it. */
   readonly linger?: number;
 }
 
