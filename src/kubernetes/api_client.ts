@@ -8,7 +8,9 @@
  */
 
 import { onAbort } from "../base/abort.ts";
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
+import { runningTime } from "../base/waits.ts";
 import { type ConnectionOptions, PooledCalls } from "../witness/connection/pooled_calls.ts";
 import { ApiError, errorOfAnswer, hasStatus, retryAfterOf } from "./api_error.ts";
 import { ApiLink, type ApiRequest, readAccount } from "./api_link.ts";
@@ -157,22 +159,25 @@ interface Limit {
   release(): void;
 }
 
-/** Creates a signal that aborts with `outer` or after `ms`. */
+/**
+ * Creates a signal that aborts with `outer` or after `ms`. That first wait leaves out the blocks of this thread, because a
+ * new connection takes many turns. An extension is one timer, so that an idle watch wakes nobody.
+ */
 function limited(outer: AbortSignal, ms: number): Limit {
   const controller = new AbortController();
   const abort = (): void => controller.abort(outer.reason);
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const extend = (wait: number): void => {
-    clearTimeout(timer);
-    timer = setTimeout(() => controller.abort(new Error(`The API server was silent for ${wait} ms`)), wait);
+  let cancel: (() => void) | undefined;
+  const extend = (wait: number, clock: Pick<Clock, "after"> = SYSTEM_CLOCK): void => {
+    cancel?.();
+    cancel = clock.after(wait, () => controller.abort(new Error(`The API server was silent for ${wait} ms`)));
   };
   const callOff = onAbort(outer, abort);
-  if (!outer.aborted) extend(ms);
+  if (!outer.aborted) extend(ms, runningTime(SYSTEM_CLOCK));
   return {
     signal: controller.signal,
     extend,
     release: () => {
-      clearTimeout(timer);
+      cancel?.();
       callOff();
       // Close the connection if the response was not fully read.
       controller.abort(new Error("The request has ended"));

@@ -12,7 +12,8 @@ import { ConditionProbe } from "./s3/probe.ts";
 import type { Connector } from "./connection/link.ts";
 import { storeWitness } from "./store_witness.ts";
 import { readStoreOptions, type StoreOptions } from "./proofs/store_options.ts";
-import { exportsOf, importPackage, loadDriver, throughDriver } from "./connection/drivers.ts";
+import { exportsOf, loadDriver, throughDriver } from "./connection/drivers.ts";
+import { importPackage } from "./connection/import_package.ts";
 
 export type { S3Client } from "./s3/bucket.ts";
 

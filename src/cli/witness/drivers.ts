@@ -5,7 +5,8 @@
  */
 
 import process from "node:process";
-import { findDriver, importPackage, lackOfDriver, type Load, throughDriver } from "../../witness/connection/drivers.ts";
+import { findDriver, lackOfDriver, type Load, throughDriver } from "../../witness/connection/drivers.ts";
+import { importPackage } from "../../witness/connection/import_package.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import type { Connect } from "../../witness/connection/link.ts";
 import type { StoreUrl } from "../../witness/connection/store_url.ts";

@@ -9,19 +9,20 @@ import { codeOf } from "../../base/error_code.ts";
 import { WitnessError } from "../../base/errors.ts";
 import { STORE_KINDS } from "./kinds.ts";
 import { type Connect, tryOpening } from "./link.ts";
+import { importDespiteBlocks } from "./require_package.ts";
 import type { StoreUrl } from "./store_url.ts";
 
 /** Loads a package by its name. */
 export type Load = (name: string) => Promise<unknown>;
 
-/** The name is a variable, so that neither Deno nor a bundler looks for the package in advance. */
-export const importPackage: Load = (name) => import(/* webpackIgnore: true */ /* @vite-ignore */ name);
-
 /**
  * Returns the way to connect with the runtime's own driver, or else the first installed one, if any. Throws a
  * WitnessError if that one is switched off or broken.
  */
-export async function findDriver(kind: StoreUrl["kind"], load: Load = importPackage): Promise<Connect | undefined> {
+export async function findDriver(
+  kind: StoreUrl["kind"],
+  load: Load = importDespiteBlocks,
+): Promise<Connect | undefined> {
   const builtIn = STORE_KINDS[kind].builtIn?.();
   if (builtIn !== undefined) return throughDriver(kind, builtIn);
   for (const name of STORE_KINDS[kind].packages) {
@@ -36,7 +37,7 @@ export async function findDriver(kind: StoreUrl["kind"], load: Load = importPack
 }
 
 /** Like {@linkcode findDriver}, but throws a WitnessError that says what to install. */
-export async function loadDriver(kind: StoreUrl["kind"], load: Load = importPackage): Promise<Connect> {
+export async function loadDriver(kind: StoreUrl["kind"], load: Load = importDespiteBlocks): Promise<Connect> {
   const connect = await findDriver(kind, load);
   if (connect !== undefined) return connect;
   const [name] = STORE_KINDS[kind].packages;

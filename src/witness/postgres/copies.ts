@@ -7,7 +7,8 @@
 import { setTimeout } from "node:timers";
 import { codeOf } from "../../base/error_code.ts";
 import { hasMethods } from "../clients.ts";
-import { exportsOf, importPackage } from "../connection/drivers.ts";
+import { exportsOf } from "../connection/drivers.ts";
+import { importPackage } from "../connection/import_package.ts";
 import {
   BORROWING_TIME,
   CONNECTING_TIME,

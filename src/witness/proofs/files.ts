@@ -5,12 +5,13 @@
  */
 
 import { constants, fsync } from "node:fs";
-import { type FileHandle, open, readdir, unlink, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import process from "node:process";
 import { promisify } from "node:util";
 import { IS_WINDOWS } from "../../base/builtin.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { isDeniedByNode } from "../../base/permission.ts";
+import { createEmpty, open, type OpenFile, readdir, unlink } from "./disk.ts";
 
 /** The record holds the cluster's key. */
 export const PRIVATE_FILE = 0o600;
@@ -32,7 +33,7 @@ export async function namesIn(folder: string): Promise<string[]> {
 
 /** Creates an empty file. */
 export function touch(path: string): Promise<void> {
-  return writeFile(path, "", { mode: PRIVATE_FILE });
+  return createEmpty(path, PRIVATE_FILE);
 }
 
 /** Removes a file, unless another process already has. */
@@ -41,7 +42,7 @@ export function remove(path: string): Promise<void> {
 }
 
 /** Calls fsync. Returns false if Node's permission model forbids that. */
-export async function syncIfAllowed(handle: FileHandle): Promise<boolean> {
+export async function syncIfAllowed(handle: OpenFile): Promise<boolean> {
   try {
     // The handles of Yarn's Plug'n'Play throw at `sync`.
     await ("pnp" in process.versions ? promisify(fsync)(handle.fd) : handle.sync());

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { mkdir, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import process from "node:process";
@@ -14,6 +13,7 @@ import { PermissionError, WitnessError } from "../../base/errors.ts";
 import { JOIN } from "../../base/checks.ts";
 import { missingNodeFlag } from "../../base/permission.ts";
 import { cleaned } from "../../base/typed_text.ts";
+import { mkdir, stat } from "./disk.ts";
 import { syncFolder, unlessMissing } from "./files.ts";
 import { digestOf } from "./machine.ts";
 
@@ -79,7 +79,7 @@ export class Folder {
   /** Creates the folder if it is missing. Throws like {@linkcode exists}. */
   async create(): Promise<void> {
     if (await this.exists()) return;
-    await mkdir(this.path, { recursive: true, mode: PRIVATE_FOLDER });
+    await mkdir(this.path, PRIVATE_FOLDER);
     await this.exists();
     await syncFolder(dirname(this.path));
   }

@@ -7,8 +7,9 @@
 import { readFileSync } from "node:fs";
 import { realpath } from "node:fs/promises";
 import process from "node:process";
-import { builtin, IS_WINDOWS } from "../../base/builtin.ts";
+import { IS_WINDOWS } from "../../base/builtin.ts";
 import { optional } from "../../base/permission.ts";
+import { statfs } from "./disk.ts";
 
 const MOUNTS = "/proc/self/mountinfo";
 /** The device, the mount point and the type, as in proc_pid_mountinfo(5). */
@@ -82,7 +83,7 @@ export async function localTypeOf(path: string): Promise<number | false> {
   return local.includes(type) && type;
 }
 
-/** Resolves with the type of a path's file system. Rejects in Deno before 2.6, where a named import would fail to load. */
+/** Resolves with the type of a path's file system. Rejects in Deno before 2.6. */
 export async function fileSystemTypeOf(path: string): Promise<number> {
-  return (await builtin("node:fs/promises").statfs(path)).type >>> 0;
+  return (await statfs(path)).type >>> 0;
 }

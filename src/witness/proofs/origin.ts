@@ -5,9 +5,9 @@
  * @module
  */
 
-import { lstat, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { IS_WINDOWS } from "../../base/builtin.ts";
+import { exactLstat, exactStat } from "./disk.ts";
 import { type Origin, socketName } from "./entries.ts";
 import { digestOf } from "./machine.ts";
 import { isOverlayGone, localTypeOf, OVERLAY } from "./mounts.ts";
@@ -21,9 +21,9 @@ export interface SocketFile extends Omit<Origin, "kernel"> {
 export async function describeSocket(folder: string, place: string): Promise<SocketFile | undefined> {
   try {
     const [socket, { dev }, type] = await Promise.all([
-      lstat(join(folder, socketName(place)), { bigint: true }),
+      exactLstat(join(folder, socketName(place))),
       // An overlay gives its own device only for folders.
-      stat(folder, { bigint: true }),
+      exactStat(folder),
       localTypeOf(folder),
     ]);
     if (type === false || !socket.ino || !(IS_WINDOWS ? socket.isFile() : socket.isSocket())) return undefined;

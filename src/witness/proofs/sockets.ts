@@ -8,7 +8,7 @@
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { chmod, mkdtemp, open, rename, rmdir, symlink } from "node:fs/promises";
+import { mkdtemp, rmdir, symlink } from "node:fs/promises";
 import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
@@ -17,6 +17,7 @@ import { UNHELD_CLOCK } from "../connection/link.ts";
 import { IS_WINDOWS } from "../../base/builtin.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { isGranted } from "../../base/permission.ts";
+import { chmod, open, rename } from "./disk.ts";
 import { PRIVATE_FILE, remove } from "./files.ts";
 import { type Handle, lock, probeLock } from "./locks.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks } from "./machine.ts";

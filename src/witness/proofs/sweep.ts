@@ -4,8 +4,8 @@
  * @module
  */
 
-import { lstat } from "node:fs/promises";
 import { join } from "node:path";
+import { lstat } from "./disk.ts";
 import { BESIDE_ENTRY, closedName, type Entry, listEntries, socketName } from "./entries.ts";
 import { namesIn, remove, unlessMissing } from "./files.ts";
 import { probe } from "./sockets.ts";

@@ -8,7 +8,7 @@ import process from "node:process";
 import { settings } from "./log.mjs";
 
 const { uptime } = os;
-const { openSync, readFileSync, promises: { statfs } } = fs;
+const { openSync, readFileSync, statfsSync } = fs;
 const { isElsewhere, isRestored, isRemote, ignoresLocks, pids, hostName, bootedAt, isBacklogFull } = settings;
 
 if (process.platform === "linux") {
@@ -16,7 +16,8 @@ if (process.platform === "linux") {
   childProcess.execFileSync = (_, args) =>
     args.includes("kern.bootsessionuuid") ? `${isElsewhere ? "0" : "1"}E6FFEBE-1111-2222-3333-444455556666\n` : "";
   fs.readFileSync = (path, ...rest) => readFileSync(String(path).startsWith("/proc/") ? "" : path, ...rest);
-  fs.promises.statfs = async (path) => ({ ...await statfs(path), type: isRemote && path !== "/" ? 2 : 26 });
+  fs.statfsSync = (path) => ({ ...statfsSync(path), type: isRemote && path !== "/" ? 2 : 26 });
+  fs.promises.statfs = (path) => new Promise((resolve) => resolve(fs.statfsSync(path)));
 } else if (isRemote) {
   fs.promises.realpath = () => Promise.resolve("\\\\server\\profiles");
 }

@@ -1,13 +1,14 @@
 // Registers like a member, while another entry appears just after each listing.
-import files from "node:fs/promises";
+import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 
-const { readdir } = files;
-files.readdir = async (folder) => {
-  const names = await readdir(folder);
-  await files.writeFile(`${folder}/member.${"b".repeat(16)}`, "");
+const { readdirSync } = fs;
+fs.readdirSync = (folder) => {
+  const names = readdirSync(folder);
+  fs.writeFileSync(`${folder}/member.${"b".repeat(16)}`, "");
   return names;
 };
+fs.promises.readdir = (folder) => new Promise((resolve) => resolve(fs.readdirSync(folder)));
 syncBuiltinESMExports();
 
 await import("./attached.mjs");

@@ -8,7 +8,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { local } from "@polis/democracy/witness";
@@ -44,6 +44,32 @@ test("local: needs no driver", async () => {
   const directory = mkdtempSync(join(tmpdir(), "democracy_local_"));
   try {
     await assertLeads(".", ["--witness", "local:billing", "--witness-directory", directory]);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+});
+
+test("local: a member registers in a few turns of a thread that works in chunks", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "democracy_local_"));
+  const attach = local("billing", { directory }).witness[Symbol.for("@polis/democracy/attach")];
+  const register = async (id, onEnds) => {
+    const closing = new AbortController();
+    await attach({ key: "billing", id: id.repeat(16), timeout: 1000, signal: closing.signal, warn() {}, onEnds });
+    closing.abort();
+  };
+  try {
+    // The first member creates the folder, whose fsync takes as many turns as the disk likes.
+    await register("a", () => {});
+    const told = [];
+    const registered = register("b", (ends) => told.push(ends));
+    let turns = 0;
+    for (; told.length === 0; turns++) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120);
+      await nextTurn();
+    }
+    await registered;
+    assert.deepEqual(told, [{ ended: [], gone: ["a".repeat(16)], isAlone: true }]);
+    assert.ok(turns < 10, `${turns} turns`);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,0 +1,55 @@
+/**
+ * Loads a driver with `require`, where `import()` is too slow or has no file to search from.
+ *
+ * @module
+ */
+
+import process from "node:process";
+import { watchBlocks } from "../../base/blocks.ts";
+import { builtin } from "../../base/builtin.ts";
+import { isGranted } from "../../base/permission.ts";
+import { importPackage } from "./import_package.ts";
+
+declare const __filename: string | undefined;
+
+/**
+ * Returns what may be the file of this code, the likeliest first. In a bundle, `import.meta.url` can be missing, or be a
+ * path on the build machine.
+ */
+export function ownFiles(): string[] {
+  const files = [import.meta.url, typeof __filename === "string" ? __filename : undefined, process.argv[1]];
+  return files.filter((file) => file !== undefined);
+}
+
+/** Loads a package as the first of these files that finds it would. Otherwise throws the error of the first. */
+export function requirePackage(name: string, files: readonly string[]): unknown {
+  const errors: unknown[] = [];
+  for (const file of files) {
+    try {
+      return builtin("node:module").createRequire(file)(name);
+    } catch (error) {
+      errors.push(error);
+    }
+  }
+  throw errors[0];
+}
+
+/**
+ * Imports a package. That can take twenty turns of the event loop, so after a block `require` gets a try, which takes
+ * none.
+ */
+export function importDespiteBlocks(name: string): Promise<unknown> {
+  // Deno would ask for the permission to search.
+  if (!isGranted({ name: "read" })) return importPackage(name);
+  return new Promise((resolve, reject) => {
+    const endWatch = watchBlocks(() => {
+      endWatch();
+      try {
+        resolve(requirePackage(name, ownFiles()));
+      } catch {
+        // The import goes on, and gives the reason if it fails too.
+      }
+    });
+    importPackage(name).then(resolve, reject).finally(endWatch);
+  });
+}
