@@ -37,7 +37,7 @@ import { retraced } from "../base/tracing.ts";
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
   LoopReport,
-  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" }
+  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" | "store-warning" }
 >;
 
 /** Options for starting the loop. */
@@ -73,6 +73,10 @@ const CLOSE_GRACE = 1000;
 const OTHER_DATE =
   "Date.now() differs between this thread and the worker, so this member may never lead. If a preload " +
   'or a test changes Date, do the same in the module of "workerUrl", or use isolation: "none"';
+/** A message arrives within a turn or two. If this many stamps overtake it, the runtime has held it back. */
+const OVERTAKING_STAMPS = 4;
+const HELD_BACK = "This member's start was delayed, and its events will be too, because Deno holds back messages and " +
+  "sockets while a program chains setImmediate(). Pause between chunks of work with setTimeout() instead";
 
 /** A loop and the memory that it shares with this thread. */
 export class Host {
@@ -95,6 +99,8 @@ export class Host {
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
   readonly #relay: WitnessRelay | undefined;
   readonly #threadPlan: ThreadPlan | undefined;
+  /** When the latest stamps before the loop's `ready` were made, in ms since 1970. */
+  #earlyStamps: number[] = [];
   #unshareThread: (() => void) | undefined;
   /** Aborts once the loop has ended, or will never start. */
   readonly #ended = new AbortController();
@@ -114,10 +120,16 @@ export class Host {
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
     const log = retraced(start.log);
+    // A store may give the same warning here and on the witness's thread.
+    const warned = new Set<string>();
     this.user = {
       timeout: settings.timeout,
       signal: this.#ended.signal,
-      warn: (text) => log("warn", "configuration", text),
+      warn(text): void {
+        if (warned.has(text)) return;
+        warned.add(text);
+        log("warn", "configuration", text);
+      },
       silentPeers: handlers.silentPeers,
       mayLead: handlers.mayLead,
       onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
@@ -237,6 +249,7 @@ export class Host {
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
+    if (report.type === "store-warning") return this.user.warn(report.text);
     if (report.type === "pulse") return this.#lastRun.write(this.clock.now());
     if (report.type === "witness" || report.type === "nonce") {
       this.#lastRun.write(this.clock.now());
@@ -249,6 +262,8 @@ export class Host {
       const { wall = this.#createdAt } = report;
       if (Math.max(this.#createdAt - wall, wall - this.clock.wall()) > this.#settings.interval) {
         this.user.warn(OTHER_DATE);
+      } else if ("Deno" in globalThis && this.#earlyStamps.filter((at) => at > wall).length === OVERTAKING_STAMPS) {
+        this.user.warn(HELD_BACK);
       }
       this.post({ type: "clock", sentAt: this.clock.now() });
     }
@@ -280,6 +295,7 @@ export class Host {
     const stamps = setInterval(() => {
       const now = this.clock.now();
       this.#lastRun.write(now);
+      if (!this.#bound) this.#earlyStamps = [...this.#earlyStamps, this.clock.wall()].slice(-OVERTAKING_STAMPS);
       this.counters.mainLateness.add(Math.max(0, now - due));
       due = now + period;
     }, period);

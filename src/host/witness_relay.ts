@@ -15,6 +15,7 @@ import { isSplit } from "./seams.ts";
 import type { Witness } from "./witness.ts";
 
 type Kind = "read" | "swap" | "nonce";
+type Answered<Result> = (result: Result & Pick<RelayAnswer, "isOverdue">) => void;
 
 /** Calls one member's witness. Every call is answered once, unless the relay stops first. */
 export class WitnessRelay {
@@ -70,38 +71,44 @@ export class WitnessRelay {
   }
 
   /** Reads or swaps, and passes the text that is stored afterwards to `answer`. */
-  #serveRecord({ ticket, swap }: WitnessCall, answer: (result: WitnessResult) => void): void {
+  #serveRecord({ ticket, swap }: WitnessCall, answer: Answered<WitnessResult>): void {
     const key = this.#key;
     this.#run(
       swap === undefined ? "read" : "swap",
       async (store) =>
         swap !== undefined && await store.swap(key, swap.expected, swap.next) ? swap.next : store.read(key),
       (text) => answer({ ticket, text }),
-      (error) => answer({ ticket, error: describeFailure(error), isSplit: isSplit(error) }),
+      (error, isOverdue) => answer({ ticket, error: describeFailure(error), isSplit: isSplit(error), isOverdue }),
     );
   }
 
   /** Stores or finds a nonce. */
-  #serveNonce(call: NonceCall, answer: (result: NonceResult) => void): void {
+  #serveNonce(call: NonceCall, answer: Answered<NonceResult>): void {
     const use = async (store: CheckedStore): Promise<NonceResult> =>
       call.action === "store"
         ? { ...call, nonce: await storeNonce(store, this.#key, call.nonce), outcome: "present" }
         : { ...call, outcome: await findNonce(store, this.#key, call.nonce) };
-    this.#run("nonce", use, answer, (error) => answer({ ...call, error: describeFailure(error) }));
+    this.#run(
+      "nonce",
+      use,
+      answer,
+      (error, isOverdue) => answer({ ...call, error: describeFailure(error), isOverdue }),
+    );
   }
 
   #run<Result>(
     kind: Kind,
     use: (store: CheckedStore) => Promise<Result>,
     onResult: (result: Result) => void,
-    onError: (error: unknown) => void,
+    onError: (error: unknown, isOverdue: boolean) => void,
   ): void {
     const { signal } = this.#stopped;
     const isPatient = !this.#patient.has(kind);
     const clock = isPatient ? this.#runningTime : this.#limits.clock;
     this.#patient.add(kind);
+    const fail = (error: unknown): void => onError(error, !isPatient && Object(error).name === "AbortError");
     callStore(this.#witness, { ...this.#limits, clock, priority: kind === "nonce" ? "lease" : "voters" }, use)
       .finally(() => isPatient && this.#patient.delete(kind))
-      .then((result) => signal.aborted || onResult(result), (error) => signal.aborted || onError(error));
+      .then((result) => signal.aborted || onResult(result), (error) => signal.aborted || fail(error));
   }
 }

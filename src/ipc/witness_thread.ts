@@ -5,7 +5,7 @@
  */
 
 import type { LastWrite } from "./exit.ts";
-import type { RelayAnswer, RelayCall } from "./protocol.ts";
+import type { RelayAnswer, RelayCall, StoreWarning } from "./protocol.ts";
 import type { ThreadRecipe } from "./thread_wiring.ts";
 
 /** From a member to the keeper. A `"lasting"` need is the user's choice, and holds even if memory is short. */
@@ -29,8 +29,18 @@ interface ExitAnswer {
   readonly record: string | undefined;
 }
 
+/** Answers `join`, once the thread runs and has loaded its driver. */
+interface JoinAnswer {
+  readonly type: "joined";
+}
+
+type ThreadNews = ThreadAnswer | JoinAnswer | ExitAnswer | StoreWarning;
+
 /** From the keeper to a member. After a failure, the member has left. */
-export type ThreadReply = ThreadAnswer | ExitAnswer | { readonly type: "failed"; readonly reason: string };
+export type ThreadReply = ThreadNews | {
+  readonly type: "failed";
+  readonly reason: string;
+};
 
 /** From the keeper to the thread. The recipe comes first. */
 export type ThreadCommand<Store = unknown> =
@@ -38,4 +48,4 @@ export type ThreadCommand<Store = unknown> =
   | { readonly guest: number; readonly request: ThreadRequest };
 
 /** From the thread to the keeper. */
-export type ThreadReport = (ThreadAnswer | ExitAnswer) & { readonly guest: number };
+export type ThreadReport = ThreadNews & { readonly guest: number };

@@ -17,6 +17,7 @@ import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 import { withFormerLock } from "../options/former_lock.ts";
 import { witnessIn } from "./witness_choice.ts";
 import { withThread } from "../host/seams.ts";
+import { ownSurroundings } from "../host/witness_thread/surroundings.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import { serverOf } from "./api_client.ts";
@@ -62,7 +63,9 @@ export function podWitness(
   const options = { ...lease, name, jobs, formerLock, place: uidOf(variables), machine };
   // The environment cannot always be copied to a thread.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
-  const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain);
+  // The application's thread must take a former lock itself, because jobs ask it since when that lock is held.
+  const surroundings = formerLock === undefined ? ownSurroundings : undefined;
+  const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain, surroundings);
   const witness = openWitness(options, shareBeside(thread));
   const member = {
     witness: withThread(witness, thread),

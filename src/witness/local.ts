@@ -66,7 +66,9 @@ export function localWitness(
 ): Witness {
   const { directoryLabel = '"directory"' } = options;
   const directory = checkDirectory(options.directory);
-  const witness = withThread(folderWitness(directory), new WitnessThread<ThreadStore>(threadEntry, { directory }));
+  // A path leads every thread to the same files.
+  const thread = new WitnessThread<ThreadStore>(threadEntry, { directory }, () => ({}));
+  const witness = withThread(folderWitness(directory), thread);
   return withAttach(witness, (attachment) => {
     if (directory === undefined && isInContainer()) {
       attachment.warn(

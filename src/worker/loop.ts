@@ -323,7 +323,8 @@ export class Loop {
     const status = quorumStatusOf(this.#member);
     if (status.witness?.failedWrites === 0) this.#link.forgetWrite();
     const { error } = this.#link;
-    const waitsFor = error === undefined && status.witness?.isSilent ? this.#route.waitsFor() : "store";
+    const isWaiting = status.witness?.isSilent || (status.witness?.failedWrites ?? 0) > 1;
+    const waitsFor = error === undefined && isWaiting ? this.#route.waitsFor() : "store";
     if (waitsFor === "thread") return;
     this.#warnings.quorumStatus(status, now, wall, waitsFor === "application" ? BLOCKED_REASON : error);
     if (status.isSettled) this.#recountAt = now + this.#settings.timeout;

@@ -7,7 +7,7 @@ import { WitnessThread } from "../../src/host/witness_thread/thread.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { local } from "../../src/witness/mod.ts";
 import { threadEntry } from "../../src/witness/thread_entry.ts";
-import { block, BLOCKED, outlastOutage } from "../support/harness/blocked.ts";
+import { block, BLOCKED, blockUntilLeaders, outlastOutage } from "../support/harness/blocked.ts";
 import { Command } from "../support/harness/command.ts";
 import { until } from "../support/harness/waiting.ts";
 
@@ -46,6 +46,20 @@ Deno.test("all members are blocked in a migration: it runs once, and the leader 
     runs.push(hasThreeVoters());
   });
   assertEquals([runs, leader.token], [[true], token]);
+});
+
+Deno.test("members elect a first leader while the main thread is blocked, and blame no witness", async () => {
+  await using scene = stage();
+  const witness = scene.witness();
+  const members = ["keeper", "guest"].map((cluster) =>
+    scene.join(cluster, witness, { stallTimeout: 60_000, outage: 120_000 })
+  );
+  await blockUntilLeaders(...members);
+  assertEquals(members.map((each) => each.isLeader()), [true, true]);
+  await until("both have said so", () => members.every((each) => /was elected/.test(each.said())));
+  for (const each of members) {
+    assertEquals(each.said().match(/Cannot (use|write to) the witness|does not take that write/), null);
+  }
 });
 
 Deno.test("a series of short blocks costs no lead and no warning, while a voter comes and goes", async () => {

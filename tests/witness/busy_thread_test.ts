@@ -18,7 +18,8 @@ Deno.test("one call at a time outlasts its deadline by the blocks, and a silent 
   const [clock, answers] = [new BusyClock(1), []];
   const witness = { read: () => sleep(20 * clock.chunk, [], clock).then(() => "text") };
   const relay = new WitnessRelay(witness, { cluster: "a", timeout: 1000 }, clock);
-  const read = () => relay.serve({ type: "witness" }, ({ text }) => answers.push(text ?? "late"));
+  const read = () =>
+    relay.serve({ type: "witness" }, ({ text, isOverdue }) => answers.push(text ?? (isOverdue ? "late" : "silent")));
   for (const expected of [["late", "text"], ["text"]]) {
     expected.forEach(read);
     await clock.run(60_000, () => {});
@@ -27,7 +28,7 @@ Deno.test("one call at a time outlasts its deadline by the blocks, and a silent 
   witness.read = () => new Promise(() => {});
   read();
   await clock.run(100 * clock.chunk, () => {});
-  assertEquals(answers, ["late"]);
+  assertEquals(answers, ["silent"]);
 });
 
 Deno.test("a driver's own limit leaves a login twenty turns, and the other thread learns of each connection", async () => {

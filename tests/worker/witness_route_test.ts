@@ -10,7 +10,7 @@ const NONCE = { type: "nonce", action: "find" };
 const write = (expected) => ({ type: "witness", ticket: { isWrite: true }, swap: { expected, next: "next" } });
 
 /** The main thread is blocked, unless `runs` is set. The worker's timers come `late` by that many ms. */
-function stage() {
+function stage({ isSameStore = false } = {}) {
   const [clock, seen, main, thread] = [new VirtualClock(1), [], [], []];
   let stamp = 0;
   const link = { hasRecord: true, isKnownLineage: (text) => text === "ours" };
@@ -22,12 +22,14 @@ function stage() {
     log: (level) => seen.push(level),
     post(report) {
       if (scene.runs) stamp++;
-      if (report.type !== "pulse") main.push(report), seen.push("main");
+      if (report.type === "store-warning") seen.push(report.text);
+      else if (report.type !== "pulse") main.push(report), seen.push("main");
     },
-    onAnswer: ({ text, error }) => seen.push(error === undefined ? text : "error"),
+    onAnswer: ({ text = "none", error }) =>
+      seen.push(error === undefined ? text : /blocked/.test(error) ? "blocked" : "error"),
   });
   const port = { postMessage: (sent) => seen.push(sent.id ? thread.push(sent) && "thread" : sent.type) };
-  route.thread.wire({ type: "thread-visit", port });
+  route.thread.wire({ type: "thread-visit", port, isSameStore });
   const reply = (data) => port.onmessage({ data });
   const scene = {
     ...{ route, link, reply, runs: false, late: 0 },
@@ -45,10 +47,12 @@ function stage() {
 }
 
 Deno.test("the thread takes over from a lagging main thread, each call has one answer, and a long calm ends it", async () => {
-  const { expect, fromMain, fromThread, route } = stage();
+  const { expect, fromMain, fromThread, reply, route } = stage();
   await expect(1900, "main", READ);
   await expect(100, "join thread");
-  assertEquals(route.waitsFor(), "thread");
+  await expect(5000, "");
+  assertEquals(route.waitsFor(), "thread", "a slow start of the thread is not the store's fault");
+  reply({ type: "joined" });
   await expect(3000, "");
   assertEquals(route.waitsFor(), "store");
   fromThread({ text: "ours" });
@@ -72,6 +76,41 @@ Deno.test("no thread starts for a slow store, a pause of the whole process, or b
   assertEquals([slow.route.waitsFor(), fresh.route.waitsFor()], ["store", "application"]);
 });
 
+Deno.test("a thread that is sure of its store finds or creates the first record, and the main thread can overrule it", async () => {
+  const { expect, fromMain, fromThread, link, reply } = stage({ isSameStore: true });
+  link.hasRecord = false;
+  await expect(2000, "main join thread", READ);
+  reply({ type: "store-warning", text: "advice" });
+  fromThread({ text: undefined });
+  await expect(0, "advice none thread", write(undefined));
+  fromThread({ text: "ours" });
+  link.hasRecord = true;
+  await expect(0, "ours thread", READ);
+  fromThread({ text: undefined });
+  await expect(0, "main blocked main", write(undefined));
+  fromMain({ text: "theirs" });
+  await expect(0, "theirs");
+});
+
+Deno.test("a deadline that passes in a block is not blamed on the store", async () => {
+  for (const late of [{ error: "no answer", isOverdue: true }, { error: "connect ETIMEDOUT" }]) {
+    const [threadless, threaded, calm] = [stage(), stage(), stage()];
+    threadless.link.hasRecord = false;
+    calm.runs = true;
+    for (
+      const [scene, sent, said] of [[threadless, "main", "blocked"], [threaded, "main join thread", ""], [
+        calm,
+        "main",
+        "error",
+      ]]
+    ) {
+      await scene.expect(10_000, sent, READ);
+      scene.fromMain(late);
+      await scene.expect(0, said);
+    }
+  }
+});
+
 Deno.test("what the witness's thread cannot confirm is left to the blocked main thread", async () => {
   const { expect, fromThread } = stage();
   await expect(2000, "main join thread", READ);
@@ -79,7 +118,7 @@ Deno.test("what the witness's thread cannot confirm is left to the blocked main 
     for (const call of [READ, write("ours"), NONCE]) {
       await expect(0, "thread", call);
       fromThread(answer);
-      await expect(500, call === NONCE ? "main" : "main error");
+      await expect(500, call === NONCE ? "main" : `main ${answer.error ? "error" : "blocked"}`);
     }
   }
 });

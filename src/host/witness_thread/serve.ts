@@ -11,6 +11,7 @@ import type { ThreadAnswer, ThreadCommand, ThreadReport } from "../../ipc/witnes
 import type { ThreadRecipe } from "../../ipc/thread_wiring.ts";
 import type { Witness } from "../witness.ts";
 import { WitnessRelay } from "../witness_relay.ts";
+import { adoptSurroundings } from "./surroundings.ts";
 
 /** Serves the members that join. If `open` fails, the thread ends with its error. */
 export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witness | Promise<Witness>): void {
@@ -18,14 +19,18 @@ export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witne
   const port = parentPort<ThreadReport, ThreadCommand<Store>>();
   let opening: Witness | Promise<Witness>;
   port.receive(async (command) => {
-    if ("store" in command) return void (opening = open(command));
+    if ("store" in command) {
+      adoptSurroundings(command.surroundings ?? {});
+      return void (opening = open(command));
+    }
     const [witness, { guest, request }] = [await opening, command];
     const member = members.get(guest);
     if (request.type === "join") {
       const left = new AbortController();
-      // The application's thread has given the store's warnings.
-      const user = { timeout: request.timeout, signal: left.signal, warn: (): void => {} };
+      const warn = (text: string): void => port.post({ type: "store-warning", guest, text });
+      const user = { timeout: request.timeout, signal: left.signal, warn };
       members.set(guest, { relay: new WitnessRelay(witness, request, SYSTEM_CLOCK, user), left });
+      port.post({ type: "joined", guest });
     } else if (request.type === "leave") {
       members.delete(guest);
       member!.relay.stop();

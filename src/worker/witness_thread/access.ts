@@ -8,7 +8,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { Log } from "../../base/log/events.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { localPorts, type Port, portOf } from "../../ipc/port.ts";
-import type { RelayCall } from "../../ipc/protocol.ts";
+import type { RelayCall, StoreWarning } from "../../ipc/protocol.ts";
 import type { ThreadAnswer, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
 import type { ThreadWiring } from "../../ipc/thread_wiring.ts";
 import { ThreadKeeper } from "./keeper.ts";
@@ -16,8 +16,9 @@ import { ThreadKeeper } from "./keeper.ts";
 /** In ms: the time without a need after which the member leaves the thread, and the pause after a failure. */
 const LONG_CALM = 600_000;
 const RETRY_PAUSE = 60_000;
-/** The ms in which a new thread should have answered. */
-const STARTING_TIME = 3000;
+/** In ms: the time in which a thread should start, even if CPU is short, and then log in and answer. */
+const STARTING_TIME = 10_000;
+const ANSWERING_TIME = 3000;
 /** The keeper's own number among its guests. */
 const SELF = 0;
 
@@ -29,17 +30,22 @@ export interface AccessOwner {
   readonly isLasting: boolean;
   readonly clock: Clock;
   readonly log: Log;
+  /** Sends to the application's thread. */
+  post(report: StoreWarning): void;
 }
 
 /** Joins and leaves the thread. */
 export class ThreadAccess {
+  /** Whether the thread is sure to reach the store that the application's thread reaches. */
+  isSameStore = false;
   readonly #owner: AccessOwner;
   readonly #onAnswer: (answer: ThreadAnswer) => void;
-  #state: "resting" | "joined" | "failed" | "closed" = "resting";
+  #state: "resting" | "joining" | "joined" | "failed" | "closed" = "resting";
   #port: Port<ThreadRequest, ThreadReply> | undefined;
   #keeper: ThreadKeeper | undefined;
   #cancelRest: (() => void) | undefined;
-  #joinedAt = -Infinity;
+  /** When it began to join, or has joined. */
+  #since = -Infinity;
   #lastFailure: string | undefined;
   #onExit: ((record?: string) => void) | undefined;
 
@@ -48,23 +54,26 @@ export class ThreadAccess {
     this.#onAnswer = onAnswer;
   }
 
-  get isJoined(): boolean {
-    return this.#state === "joined";
+  /** Whether calls can be sent. They wait until the thread runs. */
+  get takesCalls(): boolean {
+    return this.#state === "joining" || this.#state === "joined";
   }
 
-  /** Whether the thread is starting, or can be expected to once it is needed. */
-  get isComing(): boolean {
-    if (this.isJoined) return this.#owner.clock.now() - this.#joinedAt < STARTING_TIME;
-    return this.#state === "resting" && this.#port !== undefined;
+  /** A thread is `"coming"` if it is too new to have an answer, or can be expected to start once it is needed. */
+  get presence(): "absent" | "coming" | "working" {
+    const age = this.#owner.clock.now() - this.#since;
+    if (this.#state === "joined") return age < ANSWERING_TIME ? "coming" : "working";
+    if (this.#state === "joining") return age < STARTING_TIME ? "coming" : "absent";
+    return this.#state === "resting" && this.#port !== undefined ? "coming" : "absent";
   }
 
   wire(wiring: ThreadWiring): void {
-    if (wiring.type === "thread-visit") this.#use(portOf(wiring.port));
+    if (wiring.type === "thread-visit") this.#use(portOf(wiring.port), wiring.isSameStore);
     else if (wiring.type === "thread-keep") {
       const [near, far] = localPorts<ThreadRequest, ThreadReply>();
       this.#keeper = new ThreadKeeper(wiring.recipe);
       this.#keeper.serve(SELF, far);
-      this.#use(near);
+      this.#use(near, wiring.recipe.surroundings !== undefined);
     } else if (wiring.port === undefined) this.#keeper!.dismiss(wiring.guest);
     else this.#keeper!.serve(wiring.guest, portOf(wiring.port));
   }
@@ -73,7 +82,7 @@ export class ThreadAccess {
   need(): void {
     if (this.#port === undefined) return;
     if (this.#state === "resting") this.#join();
-    if (this.isJoined && !this.#owner.isLasting) this.#restAfter(LONG_CALM);
+    if (this.takesCalls && !this.#owner.isLasting) this.#restAfter(LONG_CALM);
   }
 
   /** The call gets no answer if the thread dies or changes its keeper. */
@@ -84,7 +93,7 @@ export class ThreadAccess {
   /** Joins and sends the last writes. `answer` gets the record after them, or nothing on a failure. */
   exit(writes: readonly LastWrite[], answer: (record?: string) => void): void {
     this.need();
-    if (!this.isJoined) return answer();
+    if (!this.takesCalls) return answer();
     this.#onExit = answer;
     this.#port!.post({ type: "exit", writes });
   }
@@ -93,27 +102,32 @@ export class ThreadAccess {
     this.#leave("closed");
   }
 
-  #use(port: Port<ThreadRequest, ThreadReply>): void {
+  #use(port: Port<ThreadRequest, ThreadReply>, isSameStore: boolean): void {
     this.#port = port;
+    this.isSameStore = isSameStore;
     port.receive((reply) => {
-      if (!this.isJoined) return;
+      if (!this.takesCalls) return;
       if (reply.type === "answer") this.#onAnswer(reply);
       else if (reply.type === "exit") this.#onExit!(reply.record);
-      else if (port === this.#port) this.#fail(reply.reason);
+      // What is left concerns only the present keeper's thread.
+      else if (port !== this.#port) return;
+      else if (reply.type === "failed") this.#fail(reply.reason);
+      else if (reply.type === "joined") [this.#state, this.#since] = ["joined", this.#owner.clock.now()];
+      else if (isSameStore) this.#owner.post(reply);
     });
-    if (this.isJoined) this.#join();
+    if (this.takesCalls) this.#join();
     else if (this.#owner.isLasting) this.need();
   }
 
   #join(): void {
     const { cluster, timeout, isLasting } = this.#owner;
-    this.#state = "joined";
-    this.#joinedAt = this.#owner.clock.now();
+    this.#state = "joining";
+    this.#since = this.#owner.clock.now();
     this.#port!.post({ type: "join", cluster, timeout, need: isLasting ? "lasting" : "passing" });
   }
 
   #leave(state: "resting" | "closed"): void {
-    if (this.isJoined) this.#port!.post({ type: "leave" });
+    if (this.takesCalls) this.#port!.post({ type: "leave" });
     this.#cancelRest?.();
     this.#state = state;
   }

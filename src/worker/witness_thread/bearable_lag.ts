@@ -23,8 +23,10 @@ export function bearableLag(member: MemberState, call: RelayCall): number {
   if (member.closing !== undefined || isVoterGoing(member)) return urgent;
   // A late write could choose voters that have left meanwhile.
   if (call.type === "witness" && call.swap !== undefined && membership.byBoot.size > 0) return urgent;
-  // An application that is still loading its modules blocks once.
   const loadingTime = Math.min(shortOutage, LOADING_TIME);
+  // This member cannot lead before it has a record, so all of this wait delays its start.
+  if (call.type === "witness" && witness!.recorded.record === undefined) return loadingTime / LIMITS.readsPerOutage;
+  // An application that is still loading its modules blocks once.
   if (now - lease.startedAt < loadingTime) return 2 * loadingTime / LIMITS.readsPerOutage;
   // An admission may be the beginning of a deploy.
   return call.type === "nonce" ? urgent : period;

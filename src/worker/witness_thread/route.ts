@@ -8,10 +8,13 @@
 import type { LastWrite } from "../../ipc/exit.ts";
 import type { LoopReport, RelayAnswer, RelayCall } from "../../ipc/protocol.ts";
 import type { Stamp } from "../../ipc/stamp.ts";
+import { BLOCKED_REASON } from "../../ipc/witness_text.ts";
 import type { ThreadAnswer } from "../../ipc/witness_thread.ts";
 import { type AccessOwner, ThreadAccess } from "./access.ts";
 
 const OTHER_STORE = "the main thread is blocked, and the witness's thread does not find this cluster's record";
+/** How the drivers say that a time limit of their own has passed. */
+const TIMED_OUT = /timed? ?out/iu;
 /** While calls are open, the application's thread is asked for a stamp this often, in ms. */
 const LAG_STEP = 100;
 /** Further calls are sent, but not followed. */
@@ -43,7 +46,8 @@ interface OpenCall {
 
 /**
  * The witness's thread has its own copy of the driver, without the application's settings such as `pg.defaults`. That
- * could lead to another database. So it neither creates a record, nor is believed about another one.
+ * could lead to another database. So it is believed only about the record that this member knows, and creates none. The
+ * exception is a member's first record, if the thread is sure to reach the same store.
  */
 export class WitnessRoute {
   readonly thread: ThreadAccess;
@@ -62,8 +66,8 @@ export class WitnessRoute {
   waitsFor(): "store" | "application" | "thread" {
     const [oldest] = this.#open.values();
     if (oldest === undefined || oldest.lag <= oldest.ran) return "store";
-    if (this.#owner.link.hasRecord && this.thread.isComing) return "thread";
-    return this.#hasThread() ? "store" : "application";
+    const presence = this.#mayUseThread() ? this.thread.presence : "absent";
+    return ({ absent: "application", coming: "thread", working: "store" } as const)[presence];
   }
 
   send(given: RelayCall): void {
@@ -75,9 +79,13 @@ export class WitnessRoute {
 
   /** Takes an answer from the application's thread. */
   take(answer: RelayAnswer): void {
-    const isRepeated = this.#open.get(answer.id)?.onThread === "answered";
+    const open = this.#open.get(answer.id);
     this.#open.delete(answer.id);
-    if (!isRepeated || (answer.type === "witness" && answer.isSplit)) this.#owner.onAnswer(answer);
+    const lateness = open !== undefined && open.lag > open.ran ? latenessOf(answer) : undefined;
+    if (lateness !== undefined) {
+      // If the witness's thread has the call, its answer shows how the store is.
+      if (open!.onThread === "unsent") this.#owner.onAnswer({ ...answer, error: lateness });
+    } else if (open?.onThread !== "answered" || this.#contradictsThread(answer)) this.#owner.onAnswer(answer);
   }
 
   /** Gives the witness's thread these writes, and all calls from now on. `answer` learns whether it reaches the store. */
@@ -98,12 +106,24 @@ export class WitnessRoute {
     return this.#open.values().next().value?.lag ?? 0;
   }
 
-  #hasThread(): boolean {
-    return this.thread.isJoined && this.#owner.link.hasRecord;
+  /** Where the two threads disagree about the record, the application's is right. */
+  #contradictsThread(answer: RelayAnswer): boolean {
+    if (answer.type !== "witness") return false;
+    return answer.isSplit === true || (answer.text !== undefined && !this.#owner.link.isKnownLineage(answer.text));
+  }
+
+  /** Whether the thread may find or create this member's first record. */
+  #mayThreadBegin(): boolean {
+    return this.thread.isSameStore && !this.#owner.link.hasRecord;
+  }
+
+  #mayUseThread(): boolean {
+    return this.#owner.link.hasRecord || this.#mayThreadBegin();
   }
 
   #suitsThread(call: RelayCall): boolean {
-    return this.#hasThread() && (call.type === "nonce" || call.swap === undefined || call.swap.expected !== undefined);
+    const creates = call.type === "witness" && call.swap !== undefined && call.swap.expected === undefined;
+    return this.thread.takesCalls && this.#mayUseThread() && (!creates || this.#mayThreadBegin());
   }
 
   #post(call: RelayCall, onThread: OpenCall["onThread"]): void {
@@ -131,7 +151,7 @@ export class WitnessRoute {
   #noteLag(): void {
     const calls = [...this.#open.values()];
     for (const open of calls) open.lag += LAG_STEP;
-    if (this.#owner.link.hasRecord && calls.some(({ call, lag }) => lag >= this.#owner.bearableLag(call))) {
+    if (this.#mayUseThread() && calls.some(({ call, lag }) => lag >= this.#owner.bearableLag(call))) {
       this.thread.need();
     }
     this.#copyToThread();
@@ -148,7 +168,8 @@ export class WitnessRoute {
   #takeFromThread({ call, answer, record }: ThreadAnswer): void {
     const open = this.#open.get(call.id);
     if (call.isCopy && open === undefined) return;
-    const error = answer.error ?? (this.#owner.link.isKnownLineage(record) ? undefined : OTHER_STORE);
+    const isBelieved = this.#mayThreadBegin() || this.#owner.link.isKnownLineage(record);
+    const error = answer.error ?? (isBelieved ? undefined : OTHER_STORE);
     if (error === undefined) {
       if (open !== undefined) open.onThread = "answered";
       return this.#owner.onAnswer(answer);
@@ -157,4 +178,10 @@ export class WitnessRoute {
     if (open === undefined) this.#post(call, "sent");
     if (answer.type === "witness") this.#owner.onAnswer({ ...answer, text: undefined, error });
   }
+}
+
+/** Takes the answer to a call that blocks have held up. Returns a better error if they may have made it miss a deadline. */
+function latenessOf({ error = "", isOverdue }: RelayAnswer): string | undefined {
+  if (isOverdue) return BLOCKED_REASON;
+  return TIMED_OUT.test(error) ? `${error} (the main thread was blocked meanwhile, which may be the cause)` : undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * A leader that blocks its main thread for longer than its outage. This file is also that program.
+ * A member that blocks its main thread until it leads, and then for longer than its outage. This file is also that program.
  *
  * @module
  */
@@ -22,6 +22,15 @@ export function block(ms: number): void {
 /** Blocks this thread until a confirmation from before has run out. */
 export function outlastOutage(): void {
   block(BLOCKED.outage);
+}
+
+/** Blocks this thread from the turn after the members have joined, until all lead or have had their chance. */
+export async function blockUntilLeaders(...members: Democracy[]): Promise<void> {
+  await Promise.all(members.map(({ ready }) => ready));
+  await new Promise((resolve) => setTimeout(resolve));
+  for (let waited = 0; waited < BLOCKED.stallTimeout && !members.every((each) => each.isLeader()); waited += 20) {
+    block(20);
+  }
 }
 
 /** Takes a value for `--witness`, or an API server and a service account. Returns "kept\n", or all that was printed. */
@@ -50,7 +59,9 @@ async function witnessOf([url = "", serviceAccount]: string[]) {
 
 if (import.meta.main) {
   await using member = new Democracy({ ...BLOCKED, cluster: "blocked", witness: await witnessOf(Deno.args) });
-  await until("it leads", () => member.isLeader());
+  const needsMainThread = kindOfUrl(Deno.args[0]!)?.name === "denoKv" || Deno.env.has("DEMOCRACY_FORMER_LOCK");
+  if (needsMainThread) await until("it leads", () => member.isLeader());
+  else await blockUntilLeaders(member);
   const token = member.token;
   outlastOutage();
   if (member.isLeader() && member.token === token) console.log("kept");
