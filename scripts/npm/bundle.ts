@@ -6,7 +6,8 @@
  * - `democracy-worker.mjs`: the election thread. It imports nothing, so a bundler can copy it anywhere.
  * - `democracy-loop.cjs`: the same code, for `isolation: "none"` and for Node, whose workers take 0.4 MB less without
  *   the ES module loader. The library also embeds it in case a bundler omits both files.
- * - `democracy-*-thread.mjs`: the threads that call a witness while the main thread is blocked.
+ * - `democracy-*-thread.mjs`: the threads that call a witness while the main thread is blocked. The entry points of the
+ *   witnesses embed them too, and `mod.js` does not.
  * - `guard.mjs`: the process between a member and the command of `democracy exec`.
  * - The companion entry points. They import the library's exports from it and share some chunks with each other.
  * - A CommonJS form of the library and of each companion.
@@ -18,7 +19,7 @@ import { build, type BuildOptions, type OutputFile, type Plugin, stop } from "es
 import { basename, dirname, parse, relative, resolve, sep } from "node:path";
 import { ROOT } from "../../tests/support/harness/process.ts";
 import { BUILTINS } from "./builtins.ts";
-import { loadersOf, LOOP, LOOP_FOOTER, WITNESS_THREADS } from "./loaders.ts";
+import { IN_EMBEDDED_THREAD, loadersOf, LOOP, LOOP_FOOTER, WITNESS_THREADS } from "./loaders.ts";
 import { commonJsForm } from "./commonjs.ts";
 import { DEPENDENCIES, fileOf, INLINED, OPTIONAL_PEERS, POLYFILL } from "./manifest.ts";
 import { POLYFILL_TEXT } from "./old_node.ts";
@@ -138,6 +139,18 @@ async function loopText(): Promise<string> {
   return outputFiles[0]?.text ?? "";
 }
 
+/** Returns the texts of the witnesses' threads as scripts that import nothing, by name. */
+async function witnessScripts(): Promise<Record<string, string>> {
+  const plugins = [replacing(IN_EMBEDDED_THREAD), BUILTINS];
+  const options = { ...COMMON, ...THREAD, plugins, format: "iife", sourcemap: false } satisfies BuildOptions;
+  const texts = Object.entries(WITNESS_THREADS).map(async ([name, at]) => {
+    const entryPoints = [`${at}/thread_main.ts`];
+    const { outputFiles } = await build({ ...options, entryPoints, define: { "import.meta.url": "undefined" } });
+    return [name, `"use strict";${outputFiles[0]!.text}`];
+  });
+  return Object.fromEntries(await Promise.all(texts));
+}
+
 /** Writes a bundle or its source map. `up` leads from the bundles' folder to the root. */
 async function writeOutput(file: OutputFile, up: string): Promise<void> {
   const name = basename(file.path);
@@ -166,7 +179,7 @@ export async function bundle(
   const { ".": library = "", "./worker": worker = "", ...companions } = entries;
   const output = { ...COMMON, nodePaths: [packages], outdir: folder };
   const entriesOfThreads = replacing({
-    ...loadersOf(await loopText()),
+    ...loadersOf(await loopText(), await witnessScripts()),
     "src/cli/exec/guard_entry.ts": GUARD_ENTRY_TEXT,
     "src/nestjs/load.ts": NEST_LOADER_TEXT,
   });

@@ -1,5 +1,5 @@
 /**
- * Generates the modules through which the bundled library reaches its loop. They use the files beside it. If a bundler
+ * Generates the modules through which the bundled library reaches its threads. They use the files beside it. If a bundler
  * has left those out, they use an embedded copy. A dynamic import would make Rollup ask for configuration.
  *
  * @module
@@ -27,30 +27,65 @@ const EXISTS = `
       return state === "granted" && builtin("node:fs").existsSync(url);
     }`;
 
-/** No copy is embedded, which every process would hold. Bundlers must not copy the file away from its drivers either. */
-function threadEntryOf(name: string): string {
-  return `${EXISTS}
+/**
+ * Replacements for the embedded copy of a witness's thread. It has no file from which `import()` could search for a
+ * driver, so it searches from the files of the application's bundle. Deno may have the driver in an import map instead.
+ */
+export const IN_EMBEDDED_THREAD = {
+  "src/witness/connection/import_package.ts": `
+    import { requirePackage } from "./src/witness/connection/require_package.ts";
+
+    export async function importPackage(name) {
+      const required = () => requirePackage(name, bundleFiles);
+      return "Deno" in globalThis ? importInDeno(name).catch(required) : required();
+    }`,
+};
+
+/** Returns the Base64 of a compressed text. Every process holds an embedded copy, and few need it. */
+function packed(text: string): string {
+  return brotliCompressSync(text).toString("base64");
+}
+
+/**
+ * `script` is the text of the thread's embedded copy. It stays compressed until the thread starts, which most never do.
+ * The file's name is no literal URL, because bundlers must not copy it away from its drivers.
+ */
+function threadEntryOf(name: string, script: string): string {
+  const source = packed(`(function (bundleFiles, importInDeno) {${script}})`);
+  const start = `const builtin = process.getBuiltinModule;
+    const text = builtin("node:zlib").brotliDecompressSync(builtin("node:buffer").Buffer.from(source, "base64"));
+    builtin("node:vm").runInThisContext(String(text), { filename: "${name}" })(files, (name) => import(name));`;
+  return `
+    import { ownFiles } from "./src/witness/connection/require_package.ts";
+
+    ${EXISTS}
+
+    function embedded() {
+      const values = 'const source = "${source}", files = ' + JSON.stringify(ownFiles()) + ";";
+      return "data:text/javascript," + encodeURIComponent(values + ${JSON.stringify(start)});
+    }
 
     export function threadEntry() {
       const base = import.meta.url;
       const url = base?.startsWith("file:") ? new URL(base.replace(/[^/]*$/, "${name}.mjs")) : undefined;
       // Deno runs the files of a package without the permission to read them.
       const isPackaged = "Deno" in globalThis && base?.includes("/@polis/democracy/");
-      if (url !== undefined && (isPackaged || exists(url))) return url.href;
-      throw new Error("${name}.mjs cannot be read; if the program is bundled, leave @polis/democracy out of the bundle");
+      return url !== undefined && (isPackaged || exists(url)) ? url.href : embedded();
     }`;
 }
 
-/** Returns replacements by source path. `loop` is the text of the CommonJS bundle, without the footer. */
-export function loadersOf(loop: string): Record<string, string> {
+/**
+ * Returns replacements by source path. `loop` is the text of the CommonJS bundle, without the footer. `scripts` has the
+ * texts of the witnesses' threads by name.
+ */
+export function loadersOf(loop: string, scripts: Readonly<Record<string, string>>): Record<string, string> {
   const entry = `
     import { localThread } from "./src/ipc/port.ts";
 
     ${EXISTS}
 
-    // Compressed, because every process holds it and few need it.
     function embedded() {
-      const packed = builtin("node:buffer").Buffer.from("${brotliCompressSync(loop).toString("base64")}", "base64");
+      const packed = builtin("node:buffer").Buffer.from("${packed(loop)}", "base64");
       return "(function (module) {" + builtin("node:zlib").brotliDecompressSync(packed) + "return module.exports})({})";
     }
 
@@ -83,6 +118,8 @@ export function loadersOf(loop: string): Record<string, string> {
 
     let loop;
     export const startLocal = () => localThread((loop ??= loadLoop()).serveUdp);`;
-  const threads = Object.entries(WITNESS_THREADS).map(([name, at]) => [`${at}/thread_entry.ts`, threadEntryOf(name)]);
+  const threads = Object.entries(WITNESS_THREADS).map((
+    [name, at],
+  ) => [`${at}/thread_entry.ts`, threadEntryOf(name, scripts[name]!)]);
   return { "src/worker/entry.ts": entry, ...Object.fromEntries(threads) };
 }

@@ -25,6 +25,20 @@ democracy.lead(() => console.log("led")).then(() => democracy.close());
 /** The same program with an explicit `workerUrl`. */
 const TOLD = PROGRAM.replace("peers: [],", 'peers: [], workerUrl: new URL("./worker.js", import.meta.url),');
 
+/** With the argument "blocked", it leads only if a witness's thread creates the record. */
+const WITH_WITNESS = `import { Democracy } from "@polis/democracy";
+import { local } from "@polis/democracy/witness";
+if (process.argv[2] === "blocked") {
+  const democracy = new Democracy({ ...local("app", { directory: "records" }), stallTimeout: 60_000 });
+  democracy.ready.then(() => new Promise((resolve) => setTimeout(resolve))).then(() => {
+    while (!democracy.isLeader()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    console.log("led");
+    return democracy.close();
+  });
+} else {
+${PROGRAM.replace(/^import .*\n/, "")}}
+`;
+
 const folders = [];
 after(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true, force: true }))));
 
@@ -35,7 +49,7 @@ async function output() {
   return folder;
 }
 
-async function source(name, text = PROGRAM) {
+async function source(name, text = WITH_WITNESS) {
   await writeFile(join(here, name), text);
   return join(here, name);
 }
@@ -60,6 +74,12 @@ async function assertLeads(folder, file, [program, ...flags] = [process.execPath
       stderr: "",
     });
   }
+}
+
+/** Asserts that the bundle has a thread for its witness, too. */
+async function assertLeadsBlocked(folder, file, [program, ...flags] = [process.execPath]) {
+  const result = await run(program, [...flags, join(folder, file), "blocked"], folder);
+  assert.deepEqual(result, { stdout: "led\n", stderr: "" });
 }
 
 /** Returns the command for a Node whose permission model hides every other file. */
@@ -94,8 +114,42 @@ describe("bundlers", () => {
       await writeFile(join(folder, "worker.mjs"), "throw new Error('the application has a worker, too')");
       await assertLeads(folder, `app.${extension}`);
       await assertLeads(folder, `app.${extension}`, nodeThatReadsOnly(outfile));
+      await assertLeadsBlocked(folder, `app.${extension}`);
+    });
+
+    it(`esbuild, ${format}, minified: a busy program and its witness's thread find the driver`, TIMEOUT, async () => {
+      const folder = await output();
+      const outfile = join(folder, `app.${extension}`);
+      const program = `import { Democracy } from "@polis/democracy";
+        import { postgres } from "@polis/democracy/witness";
+        const witness = postgres("postgres://127.0.0.1/app", { proofs: false });
+        const democracy = new Democracy({ cluster: "app", source: "127.0.0.1:0", witness, stallTimeout: 60_000 });
+        new BroadcastChannel("driver").onmessage = ({ data }) => { console.log(data); process.exit(); };
+        setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120));`;
+      const driver = `exports.Pool = class { on() {} end() {} connect() { return new Promise(() => {}); } };
+        if (!require("node:worker_threads").isMainThread) new BroadcastChannel("driver").postMessage("in a thread");`;
+      await mkdir(join(folder, "node_modules/pg"), { recursive: true });
+      // An import that never ends stands for one that takes many turns.
+      const exports = { import: "./slow.mjs", require: "./index.js" };
+      const files = {
+        "index.js": driver,
+        "slow.mjs": "await new Promise(() => {});",
+        "package.json": JSON.stringify({ exports }),
+      };
+      for (const [name, text] of Object.entries(files)) await writeFile(join(folder, "node_modules/pg", name), text);
+      const entryPoints = [await source("esbuild_driver.mjs", program)];
+      await require("esbuild").build({ entryPoints, outfile, bundle: true, platform: "node", format, minify: true });
+      assert.equal((await run(process.execPath, [outfile], tmpdir())).stdout, "in a thread\n");
     });
   }
+
+  it("esbuild: a program without a witness gets no witness's thread", TIMEOUT, async () => {
+    const hasThread = async (contents) => {
+      const wanted = { stdin: { contents, resolveDir: here }, bundle: true, platform: "node", write: false };
+      return /democracy-\w+-thread/.test((await require("esbuild").build(wanted)).outputFiles[0].text);
+    };
+    assert.deepEqual([await hasThread(PROGRAM), await hasThread(WITH_WITNESS)], [false, true]);
+  });
 
   it("esbuild, with custom conditions, which select the polyfill for old Node versions", TIMEOUT, async () => {
     const folder = await output();
@@ -142,6 +196,7 @@ describe("bundlers", () => {
       await bundle.write({ file: join(folder, `app.${extension}`), format, inlineDynamicImports: true });
       assert.deepEqual(warnings, []);
       await assertLeads(folder, `app.${extension}`);
+      await assertLeadsBlocked(folder, `app.${extension}`);
     });
   }
 
@@ -190,6 +245,7 @@ describe("bundlers", () => {
       const [file = ""] = (await readdir(folder)).filter((name) => /\.m?js$/.test(name));
       await writeFile(join(folder, "package.json"), '{"type":"module"}');
       await assertLeads(folder, file);
+      await assertLeadsBlocked(folder, file);
     });
   }
 
@@ -202,6 +258,7 @@ describe("bundlers", () => {
     for (const [target, program] of [["bun", [bun, "run"]], ["node", [process.execPath]]]) {
       await run(bun, ["build", entry, `--target=${target}`, "--outfile", join(folder, `${target}.mjs`)], here);
       await assertLeads(folder, `${target}.mjs`, program);
+      await assertLeadsBlocked(folder, `${target}.mjs`, program);
     }
     await run(bun, ["build", entry, "--compile", "--outfile", join(folder, "app")], here);
     assert.deepEqual(await run(join(folder, "app"), [], folder), { stdout: "led\n", stderr: "" });
@@ -230,6 +287,8 @@ describe("bundlers", () => {
     ];
     await run(DENO, args, here);
     await assertLeads(folder, "deno.js", [DENO, "run", "--quiet", "--allow-all", "--no-prompt"]);
+    const flags = ["--allow-net", "--allow-read=.", "--allow-write=.", "--allow-sys=uid,hostname"];
+    await assertLeadsBlocked(folder, "deno.js", [DENO, "run", "--quiet", "--no-prompt", ...flags]);
   });
 
   it("deno bundle, of the JSR sources, with workerUrl", {
