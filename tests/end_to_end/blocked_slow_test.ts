@@ -5,8 +5,11 @@ import { Democracy } from "../../mod.ts";
 import { withThread } from "../../src/host/seams.ts";
 import { WitnessThread } from "../../src/host/witness_thread/thread.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
+import { ApiClient } from "../../src/kubernetes/api_client.ts";
+import { API_LIMITS } from "../../src/kubernetes/limits.ts";
 import { local } from "../../src/witness/mod.ts";
 import { threadEntry } from "../../src/witness/thread_entry.ts";
+import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
 import { block, BLOCKED, blockUntilLeaders, outlastOutage } from "../support/harness/blocked.ts";
 import { Command } from "../support/harness/command.ts";
 import { until } from "../support/harness/waiting.ts";
@@ -126,4 +129,16 @@ Deno.test("a member with default times starts no thread while its modules load, 
   await until("it has ended", () => !thread.isRunning);
   const short = scene.join("short", { read: witness.read, swap: witness.swap }, { outage: 3000 });
   assertMatch(short.said(), /^info: .*less than 203\d ms/);
+});
+
+Deno.test("a block does not count against the time in which a watch of Kubernetes must open", async () => {
+  await using api = await FakeApiServer.start();
+  const { signal } = new AbortController();
+  const events = new ApiClient(api.options).watch({ path: "/api/v1/namespaces/shop/endpoints", signal }, 60);
+  const first = events.next();
+  block(API_LIMITS.request);
+  await Promise.race([first, api.until(() => api.requests("watch").length > 0)]);
+  api.send({ type: "BOOKMARK" });
+  assertEquals((await first).value, { type: "BOOKMARK" });
+  await events.return();
 });
