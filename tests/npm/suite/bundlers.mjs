@@ -212,7 +212,7 @@ describe("bundlers", () => {
           mode: "production",
           target: "node20",
           context: here,
-          entry: await source("webpack.mjs"),
+          entry: await source("webpack.mjs", PROGRAM),
           experiments: { outputModule: module },
           output: {
             path: folder,
