@@ -75,8 +75,9 @@ const OTHER_DATE =
   'or a test changes Date, do the same in the module of "workerUrl", or use isolation: "none"';
 /** A message arrives within a turn or two. If this many stamps overtake it, the runtime has held it back. */
 const OVERTAKING_STAMPS = 4;
-const HELD_BACK = "This member's start was delayed, and its events will be too, because Deno holds back messages and " +
-  "sockets while a program chains setImmediate(). Pause between chunks of work with setTimeout() instead";
+const HELD_BACK =
+  "This member's start was delayed, and its events will be too, because the runtime holds back messages. " +
+  "Deno does so while a program chains setImmediate(). Pause between chunks of work with setTimeout() instead";
 
 /** A loop and the memory that it shares with this thread. */
 export class Host {
@@ -262,13 +263,17 @@ export class Host {
       const { wall = this.#createdAt } = report;
       if (Math.max(this.#createdAt - wall, wall - this.clock.wall()) > this.#settings.interval) {
         this.user.warn(OTHER_DATE);
-      } else if ("Deno" in globalThis && this.#earlyStamps.filter((at) => at > wall).length === OVERTAKING_STAMPS) {
-        this.user.warn(HELD_BACK);
-      }
+      } else if (this.#isHeldBack(wall)) this.user.warn(HELD_BACK);
       this.post({ type: "clock", sentAt: this.clock.now() });
     }
     if (report.type === "message") this.#backlog.taken(report);
     this.#handlers.onReport(report);
+  }
+
+  /** Whether this thread has had several turns since the loop sent its `ready`. The first second is left to that loop. */
+  #isHeldBack(sentAt: number): boolean {
+    const overtaking = this.#earlyStamps.filter((at) => at > sentAt + STAMP_PERIOD);
+    return overtaking.length === OVERTAKING_STAMPS;
   }
 
   #die(error: Error): void {

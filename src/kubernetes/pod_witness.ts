@@ -17,11 +17,11 @@ import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 import { withFormerLock } from "../options/former_lock.ts";
 import { witnessIn } from "./witness_choice.ts";
 import { withThread } from "../host/seams.ts";
-import { ownSurroundings } from "../host/witness_thread/surroundings.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import { serverOf } from "./api_client.ts";
 import { shareBeside } from "../witness/connection/shares.ts";
+import { ownSurroundings } from "../witness/connection/surroundings.ts";
 
 /** The options of `kubernetes()` that choose a witness or conflict with one. */
 type Given = {

@@ -11,7 +11,6 @@ import type { ThreadAnswer, ThreadCommand, ThreadReport } from "../../ipc/witnes
 import type { ThreadRecipe } from "../../ipc/thread_wiring.ts";
 import type { Witness } from "../witness.ts";
 import { WitnessRelay } from "../witness_relay.ts";
-import { adoptSurroundings } from "./surroundings.ts";
 
 /** Serves the members that join. If `open` fails, the thread ends with its error. */
 export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witness | Promise<Witness>): void {
@@ -19,10 +18,7 @@ export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witne
   const port = parentPort<ThreadReport, ThreadCommand<Store>>();
   let opening: Witness | Promise<Witness>;
   port.receive(async (command) => {
-    if ("store" in command) {
-      adoptSurroundings(command.surroundings ?? {});
-      return void (opening = open(command));
-    }
+    if ("store" in command) return void (opening = open(command));
     const [witness, { guest, request }] = [await opening, command];
     const member = members.get(guest);
     if (request.type === "join") {

@@ -19,7 +19,7 @@ export function ownSurroundings(): Surroundings {
 }
 
 /** Makes them those of this thread. */
-export function adoptSurroundings({ dnsOrder, variables }: Surroundings): void {
+export function adoptSurroundings({ dnsOrder, variables }: Surroundings = {}): void {
   if (dnsOrder !== undefined) builtin("node:dns").setDefaultResultOrder(dnsOrder);
   if (variables === undefined) return;
   for (const name of Object.keys(process.env)) if (!(name in variables)) delete process.env[name];
