@@ -21,8 +21,8 @@ const UNRECORDED = "This voter's process exits before close() has resolved, so t
   'Await close() before the exit, or successors may wait for one "outage"';
 const IN_FRAMEWORKS = 'In Next.js, set NEXT_MANUAL_SIG_HANDLE=true. In Nuxt, await it in the "close" hook';
 const NO_THREAD = `${UNRECORDED}. ${IN_FRAMEWORKS}. ` +
-  'An exit can write only to local() or to a witness with a URL and no "driver", with this package outside the ' +
-  'bundle, and with "handOverOnExit" and "isolation" at their defaults';
+  'An exit can write only to local() or to a witness with a URL and no "driver", outside a bundle of the JSR ' +
+  'package, and with "handOverOnExit" and "isolation" at their defaults';
 const NO_ANSWER =
   "This process exits before close() has resolved, and its witness has not confirmed the end in time. " +
   'The store is distant or away, CPU or memory is short, or a running job has its own "store". Successors may wait ' +
