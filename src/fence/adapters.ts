@@ -240,9 +240,9 @@ function sessionEndOfPrisma(tx: Foreign): Transaction["sessionEnd"] {
   const adapter = tx._engineConfig?.adapter;
   if (adapter?.adapterName !== "@prisma/adapter-pg") return "unknown";
   if (!EARLY_PRISMA.test(tx._clientVersion)) return "survives";
-  // An application that has passed its own pool may listen to the clients itself.
-  const isHeard = adapter.externalPool?._clients?.every((client: Foreign) => client.listenerCount("error") > 0);
-  return isHeard ? "survives" : "crashes";
+  // An application that has passed its own pool may listen to the clients itself, but only once they have connected.
+  const isHeard = (client: Foreign): boolean => client._connecting || client.listenerCount("error") > 0;
+  return adapter.externalPool?._clients?.every(isHeard) ? "survives" : "crashes";
 }
 
 /** Tells the database by how a query builder writes names and parameters. */

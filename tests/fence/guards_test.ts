@@ -109,6 +109,7 @@ Deno.test("Prisma's adapter-pg may be ended from 6.15 on, or if the application 
   for (const version of ["6.15.0", "7.0.0", "10.1.0"]) assertEquals(endOf(version), "survives");
   assertEquals(endOf("6.14.0", { _clients: [heard, connection()] }), "crashes");
   assertEquals(endOf("6.14.0", { _clients: [heard] }), "survives");
+  assertEquals(endOf("6.14.0", { _clients: [heard, Object.assign(connection(), { _connecting: true })] }), "survives");
 });
 
 Deno.test("the client under Knex gets a listener for its errors", async () => {
