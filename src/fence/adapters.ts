@@ -141,10 +141,11 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
     throw noTransactionError();
   }],
   ["TypeORM", ["query", "getRepository"], (tx) => {
-    // Under typeorm-transactional, a data source has the manager of the current transaction.
-    const runner = tx.queryRunner ?? tx.manager?.queryRunner;
+    const source = tx.dataSource ?? tx.connection ?? tx;
+    // Under typeorm-transactional, a data source and its root manager send their statements to the current transaction.
+    const runner = tx.queryRunner ?? source.manager?.queryRunner;
     return {
-      database: (tx.dataSource ?? tx.connection ?? tx).options.type,
+      database: source.options.type,
       connection: runner?.databaseConnection,
       guard: () => guardTypeOrm(runner),
       run: methodOf(tx, "query"),

@@ -68,6 +68,12 @@ Deno.test("a runner has one gate for each fenced transaction, and none between t
   }
 });
 
+Deno.test("the root manager of typeorm-transactional leads to the runner of the current transaction", () => {
+  const source = { options: { type: "postgres" }, manager: { queryRunner: { databaseConnection: connection() } } };
+  const { lacksGuard, sessionEnd } = transactionOf({ query() {}, getRepository() {}, connection: source }, undefined);
+  assertEquals([lacksGuard, sessionEnd], [false, "survives"]);
+});
+
 Deno.test("a guard leaves alone what may be shared, and says so", () => {
   const hidden = (object) => new Proxy(object, { set: () => fail("a write through a proxy") });
   const session = { client: connection() };
