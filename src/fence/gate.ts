@@ -16,6 +16,8 @@ type Gate = (sql: string, send: () => unknown) => Promise<unknown>;
 interface GateOptions {
   /** Whether to send one statement at a time. After a deadlock, a driver would still send those in its own queue. */
   readonly isSerial?: boolean;
+  /** False if there may be no transaction. A deadlock then stops no later statement, until one has shown itself. */
+  readonly startsOpen?: boolean;
   /** Called once the transaction has committed or rolled back. A gate that has this then lets statements pass again. */
   readonly onEnd?: () => void;
 }
@@ -32,11 +34,11 @@ const RELEASE = /^RELEASE SAVEPOINT\b/iu;
 const ANY_ROLLBACK = /^ROLLBACK\b/iu;
 const SETTING = /^SET\b(?! STATEMENT)[^;]*;?\s*$/iu;
 
-/** Returns the gate of a transaction that is open. */
-export function createGate({ isSerial = true, onEnd }: GateOptions = {}): Gate {
+/** Returns the gate of one transaction. */
+export function createGate({ isSerial = true, startsOpen = true, onEnd }: GateOptions = {}): Gate {
   let last: Promise<unknown> = Promise.resolve();
   let isRolledBack = false;
-  let isOpen = true;
+  let isOpen = startsOpen;
   // Why the transaction was rolled back without the application.
   let failure: unknown;
   return (sql, send) => {

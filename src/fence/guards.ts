@@ -23,7 +23,7 @@ export function guardDrizzle(handle: Foreign, isMysql: boolean): boolean {
     // A proxy hides the transaction, so only the session can be reached. With a client from a pool, that sends nothing
     // but this transaction's statements until the end. After that it may be a `db`'s, so later ones must pass.
     const session = client.release && ownerOf(handle.session, "client");
-    if (session) gateUntilEnd(session, "client", isMysql);
+    if (session) gateUntilEnd(session, "client", true);
     return false;
   }
   const gatedClient = gated(behindGate(client, createGate({ isSerial: isMysql })));
@@ -35,7 +35,9 @@ export function guardDrizzle(handle: Foreign, isMysql: boolean): boolean {
 export function guardTypeOrm(handle: Foreign): boolean {
   const runner = ownerOf(handle, "databaseConnection");
   if (runner?.databaseConnection?.query === undefined) return false;
-  if (!GATED.has(runner.databaseConnection)) gateUntilEnd(runner, "databaseConnection", true);
+  if (!GATED.has(runner.databaseConnection)) {
+    gateUntilEnd(runner, "databaseConnection", runner.isTransactionActive === true);
+  }
   return true;
 }
 
@@ -78,13 +80,16 @@ export function guardSequelize(handle: Foreign): boolean {
   return true;
 }
 
-/** For an owner that can outlive the transaction. It gets its connection back at the commit or the rollback. */
-function gateUntilEnd(owner: Foreign, key: string, isSerial: boolean): void {
+/**
+ * For an owner that can outlive the transaction. It gets its connection back at the commit or the rollback. The gate is
+ * serial on Postgres too, or a branch whose answer arrives together with the rollback's would find it gone.
+ */
+function gateUntilEnd(owner: Foreign, key: string, startsOpen: boolean): void {
   const connection = owner[key];
   const onEnd = (): void => {
     if (owner[key] === view) owner[key] = connection;
   };
-  const view = gated(behindGate(connection, createGate({ isSerial, onEnd })));
+  const view = gated(behindGate(connection, createGate({ startsOpen, onEnd })));
   owner[key] = view;
 }
 

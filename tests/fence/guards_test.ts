@@ -74,6 +74,32 @@ Deno.test("the root manager of typeorm-transactional leads to the runner of the 
   assertEquals([lacksGuard, sessionEnd], [false, "survives"]);
 });
 
+Deno.test("a deadlock stops a runner only if that has a transaction", async () => {
+  for (const isTransactionActive of [false, true]) {
+    const runner = { databaseConnection: connection(), isTransactionActive };
+    guardTypeOrm(runner);
+    const { query } = runner.databaseConnection;
+    await assertRejects(() => query("deadlock"));
+    assertEquals(await query("SELECT 1").then(() => false, () => true), isTransactionActive);
+  }
+});
+
+Deno.test("a session behind a proxy refuses a branch whose answer arrives together with the rollback's", async () => {
+  const answers = [];
+  const client = { on() {}, release() {}, query: () => new Promise((resolve) => answers.push(resolve)) };
+  const session = { client };
+  guardDrizzle(new Proxy({ rollback() {}, session }, {}), false);
+  const branch = assertRejects(async () => {
+    await session.client.query("DELETE FROM a");
+    // A library takes some steps between two statements.
+    for (let step = 0; step < 20; step++) await null;
+    await session.client.query("DELETE FROM b");
+  }, StateError);
+  const rollback = session.client.query("rollback");
+  const timer = setInterval(() => answers.splice(0).forEach((answer) => answer()));
+  await Promise.all([branch, rollback]).finally(() => clearInterval(timer));
+});
+
 Deno.test("a guard leaves alone what may be shared, and says so", () => {
   const hidden = (object) => new Proxy(object, { set: () => fail("a write through a proxy") });
   const session = { client: connection() };
