@@ -146,7 +146,10 @@ const SCENES = {
     await Promise.all(urls.otherRoles.map(async (url) => {
       const { first, current, errors } = await member();
       await using other = openDatabase(url);
-      assertStringIncludes(await outlasts(db, first, () => other.commit(current), errors), "one role");
+      assertStringIncludes(
+        await outlasts(db, first, () => other.commit(current), errors),
+        "one role, without SET SESSION AUTHORIZATION",
+      );
     }));
   },
 };
