@@ -34,10 +34,12 @@ interface Keys {
 function keysOf({ key, holder: [token, member] }: RowValues): Keys {
   const [ofRow, ofMember] = [key, [...key, token, member]]
     .map((parts) => createHash("sha256").update(JSON.stringify(parts)).digest());
+  const [mark, check] = [ofRow!.readBigInt64BE(8), ofRow!.readBigInt64BE(16)];
   return {
     row: ofRow!.readBigInt64BE(0),
-    mark: ofRow!.readBigInt64BE(8),
-    check: ofRow!.readBigInt64BE(16),
+    mark,
+    // If the two agreed in all the bits above a token, each could pass for the other, and show a wrong token.
+    check: (mark ^ check) >> 53n === 0n ? ~check : check,
     queue: ofMember!.readBigInt64BE(0),
   };
 }

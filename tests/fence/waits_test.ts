@@ -11,6 +11,8 @@ import { until } from "../support/harness/waiting.ts";
 import { leads, listening, openDatabase } from "./support.ts";
 
 const LIMIT = 60_000;
+/** The hashes of these rows give two marks that agree in all the bits above a token. Each play of a scene takes one. */
+const CLUSTERS_WITH_CLOSE_MARKS = ["cluster-110", "cluster-1966"];
 
 async function member() {
   const { logger, ...lines } = listening();
@@ -67,6 +69,15 @@ const SCENES = {
     await assertRejects(() => tx.query("COMMIT"));
     for (const other of [ofDatabase, ofCluster, ofRow]) assertEquals((await other.query("COMMIT")).command, "COMMIT");
     assertEquals([warnings.filter((text) => text.includes(`session ${pid},`)).length, errors], [1, []]);
+  },
+
+  async "a successor ends a session whose two marks could pass for each other"(db) {
+    const { first, current, errors } = await member();
+    const identity = { ...holderOf(current).identity, cluster: CLUSTERS_WITH_CLOSE_MARKS.pop() };
+    await using tx = await db.begin();
+    await fence(tx, altered(first, { identity }), { idleTimeout: 30_000 });
+    await db.commit(altered(current, { identity }));
+    assertEquals(errors, []);
   },
 
   async "a later run of the same token ends one that hangs in a statement"(db) {
