@@ -37,7 +37,7 @@ import { retraced } from "../base/tracing.ts";
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
   LoopReport,
-  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" | "store-warning" }
+  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" }
 >;
 
 /** Options for starting the loop. */
@@ -73,7 +73,7 @@ const CLOSE_GRACE = 1000;
 const OTHER_DATE =
   "Date.now() differs between this thread and the worker, so this member may never lead. If a preload " +
   'or a test changes Date, do the same in the module of "workerUrl", or use isolation: "none"';
-/** A message arrives within a turn or two. If this many stamps overtake it, the runtime has held it back. */
+/** A message arrives within a turn or two. If the timer of the stamps fires this often first, it was held back. */
 const OVERTAKING_STAMPS = 4;
 const HELD_BACK =
   "This member's start was delayed, and its events will be too, because the runtime holds back messages. " +
@@ -121,16 +121,10 @@ export class Host {
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
     const log = retraced(start.log);
-    // A store may give the same warning here and on the witness's thread.
-    const warned = new Set<string>();
     this.user = {
       timeout: settings.timeout,
       signal: this.#ended.signal,
-      warn(text): void {
-        if (warned.has(text)) return;
-        warned.add(text);
-        log("warn", "configuration", text);
-      },
+      warn: (text) => log("warn", "configuration", text),
       silentPeers: handlers.silentPeers,
       mayLead: handlers.mayLead,
       onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
@@ -250,7 +244,6 @@ export class Host {
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
-    if (report.type === "store-warning") return this.user.warn(report.text);
     if (report.type === "pulse") return this.#lastRun.write(this.clock.now());
     if (report.type === "witness" || report.type === "nonce") {
       this.#lastRun.write(this.clock.now());
@@ -270,7 +263,7 @@ export class Host {
     this.#handlers.onReport(report);
   }
 
-  /** Whether this thread has had several turns since the loop sent its `ready`. The first second is left to that loop. */
+  /** Whether this thread has had several turns since the loop sent its `ready`. One period is allowed for the sending. */
   #isHeldBack(sentAt: number): boolean {
     const overtaking = this.#earlyStamps.filter((at) => at > sentAt + STAMP_PERIOD);
     return overtaking.length === OVERTAKING_STAMPS;

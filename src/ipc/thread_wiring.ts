@@ -7,20 +7,12 @@
 
 import type { MessagePortLike } from "./port.ts";
 
-/** What the thread takes over from the application's thread, so that its driver goes the same way. */
-export interface Surroundings {
-  readonly variables?: Readonly<Record<string, string | undefined>>;
-  readonly dnsOrder?: "ipv4first" | "ipv6first" | "verbatim";
-}
-
 /** How to start the thread. */
 export interface ThreadRecipe<Store = unknown> {
   /** The URL of a module that calls `serveWitness`. */
   readonly entry: string;
   readonly flags: string[];
   readonly store: Store;
-  /** With these, the thread is sure to reach the application's store. They are absent if nothing makes that sure. */
-  readonly surroundings?: Surroundings;
   /** A shared cell that is 1 while the thread runs. The application's thread then leaves it a connection. */
   readonly running: Int32Array;
   /** A shared cell that counts the connections of the application's thread, which may have taken all before. */
@@ -29,6 +21,6 @@ export interface ThreadRecipe<Store = unknown> {
 
 /** From the application's thread to a worker. A guest without a port has ended. */
 export type ThreadWiring =
-  | { readonly type: "thread-keep"; readonly recipe: ThreadRecipe }
+  | { readonly type: "thread-keep"; readonly recipe: ThreadRecipe; readonly isSameStore: boolean }
   | { readonly type: "thread-guest"; readonly guest: number; readonly port?: MessagePortLike }
   | { readonly type: "thread-visit"; readonly port: MessagePortLike; readonly isSameStore: boolean };

@@ -5,7 +5,7 @@
  */
 
 import type { LastWrite } from "./exit.ts";
-import type { RelayAnswer, RelayCall, StoreWarning } from "./protocol.ts";
+import type { RelayAnswer, RelayCall } from "./protocol.ts";
 import type { ThreadRecipe } from "./thread_wiring.ts";
 
 /** From a member to the keeper. A `"lasting"` need is the user's choice, and holds even if memory is short. */
@@ -34,13 +34,10 @@ interface JoinAnswer {
   readonly type: "joined";
 }
 
-type ThreadNews = ThreadAnswer | JoinAnswer | ExitAnswer | StoreWarning;
+type ThreadNews = ThreadAnswer | JoinAnswer | ExitAnswer;
 
 /** From the keeper to a member. After a failure, the member has left. */
-export type ThreadReply = ThreadNews | {
-  readonly type: "failed";
-  readonly reason: string;
-};
+export type ThreadReply = ThreadNews | { readonly type: "failed"; readonly reason: string };
 
 /** From the keeper to the thread. The recipe comes first. */
 export type ThreadCommand<Store = unknown> =

@@ -21,7 +21,6 @@ import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import { serverOf } from "./api_client.ts";
 import { shareBeside } from "../witness/connection/shares.ts";
-import { ownSurroundings } from "../witness/connection/surroundings.ts";
 
 /** The options of `kubernetes()` that choose a witness or conflict with one. */
 type Given = {
@@ -63,9 +62,9 @@ export function podWitness(
   const options = { ...lease, name, jobs, formerLock, place: uidOf(variables), machine };
   // The environment cannot always be copied to a thread.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
-  // The application's thread must take a former lock itself, because jobs ask it since when that lock is held.
-  const surroundings = formerLock === undefined ? ownSurroundings : undefined;
-  const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain, surroundings);
+  // Both threads accept only a server that the service account's authority has signed. A former lock must first be taken
+  // on the application's thread, because jobs ask that thread how long it has been held.
+  const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain, { isSameStore: formerLock === undefined });
   const witness = openWitness(options, shareBeside(thread));
   const member = {
     witness: withThread(witness, thread),

@@ -6,10 +6,6 @@
 
 import { serveWitness } from "../host/witness_thread/serve.ts";
 import { shareOfThread } from "../witness/connection/shares.ts";
-import { adoptSurroundings } from "../witness/connection/surroundings.ts";
 import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 
-serveWitness<PodWitnessOptions>(({ store, surroundings, taken }) => {
-  adoptSurroundings(surroundings);
-  return openWitness(store, shareOfThread(taken));
-});
+serveWitness<PodWitnessOptions>(({ store, taken }) => openWitness(store, shareOfThread(taken)));

@@ -67,7 +67,7 @@ export function localWitness(
   const { directoryLabel = '"directory"' } = options;
   const directory = checkDirectory(options.directory);
   // A path leads every thread to the same files.
-  const thread = new WitnessThread<ThreadStore>(threadEntry, { directory }, () => ({}));
+  const thread = new WitnessThread<ThreadStore>(threadEntry, { directory }, { isSameStore: true });
   const witness = withThread(folderWitness(directory), thread);
   return withAttach(witness, (attachment) => {
     if (directory === undefined && isInContainer()) {

@@ -15,7 +15,6 @@ import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 import { shareBeside } from "./connection/shares.ts";
-import { ownSurroundings } from "./connection/surroundings.ts";
 import { withThread } from "../host/seams.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
@@ -73,16 +72,8 @@ function urlWitness(
   }
   const url = storeUrlIn(text, `The URL for ${kind}()`);
   const connect = options.driver === undefined ? undefined : throughDriver(kind, options.driver);
-  let connector: Connector | undefined;
-  const load = async (): Promise<Connector> => connector = (connect ?? await loadDriver(kind))(url, options);
-  // A database of Deno KV can be in a thread's own memory.
-  const isSameStore = (): boolean => kind !== "denoKv" && connector !== undefined && !connector.hasOwnSettings?.();
-  const store = { url, schema: options.schema, table: options.table };
-  const thread = new WitnessThread<ThreadStore>(
-    threadEntry,
-    store,
-    () => isSameStore() ? ownSurroundings() : undefined,
-  );
+  const thread = new WitnessThread<ThreadStore>(threadEntry, { url, schema: options.schema, table: options.table });
+  const load = async (): Promise<Connector> => (connect ?? await loadDriver(kind))(url, options);
   const connection = new StoreConnection(url, load, shareBeside(thread));
   const witness = withProofs(connection, options, false);
   // An imported package cannot pass to another thread.

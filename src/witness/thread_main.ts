@@ -9,16 +9,14 @@ import { loadDriver } from "./connection/drivers.ts";
 import { shareOfThread } from "./connection/shares.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
-import { adoptSurroundings } from "./connection/surroundings.ts";
 import type { TableOptions } from "./connection/table_options.ts";
 import { folderWitness } from "./local/folder_witness.ts";
 
 /** Where the record is. All values are validated. */
 export type ThreadStore = { readonly directory: string | undefined } | ({ readonly url: StoreUrl } & TableOptions);
 
-serveWitness<ThreadStore>(async ({ store, surroundings, taken }) => {
+serveWitness<ThreadStore>(async ({ store, taken }) => {
   if (!("url" in store)) return folderWitness(store.directory);
-  adoptSurroundings(surroundings);
   const connect = await loadDriver(store.url.kind);
   return new StoreConnection(store.url, () => connect(store.url, store), shareOfThread(taken));
 });

@@ -22,8 +22,7 @@ function stage({ isSameStore = false } = {}) {
     log: (level) => seen.push(level),
     post(report) {
       if (scene.runs) stamp++;
-      if (report.type === "store-warning") seen.push(report.text);
-      else if (report.type !== "pulse") main.push(report), seen.push("main");
+      if (report.type !== "pulse") main.push(report), seen.push("main");
     },
     onAnswer: ({ text = "none", error }) =>
       seen.push(error === undefined ? text : /blocked/.test(error) ? "blocked" : "error"),
@@ -76,20 +75,17 @@ Deno.test("no thread starts for a slow store, a pause of the whole process, or b
   assertEquals([slow.route.waitsFor(), fresh.route.waitsFor()], ["store", "application"]);
 });
 
-Deno.test("a thread that is sure of its store finds or creates the first record, and the main thread can overrule it", async () => {
-  const { expect, fromMain, fromThread, link, reply } = stage({ isSameStore: true });
+Deno.test("a thread that is sure of its store finds or creates the first record, but no later one", async () => {
+  const { expect, fromThread, link } = stage({ isSameStore: true });
   link.hasRecord = false;
   await expect(2000, "main join thread", READ);
-  reply({ type: "store-warning", text: "advice" });
   fromThread({ text: undefined });
-  await expect(0, "advice none thread", write(undefined));
+  await expect(0, "none thread", write(undefined));
   fromThread({ text: "ours" });
   link.hasRecord = true;
   await expect(0, "ours thread", READ);
   fromThread({ text: undefined });
   await expect(0, "main blocked main", write(undefined));
-  fromMain({ text: "theirs" });
-  await expect(0, "theirs");
 });
 
 Deno.test("a deadline that passes in a block is not blamed on the store", async () => {

@@ -23,8 +23,8 @@ export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witne
     const member = members.get(guest);
     if (request.type === "join") {
       const left = new AbortController();
-      const warn = (text: string): void => port.post({ type: "store-warning", guest, text });
-      const user = { timeout: request.timeout, signal: left.signal, warn };
+      // The application's thread has given the store's warnings.
+      const user = { timeout: request.timeout, signal: left.signal, warn: (): void => {} };
       members.set(guest, { relay: new WitnessRelay(witness, request, SYSTEM_CLOCK, user), left });
       port.post({ type: "joined", guest });
     } else if (request.type === "leave") {

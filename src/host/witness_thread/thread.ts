@@ -7,16 +7,13 @@
 
 import { builtin } from "../../base/builtin.ts";
 import { flagsForThread, type MessagePortLike } from "../../ipc/port.ts";
-import type { Surroundings } from "../../ipc/thread_wiring.ts";
 import type { ShareThread, ThreadUser } from "../seams.ts";
 
 /** Connects the workers of one witness object's members, so that they can start and share its thread by themselves. */
 export class WitnessThread<Store> {
   readonly #entry: () => string;
   readonly #store: Store;
-  readonly #findSurroundings: () => Surroundings | undefined;
-  /** Those in the keeper's recipe. */
-  #surroundings: Surroundings | undefined;
+  readonly #isSameStore: boolean;
   /** By their numbers as guests. The first is the keeper. */
   readonly #users = new Map<number, ThreadUser>();
   readonly #taken = sharedCell();
@@ -24,11 +21,12 @@ export class WitnessThread<Store> {
   #lastGuest = 0;
 
   /**
-   * `entry` returns the URL of a module that calls `serveWitness`, which gets a copy of `store`. `findSurroundings` returns
-   * a value only if the thread is sure to reach the application's store with it. A wrong one can cause two leaders.
+   * `entry` returns the URL of a module that calls `serveWitness`, which gets a copy of `store`. `isSameStore` lets
+   * the thread find or create a member's first record. Set it only if no setting or patch of the application's thread can
+   * lead `store` elsewhere, or the thread may found a second cluster.
    */
-  constructor(entry: () => string, store: Store, findSurroundings: () => Surroundings | undefined = () => undefined) {
-    this.#findSurroundings = findSurroundings;
+  constructor(entry: () => string, store: Store, { isSameStore = false }: { readonly isSameStore?: boolean } = {}) {
+    this.#isSameStore = isSameStore;
     this.#entry = entry;
     this.#store = store;
   }
@@ -55,17 +53,16 @@ export class WitnessThread<Store> {
 
   #wire(entry: string, guest: number, user: ThreadUser): void {
     const [keeper] = this.#users.values();
+    const isSameStore = this.#isSameStore;
     if (user === keeper) {
-      const surroundings = this.#surroundings = this.#findSurroundings();
-      const cells = { running: this.#running, taken: this.#taken };
-      const recipe = { entry, flags: flagsForThread(), store: this.#store, surroundings, ...cells };
-      return user.post({ type: "thread-keep", recipe });
+      const recipe = { entry, flags: flagsForThread(), store: this.#store, running: this.#running, taken: this.#taken };
+      return user.post({ type: "thread-keep", recipe, isSameStore });
     }
     // The global is missing under jsdom.
     const { port1, port2 }: Record<"port1" | "port2", MessagePortLike> =
       new (globalThis.MessageChannel ?? builtin("node:worker_threads").MessageChannel)();
     keeper!.post({ type: "thread-guest", guest, port: port1 }, [port1]);
-    user.post({ type: "thread-visit", port: port2, isSameStore: this.#surroundings !== undefined }, [port2]);
+    user.post({ type: "thread-visit", port: port2, isSameStore }, [port2]);
   }
 
   #remove(entry: string, guest: number): void {

@@ -45,8 +45,6 @@ export interface Connector<Opened = Link> {
   open(owner: Owner): Opened | Promise<Opened>;
   /** Returns the ms for which the server has asked to be left alone with this error, or 0. */
   retryAfter?(error: unknown): number;
-  /** Whether the application has given the driver settings that another thread's copy of it lacks. */
-  hasOwnSettings?(): boolean;
   /** Returns a warning for the start of a member, if there is one. */
   advice?(): string | undefined | Promise<string | undefined>;
 }

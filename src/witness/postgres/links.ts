@@ -4,8 +4,6 @@
  * @module
  */
 
-import { IS_WINDOWS } from "../../base/builtin.ts";
-import { optionalVariable } from "../../base/permission.ts";
 import { APPLICATION_NAME, openPgPool, type PgPool, POOL_OF_ONE } from "./pg_pool.ts";
 import { openPostgresJs, type PostgresJsDriver } from "./postgres_js.ts";
 import { tableConnector } from "./table.ts";
@@ -16,26 +14,15 @@ import { postgresTls, TLS_PARAMETER } from "../connection/tls.ts";
 /** The exports of the package `pg`. */
 export interface PgDriver {
   readonly Pool: new (options: object) => PgPool;
-  readonly defaults?: Readonly<Record<string, unknown>>;
 }
-
-/** The values in `pg.defaults` that decide where a URL leads, or whether its login works, as the package sets them. */
-const PG_DEFAULTS = {
-  host: "localhost",
-  port: 5432,
-  database: undefined,
-  options: undefined,
-  password: null,
-  ssl: false,
-};
 
 /** The modes to which `uselibpqcompat` gives the weaker meaning of libpq. */
 const LIBPQ_MODES = ["prefer", "require", "verify-ca"];
 
 /** Connects with the package `pg`. */
 export function throughPg(pg: PgDriver): Connect {
-  return (url, options) => ({
-    ...tableConnector(
+  return (url, options) =>
+    tableConnector(
       (owner) => {
         const { host, uselibpqcompat, sslmode = "", sslnegotiation } = url.parameters;
         const tls = postgresTls(url, uselibpqcompat !== "true" || !LIBPQ_MODES.includes(sslmode));
@@ -52,15 +39,7 @@ export function throughPg(pg: PgDriver): Connect {
       },
       options,
       url.parameters,
-    ),
-    hasOwnSettings: () => hasChangedDefaults(pg, url),
-  });
-}
-
-function hasChangedDefaults({ defaults = {} }: PgDriver, { user }: StoreUrl): boolean {
-  // The package takes its default user from a variable, which may have changed since.
-  const isOtherUser = user === "" && defaults.user !== optionalVariable(IS_WINDOWS ? "USERNAME" : "USER");
-  return isOtherUser || Object.entries(PG_DEFAULTS).some(([name, value]) => defaults[name] !== value);
+    );
 }
 
 /** Connects with the package `postgres`. */

@@ -8,7 +8,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { Log } from "../../base/log/events.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { localPorts, type Port, portOf } from "../../ipc/port.ts";
-import type { RelayCall, StoreWarning } from "../../ipc/protocol.ts";
+import type { RelayCall } from "../../ipc/protocol.ts";
 import type { ThreadAnswer, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
 import type { ThreadWiring } from "../../ipc/thread_wiring.ts";
 import { ThreadKeeper } from "./keeper.ts";
@@ -30,8 +30,6 @@ export interface AccessOwner {
   readonly isLasting: boolean;
   readonly clock: Clock;
   readonly log: Log;
-  /** Sends to the application's thread. */
-  post(report: StoreWarning): void;
 }
 
 /** Joins and leaves the thread. */
@@ -73,7 +71,7 @@ export class ThreadAccess {
       const [near, far] = localPorts<ThreadRequest, ThreadReply>();
       this.#keeper = new ThreadKeeper(wiring.recipe);
       this.#keeper.serve(SELF, far);
-      this.#use(near, wiring.recipe.surroundings !== undefined);
+      this.#use(near, wiring.isSameStore);
     } else if (wiring.port === undefined) this.#keeper!.dismiss(wiring.guest);
     else this.#keeper!.serve(wiring.guest, portOf(wiring.port));
   }
@@ -109,11 +107,10 @@ export class ThreadAccess {
       if (!this.takesCalls) return;
       if (reply.type === "answer") this.#onAnswer(reply);
       else if (reply.type === "exit") this.#onExit!(reply.record);
-      // What is left concerns only the present keeper's thread.
+      // That a former keeper's thread has started or failed no longer matters.
       else if (port !== this.#port) return;
       else if (reply.type === "failed") this.#fail(reply.reason);
-      else if (reply.type === "joined") [this.#state, this.#since] = ["joined", this.#owner.clock.now()];
-      else if (isSameStore) this.#owner.post(reply);
+      else [this.#state, this.#since] = ["joined", this.#owner.clock.now()];
     });
     if (this.takesCalls) this.#join();
     else if (this.#owner.isLasting) this.need();

@@ -47,7 +47,7 @@ interface OpenCall {
 /**
  * The witness's thread has its own copy of the driver, without the application's settings such as `pg.defaults`. That
  * could lead to another database. So it is believed only about the record that this member knows, and creates none. The
- * exception is a member's first record, if the thread is sure to reach the same store.
+ * exception is a member's first record in a store that needs no driver: a directory or a Lease.
  */
 export class WitnessRoute {
   readonly thread: ThreadAccess;
@@ -85,7 +85,9 @@ export class WitnessRoute {
     if (lateness !== undefined) {
       // If the witness's thread has the call, its answer shows how the store is.
       if (open!.onThread === "unsent") this.#owner.onAnswer({ ...answer, error: lateness });
-    } else if (open?.onThread !== "answered" || this.#contradictsThread(answer)) this.#owner.onAnswer(answer);
+    } else if (open?.onThread !== "answered" || (answer.type === "witness" && answer.isSplit)) {
+      this.#owner.onAnswer(answer);
+    }
   }
 
   /** Gives the witness's thread these writes, and all calls from now on. `answer` learns whether it reaches the store. */
@@ -104,12 +106,6 @@ export class WitnessRoute {
 
   #lag(): number {
     return this.#open.values().next().value?.lag ?? 0;
-  }
-
-  /** Where the two threads disagree about the record, the application's is right. */
-  #contradictsThread(answer: RelayAnswer): boolean {
-    if (answer.type !== "witness") return false;
-    return answer.isSplit === true || (answer.text !== undefined && !this.#owner.link.isKnownLineage(answer.text));
   }
 
   /** Whether the thread may find or create this member's first record. */

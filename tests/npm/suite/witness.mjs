@@ -177,6 +177,32 @@ test("a leader that is blocked for a whole outage stays, with either driver", as
   })).finally(() => rmSync(directory, { recursive: true }));
 });
 
+/** Runs a program in a subdirectory, and returns what it prints. It has a blocking `wait(ms)`. */
+async function outputOf(folder, program, env = {}) {
+  const wait = "const wait = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);";
+  const cwd = fileURLToPath(new URL(folder, import.meta.url));
+  const options = { cwd, env: { ...process.env, ...env }, timeout: 60_000, killSignal: "SIGKILL" };
+  return (await promisify(execFile)(process.execPath, ["--input-type=module", "-e", wait + program], options)).stdout;
+}
+
+test("the witness's thread founds no cluster behind a patched driver", { skip: STORES.postgres.skip }, async () => {
+  const program = `
+    import pg from "pg";
+    import { Democracy } from "@polis/democracy";
+    import { postgres } from "@polis/democracy/witness";
+
+    // The application never reaches the server of the URL.
+    pg.Pool.prototype.connect = () => new Promise(() => {});
+    const witness = postgres(${JSON.stringify(STORES.postgres.url)}, { proofs: false });
+    const member = new Democracy({ cluster: "${randomUUID()}", witness, source: "127.0.0.1:0", stallTimeout: 60_000 });
+    await member.ready;
+    await new Promise((resolve) => setTimeout(resolve));
+    wait(6000);
+    console.log(String(member.isLeader()));
+    process.exit();`;
+  assert.equal(await outputOf("with_pg", program), "false\n");
+});
+
 for (const [kind, driver] of [["postgres", "pg"], ["redis", "ioredis"]]) {
   test(`a missing ${driver} is reported with the command that installs it`, async () => {
     const { code, stderr } = await run(".", "join", "--witness", `${kind}://app:hunter2@127.0.0.1:1`, "--cluster", "a");

@@ -1,5 +1,6 @@
 /**
- * A member that blocks its main thread until it leads, and then for longer than its outage. This file is also that program.
+ * A leader that blocks its main thread for longer than its outage. If its witness allows, the thread is blocked during
+ * the election too. This file is also that program.
  *
  * @module
  */
@@ -59,7 +60,7 @@ async function witnessOf([url = "", serviceAccount]: string[]) {
 
 if (import.meta.main) {
   await using member = new Democracy({ ...BLOCKED, cluster: "blocked", witness: await witnessOf(Deno.args) });
-  const needsMainThread = kindOfUrl(Deno.args[0]!)?.name === "denoKv" || Deno.env.has("DEMOCRACY_FORMER_LOCK");
+  const needsMainThread = kindOfUrl(Deno.args[0]!) !== undefined || Deno.env.has("DEMOCRACY_FORMER_LOCK");
   if (needsMainThread) await until("it leads", () => member.isLeader());
   else await blockUntilLeaders(member);
   const token = member.token;
