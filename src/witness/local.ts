@@ -10,7 +10,7 @@ import type { Witness } from "../host/witness.ts";
 import { JOIN } from "../base/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";
 import { attach } from "./local/attach.ts";
-import { checkDirectory, explained } from "./proofs/folder.ts";
+import { absoluteDirectory, checkDirectory, explained } from "./proofs/folder.ts";
 import { isInContainer } from "./proofs/machine.ts";
 import { folderOf, folderWitness } from "./local/folder_witness.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
@@ -66,8 +66,8 @@ export function localWitness(
 ): Witness {
   const { directoryLabel = '"directory"' } = options;
   const directory = checkDirectory(options.directory);
-  // A path leads every thread to the same files.
-  const thread = new WitnessThread<ThreadStore>(threadEntry, { directory }, { isSameStore: true });
+  const store = { directory };
+  const thread = new WitnessThread<ThreadStore>(threadEntry, store, { isSameStore: true });
   const witness = withThread(folderWitness(directory), thread);
   return withAttach(witness, (attachment) => {
     if (directory === undefined && isInContainer()) {
@@ -77,6 +77,10 @@ export function localWitness(
           `${directoryLabel} if this is what you want`,
       );
     }
-    return explained(() => attach(folderOf(directory, attachment.key), attachment, options.isOutlived));
+    return explained(() => {
+      // The witness's thread gets its copy after this. It might find another home directory by itself.
+      store.directory = absoluteDirectory(directory);
+      return attach(folderOf(store.directory, attachment.key), attachment, options.isOutlived);
+    });
   });
 }

@@ -65,7 +65,7 @@ export class Folder {
   constructor(directory: string | undefined, key: string, section = "") {
     // The words are for people. The digest keeps keys apart, also where the file system ignores case.
     const words = key.toLowerCase().match(/[a-z\d]+/gu)?.join("-").slice(0, 12) ?? "cluster";
-    const top = expanded(directory ?? DEFAULT_DIRECTORY);
+    const top = absoluteDirectory(directory);
     this.path = join(top, section, `${words}-${digestOf(key)}`);
     this.#levels = [...section === "" ? [] : [top], dirname(this.path), this.path];
   }
@@ -85,7 +85,8 @@ export class Folder {
   }
 }
 
-function expanded(directory: string): string {
+/** Returns the path that a result of {@linkcode checkDirectory} stands for on this thread. */
+export function absoluteDirectory(directory: string = DEFAULT_DIRECTORY): string {
   if (!IN_HOME.test(directory)) return directory;
   const home = homedir();
   if (isAbsolute(home)) return join(home, directory.slice(1));

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -201,6 +201,28 @@ test("the witness's thread founds no cluster behind a patched driver", { skip: S
     console.log(String(member.isLeader()));
     process.exit();`;
   assert.equal(await outputOf("with_pg", program), "false\n");
+});
+
+test("local: the witness's thread uses the home directory that the main thread finds", async () => {
+  const [real, stubbed] = [1, 2].map(() => mkdtempSync(join(tmpdir(), "democracy_home_")));
+  const program = `
+    import os from "node:os";
+    import { syncBuiltinESMExports } from "node:module";
+
+    os.homedir = () => ${JSON.stringify(stubbed)};
+    syncBuiltinESMExports();
+    const [{ Democracy }, { local }] = [await import("@polis/democracy"), await import("@polis/democracy/witness")];
+    const member = new Democracy({ ...local("billing"), stallTimeout: 60_000 });
+    await member.ready;
+    await new Promise((resolve) => setTimeout(resolve));
+    while (!member.isLeader()) wait(20);
+    await member.close();`;
+  try {
+    await outputOf(".", program, { HOME: real, USERPROFILE: real });
+    assert.deepEqual([readdirSync(real), readdirSync(stubbed)], [[], [".local"]]);
+  } finally {
+    for (const home of [real, stubbed]) rmSync(home, { recursive: true });
+  }
 });
 
 for (const [kind, driver] of [["postgres", "pg"], ["redis", "ioredis"]]) {
