@@ -1,5 +1,5 @@
 /**
- * Tells a wait that a block of this thread has held up from one for something slow. Only a block delays timers.
+ * Finds out why a wait is long: this thread was blocked, or the awaited thing is slow. Only a block delays timers.
  *
  * @module
  */
@@ -9,12 +9,12 @@ import { clearTimeout, setTimeout } from "node:timers";
 /** In ms. With shorter turns, even fifty waits in a row end in a few seconds. */
 const LEAST_BLOCK = 100;
 const LOOK_PERIOD = 20;
-/** A wait that outlasts this many looks is slow by itself. It may never end, and must not keep a timer busy. */
-const MOST_LOOKS = 100;
+/** If this many looks find no block and the wait goes on, it is slow by itself. It may never end, so the watch does. */
+const MOST_LOOKS = 5;
 
 /**
  * Watches this thread until the returned function is called. That returns the ms of the longest block, or 0 if there was
- * none. `onBlock` is called in the turn after each block.
+ * none or the wait was slow by itself. `onBlock` is called in the turn after each block.
  */
 export function watchBlocks(onBlock?: () => void): () => number {
   let [ranAt, longest, looks] = [performance.now(), 0, 0];
@@ -25,13 +25,15 @@ export function watchBlocks(onBlock?: () => void): () => number {
     return gap >= LEAST_BLOCK;
   };
   const look = (): void => {
-    if (++looks < MOST_LOOKS) timer = setTimeout(look, LOOK_PERIOD).unref();
-    if (hasBeenBlocked()) onBlock?.();
+    const wasBlocked = hasBeenBlocked();
+    if (wasBlocked || ++looks < MOST_LOOKS) timer = setTimeout(look, LOOK_PERIOD).unref();
+    if (wasBlocked) onBlock?.();
   };
   let timer = setTimeout(look, LOOK_PERIOD).unref();
   return () => {
     clearTimeout(timer);
-    if (looks < MOST_LOOKS) hasBeenBlocked();
+    if (looks === MOST_LOOKS) return 0;
+    hasBeenBlocked();
     return longest;
   };
 }

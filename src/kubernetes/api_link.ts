@@ -6,6 +6,7 @@
 
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
+import { readFile } from "node:fs/promises";
 import type { ClientRequest, IncomingMessage } from "node:http";
 import { Agent, request as httpsRequest } from "node:https";
 import { isIP, isIPv6, type LookupFunction } from "node:net";
@@ -17,7 +18,6 @@ import { isDeniedByNode } from "../base/permission.ts";
 import { codeOf } from "../base/error_code.ts";
 import { runningTime } from "../base/waits.ts";
 import { type PoolLink, UNHELD_CLOCK } from "../witness/connection/link.ts";
-import { readFile } from "../witness/proofs/disk.ts";
 import type { JsonObject } from "./json.ts";
 
 /** A request to the API server. */
@@ -139,7 +139,7 @@ function headersOf(token: string, payload: string | undefined): Record<string, s
 export async function readAccount(folder: string, name: string): Promise<string> {
   const path = `${folder}/${name}`;
   try {
-    return await readFile(path);
+    return await readFile(path, "utf8");
   } catch (error) {
     if (isDeniedByNode(error)) {
       throw new DiscoveryError(`Cannot read ${path}: Node needs --allow-fs-read=${folder}`, { cause: error });

@@ -11,6 +11,7 @@ import { JOIN } from "../base/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";
 import { attach } from "./local/attach.ts";
 import { absoluteDirectory, checkDirectory, explained } from "./proofs/folder.ts";
+import { inFewTurns } from "./proofs/disk.ts";
 import { isInContainer } from "./proofs/machine.ts";
 import { folderOf, folderWitness } from "./local/folder_witness.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
@@ -80,7 +81,7 @@ export function localWitness(
     return explained(() => {
       // The witness's thread gets its copy after this. It might find another home directory by itself.
       store.directory = absoluteDirectory(directory);
-      return attach(folderOf(store.directory, attachment.key), attachment, options.isOutlived);
+      return inFewTurns(() => attach(folderOf(store.directory, attachment.key), attachment, options.isOutlived));
     });
   });
 }

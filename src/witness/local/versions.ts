@@ -12,10 +12,10 @@
  */
 
 import { randomUUID } from "node:crypto";
+import { link, open, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { codeOf } from "../../base/error_code.ts";
 import { WitnessError } from "../../base/errors.ts";
-import { link, open, readFile, stat } from "../proofs/disk.ts";
 import {
   namesIn,
   PRIVATE_FILE,
@@ -93,7 +93,7 @@ async function findLatest(folder: string, signal: AbortSignal): Promise<Latest> 
       if (!await isThere(join(folder, PRUNED))) return { version, text: undefined };
       empty++;
     } else {
-      const text = await unlessMissing(readFile(pathOf(folder, version)));
+      const text = await unlessMissing(readFile(pathOf(folder, version), "utf8"));
       if (text !== undefined) return { version, text };
     }
   }

@@ -1,9 +1,9 @@
 /**
  * The calls of `node:fs/promises`, for a thread that may work in chunks.
  *
- * Each asynchronous call takes a turn of the event loop, and a member's start makes about fifty in a row. If a turn lasts
- * two seconds, that is minutes. So once a block has held up a call, the next ones are synchronous for a moment. A program
- * that does not block never waits for the disk, and fsync is never synchronous.
+ * Each asynchronous call takes a turn of the event loop, and a member of `local()` makes dozens in a row to register. If a
+ * turn lasts two seconds, that is a minute. So once a block has held up one of those calls, the next ones are synchronous
+ * for a moment. At all other times a disk that hangs must not stop the application, and fsync is never synchronous.
  *
  * @module
  */
@@ -16,21 +16,32 @@ import { builtin } from "../../base/builtin.ts";
 
 /** The ms that synchronous calls may take after one block. The call that uses them up is finished. */
 const ALLOWANCE = 20;
-/** For how many times the length of a block its allowance holds. That covers a few waits for sockets or for fsync. */
+/** An allowance expires after this many lengths of its block. That covers a few waits for sockets or for fsync. */
 const LINGERING = 4;
 
 /** What is used of a `FileHandle`. */
 export interface OpenFile {
   readonly fd: number;
-  writeFile(text: string): Promise<void>;
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
+let registrations = 0;
 /** In ms of `performance.now()`. */
 let allowance = { left: 0, until: -Infinity };
 
+/** Runs a member's registration. Calls can be synchronous only until it ends. */
+export async function inFewTurns<Result>(register: () => Promise<Result>): Promise<Result> {
+  registrations++;
+  try {
+    return await register();
+  } finally {
+    registrations--;
+  }
+}
+
 async function call<Result>(usual: () => Promise<Result>, atOnce: () => Result): Promise<Result> {
+  if (registrations === 0) return await usual();
   const start = performance.now();
   if (allowance.left > 0 && start < allowance.until) {
     try {
@@ -75,10 +86,6 @@ export function readdir(path: string): Promise<string[]> {
   return call(() => later.readdir(path), () => sync.readdirSync(path));
 }
 
-export function readFile(path: string): Promise<string> {
-  return call(() => later.readFile(path, "utf8"), () => sync.readFileSync(path, "utf8"));
-}
-
 export function createEmpty(path: string, mode: number): Promise<void> {
   return call(() => later.writeFile(path, "", { mode }), () => sync.writeFileSync(path, "", { mode }));
 }
@@ -91,10 +98,6 @@ export async function mkdir(path: string, mode: number): Promise<void> {
 
 export function chmod(path: string, mode: number): Promise<void> {
   return call(() => later.chmod(path, mode), () => sync.chmodSync(path, mode));
-}
-
-export function link(from: string, to: string): Promise<void> {
-  return call(() => later.link(from, to), () => sync.linkSync(from, to));
 }
 
 export function rename(from: string, to: string): Promise<void> {
@@ -112,7 +115,6 @@ export function open(path: string, flags: string, mode?: number): Promise<OpenFi
 function fileOf(fd: number): OpenFile {
   return {
     fd,
-    writeFile: (text) => call(() => promisify(sync.writeFile)(fd, text), () => sync.writeFileSync(fd, text)),
     sync: () => promisify(sync.fsync)(fd),
     close: () => call(() => promisify(sync.close)(fd), () => sync.closeSync(fd)),
   };

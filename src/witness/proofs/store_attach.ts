@@ -4,13 +4,13 @@
  * @module
  */
 
+import { stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname } from "node:path";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import { IS_WINDOWS } from "../../base/builtin.ts";
 import type { Attachment } from "../../host/seams.ts";
-import { stat } from "./disk.ts";
 import { listEntries } from "./entries.ts";
 import { unlessMissing } from "./files.ts";
 import { Folder } from "./folder.ts";

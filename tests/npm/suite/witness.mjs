@@ -225,6 +225,39 @@ test("local: the witness's thread uses the home directory that the main thread f
   }
 });
 
+test("local: a busy program does not wait for a slow disk, nor for any disk once it has joined", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "democracy_local_"));
+  const program = `
+    import fs from "node:fs";
+    import { syncBuiltinESMExports } from "node:module";
+    import { setTimeout as sleep } from "node:timers/promises";
+
+    const { statSync, promises: { stat } } = fs;
+    let [waits, slowCalls, beforeStat] = [0, 0, undefined];
+    fs.statSync = (path, ...rest) => (waits += String(path).includes("democracy_local_"), statSync(path, ...rest));
+    fs.promises.stat = async (...args) => (await beforeStat?.(), stat(...args));
+    syncBuiltinESMExports();
+    const [{ Democracy }, { local }] = [await import("@polis/democracy"), await import("@polis/democracy/witness")];
+    const options = local("billing", { directory: ${JSON.stringify(directory)} });
+
+    beforeStat = async () => (slowCalls++, wait(150), await sleep(400));
+    const member = new Democracy(options);
+    while (waits === 0 && slowCalls < 2) await sleep(20);
+    console.log(String(waits));
+    beforeStat = undefined;
+    await member.ready;
+
+    [waits, beforeStat] = [0, () => wait(150)];
+    await options.witness.read("billing", new AbortController().signal);
+    console.log(String(waits));
+    process.exit();`;
+  try {
+    assert.equal(await outputOf(".", program), "0\n0\n");
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+});
+
 for (const [kind, driver] of [["postgres", "pg"], ["redis", "ioredis"]]) {
   test(`a missing ${driver} is reported with the command that installs it`, async () => {
     const { code, stderr } = await run(".", "join", "--witness", `${kind}://app:hunter2@127.0.0.1:1`, "--cluster", "a");
