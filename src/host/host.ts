@@ -37,7 +37,7 @@ import { retraced } from "../base/tracing.ts";
 /** The loop's reports, excluding those that the host handles itself. */
 export type News = Exclude<
   LoopReport,
-  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" }
+  { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" | "store-warning" }
 >;
 
 /** Options for starting the loop. */
@@ -121,10 +121,16 @@ export class Host {
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
     const log = retraced(start.log);
+    // A store may give the same warning here and on the witness's thread.
+    const warned = new Set<string>();
     this.user = {
       timeout: settings.timeout,
       signal: this.#ended.signal,
-      warn: (text) => log("warn", "configuration", text),
+      warn(text): void {
+        if (warned.has(text)) return;
+        warned.add(text);
+        log("warn", "configuration", text);
+      },
       silentPeers: handlers.silentPeers,
       mayLead: handlers.mayLead,
       onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
@@ -244,6 +250,7 @@ export class Host {
     if (report.type === "failed") return this.#die(errorFromData(report.error));
     if (report.type === "prepared-leave") return this.#handlers.onLeave?.(report.leave);
     if (report.type === "closed") return this.#closed?.();
+    if (report.type === "store-warning") return this.user.warn(report.text);
     if (report.type === "pulse") return this.#lastRun.write(this.clock.now());
     if (report.type === "witness" || report.type === "nonce") {
       this.#lastRun.write(this.clock.now());

@@ -69,6 +69,12 @@ export type RelayAnswer =
   & { readonly id?: number; readonly isOverdue?: boolean }
   & (({ readonly type: "witness" } & WitnessResult) | ({ readonly type: "nonce" } & NonceResult));
 
+/** Advice that a store has given on the witness's thread. Some is given only once, to whoever creates its table. */
+export interface StoreWarning {
+  readonly type: "store-warning";
+  readonly text: string;
+}
+
 /** From the application's thread to the loop. */
 export type LoopCommand =
   | {
@@ -181,6 +187,7 @@ export type LoopReport =
   | RelayCall
   /** Asks for a `Stamp`, as a call does too. */
   | { readonly type: "pulse" }
+  | StoreWarning
   /** The current state of the voters. */
   | { readonly type: "quorum"; readonly quorum: QuorumReport }
   /** A peer's behavior or report needs attention. */

@@ -5,7 +5,7 @@
  */
 
 import type { LastWrite } from "./exit.ts";
-import type { RelayAnswer, RelayCall } from "./protocol.ts";
+import type { RelayAnswer, RelayCall, StoreWarning } from "./protocol.ts";
 import type { ThreadRecipe } from "./thread_wiring.ts";
 
 /** From a member to the keeper. A `"lasting"` need is the user's choice, and holds even if memory is short. */
@@ -13,7 +13,10 @@ export type ThreadRequest =
   | { readonly type: "join"; readonly cluster: string; readonly timeout: number; readonly need: "lasting" | "passing" }
   | { readonly type: "leave" }
   | { readonly type: "exit"; readonly writes: readonly LastWrite[] }
-  | RelayCall;
+  | ThreadCall;
+
+/** With a `destination`, the thread makes the call only if its own connection has gone there too. */
+export type ThreadCall = RelayCall & { readonly destination?: string };
 
 /** `record` is the text that the thread has found under the cluster's key. */
 export interface ThreadAnswer {
@@ -34,7 +37,7 @@ interface JoinAnswer {
   readonly type: "joined";
 }
 
-type ThreadNews = ThreadAnswer | JoinAnswer | ExitAnswer;
+type ThreadNews = ThreadAnswer | JoinAnswer | ExitAnswer | StoreWarning;
 
 /** From the keeper to a member. After a failure, the member has left. */
 export type ThreadReply = ThreadNews | { readonly type: "failed"; readonly reason: string };

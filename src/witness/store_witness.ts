@@ -73,7 +73,8 @@ function urlWitness(
   const url = storeUrlIn(text, `The URL for ${kind}()`);
   const connect = options.driver === undefined ? undefined : throughDriver(kind, options.driver);
   const thread = new WitnessThread<ThreadStore>(threadEntry, { url, schema: options.schema, table: options.table });
-  const load = async (): Promise<Connector> => (connect ?? await loadDriver(kind))(url, options);
+  const load = async (): Promise<Connector> =>
+    (connect ?? await loadDriver(kind))(url, options, (destination) => thread.noteDestination(destination));
   const connection = new StoreConnection(url, load, shareBeside(thread));
   const witness = withProofs(connection, options, false);
   // An imported package cannot pass to another thread.

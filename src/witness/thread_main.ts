@@ -6,6 +6,7 @@
 
 import { serveWitness } from "../host/witness_thread/serve.ts";
 import { loadDriver } from "./connection/drivers.ts";
+import type { Connector } from "./connection/link.ts";
 import { shareOfThread } from "./connection/shares.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
@@ -18,5 +19,11 @@ export type ThreadStore = { readonly directory: string | undefined } | ({ readon
 serveWitness<ThreadStore>(async ({ store, taken }) => {
   if (!("url" in store)) return folderWitness(store.directory);
   const connect = await loadDriver(store.url.kind);
-  return new StoreConnection(store.url, () => connect(store.url, store), shareOfThread(taken));
+  // The thread has one connection at a time.
+  let destination: string | undefined;
+  const load = (): Connector => connect(store.url, store, (found) => destination = found);
+  const connection = new StoreConnection(store.url, load, shareOfThread(taken));
+  return Object.assign(connection, {
+    findDestination: (key: string, signal: AbortSignal) => connection.peek(key, signal).then(() => destination),
+  });
 });

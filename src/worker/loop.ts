@@ -233,6 +233,7 @@ export class Loop {
       case "nonce":
         return this.#route.take(command);
       case "thread-keep":
+      case "thread-destination":
       case "thread-guest":
       case "thread-visit":
         return this.#route.thread.wire(command);

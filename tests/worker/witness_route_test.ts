@@ -22,7 +22,8 @@ function stage({ isSameStore = false } = {}) {
     log: (level) => seen.push(level),
     post(report) {
       if (scene.runs) stamp++;
-      if (report.type !== "pulse") main.push(report), seen.push("main");
+      if (report.type === "store-warning") seen.push(report.text);
+      else if (report.type !== "pulse") main.push(report), seen.push("main");
     },
     onAnswer: ({ text = "none", error }) =>
       seen.push(error === undefined ? text : /blocked/.test(error) ? "blocked" : "error"),
@@ -31,7 +32,7 @@ function stage({ isSameStore = false } = {}) {
   route.thread.wire({ type: "thread-visit", port, isSameStore });
   const reply = (data) => port.onmessage({ data });
   const scene = {
-    ...{ route, link, reply, runs: false, late: 0 },
+    ...{ route, link, reply, thread, runs: false, late: 0 },
     fromMain: (result) => route.take({ ...main.shift(), ...result }),
     fromThread(result, call = thread.pop()) {
       reply({ type: "answer", call, answer: { ...call, ...result }, record: result.text });
@@ -86,6 +87,21 @@ Deno.test("a thread that is sure of its store finds or creates the first record,
   await expect(0, "ours thread", READ);
   fromThread({ text: undefined });
   await expect(0, "main blocked main", write(undefined));
+});
+
+Deno.test("until the first record, each call asks the thread to check the main thread's destination", async () => {
+  const { expect, fromThread, link, reply, route, thread } = stage();
+  link.hasRecord = false;
+  await expect(5000, "main", READ);
+  route.thread.wire({ type: "thread-destination", destination: "there" });
+  await expect(100, "join thread");
+  await expect(0, "thread", write(undefined));
+  assertEquals(thread.map(({ destination }) => destination), ["there", "there"]);
+  reply({ type: "store-warning", text: "advice" });
+  fromThread({ text: "ours" });
+  link.hasRecord = true;
+  await expect(0, "advice ours thread", READ);
+  assertEquals(thread.at(-1).destination, undefined);
 });
 
 Deno.test("a deadline that passes in a block is not blamed on the store", async () => {

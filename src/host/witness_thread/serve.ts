@@ -5,27 +5,52 @@
  */
 
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { describeFailure } from "../../base/store_calls.ts";
 import { parentPort } from "../../ipc/port.ts";
 import type { RelayCall } from "../../ipc/protocol.ts";
-import type { ThreadAnswer, ThreadCommand, ThreadReport } from "../../ipc/witness_thread.ts";
+import type { ThreadAnswer, ThreadCall, ThreadCommand, ThreadReport } from "../../ipc/witness_thread.ts";
 import type { ThreadRecipe } from "../../ipc/thread_wiring.ts";
 import type { Witness } from "../witness.ts";
 import { WitnessRelay } from "../witness_relay.ts";
 
+const ELSEWHERE = "the main thread is blocked, and the witness's thread connects to another address or database";
+
+type Reply = (found: Pick<ThreadAnswer, "answer" | "record">) => void;
+
+/** The witness of a thread. */
+export interface ThreadWitness extends Witness {
+  /** Connects without creating anything, and returns where that connection has gone. */
+  findDestination?(key: string, signal: AbortSignal): Promise<string | undefined>;
+}
+
+/** A member that has joined. */
+interface Guest {
+  readonly cluster: string;
+  readonly relay: WitnessRelay;
+  readonly left: AbortController;
+  /** Whether this thread has stood in for the member's first calls, and so gets the warnings about a new table. */
+  hasBegunHere: boolean;
+}
+
 /** Serves the members that join. If `open` fails, the thread ends with its error. */
-export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witness | Promise<Witness>): void {
-  const members = new Map<number, { readonly relay: WitnessRelay; readonly left: AbortController }>();
+export function serveWitness<Store>(
+  open: (recipe: ThreadRecipe<Store>) => ThreadWitness | Promise<ThreadWitness>,
+): void {
+  const members = new Map<number, Guest>();
   const port = parentPort<ThreadReport, ThreadCommand<Store>>();
-  let opening: Witness | Promise<Witness>;
+  let opening: ThreadWitness | Promise<ThreadWitness>;
   port.receive(async (command) => {
     if ("store" in command) return void (opening = open(command));
     const [witness, { guest, request }] = [await opening, command];
     const member = members.get(guest);
     if (request.type === "join") {
       const left = new AbortController();
-      // The application's thread has given the store's warnings.
-      const user = { timeout: request.timeout, signal: left.signal, warn: (): void => {} };
-      members.set(guest, { relay: new WitnessRelay(witness, request, SYSTEM_CLOCK, user), left });
+      const warn = (text: string): void => {
+        if (members.get(guest)?.hasBegunHere) port.post({ type: "store-warning", guest, text });
+      };
+      const user = { timeout: request.timeout, signal: left.signal, warn };
+      const relay = new WitnessRelay(witness, request, SYSTEM_CLOCK, user);
+      members.set(guest, { cluster: request.cluster, relay, left, hasBegunHere: false });
       port.post({ type: "joined", guest });
     } else if (request.type === "leave") {
       members.delete(guest);
@@ -33,15 +58,30 @@ export function serveWitness<Store>(open: (recipe: ThreadRecipe<Store>) => Witne
       member!.left.abort();
     } else if (request.type === "exit") {
       member!.relay.finish(request.writes, (record) => port.post({ type: "exit", guest, record }));
-    } else carryOut(member!.relay, request, (found) => port.post({ type: "answer", guest, call: request, ...found }));
+    } else {
+      const reply: Reply = (found) => port.post({ type: "answer", guest, call: request, ...found });
+      const error = request.destination === undefined ? undefined : await checkDestination(witness, member!, request);
+      if (error === undefined) carryOut(member!.relay, request, reply);
+      else reply({ answer: { ...request, error }, record: undefined });
+    }
   });
+}
+
+/** Returns why this thread must not make the call, unless it has connected to the call's destination. */
+async function checkDestination(witness: ThreadWitness, member: Guest, call: ThreadCall): Promise<string | undefined> {
+  try {
+    if (await witness.findDestination?.(member.cluster, member.left.signal) !== call.destination) return ELSEWHERE;
+  } catch (error) {
+    return describeFailure(error);
+  }
+  member.hasBegunHere = true;
 }
 
 /** A nonce does not show which store it is in, so the record is read with it. */
 function carryOut(
   relay: WitnessRelay,
   call: RelayCall,
-  reply: (found: Pick<ThreadAnswer, "answer" | "record">) => void,
+  reply: Reply,
 ): void {
   const serve = (record?: string): void =>
     relay.serve(call, (answer) => reply({ answer, record: answer.type === "witness" ? answer.text : record }));

@@ -19,6 +19,7 @@ export class WitnessThread<Store> {
   readonly #taken = sharedCell();
   #running = sharedCell();
   #lastGuest = 0;
+  #destination: string | undefined;
 
   /**
    * `entry` returns the URL of a module that calls `serveWitness`, which gets a copy of `store`. `isSameStore` lets
@@ -40,6 +41,13 @@ export class WitnessThread<Store> {
     Atomics.store(this.#taken, 0, count);
   }
 
+  /** Notes where a connection of the application's thread has gone. The thread may fetch a first record from there. */
+  noteDestination(destination: string): void {
+    if (destination === this.#destination) return;
+    this.#destination = destination;
+    for (const user of this.#users.values()) user.post({ type: "thread-destination", destination });
+  }
+
   /** Throws if the thread's module is missing. */
   locate(): ShareThread {
     const entry = this.#entry();
@@ -47,6 +55,7 @@ export class WitnessThread<Store> {
       const guest = ++this.#lastGuest;
       this.#users.set(guest, user);
       this.#wire(entry, guest, user);
+      if (this.#destination !== undefined) user.post({ type: "thread-destination", destination: this.#destination });
       return () => this.#remove(entry, guest);
     };
   }

@@ -63,10 +63,10 @@ export function throughDriver(kind: StoreUrl["kind"], module: unknown): Connect 
 
 /** Logs in again with the password's other reading, if there is one and Postgres or Redis refuses the first. */
 function withEitherPassword(connect: Connect): Connect {
-  return (url, options) => {
-    const first = connect(url, options);
+  return (url, ...rest) => {
+    const first = connect(url, ...rest);
     if (url.spacedPassword === undefined) return first;
-    const second = connect({ ...url, password: url.spacedPassword }, options);
+    const second = connect({ ...url, password: url.spacedPassword }, ...rest);
     return {
       ...first,
       open: (owner) =>

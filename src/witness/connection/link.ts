@@ -49,8 +49,15 @@ export interface Connector<Opened = Link> {
   advice?(): string | undefined | Promise<string | undefined>;
 }
 
-/** Returns the connector for a URL. The options are validated. */
-export type Connect = (url: StoreUrl, options: TableOptions) => Connector;
+/**
+ * Returns the connector for a URL. The options are validated. A driver that shows where a connection has really gone
+ * reports that to `onDestination`, before the login. Two connections with the same destination reach the same store.
+ */
+export type Connect = (
+  url: StoreUrl,
+  options: TableOptions,
+  onDestination?: (destination: string) => void,
+) => Connector;
 
 /** A client that reports its failures as events. */
 export interface Emitter {

@@ -21,7 +21,7 @@ const LIBPQ_MODES = ["prefer", "require", "verify-ca"];
 
 /** Connects with the package `pg`. */
 export function throughPg(pg: PgDriver): Connect {
-  return (url, options) =>
+  return (url, options, onDestination) =>
     tableConnector(
       (owner) => {
         const { host, uselibpqcompat, sslmode = "", sslnegotiation } = url.parameters;
@@ -35,7 +35,7 @@ export function throughPg(pg: PgDriver): Connect {
           ...POOL_OF_ONE,
           fallback_application_name: APPLICATION_NAME,
         });
-        return openPgPool(pool, owner);
+        return openPgPool(pool, owner, onDestination);
       },
       options,
       url.parameters,

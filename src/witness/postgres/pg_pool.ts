@@ -14,10 +14,17 @@ import { outsideTransaction, type PgClient, type PooledConnection, type Query } 
 export interface PgPool extends PgClient {
   readonly options: { readonly max: number; readonly password?: unknown };
   readonly Client: { readonly prototype: object };
-  readonly _clients?: readonly { readonly connection?: { readonly stream?: Socket } }[];
+  readonly _clients?: readonly ClientInternals[];
   on(event: string, listener: (...values: unknown[]) => void): unknown;
   emit(event: string, ...values: unknown[]): unknown;
   end(): Promise<void>;
+}
+
+/** What a client of `pg` shows of its way to the server. A mock may lack any of it. */
+interface ClientInternals {
+  readonly host?: string;
+  readonly connection?: { readonly stream?: Socket };
+  getStartupConf?(): { readonly user?: string; readonly database?: string; readonly options?: string };
 }
 
 type PoolClass = new (options: object, Client: unknown) => PgPool;
@@ -51,11 +58,16 @@ export const POOL_OF_ONE = {
 } as const;
 
 /** Connects a new pool that has those options. */
-export async function openPgPool(pool: PgPool, { closed, onLost }: Owner): Promise<Query> {
+export async function openPgPool(
+  pool: PgPool,
+  { closed, onLost }: Owner,
+  onDestination?: (destination: string) => void,
+): Promise<Query> {
   pool.on("error", ignore);
   const connecting = pool.connect();
   // The pool forgets a client whose login fails, and leaves its socket open.
   const [first] = pool._clients ?? [];
+  if (first !== undefined && onDestination !== undefined) reportDestination(first, onDestination);
   onAbort(closed, () => {
     Promise.resolve(pool.end()).catch(ignore);
     destroySoon(first?.connection?.stream);
@@ -70,6 +82,20 @@ export async function openPgPool(pool: PgPool, { closed, onLost }: Owner): Promi
       if (Object(error).severity === "FATAL") onLost();
       throw error;
     });
+}
+
+/**
+ * Reports the socket's peer, and the login that the client is about to send. Unlike the URL, these include the effect of
+ * variables, of `pg.defaults`, and of any patch to the driver or to DNS.
+ */
+function reportDestination(client: ClientInternals, onDestination: (destination: string) => void): void {
+  const socket = client.connection?.stream;
+  socket?.once?.("connect", () => {
+    const [{ remoteAddress, remotePort }, login] = [socket, client.getStartupConf?.()];
+    if (remoteAddress === undefined || login === undefined) return;
+    // A proxy may choose the server by the host name in the TLS handshake.
+    onDestination(JSON.stringify([remoteAddress, remotePort, client.host, login.user, login.database, login.options]));
+  });
 }
 
 /** Connects with the present options and listeners of the application's pool. */

@@ -8,8 +8,8 @@ import type { Clock } from "../../base/clock.ts";
 import type { Log } from "../../base/log/events.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { localPorts, type Port, portOf } from "../../ipc/port.ts";
-import type { RelayCall } from "../../ipc/protocol.ts";
-import type { ThreadAnswer, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
+import type { StoreWarning } from "../../ipc/protocol.ts";
+import type { ThreadAnswer, ThreadCall, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
 import type { ThreadWiring } from "../../ipc/thread_wiring.ts";
 import { ThreadKeeper } from "./keeper.ts";
 
@@ -30,12 +30,16 @@ export interface AccessOwner {
   readonly isLasting: boolean;
   readonly clock: Clock;
   readonly log: Log;
+  /** Sends to the application's thread. */
+  post(report: StoreWarning): void;
 }
 
 /** Joins and leaves the thread. */
 export class ThreadAccess {
   /** Whether the thread is sure to reach the store that the application's thread reaches. */
   isSameStore = false;
+  /** Where the latest connection of the application's thread has gone, if its driver shows that. */
+  destination: string | undefined;
   readonly #owner: AccessOwner;
   readonly #onAnswer: (answer: ThreadAnswer) => void;
   #state: "resting" | "joining" | "joined" | "failed" | "closed" = "resting";
@@ -66,7 +70,8 @@ export class ThreadAccess {
   }
 
   wire(wiring: ThreadWiring): void {
-    if (wiring.type === "thread-visit") this.#use(portOf(wiring.port), wiring.isSameStore);
+    if (wiring.type === "thread-destination") this.destination = wiring.destination;
+    else if (wiring.type === "thread-visit") this.#use(portOf(wiring.port), wiring.isSameStore);
     else if (wiring.type === "thread-keep") {
       const [near, far] = localPorts<ThreadRequest, ThreadReply>();
       this.#keeper = new ThreadKeeper(wiring.recipe);
@@ -84,7 +89,7 @@ export class ThreadAccess {
   }
 
   /** The call gets no answer if the thread dies or changes its keeper. */
-  send(call: RelayCall): void {
+  send(call: ThreadCall): void {
     this.#port!.post(call);
   }
 
@@ -107,6 +112,7 @@ export class ThreadAccess {
       if (!this.takesCalls) return;
       if (reply.type === "answer") this.#onAnswer(reply);
       else if (reply.type === "exit") this.#onExit!(reply.record);
+      else if (reply.type === "store-warning") this.#owner.post(reply);
       // That a former keeper's thread has started or failed no longer matters.
       else if (port !== this.#port) return;
       else if (reply.type === "failed") this.#fail(reply.reason);

@@ -47,7 +47,7 @@ interface OpenCall {
 /**
  * The witness's thread has its own copy of the driver, without the application's settings such as `pg.defaults`. That
  * could lead to another database. So it is believed only about the record that this member knows, and creates none. The
- * exception is a member's first record in a store that needs no driver: a directory or a Lease.
+ * exception is a member's first record, if the store needs no driver or both threads have connected to the same place.
  */
 export class WitnessRoute {
   readonly thread: ThreadAccess;
@@ -73,7 +73,7 @@ export class WitnessRoute {
   send(given: RelayCall): void {
     const call = { id: ++this.#lastId, ...given };
     // One call on the application's thread is enough to show when its lag ends.
-    if ((this.#isExiting || this.#lag() > 0) && this.#suitsThread(call)) this.thread.send(call);
+    if ((this.#isExiting || this.#lag() > 0) && this.#suitsThread(call)) this.#sendToThread(call);
     else this.#post(call, "unsent");
   }
 
@@ -110,7 +110,12 @@ export class WitnessRoute {
 
   /** Whether the thread may find or create this member's first record. */
   #mayThreadBegin(): boolean {
-    return this.thread.isSameStore && !this.#owner.link.hasRecord;
+    return (this.thread.isSameStore || this.thread.destination !== undefined) && !this.#owner.link.hasRecord;
+  }
+
+  /** Without a record to go by, the thread's answer is believed as it is. So the thread must check its destination. */
+  #sendToThread(call: RelayCall): void {
+    this.thread.send({ ...call, destination: this.#owner.link.hasRecord ? undefined : this.thread.destination });
   }
 
   #mayUseThread(): boolean {
@@ -157,7 +162,7 @@ export class WitnessRoute {
     for (const open of this.#open.values()) {
       if (open.onThread !== "unsent" || !this.#suitsThread(open.call)) continue;
       open.onThread = "sent";
-      this.thread.send({ isCopy: true, ...open.call });
+      this.#sendToThread({ isCopy: true, ...open.call });
     }
   }
 

@@ -203,6 +203,43 @@ test("the witness's thread founds no cluster behind a patched driver", { skip: S
   assert.equal(await outputOf("with_pg", program), "false\n");
 });
 
+/** Blocks once the driver's socket has connected, until the member leads or `ms` have passed. Prints whether it leads. */
+function blockedAfterConnect(setUp, ms) {
+  const program = `
+    import net from "node:net";
+    import pg from "pg";
+    import { Democracy } from "@polis/democracy";
+    import { postgres } from "@polis/democracy/witness";
+
+    let port;
+    ${setUp};
+    const { connect } = net.Socket.prototype;
+    net.Socket.prototype.connect = function (given, host) {
+      connect.call(this, port ?? given, host);
+      queueMicrotask(() => this.once("connect", () => {
+        for (let waited = 0; waited < ${ms} && !member.isLeader(); waited += 20) wait(20);
+        console.log(String(member.isLeader()));
+        process.exit();
+      }));
+      return this;
+    };
+    const witness = postgres(${JSON.stringify(STORES.postgres.url)}, { proofs: false });
+    const member = new Democracy({ cluster: "${randomUUID()}", witness, source: "127.0.0.1:0", stallTimeout: 60_000 });`;
+  return outputOf("with_pg", program);
+}
+
+test("pg: the witness's thread founds a cluster only where the main thread has connected", {
+  skip: STORES.postgres.skip,
+}, async () => {
+  const otherServer = `const server = net.createServer().listen(0, "127.0.0.1");
+    await new Promise((resolve) => server.on("listening", resolve));
+    port = server.address().port`;
+  const otherLogin = 'pg.defaults.options = "-c search_path=other"';
+  const scenes = [["", 45_000], [otherServer, 6000], [otherLogin, 6000]];
+  const outputs = await Promise.all(scenes.map((scene) => blockedAfterConnect(...scene)));
+  assert.deepEqual(outputs, ["true\n", "false\n", "false\n"]);
+});
+
 test("local: the witness's thread uses the home directory that the main thread finds", async () => {
   const [real, stubbed] = [1, 2].map(() => mkdtempSync(join(tmpdir(), "democracy_home_")));
   const program = `
