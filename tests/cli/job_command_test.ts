@@ -17,6 +17,7 @@ const SENDERS = {
   "all": sweep,
   "exec alone": () => {},
   "exec and the guard": ({ guard }: Family, name: NodeJS.Signals) => process.kill(guard, name),
+  "exec and the sentinel": ({ sentinel }: Family, name: NodeJS.Signals) => process.kill(sentinel, name),
   "exec, the guard and the command": ({ guard }: Family, name: NodeJS.Signals) => process.kill(-guard, name),
   "all but exec": sweep,
 };
@@ -27,7 +28,9 @@ const ROWS = [
   ["SIGTERM", "all", 'trap "exit 0" TERM', "succeeded"],
   ["SIGINT", "all", 'trap "exit 1" INT', "lost"],
   ["SIGTERM", "all", 'trap "" TERM', "succeeded"],
-  ["SIGTERM", "exec, the guard and the command", 'trap "exit 1" TERM', "lost"],
+  ["SIGTERM", "exec, the guard and the command", "true", "lost"],
+  ["SIGTERM", "exec and the guard", 'trap "exit 3" EXIT', "failed"],
+  ["SIGTERM", "exec and the sentinel", 'trap "exit 3" EXIT', "failed"],
   ["SIGTERM", "exec and the guard", "true", "succeeded"],
   ["SIGTERM", "exec alone", 'trap "exit 143" EXIT', "lost"],
   ["SIGTERM", "exec alone", 'trap "sleep 600 & exit 1" EXIT', "failed"],

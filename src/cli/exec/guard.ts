@@ -141,10 +141,10 @@ class Guard {
     this.#drained = true;
     const rest = began + linger - performance.now();
     if (rest > 0 && !this.#orphaned) await sleep(rest);
-    const isSignalled = await this.#outside?.end() ?? false;
+    const wasSwept = await this.#outside?.end() ?? false;
     // A living member does the killing, so that it cannot see the guard's end before the command's exit code.
     if (this.#orphaned) this.#kill();
-    else this.#say({ type: "drained", isBusy, isSignalled });
+    else this.#say({ type: "drained", isBusy, wasSwept });
   }
 
   /** Stops the command when the lease has just enough time left for that. */

@@ -42,8 +42,8 @@ export class GuardedCommand {
   readonly outcome: Promise<Outcome>;
   /** Whether children of the command were still running when their time was up. */
   hasKilledChildren = false;
-  /** Whether someone else has probably asked the command to stop. It is known with the outcome. */
-  isSignalled = false;
+  /** Whether someone has sent a request to stop to every process, and so to the command. It is known with the outcome. */
+  wasSwept = false;
   readonly #child: ChildProcess;
   /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
@@ -161,7 +161,7 @@ export class GuardedCommand {
       case "answer":
         return this.#stops.answer(report.name, report);
       case "drained":
-        this.isSignalled = report.isSignalled;
+        this.wasSwept = report.wasSwept;
         this.hasKilledChildren = report.isBusy;
         return this.kill();
       case "failed":

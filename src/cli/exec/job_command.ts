@@ -21,7 +21,7 @@ const OVERTIME_SHARE = 0.8;
 export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "leave" | "tell">;
 
 /** How a run ended, and whether others had a hand in that. */
-type Ending = Outcome & { readonly isSignalled?: boolean };
+type Ending = Outcome & { readonly wasSwept?: boolean };
 
 /** Formats a firing for the command and the log. Some parsers refuse a fraction of a second. */
 export function timeOf(at: Date): string {
@@ -90,7 +90,7 @@ export class JobCommand {
     const guarded = this.guarded = new GuardedCommand(assignment, variables, renewals);
     const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;
-    return { ...outcome, isSignalled: guarded.isSignalled };
+    return { ...outcome, wasSwept: guarded.wasSwept };
   }
 
   /** Waits until the lease has ended or been renewed, or the guard would stop the next attempt at once too. */
@@ -109,6 +109,6 @@ export class JobCommand {
 }
 
 /** Whether the signal that stops `exec` has also ended the command. An exit with 0 says that the work is done. */
-function isCutOff({ code, signal, isSignalled }: Extract<Ending, { kind: "exited" }>, name: NodeJS.Signals): boolean {
-  return code !== 0 && (isSignalled === true || signal === name || code === exitCodeOf(name));
+function isCutOff({ code, signal, wasSwept }: Extract<Ending, { kind: "exited" }>, name: NodeJS.Signals): boolean {
+  return code !== 0 && (wasSwept === true || signal === name || code === exitCodeOf(name));
 }

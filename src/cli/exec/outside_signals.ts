@@ -9,25 +9,30 @@ import { Group } from "./group.ts";
 import { Sentinel } from "./sentinel.ts";
 import { ENDING_SIGNALS, type EndingSignal } from "./signals.ts";
 
-/** The age in ms from which a sweep is taken to have nothing to do with a signal that `exec` has just got. */
+/** Two processes' signals that are this many ms apart are taken to have nothing to do with each other. */
 const SWEEP_LIFE = 2000;
 
-/** Follows the signals around one command, from its start. */
+/** Follows the signals around one command, from its start. A signal was a sweep if the guard and a sentinel both got it. */
 export class OutsideSignals {
+  /** When the guard last got each signal, and when a sentinel did. */
+  readonly #atGuard = new Map<NodeJS.Signals, number>();
+  readonly #atSentinel = new Map<NodeJS.Signals, number>();
   /** When each signal was last sent to all, unless `exec` has been told of that. */
   readonly #sweeps = new Map<NodeJS.Signals, number>();
-  #isSignalled = false;
+  #wasSwept = false;
   #commandState: "running" | "exited" = "running";
   #sentinel: Sentinel;
-  /** Resolves once all sentinels so far are gone, and their ends are noted. */
+  /** Resolves once all sentinels so far are gone, and all signals so far are noted. */
   #noted: Promise<unknown> = Promise.resolve();
 
   constructor() {
-    for (const name of ENDING_SIGNALS) process.on(name, () => this.#isSignalled ||= this.#commandState === "running");
+    for (const name of ENDING_SIGNALS) {
+      process.on(name, () => this.#noted = Promise.all([this.#noted, this.#note(this.#atGuard, name)]));
+    }
     this.#sentinel = this.#post();
   }
 
-  /** Notes the command's exit. A later signal to the guard may be the one that `exec` sends to leftover children. */
+  /** Notes the command's exit, after which no sentinel is replaced. */
   noteExit(): void {
     this.#commandState = "exited";
   }
@@ -36,29 +41,43 @@ export class OutsideSignals {
   async takeSweep(name: NodeJS.Signals): Promise<boolean> {
     const since = performance.now() - SWEEP_LIFE;
     const noted = this.#noted;
-    this.#sentinel.dismiss();
-    if (this.#commandState === "running") this.#sentinel = this.#post();
+    this.#replace();
     await noted;
     return (this.#sweeps.get(name) ?? -Infinity) > since && this.#sweeps.delete(name);
   }
 
-  /** Ends the watch, and leaves no process behind. Resolves with whether the guard or a sentinel got a signal. */
+  /** Ends the watch, and leaves no process behind. Resolves with whether there was a sweep. */
   async end(): Promise<boolean> {
     this.#sentinel.dismiss();
     await this.#noted;
-    return this.#isSignalled;
+    return this.#wasSwept;
+  }
+
+  #replace(): void {
+    this.#sentinel.dismiss();
+    if (this.#commandState === "running") this.#sentinel = this.#post();
   }
 
   #post(): Sentinel {
     const sentinel = new Sentinel();
-    this.#noted = Promise.all([this.#noted, sentinel.ended.then((name) => name && this.#noteSweep(name))]);
+    const noted = sentinel.ended.then((name) => {
+      if (name === undefined) return;
+      // The command may outlive the signal, and must still be killed if the guard dies.
+      if (this.#sentinel === sentinel) this.#replace();
+      return this.#note(this.#atSentinel, name);
+    });
+    this.#noted = Promise.all([this.#noted, noted]);
     return sentinel;
   }
 
-  async #noteSweep(name: EndingSignal): Promise<void> {
-    const at = performance.now();
-    this.#isSignalled = true;
+  async #note(arrivals: Map<NodeJS.Signals, number>, name: EndingSignal): Promise<void> {
+    const now = performance.now();
+    arrivals.set(name, now);
+    const both = [this.#atGuard, this.#atSentinel];
+    if (both.some((each) => now - (each.get(name) ?? -Infinity) >= SWEEP_LIFE)) return;
+    for (const each of both) each.delete(name);
+    this.#wasSwept = true;
     // systemd misses a process that has left the unit, as with `runuser -l` or `systemd-run --scope`.
-    if (await new Group(process.pid).isInOneCgroup()) this.#sweeps.set(name, at);
+    if (await new Group(process.pid).isInOneCgroup()) this.#sweeps.set(name, now);
   }
 }

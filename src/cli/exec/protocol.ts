@@ -19,10 +19,10 @@ export type GuardReport =
   /** The command has exited. Its children may still run. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
   /**
-   * The command's children have exited too, or have used up their time and are still busy. `isSignalled` means that the
-   * guard or its sentinel got a request to stop, so that the command probably got it too.
+   * The command's children have exited too, or have used up their time and are still busy. `wasSwept` means that
+   * someone has sent a request to stop to every process, and so to the command.
    */
-  | { readonly type: "drained"; readonly isBusy: boolean; readonly isSignalled: boolean }
+  | { readonly type: "drained"; readonly isBusy: boolean; readonly wasSwept: boolean }
   /** The reply to `inquire`. */
   | { readonly type: "answer"; readonly name: NodeJS.Signals; readonly isSwept: boolean }
   /** The command cannot be started. */

@@ -3,7 +3,7 @@
  *
  * No process can see another's signals, and the guard's own prove nothing, because `pkill node` reaches the guard and
  * may miss the command. So the guard starts a sentinel beside the command: an idle shell with the same parent, and a
- * name that nobody asks for. A signal that ends it was sent to all.
+ * name that nobody asks for. A signal that reaches both the guard and the sentinel was sent to all.
  *
  * @module
  */
