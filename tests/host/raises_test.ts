@@ -7,7 +7,8 @@ Deno.test("only a signal to this process or its group is a raise, and every call
   const [{ kill }, passed, raised] = [process, [], []];
   const { pid } = process;
   const calls = [[pid], [pid, "SIGINT"], [pid, 2], [0, "SIGHUP"], [-pid, "SIGTERM"], [pid, 0], [pid + 1, "SIGTERM"]];
-  process.kill = (...args) => passed.push(args);
+  // The check for a process group sends the signal 0.
+  process.kill = (...args) => args[0] === -pid && args[1] === 0 || passed.push(args);
   const stop = observeRaises((name) => raised.push(name));
   try {
     assertEquals(calls.map((args) => process.kill(...args)), [1, 2, 3, 4, 5, 6, 7]);

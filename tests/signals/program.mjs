@@ -10,7 +10,12 @@ const [habit, signal, kind, directory] = process.argv.slice(2);
 const UNCATCHABLE = globalThis.Deno ? ["SIGILL", "SIGFPE", "SIGSEGV"] : [];
 const say = (word) => void writeSync(1, `${word}\n`);
 const raise = (name = signal, pid = process.pid) => process.kill(pid, name);
-const runtimeMethods = () => [process.kill, globalThis.Deno?.kill, globalThis.Deno?.removeSignalListener];
+const runtimeMethods = () => [
+  process.kill,
+  globalThis.Deno?.addSignalListener,
+  globalThis.Deno?.kill,
+  globalThis.Deno?.removeSignalListener,
+];
 const originals = runtimeMethods();
 /** The member cannot tell this from another process's signal. */
 const signalFromOutside = (name = signal) => originals[0].call(process, process.pid, name);
@@ -82,6 +87,10 @@ const HABITS = {
   "gets the signal again after its listener of once": {
     after: () => process.once(signal, () => setTimeout(signalFromOutside)),
   },
+  "begins to listen during the close": { after: () => democracy?.on("resigned", () => process.on(signal, drain)) },
+  "signals a process group that it does not lead": {
+    after: () => process.once(signal, () => Promise.resolve().then(() => raise(signal, -process.pid)).catch(drain)),
+  },
   "exits at once": { after: () => process.on(signal, () => process.exit(7)) },
   "raises at once": { after: () => process.once(signal, () => raise()) },
   "raises at once in an earlier listener": { before: () => process.once(signal, () => raise()) },
@@ -114,6 +123,18 @@ const HABITS = {
   "uses signal-exit, and drains": {
     before: async () => (await import("signal-exit")).onExit(() => {}),
     after: () => process.once(signal, drain),
+  },
+  "uses signal-exit after a listener that removes itself": {
+    async after() {
+      process.on(signal, function listener() {
+        process.off(signal, listener);
+        drain();
+      });
+      (await import("signal-exit")).onExit(hookAfterWork);
+    },
+  },
+  "drains, and uses when-exit after that": {
+    after: async () => (process.once(signal, drain), (await import("when-exit")).default(() => say("hook"))),
   },
   "uses when-exit": { before: async () => (await import("when-exit")).default(() => say("hook")) },
   "uses when-exit, and drains": {
@@ -163,6 +184,20 @@ const HABITS = {
   "drains in an earlier listener of Deno's": { before: () => Deno.addSignalListener(signal, drain) },
   "drains in a listener of Deno's that removes itself": { after: () => listenOnceInDeno(drain) },
   "drains in an earlier listener of Deno's that removes itself": { before: () => listenOnceInDeno(drain) },
+  "removes its listener of Deno's after an await": { after: awaitSignalInDeno },
+  "adds a listener of Deno's during the close": {
+    after: () => democracy?.on("resigned", () => Deno.addSignalListener(signal, () => {})),
+  },
+  "drains in a listener of Deno's beside signal-exit": {
+    async after() {
+      const callOff = (await import("signal-exit")).onExit(() => {});
+      // Without a member, signal-exit raises the signal, so it comes twice.
+      let draining;
+      Deno.addSignalListener(signal, () => draining ??= (callOff(), drain()));
+    },
+  },
+  "removes its earlier listener of Deno's after an await": { before: awaitSignalInDeno },
+  "calls process.off during the close": { after: () => democracy?.on("resigned", () => process.off(signal, drain)) },
   "has removed an earlier listener of Deno's": {
     before: () => Deno.addSignalListener(signal, drain),
     after: () => Deno.removeSignalListener(signal, drain),
@@ -178,6 +213,12 @@ const HABITS = {
     },
   },
 };
+
+function awaitSignalInDeno() {
+  const { promise, resolve } = Promise.withResolvers();
+  Deno.addSignalListener(signal, resolve);
+  promise.then(() => (Deno.removeSignalListener(signal, resolve), drain()));
+}
 
 function listenOnceInDeno(act) {
   Deno.addSignalListener(signal, function listener() {

@@ -9,7 +9,9 @@ import { cpSync } from "node:fs";
 import type { Runtime } from "../../scripts/npm/runtimes.ts";
 import { install, PACKAGE, Running } from "../releases/projects.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
+import { capture } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
+import { skipIf } from "../tools.ts";
 import { recordIn } from "./records.ts";
 
 /** Whether the program has a member, and whether that has work which takes a moment to end. */
@@ -27,6 +29,8 @@ export interface Row {
   readonly only?: readonly Runtime["name"][];
   /** The kinds of member with which it ends so. */
   readonly kinds?: readonly Kind[];
+  /** It runs as the first process of a container. */
+  readonly isProcessOne?: true;
   /** What the member warns of in Deno. */
   readonly warnsInDeno?: RegExp;
   /** It calls `process.exit()` without awaiting the close. Other tests cover what such an exit records. */
@@ -55,6 +59,8 @@ export const ROWS: readonly Row[] = [
   { habit: "has two copies of the library, and drains", ...DRAINS },
   { habit: "has two copies of the library, and raises", ...DIES },
   { habit: "gets the signal again after its listener of once", ...DIES, kinds: ["none", "working"] },
+  { habit: "begins to listen during the close", ...DRAINS, kinds: ["idle", "working"] },
+  { habit: "signals a process group that it does not lead", ...DRAINS },
   { habit: "exits at once", ...EXITS },
   { habit: "raises at once", ...DIES },
   { habit: "raises at once in an earlier listener", ...DIES },
@@ -73,10 +79,31 @@ export const ROWS: readonly Row[] = [
   { habit: "closes, and exits if it is alone", signal: "SIGHUP", ...EXITS, kinds: NO_WORK },
   { habit: "awaits, and exits if it is alone", ...EXITS, kinds: NO_WORK },
   { habit: "uses signal-exit", ...DIES, prints: ["hook"], warnsInDeno: UNSEEN },
-  { habit: "uses signal-exit 3", ...DIES, prints: ["hook"], warnsInDeno: UNSEEN },
+  { habit: "uses signal-exit 3", ...DIES, prints: ["hook"] },
   { habit: "uses signal-exit, and drains", ...DRAINS },
+  {
+    habit: "uses signal-exit after a listener that removes itself",
+    ends: 0,
+    prints: ["drained", "hook"],
+    kinds: ["working"],
+  },
   { habit: "uses when-exit", ...DIES, prints: ["hook"] },
   { habit: "uses when-exit, and drains", ends: 0, prints: ["hook", "drained"], only: ["Node", "Bun"] },
+  {
+    habit: "drains, and uses when-exit after that",
+    ends: 0,
+    prints: ["hook", "drained"],
+    only: ["Node"],
+    isProcessOne: true,
+  },
+  {
+    habit: "uses Terminus",
+    ends: 143,
+    prints: ["hook"],
+    only: ["Node"],
+    kinds: ["idle", "working"],
+    isProcessOne: true,
+  },
   { habit: "uses close-with-grace", ...DRAINS, only: ["Node", "Bun"] },
   { habit: "uses Terminus", ...DIES, prints: ["hook"] },
   { habit: "uses Nest's shutdown hooks", ...DIES, prints: ["hook"] },
@@ -87,11 +114,20 @@ export const ROWS: readonly Row[] = [
   { habit: "drains in an earlier listener of Deno's", ...DRAINS, only: ["Deno"] },
   { habit: "drains in a listener of Deno's that removes itself", ...DRAINS, only: ["Deno"] },
   { habit: "drains in an earlier listener of Deno's that removes itself", ...DRAINS, only: ["Deno"] },
+  { habit: "removes its listener of Deno's after an await", ...DRAINS, only: ["Deno"] },
+  { habit: "removes its earlier listener of Deno's after an await", ...DRAINS, only: ["Deno"] },
+  { habit: "adds a listener of Deno's during the close", ...DIES, only: ["Deno"] },
+  { habit: "drains in a listener of Deno's beside signal-exit", ...DRAINS, only: ["Deno"] },
+  { habit: "calls process.off during the close", ...DIES, only: ["Deno"] },
   { habit: "has removed an earlier listener of Deno's", ...DIES, only: ["Deno"] },
   { habit: "raises with Deno.kill in an earlier listener", ...DIES, only: ["Deno"] },
   { habit: "raises with Deno.kill", ...DIES, only: ["Deno"] },
   { habit: "stops Bun.serve", ends: 0, prints: ["answered", "drained"], only: ["Bun"] },
 ];
+
+const CONTAINER = ["unshare", "--pid", "--fork", "--kill-child"];
+const NO_CONTAINER = !(await capture(CONTAINER[0], [...CONTAINER.slice(1), "true"])).ok &&
+  "this user cannot create namespaces";
 
 const LIBRARIES = [
   ...["signal-exit@4", "signal-exit3@npm:signal-exit@3", "when-exit@2", "close-with-grace@2", "@godaddy/terminus@4"],
@@ -118,9 +154,11 @@ export async function play({ cwd }: Folder, runtime: Runtime, row: Row, kind: Ki
     kind,
     directory.cwd,
   ];
-  await using program = new Running({ cwd, node: runtime.program }, args, { NO_COLOR: "1" });
+  const [node, ...rest] = [...row.isProcessOne ? CONTAINER : [], runtime.program, ...args];
+  await using program = new Running({ cwd, node }, rest, { NO_COLOR: "1" });
   await until("the program is up", () => program.lines.includes("up") || program.isOver, 60_000);
-  program.signal(signal);
+  if (row.isProcessOne) Deno.kill(await childOf(program.pid), signal);
+  else program.signal(signal);
   const status = await program.overWithin(patience);
   return {
     ends: status.signal ?? status.code,
@@ -130,11 +168,16 @@ export async function play({ cwd }: Folder, runtime: Runtime, row: Row, kind: Ki
   };
 }
 
+async function childOf(pid: number): Promise<number> {
+  return Number.parseInt((await capture("pgrep", ["-P", String(pid)])).stdout);
+}
+
 /** Registers a test for each of these rows that the runtime can play. */
 export function testRows(project: Folder, runtime: Runtime, rows = ROWS): void {
   for (const row of rows.filter(({ only }) => only?.includes(runtime.name) ?? true)) {
     const { habit, signal = "SIGTERM", kinds = ["none", "idle", "working"], prints = [] } = row;
-    Deno.test(`${runtime.name}, ${signal}: a program that ${habit}`, async () => {
+    const name = `${runtime.name}, ${signal}${row.isProcessOne ? " to pid 1" : ""}: a program that ${habit}`;
+    Deno.test(skipIf(row.isProcessOne && NO_CONTAINER, name), async () => {
       await Promise.all(kinds.map(async (kind) => {
         const seen = await play(project, runtime, row, kind);
         const hasMemberInDeno = kind !== "none" && runtime.name === "Deno";

@@ -14,12 +14,21 @@ import { observe } from "./observe.ts";
 /** Calls `onRaise` just before the program raises a signal, until the result is called. */
 export function observeRaises(onRaise: (name: string) => void): () => void {
   const onKill = (pid: unknown, signal: unknown = "SIGTERM"): void => {
-    // Zero and a negative pid stand for a process group, which includes this process.
-    if (![process.pid, -process.pid, 0].includes(Number(pid))) return;
     const { signals } = builtin("node:os").constants;
-    for (const [name, number] of Object.entries(signals)) if (signal === name || signal === number) onRaise(name);
+    const [name] = Object.entries(signals).find((entry) => entry.some((each) => each === signal)) ?? [];
+    if (name !== undefined && reachesSelf(Number(pid))) onRaise(name);
   };
   const owners = "Deno" in globalThis ? [process, Object(globalThis).Deno] : [process];
   const stops = owners.map((owner) => observe(owner, "kill", onKill));
   return () => stops.forEach((stop) => stop());
+}
+
+/** Zero stands for this process's group. The negative of its pid does too, but only if this process leads a group. */
+function reachesSelf(pid: number): boolean {
+  if (pid !== -process.pid) return pid === process.pid || pid === 0;
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
 }

@@ -48,7 +48,7 @@ export class OurListeners {
 
   /** Stops listening until the next {@linkcode add}. */
   remove(): void {
-    process.off(this.#name, this.#first).off(this.#name, this.#inTurn);
+    if (this.#isListening()) process.off(this.#name, this.#first).off(this.#name, this.#inTurn);
   }
 
   /** Stops for good. */
@@ -76,16 +76,19 @@ function follow(change: "newListener" | "removeListener", name: NodeJS.Signals, 
   return () => void events.off(change, follower);
 }
 
-/** Whether the application listens for the signal. */
-export function hasOwnListener(name: NodeJS.Signals): boolean {
-  return process.listeners(name).filter((each) => !(OURS in each)).length > countExitHooks();
+/** Counts the application's listeners for the signal. */
+export function countOwnListeners(name: NodeJS.Signals): number {
+  return Math.max(0, process.listeners(name).filter((each) => !(OURS in each)).length - countExitHooks());
 }
 
-/** Whether the application is known to have a listener that outlasts one signal, because it was not added with `once`. */
-export function hasLastingListener(name: NodeJS.Signals): boolean {
-  // Bun's `rawListeners` shows both kinds alike.
-  if ("Bun" in globalThis) return false;
-  return events.rawListeners(name).filter((each) => !(OURS in each) && !("listener" in each)).length > countExitHooks();
+/**
+ * Whether this library's listeners can leave while the application's run, although work is still ending. One of the
+ * application's must keep a second signal from ending the process, so it must not have been added with `once`.
+ */
+export function mayLeaveDuringWork(name: NodeJS.Signals): boolean {
+  // Bun's `rawListeners` shows both kinds alike. signal-exit might find itself alone, and run its hooks too early.
+  if ("Bun" in globalThis || countExitHooks() > 0) return false;
+  return events.rawListeners(name).some((each) => !(OURS in each) && !("listener" in each));
 }
 
 /** Whether the application or any copy of this library listens for the signal. */

@@ -5,7 +5,7 @@
  * From a signal's arrival until the members have closed, it is in one of two states:
  *
  * - It is `taken` if a listener of the application got it. The application then decides when the process ends, and the
- *   library's listeners keep out of its way.
+ *   library's listeners leave once the members' work has ended.
  * - It is `fatal` if it would have ended the process: it came, or the program raised it, while the application had no
  *   listener. The library's listeners then keep the process alive, and raise the signal after the close.
  *
@@ -16,10 +16,10 @@
 
 import { setImmediate } from "node:timers";
 import { soon } from "../../base/soon.ts";
-import { hasDenoListener, observeDenoRemovals } from "./deno_listeners.ts";
+import { DenoListeners } from "./deno_listeners.ts";
 import { observeRaises } from "./raises.ts";
-import { hasAnyListener, hasLastingListener, hasOwnListener, OurListeners } from "./signal_listeners.ts";
-import { allReleased, holdProcess, terminate } from "./termination.ts";
+import { countOwnListeners, hasAnyListener, mayLeaveDuringWork, OurListeners } from "./signal_listeners.ts";
+import { allReleased, emitSignal, holdProcess, isProcessOne, terminate } from "./termination.ts";
 
 /** A launcher such as npm repeats Ctrl-C at once. One that comes this many ms later is the user's. */
 const INSISTENCE = 1000;
@@ -56,7 +56,7 @@ interface Shutdown {
   expectsRaise: boolean;
   /** Resolves once the members of other threads have closed too. */
   readonly released: Promise<void>;
-  readonly stopObserving: () => void;
+  readonly stopObservingRaises: () => void;
 }
 
 const watches = new Map<string, SignalWatch>();
@@ -83,18 +83,19 @@ class SignalWatch {
   /** The members that have yet to close, each with its `received`. */
   readonly #users = new Map<SignalUser, Set<NodeJS.Signals>>();
   readonly #listeners: OurListeners;
+  readonly #denoListeners: DenoListeners;
   readonly #releaseProcess: () => void;
-  /** Set if a listener of Deno's is older than this library's, and so could remove itself before their turn. */
-  readonly #stopObservingRemovals: (() => void) | undefined;
   #shutdown: Shutdown | undefined;
   /** The close that the latest arrival has yet to begin. */
   #dueClose: "usual" | "insistent" | undefined;
   /** Whether the application has removed a listener in the current task, which Deno does before it calls one of `once`. */
   #hasJustRemoved = false;
+  /** Whether several of the application's listeners get the signal in the current task. */
+  #isShared = false;
 
   constructor(name: NodeJS.Signals) {
     this.#name = name;
-    if (hasDenoListener(name)) this.#stopObservingRemovals = observeDenoRemovals(name, () => this.#noteRemoval());
+    this.#denoListeners = new DenoListeners(name, () => this.#noteRemoval());
     this.#listeners = new OurListeners(name, {
       onArrival: () => this.#noteArrival(),
       onTurn: () => this.#closeUsers(),
@@ -122,7 +123,9 @@ class SignalWatch {
    * get does not give the signal up: the runtime drops it if that listener is one of `once` and runs first.
    */
   noteRaise(): void {
-    const shutdown = this.#begin(hasOwnListener(this.#name) ? "taken" : "fatal");
+    // Without members, pid 1 survives its own raise, and so another listener of this signal gets to finish.
+    const isSurvived = this.#countListeners() > 0 || (this.#isShared && isProcessOne());
+    const shutdown = this.#begin(isSurvived ? "taken" : "fatal");
     if (shutdown.state === "fatal") this.#listeners.add();
     // In Deno, the signal that the raising listener has got may still be on its way to this library's.
     soon(() => shutdown.expectsRaise = true);
@@ -141,16 +144,14 @@ class SignalWatch {
   #noteArrival(): void {
     const [name, earlier] = [this.#name, this.#shutdown];
     const isRaise = earlier?.expectsRaise === true;
-    const shutdown = this.#begin(isRaise || this.#hasJustRemoved || hasOwnListener(name) ? "taken" : "fatal");
+    const listeners = this.#countListeners() + Number(this.#hasJustRemoved);
+    const shutdown = this.#begin(isRaise || listeners > 0 ? "taken" : "fatal");
     shutdown.expectsRaise = false;
     if (name === "SIGINT" && !isRaise && performance.now() - shutdown.since >= INSISTENCE) this.#dueClose = "insistent";
-    if (shutdown.state === "taken") {
-      // The application's listeners run next, and may count the others. A lasting one guards the process meanwhile.
-      if (!this.#isWorking() || hasLastingListener(name)) this.#listeners.remove();
-    } else if (earlier === undefined) {
-      // Deno's later listeners run next. One that stays is found after the close.
-      soon(observeDenoRemovals(name, () => shutdown.state = "taken"));
-    }
+    this.#isShared = listeners > 1;
+    soon(() => this.#isShared = false);
+    // The application's listeners run next, and may count the others.
+    if (shutdown.state === "taken" && (!this.#isWorking() || mayLeaveDuringWork(name))) this.#listeners.remove();
   }
 
   /** Opens a shutdown or adds to it, and sees to it that the members close. A fatal signal stays fatal. */
@@ -162,7 +163,7 @@ class SignalWatch {
       expectsRaise: false,
       // A thread that begins to listen later has missed this signal, and would never let go.
       released: allReleased(this.#name),
-      stopObserving: observeAllRaises(),
+      stopObservingRaises: observeAllRaises(),
     };
     if (state === "fatal") shutdown.state = state;
     for (const [user, received] of this.#users) {
@@ -196,13 +197,17 @@ class SignalWatch {
     });
   }
 
+  #countListeners(): number {
+    return countOwnListeners(this.#name) + this.#denoListeners.count();
+  }
+
   #isWorking(): boolean {
     return [...this.#users.keys()].some((user) => user.isWorking());
   }
 
   #finish(shutdown: Shutdown): void {
     this.#shutdown = undefined;
-    shutdown.stopObserving();
+    shutdown.stopObservingRaises();
     // A member that was made since the signal waits for the next one.
     if (this.#users.size > 0) this.#listeners.add();
     // The code that awaits the close runs first.
@@ -211,23 +216,23 @@ class SignalWatch {
 
   #endProcess({ users, released }: Shutdown): void {
     const name = this.#name;
-    // The application has begun to listen since the signal.
-    if (hasOwnListener(name)) return;
+    // The application has begun to listen since the signal, as when that came during its start.
+    if (countOwnListeners(name) > 0) return emitSignal(name);
     // Without members, the process would have ended by now. So a member that was made since must not keep it alive.
     const late = watches.get(name);
     if (late !== undefined) late.#close();
     // Another copy of this library is still closing, and ends the process after that.
     if (hasAnyListener(name)) return;
-    const isHeard = hasDenoListener(name);
-    if (isHeard === true) return;
-    if (isHeard === undefined) [...users][0]?.onUnseenListener(name);
+    const uncounted = this.#denoListeners.findUncounted();
+    if (uncounted === "present") return;
+    if (uncounted === "unknown") [...users][0]?.onUnseenListener(name);
     void released.then(() => terminate(name, [...users].some(({ mayExit }) => mayExit)));
   }
 
   #close(): void {
     watches.delete(this.#name);
-    this.#stopObservingRemovals?.();
     this.#listeners.close();
+    this.#denoListeners.close();
     this.#releaseProcess();
   }
 }

@@ -10,8 +10,6 @@ import { builtin } from "../../base/builtin.ts";
 
 /** How long to wait for a raised signal to end the process before exiting explicitly, in ms. */
 const EXIT_DELAY = 100;
-/** PID 1 in a container is not terminated by unhandled signals. */
-const PROCESS_ONE = 1;
 
 const SIGNAL_LOCK = "@polis/democracy/signal/";
 
@@ -40,12 +38,22 @@ export async function allReleased(name: NodeJS.Signals): Promise<void> {
   await locks()?.request(SIGNAL_LOCK + name, { mode: "exclusive" }, () => {});
 }
 
+/** Whether this is the first process of a container. The kernel drops a signal for which that has no listener. */
+export function isProcessOne(): boolean {
+  return process.pid === 1;
+}
+
+/** Gives the signal to the application's listeners, which have missed it. */
+export function emitSignal(name: NodeJS.Signals): void {
+  process.emit(name, name);
+}
+
 /** Ends the process by the signal. `mayExit` allows an exit with the signal's code instead. */
 export function terminate(name: NodeJS.Signals, mayExit: boolean): void {
   const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
   // Deno's --watch fakes a SIGTERM before each restart, and a real one would end the watcher.
   const mayBeWatched = name === "SIGTERM" && "Deno" in globalThis;
-  if ((mayExit && mayBeWatched) || process.pid === PROCESS_ONE) return exit();
+  if ((mayExit && mayBeWatched) || isProcessOne()) return exit();
   try {
     process.kill(process.pid, name);
   } catch {
