@@ -190,10 +190,10 @@ const HABITS = {
   },
   "drains in a listener of Deno's beside signal-exit": {
     async after() {
-      const callOff = (await import("signal-exit")).onExit(() => {});
-      // Without a member, signal-exit raises the signal, so it comes twice.
+      (await import("signal-exit")).onExit(hookAfterWork);
+      // signal-exit raises the signal, so it comes twice.
       let draining;
-      Deno.addSignalListener(signal, () => draining ??= (callOff(), drain()));
+      Deno.addSignalListener(signal, () => draining ??= drain());
     },
   },
   "removes its earlier listener of Deno's after an await": { before: awaitSignalInDeno },

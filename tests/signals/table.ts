@@ -117,7 +117,7 @@ export const ROWS: readonly Row[] = [
   { habit: "removes its listener of Deno's after an await", ...DRAINS, only: ["Deno"] },
   { habit: "removes its earlier listener of Deno's after an await", ...DRAINS, only: ["Deno"] },
   { habit: "adds a listener of Deno's during the close", ...DIES, only: ["Deno"] },
-  { habit: "drains in a listener of Deno's beside signal-exit", ...DRAINS, only: ["Deno"] },
+  { habit: "drains in a listener of Deno's beside signal-exit", ends: 0, prints: ["hook", "drained"], only: ["Deno"] },
   { habit: "calls process.off during the close", ...DIES, only: ["Deno"] },
   { habit: "has removed an earlier listener of Deno's", ...DIES, only: ["Deno"] },
   { habit: "raises with Deno.kill in an earlier listener", ...DIES, only: ["Deno"] },

@@ -212,6 +212,12 @@ class SignalWatch {
     if (this.#users.size > 0) this.#listeners.add();
     // The code that awaits the close runs first.
     if (shutdown.state === "fatal") setImmediate(() => this.#endProcess(shutdown));
+    else if (this.#denoListeners.count() > 0) setImmediate(() => this.#runExitHooks());
+  }
+
+  /** signal-exit cannot see Deno's listeners. Only this library's have kept it from running its hooks, which end children. */
+  #runExitHooks(): void {
+    if (!hasAnyListener(this.#name)) emitSignal(this.#name);
   }
 
   #endProcess({ users, released }: Shutdown): void {

@@ -43,7 +43,7 @@ export function isProcessOne(): boolean {
   return process.pid === 1;
 }
 
-/** Gives the signal to the application's listeners, which have missed it. */
+/** Gives the signal to the listeners of `process`, without sending it. */
 export function emitSignal(name: NodeJS.Signals): void {
   process.emit(name, name);
 }
