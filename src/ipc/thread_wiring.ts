@@ -22,6 +22,6 @@ export interface ThreadRecipe<Store = unknown> {
 /** From the application's thread to a worker. A guest without a port has ended. */
 export type ThreadWiring =
   | { readonly type: "thread-keep"; readonly recipe: ThreadRecipe; readonly isSameStore: boolean }
-  | { readonly type: "thread-destination"; readonly destination: string }
+  | { readonly type: "thread-destination"; readonly destination: string | undefined }
   | { readonly type: "thread-guest"; readonly guest: number; readonly port?: MessagePortLike }
   | { readonly type: "thread-visit"; readonly port: MessagePortLike; readonly isSameStore: boolean };

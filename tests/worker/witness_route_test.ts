@@ -53,7 +53,9 @@ Deno.test("the thread takes over from a lagging main thread, each call has one a
   await expect(5000, "");
   assertEquals(route.waitsFor(), "thread", "a slow start of the thread is not the store's fault");
   reply({ type: "joined" });
-  await expect(3000, "");
+  await expect(9000, "");
+  assertEquals(route.waitsFor(), "thread", "nor is its slow login");
+  await expect(1000, "");
   assertEquals(route.waitsFor(), "store");
   fromThread({ text: "ours" });
   await expect(0, "ours thread", write("ours"));

@@ -42,7 +42,7 @@ export class WitnessThread<Store> {
   }
 
   /** Notes where a connection of the application's thread has gone. The thread may fetch a first record from there. */
-  noteDestination(destination: string): void {
+  noteDestination(destination: string | undefined): void {
     if (destination === this.#destination) return;
     this.#destination = destination;
     for (const user of this.#users.values()) user.post({ type: "thread-destination", destination });

@@ -50,14 +50,13 @@ export interface Connector<Opened = Link> {
 }
 
 /**
- * Returns the connector for a URL. The options are validated. A driver that shows where a connection has really gone
- * reports that to `onDestination`, before the login. Two connections with the same destination reach the same store.
+ * Learns where a connection has really gone, before its login, and gets undefined when it closes. Two connections with
+ * the same destination reach the same store. Only a driver that shows its socket calls this.
  */
-export type Connect = (
-  url: StoreUrl,
-  options: TableOptions,
-  onDestination?: (destination: string) => void,
-) => Connector;
+export type OnDestination = (destination: string | undefined) => void;
+
+/** Returns the connector for a URL. The options are validated. */
+export type Connect = (url: StoreUrl, options: TableOptions, onDestination?: OnDestination) => Connector;
 
 /** A client that reports its failures as events. */
 export interface Emitter {

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Socket } from "node:net";
 import { onAbort } from "../../base/abort.ts";
 import { driverClassOf } from "../clients.ts";
-import { destroySoon, ignore, inLoginTime, type Owner } from "../connection/link.ts";
+import { destroySoon, ignore, inLoginTime, type OnDestination, type Owner } from "../connection/link.ts";
 import { outsideTransaction, type PgClient, type PooledConnection, type Query } from "./client.ts";
+import { type ClientInternals, destinationOf } from "./destination.ts";
 
 /** A real pool. */
 export interface PgPool extends PgClient {
@@ -18,13 +18,6 @@ export interface PgPool extends PgClient {
   on(event: string, listener: (...values: unknown[]) => void): unknown;
   emit(event: string, ...values: unknown[]): unknown;
   end(): Promise<void>;
-}
-
-/** What a client of `pg` shows of its way to the server. A mock may lack any of it. */
-interface ClientInternals {
-  readonly host?: string;
-  readonly connection?: { readonly stream?: Socket };
-  getStartupConf?(): { readonly user?: string; readonly database?: string; readonly options?: string };
 }
 
 type PoolClass = new (options: object, Client: unknown) => PgPool;
@@ -61,14 +54,17 @@ export const POOL_OF_ONE = {
 export async function openPgPool(
   pool: PgPool,
   { closed, onLost }: Owner,
-  onDestination?: (destination: string) => void,
+  onDestination?: OnDestination,
 ): Promise<Query> {
   pool.on("error", ignore);
   const connecting = pool.connect();
   // The pool forgets a client whose login fails, and leaves its socket open.
   const [first] = pool._clients ?? [];
-  if (first !== undefined && onDestination !== undefined) reportDestination(first, onDestination);
+  const socket = first?.connection?.stream;
+  if (onDestination !== undefined) socket?.once?.("connect", () => onDestination(destinationOf(pool, first!, socket)));
   onAbort(closed, () => {
+    // The next connection may find other settings.
+    onDestination?.(undefined);
     Promise.resolve(pool.end()).catch(ignore);
     destroySoon(first?.connection?.stream);
   });
@@ -82,20 +78,6 @@ export async function openPgPool(
       if (Object(error).severity === "FATAL") onLost();
       throw error;
     });
-}
-
-/**
- * Reports the socket's peer, and the login that the client is about to send. Unlike the URL, these include the effect of
- * variables, of `pg.defaults`, and of any patch to the driver or to DNS.
- */
-function reportDestination(client: ClientInternals, onDestination: (destination: string) => void): void {
-  const socket = client.connection?.stream;
-  socket?.once?.("connect", () => {
-    const [{ remoteAddress, remotePort }, login] = [socket, client.getStartupConf?.()];
-    if (remoteAddress === undefined || login === undefined) return;
-    // A proxy may choose the server by the host name in the TLS handshake.
-    onDestination(JSON.stringify([remoteAddress, remotePort, client.host, login.user, login.database, login.options]));
-  });
 }
 
 /** Connects with the present options and listeners of the application's pool. */

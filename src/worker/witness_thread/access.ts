@@ -16,9 +16,8 @@ import { ThreadKeeper } from "./keeper.ts";
 /** In ms: the time without a need after which the member leaves the thread, and the pause after a failure. */
 const LONG_CALM = 600_000;
 const RETRY_PAUSE = 60_000;
-/** In ms: the time in which a thread should start, even if CPU is short, and then log in and answer. */
+/** The ms in which a thread should start even if CPU is short, and again those in which it should log in and answer. */
 const STARTING_TIME = 10_000;
-const ANSWERING_TIME = 3000;
 /** The keeper's own number among its guests. */
 const SELF = 0;
 
@@ -42,7 +41,7 @@ export class ThreadAccess {
   destination: string | undefined;
   readonly #owner: AccessOwner;
   readonly #onAnswer: (answer: ThreadAnswer) => void;
-  #state: "resting" | "joining" | "joined" | "failed" | "closed" = "resting";
+  #state: "resting" | "joining" | "joined" | "answering" | "failed" | "closed" = "resting";
   #port: Port<ThreadRequest, ThreadReply> | undefined;
   #keeper: ThreadKeeper | undefined;
   #cancelRest: (() => void) | undefined;
@@ -58,13 +57,14 @@ export class ThreadAccess {
 
   /** Whether calls can be sent. They wait until the thread runs. */
   get takesCalls(): boolean {
-    return this.#state === "joining" || this.#state === "joined";
+    return this.#state === "joining" || this.#state === "joined" || this.#state === "answering";
   }
 
   /** A thread is `"coming"` if it is too new to have an answer, or can be expected to start once it is needed. */
   get presence(): "absent" | "coming" | "working" {
     const age = this.#owner.clock.now() - this.#since;
-    if (this.#state === "joined") return age < ANSWERING_TIME ? "coming" : "working";
+    if (this.#state === "answering") return "working";
+    if (this.#state === "joined") return age < STARTING_TIME ? "coming" : "working";
     if (this.#state === "joining") return age < STARTING_TIME ? "coming" : "absent";
     return this.#state === "resting" && this.#port !== undefined ? "coming" : "absent";
   }
@@ -110,6 +110,7 @@ export class ThreadAccess {
     this.isSameStore = isSameStore;
     port.receive((reply) => {
       if (!this.takesCalls) return;
+      if (reply.type === "answer" && this.#state === "joined") this.#state = "answering";
       if (reply.type === "answer") this.#onAnswer(reply);
       else if (reply.type === "exit") this.#onExit!(reply.record);
       else if (reply.type === "store-warning") this.#owner.post(reply);

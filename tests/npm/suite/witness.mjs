@@ -235,9 +235,34 @@ test("pg: the witness's thread founds a cluster only where the main thread has c
     await new Promise((resolve) => server.on("listening", resolve));
     port = server.address().port`;
   const otherLogin = 'pg.defaults.options = "-c search_path=other"';
-  const scenes = [["", 45_000], [otherServer, 6000], [otherLogin, 6000]];
+  const otherSession = `const { connect: plain } = pg.Client.prototype;
+    pg.Client.prototype.connect = function (done) { plain.call(this, () => this.query("SET ROLE other", done)); }`;
+  const refused = [otherServer, otherLogin, "pg.defaults.ssl = true", otherSession];
+  const scenes = [["", 45_000], ...refused.map((setUp) => [setUp, 6000])];
   const outputs = await Promise.all(scenes.map((scene) => blockedAfterConnect(...scene)));
-  assert.deepEqual(outputs, ["true\n", "false\n", "false\n"]);
+  assert.deepEqual(outputs, ["true\n", ...refused.map(() => "false\n")]);
+});
+
+test("pg: a closed connection vouches for no later member", { skip: STORES.postgres.skip }, async () => {
+  const program = `
+    import pg from "pg";
+    import { Democracy } from "@polis/democracy";
+    import { postgres } from "@polis/democracy/witness";
+
+    const witness = postgres(${JSON.stringify(STORES.postgres.url)}, { proofs: false });
+    const join = (cluster) => new Democracy({ cluster, witness, source: "127.0.0.1:0", stallTimeout: 60_000 });
+    const first = join("${randomUUID()}");
+    await first.lead(() => {});
+    await first.close();
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    pg.Pool.prototype.connect = () => new Promise(() => {});
+    const second = join("${randomUUID()}");
+    await second.ready;
+    await new Promise((resolve) => setTimeout(resolve));
+    wait(6000);
+    console.log(String(second.isLeader()));
+    process.exit();`;
+  assert.equal(await outputOf("with_pg", program), "false\n");
 });
 
 test("local: the witness's thread uses the home directory that the main thread finds", async () => {

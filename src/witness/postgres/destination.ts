@@ -1,0 +1,42 @@
+/**
+ * Describes where a client of `pg` has really connected, so that two threads can tell whether they use the same store.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import type { Socket } from "node:net";
+
+/** What a client of `pg` shows of its way to the server. A mock may lack any of it. */
+export interface ClientInternals {
+  readonly host?: string;
+  readonly ssl?: unknown;
+  readonly connection?: { readonly stream?: Socket };
+  readonly connect?: unknown;
+  readonly query?: unknown;
+  getStartupConf?(): { readonly user?: string; readonly database?: string; readonly options?: string };
+}
+
+/**
+ * Returns a digest of the socket's peer and of the login that the client is about to send, or undefined if the client
+ * hides one of them. Unlike the URL, these include the effect of variables, of `pg.defaults` and of a patched DNS.
+ */
+export function destinationOf(
+  pool: { readonly connect: unknown },
+  client: ClientInternals,
+  socket: Socket,
+): string | undefined {
+  const login = client.getStartupConf?.();
+  if (socket.remoteAddress === undefined || login === undefined) return undefined;
+  // A proxy may choose the server by the host name in the TLS handshake.
+  const server = [socket.remoteAddress, socket.remotePort, client.host, client.ssl];
+  // A patch of these methods can change the session after the login, as with SET ROLE.
+  const code = [pool.connect, client.connect, client.query].map(String);
+  try {
+    const text = JSON.stringify([server, login.user, login.database, login.options, code]);
+    return createHash("sha256").update(text).digest("hex");
+  } catch {
+    // The application's options for TLS can hold anything.
+    return undefined;
+  }
+}
