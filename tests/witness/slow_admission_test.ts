@@ -1,9 +1,11 @@
 /** Newcomers, whom the voters do not answer before the store has served their nonces. */
 
 import { assertEquals, assertLessOrEqual } from "@std/assert";
+import { withEntropyOf } from "../support/harness/entropy.ts";
+import { Random } from "../support/simulate/world/random.ts";
 import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
-Deno.test("a fleet doubles on a store that takes a second for one write after another", async () => {
+async function double() {
   await using scene = await settled(4, { discovery: false, interval: 100, timeout: 600, outage: 600_000 });
   const swap = scene.witness.swap.bind(scene.witness);
   let [queue, notices] = [Promise.resolve(), 0];
@@ -16,6 +18,11 @@ Deno.test("a fleet doubles on a store that takes a second for one write after an
   const isWhole = (member) => member.isReady() && member.quorum().voters.length === 5;
   await scene.until(() => scene.members().every(isWhole), 20_000);
   assertEquals([notices, scene.vacancy()], [0, 0]);
+}
+
+Deno.test("a fleet doubles on a store that takes a second for one write after another", async () => {
+  // The members' boots decide who writes first, so each seed plays another order.
+  for (const seed of [1, 2, 3]) await withEntropyOf(new Random(seed), double);
 });
 
 for (const call of ["read", "swap"]) {
