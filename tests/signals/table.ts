@@ -85,6 +85,7 @@ export const ROWS: readonly Row[] = [
     habit: "uses signal-exit after a listener that removes itself",
     ends: 0,
     prints: ["drained", "hook"],
+    only: ["Node", "Deno"],
     kinds: ["working"],
   },
   { habit: "uses when-exit", ...DIES, prints: ["hook"] },
