@@ -281,7 +281,8 @@ test("local: the witness's thread uses the home directory that the main thread f
     await member.close();`;
   try {
     await outputOf(".", program, { HOME: real, USERPROFILE: real });
-    assert.deepEqual([readdirSync(real), readdirSync(stubbed)], [[], [".local"]]);
+    // Bun keeps its own cache in the real one.
+    assert.deepEqual([readdirSync(real).filter((name) => name !== ".bun"), readdirSync(stubbed)], [[], [".local"]]);
   } finally {
     for (const home of [real, stubbed]) rmSync(home, { recursive: true });
   }
