@@ -100,6 +100,7 @@ export class Enrolment {
 
   /** Returns a member's peer list. */
   peersOf({ address, configured }: MachinePlan): Peers {
+    if (this.#plan.witness?.isOnlyDiscovery) return { kind: "peers", addresses: [], voters: undefined, clusterSize: 1 };
     // An unlisted member still counts itself as a voter.
     const own = configured ? [] : [address];
     const { namesSelf = true } = this.#plan.lists ?? {};

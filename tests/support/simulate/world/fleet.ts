@@ -30,11 +30,17 @@ export class Fleet<MemberState> {
     const free = machines.filter(({ alive, plan }) => !alive && enrolment.isRemoved(plan));
     if (free.length === 0) return undefined;
     const machine = this.#random.pick(free);
-    this.#world.fault("new pod", machine.plan.name, "is a new pod");
-    enrolment.renewPod(machine.plan);
-    this.#list([...enrolment.list.named, machine.plan.address]);
+    this.list(machine);
     this.#world.start(machine);
     return machine;
+  }
+
+  /** Lists a free machine as a new pod, without starting its process. */
+  list({ plan }: Machine<MemberState>): void {
+    const { enrolment } = this.#world;
+    this.#world.fault("new pod", plan.name, "is a new pod");
+    enrolment.renewPod(plan);
+    this.#list([...enrolment.list.named, plan.address]);
   }
 
   /** Takes a pod off the list. Its process, if it has one, runs on. */

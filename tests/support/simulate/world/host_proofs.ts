@@ -9,6 +9,7 @@ import type { InputEvent, MemberConfig, WitnessConfig } from "../../../../src/co
 import type { Machine } from "./machine.ts";
 import { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
+import type { WitnessPlan } from "./witness_plan.ts";
 
 /** The shares of proofs that are lost, and of those that only say that a process has ended. */
 const LOST = 0.1;
@@ -20,10 +21,10 @@ export class HostProofs<MemberState> {
   readonly #running = new Map<Machine<MemberState>, WitnessConfig>();
   readonly #gone: WitnessConfig[] = [];
 
-  /** A proof takes up to `delay` ms, and then goes to `deliver`. */
+  /** A proof takes up to the plan's `proofDelay`, and then goes to `deliver`. */
   constructor(
     seed: number,
-    readonly delay: number,
+    readonly plan: WitnessPlan,
     readonly timeline: Timeline,
     readonly deliver: (machine: Machine<MemberState>, event: InputEvent) => void,
   ) {
@@ -33,7 +34,7 @@ export class HostProofs<MemberState> {
   /** Tells a new process of the earlier ones on its host. */
   started(machine: Machine<MemberState>, config: MemberConfig): void {
     const witness = config.witness!;
-    const isAlone = this.#running.size === 0 && !witness.isAdaptive;
+    const isAlone = this.#running.size === 0 && (this.plan.isOneHost ?? !witness.isAdaptive);
     this.#running.set(machine, witness);
     const gone = this.#gone.filter((earlier) => isNeighbour(earlier, witness)).map(({ ownPlace }) => ownPlace!);
     this.deliver(machine, { kind: "ends", ended: [], gone, isAlone });
@@ -41,13 +42,15 @@ export class HostProofs<MemberState> {
 
   stopped(machine: Machine<MemberState>): void {
     const [random, stopped] = [this.#random, this.#running.get(machine)!];
+    const { proofDelay = 0, areProofsSure } = this.plan;
+    const fails = (share: number): boolean => areProofsSure !== true && random.chance(share);
     const places = [stopped.ownPlace!];
     this.#running.delete(machine);
     this.#gone.push(stopped);
     for (const [other, witness] of this.#running) {
-      if (!isNeighbour(stopped, witness) || random.chance(LOST)) continue;
-      const ends = random.chance(ONLY_ENDED) ? { ended: places, gone: [] } : { ended: [], gone: places };
-      this.timeline.after(random.between(0, this.delay), () => {
+      if (!isNeighbour(stopped, witness) || fails(LOST)) continue;
+      const ends = fails(ONLY_ENDED) ? { ended: places, gone: [] } : { ended: [], gone: places };
+      this.timeline.after(random.between(0, proofDelay), () => {
         if (this.#running.get(other) === witness) this.deliver(other, { kind: "ends", ...ends, isAlone: false });
       });
     }

@@ -7,7 +7,7 @@
 import type { Input, InputEvent, MemberConfig } from "../../../../src/core/input.ts";
 import type { Effect } from "../../../../src/core/effect.ts";
 import type { Core } from "./core.ts";
-import { keepMessage } from "../../harness/keep.ts";
+import { keepEffect, keepMessage } from "../../harness/keep.ts";
 import { type View, Views } from "../../harness/views.ts";
 import { takeStep } from "../../harness/examine/examine.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../../../../src/core/message/message.ts";
@@ -83,7 +83,7 @@ export class Machine<MemberState> {
   #view: View = this.#views.of();
   #steps = 0;
 
-  /** One in every `pace` steps is fully checked. */
+  /** One in every `pace` steps is fully checked. With Infinity no step is checked at all, which is much faster. */
   constructor(
     readonly index: number,
     readonly plan: MachinePlan,
@@ -154,8 +154,9 @@ export class Machine<MemberState> {
   /** Feeds an event to the core and returns its effects. */
   step(time: number, event: InputEvent): Effect[] {
     this.intent.take(event, time);
-    const thoroughly = this.#steps++ % this.pace === 0;
-    return takeStep(this.core.step, this.#member(), this.#inputOf(event, time), thoroughly);
+    const input = this.#inputOf(event, time);
+    if (this.pace === Infinity) return this.core.step(this.#member(), input).map(keepEffect);
+    return takeStep(this.core.step, this.#member(), input, this.#steps++ % this.pace === 0);
   }
 
   /** Marks the machine as impaired until `time`. */

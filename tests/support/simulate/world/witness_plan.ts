@@ -51,6 +51,12 @@ export interface WitnessPlan {
   readonly hasPlaces: boolean;
   /** Present if the host proves the end of every process instead: the longest time that a proof takes. */
   readonly proofDelay?: number;
+  /** Whether no such proof is lost. */
+  readonly areProofsSure?: boolean;
+  /** Whether a member learns at its start that no other runs, as with `local()`. Defaults to true without `hosts`. */
+  readonly isOneHost?: boolean;
+  /** Whether members have no discovery, and find each other only through the record. */
+  readonly isOnlyDiscovery?: boolean;
   /** Present if members have `adaptiveOutage`: the host of each machine, by index. Undefined if it is unknown. */
   readonly hosts?: readonly (string | undefined)[];
   /** Whether members have a secret. Without one they trust only those that discovery lists. */

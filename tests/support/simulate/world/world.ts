@@ -77,8 +77,9 @@ export class World<MemberState> {
       spectator.line?.(this.now, "witness", `stores ${describeRecord(next)}`);
       this.judge.records!.stored(before, next, this.now);
     });
-    const delay = plan.witness?.proofDelay;
-    if (delay !== undefined) this.#proofs = new HostProofs(plan.seed, delay, this.timeline, this.#receive.bind(this));
+    if (plan.witness?.proofDelay !== undefined) {
+      this.#proofs = new HostProofs(plan.seed, plan.witness, this.timeline, this.#receive.bind(this));
+    }
     const nameOf = (index: number): string => this.machines[index]?.plan.name ?? "";
     const { linked } = spectator;
     if (linked) this.network.onLink = (from, to, cut) => linked(nameOf(from), nameOf(to), cut, this.now);
