@@ -41,7 +41,7 @@ Simulates clusters with random faults in virtual time. Exits with 1 if a promise
   --verbose     adds every datagram to the trace, or with jobs every call of the store
   --ui          replays the seed in the browser
   --port P      the page's port on 127.0.0.1 (${DEFAULT_PORT})
-  --fleet       measures a Deployment with a witness in each scene, once for each seed
+  --fleet       counts the calls and packets of a Deployment with a witness, once for each seed
   --scale       runs experiments with large clusters`;
 
 const WHOLE = { least: 0, most: Infinity, whole: true };

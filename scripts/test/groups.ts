@@ -27,7 +27,6 @@ export const PLACES = {
   /** They only compute: they open no port and wait for no real timer. So they can run at a low priority. */
   background: [
     "tests/core",
-    "tests/events",
     "tests/jobs/store_cost_slow_test.ts",
     "tests/kernel",
     "tests/model",

@@ -74,6 +74,13 @@ function double(it, ms) {
   return added;
 }
 
+function scaleTwice(it) {
+  for (let round = 0; round < 2; round++) {
+    it.close(double(it, 5 * SECOND));
+    it.run(5 * SECOND);
+  }
+}
+
 /** Cuts off a follower for 3 s before each of these waits, and then loses the store. Only that loss is counted. */
 function loseStoreAfterCuts(it, waits) {
   for (const wait of waits) {
@@ -123,6 +130,11 @@ export const EVENTS = [[
     it.add(it.placement.machines);
   }),
   row("A rolling deploy", [], rollOut),
+  row("Two new replicas elsewhere fail after 20 s", [witness, machines], (it) => {
+    const failing = it.add(["v", "w"]);
+    it.run(20 * SECOND);
+    it.kill(failing);
+  }),
   row("Recreate", [], (it) => replaceAfterClose(it, it.pods)),
   row("Recreate, without a signal", [discovery], (it) => {
     const { pods } = it;
@@ -153,6 +165,11 @@ export const EVENTS = [[
 ], [
   row("The leader's machine is lost", [machines], (it) => loseWithMachines(it, it.podsOn(it.machineOf(it.leader)))),
   row("Machine a is lost", [machines, udp], (it) => loseWithMachines(it, it.podsOn("a"))),
+  row("The same, after a replica of 0.4.0 has joined there", [witness, machines, udp], (it) => {
+    it.addOlder("a");
+    it.run(5 * SECOND);
+    loseWithMachines(it, it.podsOn("a"));
+  }),
   row("The zone of machines a and b is lost", [machines, udp], (it) => loseWithMachines(it, it.podsOn("ab"))),
   row("The leader and a voter elsewhere are lost", [twoMachines], (it) => {
     const { leader } = it;
@@ -163,6 +180,10 @@ export const EVENTS = [[
   }),
   row("All are killed, and restart in place", [], (it) => restartAfterCrash(it, it.pods)),
   row("All are lost, and restart elsewhere", [witness, machines], (it) => loseWithMachines(it, it.pods)),
+  row("All are lost after scaling up and down twice", [witness, machines], (it) => {
+    scaleTwice(it);
+    loseWithMachines(it, it.pods);
+  }),
 ], [
   row("20 % of datagrams are lost for 20 min", [followers, udp, machines], (it) => {
     it.setLoss(0.2);
@@ -195,10 +216,7 @@ export const EVENTS = [[
     loseStoreAfterCuts(it, [25 * SECOND, 5 * SECOND]);
   }),
   row("The same, after scaling up and down twice", [witness], (it) => {
-    for (let round = 0; round < 2; round++) {
-      it.close(double(it, 10 * SECOND));
-      it.run(10 * SECOND);
-    }
+    scaleTwice(it);
     loseStore(it, MINUTE);
   }),
   row("The store is away for 3 min", [witness], (it) => loseStore(it, 3 * MINUTE)),

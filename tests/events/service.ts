@@ -3,7 +3,6 @@
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
 import * as core from "../../src/core/step.ts";
 import { weatherOf } from "../support/simulate/scale/cluster_plan.ts";
-import { carryOf } from "../support/simulate/world/carry.ts";
 import { Fleet } from "../support/simulate/world/fleet.ts";
 import { Random } from "../support/simulate/world/random.ts";
 import { World } from "../support/simulate/world/world.ts";
@@ -21,12 +20,14 @@ export class Service {
   readonly #fleet;
   readonly #hosts;
   readonly #used = new Set();
+  /** The address of a replica whose messages lack what wire 2.3 has added. */
+  #older;
 
   /** No replica runs yet. */
   constructor(placement, seed) {
     const { plan, hosts } = planOf(placement, seed);
     this.placement = placement;
-    this.world = new World(plan, core, carryOf(0), this.costs.spectator);
+    this.world = new World(plan, core, (packet) => this.#carry(packet), this.costs.spectator);
     this.random = new Random(seed ^ 0xe7e);
     this.#fleet = plan.witness && new Fleet(this.world, this.random);
     this.#hosts = hosts;
@@ -80,6 +81,11 @@ export class Service {
     const pods = machines.map((machine) => this.list(machine));
     this.restart(pods);
     return pods;
+  }
+
+  /** Starts a replica that the others take for one of 0.4.0, which needs three voters among three members. */
+  addOlder(machine) {
+    this.#older = this.add([machine])[0].plan.address;
   }
 
   /** Starts new processes in the places of those that have ended. */
@@ -159,5 +165,10 @@ export class Service {
     this.world.register?.heal();
     this.costs.impaired.clear();
     for (const pod of this.pods) this.#fleet?.inform(pod);
+  }
+
+  #carry(packet) {
+    if (packet.source === this.#older && packet.message.witness) packet.message.witness.acceptsFewer = false;
+    return packet;
   }
 }

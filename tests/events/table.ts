@@ -18,7 +18,8 @@ A cell is A/B/C. Zeros at its end are left out, and "-" means that the event doe
   A  seconds without a leader in the default election
   B  seconds without a ready member
   C  leases that healthy members lost, at most; those that one member loses together count once
-Each figure is the worst of three seeds, rounded to one of a few steps. Time in which no replica runs does not count.
+Each figure is the worst of three seeds, or of two from five replicas on, rounded to one of a few steps.
+Time in which no replica runs does not count.
 
 Each letter of a column is the machine of one replica: "aab" is three replicas on two machines.
   ten       two replicas on each of five machines

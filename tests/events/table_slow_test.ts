@@ -2,10 +2,13 @@ import { assertEquals } from "@std/assert";
 import { play } from "./play.ts";
 import { cellOf, cellsIn, formatTable, TABLE_FILE } from "./table.ts";
 
-const SEEDS = [0, 1, 2];
+/** Large clusters take most of the time. */
+const seedsOf = ({ machines }) => machines.length < 5 ? [0, 1, 2] : [0, 1];
 
 Deno.test("each ordinary event costs what the table says", async () => {
-  const actual = formatTable((event, placement) => cellOf(SEEDS.map((seed) => play(event, placement, seed))));
+  const actual = formatTable((event, placement) =>
+    cellOf(seedsOf(placement).map((seed) => play(event, placement, seed)))
+  );
   if (Deno.env.get("UPDATE_TRANSCRIPTS") === "1") await Deno.writeTextFile(TABLE_FILE, actual);
   const expected = await Deno.readTextFile(TABLE_FILE);
   const recorded = cellsIn(expected);

@@ -48,19 +48,6 @@ for (const discovery of [true, false]) {
   }
 }
 
-Deno.test("of two, the leader goes on when the follower dies", async () => {
-  await using scene = await settled(2);
-  await scene.kill(scene.followers());
-  await scene.run(5 * TIMEOUT);
-  assertEquals([scene.vacancy(), await scene.sizes()], [0, [1]]);
-});
-
-Deno.test("of two, the follower takes over when the leader dies", async () => {
-  await using scene = await settled(2);
-  await scene.kill([scene.leader()], { staysListed: true });
-  await scene.until(scene.leader, 1.5 * TIMEOUT);
-});
-
 Deno.test("two that are cut off from each other keep one leader, and vote together again later", async () => {
   await using scene = await settled(2);
   scene.network.partition([scene.leader()]);

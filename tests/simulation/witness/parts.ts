@@ -6,15 +6,13 @@
 
 import { assertEquals, assertGreater } from "@std/assert";
 import { runWalk } from "../../support/simulate/explore/run_walk.ts";
-import { measureCrowd, measureScene, measureSteady } from "../../support/simulate/fleet/measure.ts";
-import { FLEET_SCENES } from "../../support/simulate/fleet/scenes.ts";
+import { measureCrowd, measureSteady } from "../../support/simulate/fleet/measure.ts";
 import { runSeed } from "../../support/simulate/run_seed.ts";
 import { include, noTotals, replayCommand, seedsFrom } from "../../support/simulate/sweep.ts";
 import { carryOf } from "../../support/simulate/world/carry.ts";
 import { FIRST_SEED_WITH_WITNESS } from "../../support/simulate/world/witness_plan.ts";
 import * as core from "../../../src/core/step.ts";
 
-const RUNS_FOR_A_MEDIAN = 5;
 const FAULTS = ["new pod", "deleted pod", "crash", "close", "offline", "slow witness", "lag", "erase", "stored"];
 
 /** Registers a test of `count` seeds or walks. It skips the first `from` after `base`. */
@@ -32,15 +30,9 @@ export function testSweep(kind: "seeds" | "walks", from: number, count: number, 
   });
 }
 
-/** Registers a test of each scene and cost of a Deployment, over that many seeds. */
+/** Registers a test of each cost of a Deployment, over that many seeds. */
 export function testFleet(count: number): void {
   const seeds = [...seedsFrom(0, count)];
-  for (const scene of FLEET_SCENES) {
-    const runs = scene.bounds.median === undefined ? count : Math.max(count, RUNS_FOR_A_MEDIAN);
-    Deno.test(`a leader is missing no longer than allowed in ${runs} runs: ${scene.name}`, () => {
-      assertEquals(measureScene(scene, [...seedsFrom(0, runs)]).missed, []);
-    });
-  }
   for (const [size, age] of [[3, "young"], [3, "settled"], [8, "young"], [30, "young"]] as const) {
     Deno.test(`${size} steady members, ${age}, seldom read, never write and send few packets in ${count} runs`, () => {
       assertEquals(measureSteady(seeds, size, age).missed, []);

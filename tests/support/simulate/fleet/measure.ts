@@ -1,16 +1,15 @@
 /**
- * Measures the scenes of a Deployment with a witness, and its costs. Each result names the bounds that it misses.
+ * Measures the calls and packets of a Deployment with a witness. Each result names the bounds that it misses.
  *
  * @module
  */
 
 import { DEFAULTS } from "../../../../src/base/limits.ts";
 import * as core from "../../../../src/core/step.ts";
-import { greatest, median } from "../../harness/statistics.ts";
+import { greatest } from "../../harness/statistics.ts";
 import { carryOf } from "../world/carry.ts";
 import { World } from "../world/world.ts";
 import { Deployment, fixedPlan } from "./deployment.ts";
-import type { FleetScene } from "./scenes.ts";
 
 const DAY = 86_400_000;
 /** How long steady members are watched in ms, and their most reads a day, before and after they have settled. */
@@ -30,13 +29,12 @@ export interface Measured {
 }
 
 /** Starts a Deployment, and leaves it at a random point between two reads. */
-function steady(size: number, machines: number, seed: number, isSettled = false): Deployment {
-  const deployment = new Deployment(machines, seed);
-  deployment.add(size);
+function steady(size: number, seed: number, isSettled: boolean): Deployment {
+  const deployment = new Deployment(size, seed);
   deployment.settle();
   if (isSettled) deployment.run(DEFAULTS.outage);
   deployment.run(deployment.random.between(0, (isSettled ? DEFAULTS.outage : DEFAULTS.shortOutage) / 6));
-  deployment.measure();
+  Object.assign(deployment.world.register!.counts, { reads: 0, writes: 0, stored: 0 });
   return deployment;
 }
 
@@ -44,38 +42,11 @@ function unless(isMet: boolean, text: string): string[] {
   return isMet ? [] : [text];
 }
 
-/** Plays a scene once for each seed, until it has had a leader for ten timeouts. */
-export function measureScene(scene: FleetScene, seeds: readonly number[]): Measured {
-  const { name, size, machines, isSettled, play, bounds } = scene;
-  const runs = seeds.map((seed) => {
-    const deployment = steady(size, machines, seed, isSettled);
-    play(deployment);
-    deployment.run(2 * DEFAULTS.timeout);
-    deployment.settle();
-    return { seed, vacancy: deployment.vacancy, ended: deployment.ended, ...deployment.world.register!.counts };
-  });
-  const vacancies = runs.map(({ vacancy }) => vacancy);
-  const { median: usual = Infinity, worst = Infinity, perLeader } = bounds;
-  const missed = runs.flatMap(({ seed, vacancy, ended }) => {
-    const most = perLeader === undefined ? worst : perLeader * ended;
-    return unless(vacancy <= most, `seed ${seed} has no leader for ${vacancy.toFixed(0)} ms, more than ${most}`);
-  });
-  return {
-    name,
-    missed: [...missed, ...unless(median(vacancies) <= usual, `the median is above ${usual} ms`)],
-    figures: {
-      "seconds without a leader": vacancies.map((ms) => ms / 1000),
-      reads: runs.map(({ reads }) => reads),
-      writes: runs.map(({ writes }) => writes),
-    },
-  };
-}
-
 /** Watches steady members, and as many with fixed voters. */
 export function measureSteady(seeds: readonly number[], size: number, age: keyof typeof STEADY): Measured {
   const { span, mostReads } = STEADY[age];
   const runs = seeds.map((seed) => {
-    const { world } = steady(size, size, seed, age === "settled");
+    const { world } = steady(size, seed, age === "settled");
     const fixed = new World(fixedPlan(size, seed), core, carryOf(0));
     for (const machine of fixed.machines) fixed.start(machine);
     fixed.timeline.runUntil(10 * DEFAULTS.timeout);
@@ -104,11 +75,10 @@ function packetsOf({ network: { counts }, timeline }: World<core.MemberState>, s
 export function measureCrowd(seeds: readonly number[]): Measured {
   const runs = seeds.map((seed) => {
     const deployment = new Deployment(CROWD, seed);
-    deployment.add(CROWD);
-    deployment.settle();
+    const vacancy = deployment.settle();
     const { counts, record } = deployment.world.register!;
     deployment.world.judge.agreed(deployment.world.now);
-    return { vacancy: deployment.vacancy, ...counts, isAtRest: record!.sets.length === 1 };
+    return { vacancy, ...counts, isAtRest: record!.sets.length === 1 };
   });
   const writes = runs.map(({ writes }) => writes);
   return {

@@ -1,23 +1,22 @@
 /**
- * `deno task simulate --fleet`: what a Deployment with a witness costs, and how long it is without a leader.
+ * `deno task simulate --fleet`: the calls and packets of a Deployment with a witness.
  *
  * @module
  */
 
 import { greatest, median } from "../../harness/statistics.ts";
 import { table } from "../../harness/table.ts";
-import { measureCrowd, type Measured, measureScene, measureSteady } from "./measure.ts";
-import { FLEET_SCENES } from "./scenes.ts";
+import { measureCrowd, type Measured, measureSteady } from "./measure.ts";
 
 /** Measures everything once for each seed, and prints it. Returns whether all bounds are met. */
 export function reportFleet(seeds: readonly number[]): boolean {
   console.log(`${seeds.length} seeds, each figure as median (worst)\n`);
-  const scenes = [...FLEET_SCENES.map((scene) => measureScene(scene, seeds)), measureCrowd(seeds)];
+  const crowd = [measureCrowd(seeds)];
   const steady = [3, 30].flatMap((
     size,
   ) => [measureSteady(seeds, size, "young"), measureSteady(seeds, size, "settled")]);
-  for (const rows of [scenes, steady]) console.log(`${tableOf(rows).join("\n")}\n`);
-  const missed = [...scenes, ...steady].flatMap(({ name, missed }) => missed.map((text) => `MISSED: ${name}: ${text}`));
+  for (const rows of [crowd, steady]) console.log(`${tableOf(rows).join("\n")}\n`);
+  const missed = [...crowd, ...steady].flatMap(({ name, missed }) => missed.map((text) => `MISSED: ${name}: ${text}`));
   console.log(missed.length === 0 ? "all promises held" : missed.join("\n"));
   return missed.length === 0;
 }
