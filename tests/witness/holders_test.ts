@@ -170,3 +170,23 @@ Deno.test("a lone leader stays if two newcomers close while the write that choos
   await scene.run(5 * TIMEOUT);
   assertEquals([scene.vacancy(), await scene.sizes()], [0, [1]]);
 });
+
+for (const how of ["close", "kill"]) {
+  Deno.test(`after a ${how} of one of two voters, the member that replaces it keeps its named lease`, async () => {
+    await using scene = await start(3, { adaptiveOutage: true });
+    await scene.run(120 * TIMEOUT);
+    const holder = scene.members().find((member) => !member.quorum().voters[0].self);
+    // The leader writes the new set, so the holder learns of it before the witness has confirmed it.
+    const neighbour = scene.members().find((member) => member !== holder && hostOf(member) === hostOf(holder));
+    if (!neighbour.isLeader()) void scene.leader().resign({ to: neighbour.id });
+    await hold(scene, [holder]);
+    assertEquals([await scene.sizes(), scene.leader()], [[2], neighbour]);
+    // The two that are left get the short outage, for which this confirmation is too old.
+    const { lastContact } = neighbour.quorum().witness;
+    await scene.until(() => neighbour.quorum().witness.lastContact > lastContact + TIMEOUT);
+    await scene.run(15 * TIMEOUT);
+    await scene[how](scene.members().filter((member) => hostOf(member) !== hostOf(holder)));
+    await scene.run(3 * TIMEOUT);
+    assertEquals([holder.quorum().voters[0].self, scene.lapsed], [true, []]);
+  });
+}

@@ -35,6 +35,7 @@ export function endExpiredLeases(self: LeaseState): void {
 /** Counts the leases again, or only those that rest on `voter`. Their candidacies win or end accordingly. */
 export function reviewLeases(self: LeaseState, voter?: string): void {
   const { leases } = self.proposer;
+  repeatMoves(self);
   for (let slot = 0; slot < leases.length; slot++) {
     const lease = leases[slot];
     if (lease === undefined || (voter !== undefined && !lease.voters.includes(voter))) continue;
@@ -102,7 +103,22 @@ function moveLead(self: LeaseState, lead: Candidacy): void {
   if (countLease(self, lease)) {
     setLease(self, lead, lease);
     show(self, lead, lease);
-  } else if (lease.candidacies.size === 0) self.proposer.leases[lease.slot] = undefined;
+    return;
+  }
+  if (lease.candidacies.size === 0) self.proposer.leases[lease.slot] = undefined;
+  self.proposer.moveFailedUnder = validAt(self.context.voters);
+}
+
+/**
+ * A new set can have so short an outage that the witness's last confirmation is too old for any lease under it. A lead
+ * that already has the new voters' votes gets no further vote that would move it, and would expire with its old lease.
+ * So the leads try again after the next confirmation.
+ */
+function repeatMoves(self: LeaseState): void {
+  const { proposer, context: { voters } } = self;
+  if (proposer.moveFailedUnder === undefined || proposer.moveFailedUnder === validAt(voters)) return;
+  proposer.moveFailedUnder = undefined;
+  for (const candidacy of proposer.candidacies.values()) if (candidacy.elected) moveLead(self, candidacy);
 }
 
 /** Stops counting a voter's support in the leases that keep their deadlines, because its votes are void. */

@@ -8,6 +8,7 @@
 
 import type { KernelContext } from "../context.ts";
 import type { ResignReason } from "../effect.ts";
+import type { Instant } from "../input.ts";
 import {
   type Boot,
   type Claim,
@@ -158,6 +159,8 @@ export interface Proposer {
   generation: number;
   /** The version of the voter set under which the leases were assigned. */
   votersVersion: number;
+  /** If a lead could not move to the lease of its votes: when the voter set had last been confirmed at that time. */
+  moveFailedUnder: Instant | undefined;
 }
 
 /** The terms that a new one must exceed. */
@@ -252,6 +255,7 @@ export function createLeaseState(context: Fact<KernelContext>, observer: Observe
       leases: [undefined],
       generation: 0,
       votersVersion: 0,
+      moveFailedUnder: undefined,
     },
     terms: { seen: 0, namedSeen: 0, atNamedSeen: new Set(), before: { seen: 0, promised: 0 }, distant: undefined },
   };
