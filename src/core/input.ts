@@ -151,11 +151,16 @@ export type InputEvent =
 /** An event and its time. */
 export type Input = Instant & InputEvent;
 
+/** What leaves a member only one outage: the option, a store that can lose its record, or the former lock's duration. */
+export type OutageFixedBy = "option" | "store" | "former-lock";
+
 /** How a member uses its witness. */
 export interface WitnessConfig {
   /** The longest outage that this member gives a set, and the one for voters that may vanish together, in ms. */
   readonly outage: number;
   readonly shortOutage: number;
+  /** Present if the two are the same. */
+  readonly outageFixedBy?: OutageFixedBy;
   /** Whether it chooses the voters and their outage by the members' machines and uptimes. */
   readonly isAdaptive?: boolean;
   /** Names the machine that it runs on, if that is known. */

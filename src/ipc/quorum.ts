@@ -55,6 +55,10 @@ export interface WitnessInfo {
   readonly lastsUntil: number | null;
   /** The version of this member's record, or `null` while it has none. */
   readonly version: number | null;
+  /** The `outage` that the record gives the current voters, in ms. Absent while this member has no record. */
+  readonly outage?: number;
+  /** Says how long the leader would outlast the witness, and why the outage is that long. Absent with `outage`. */
+  readonly outageReason?: string;
   /**
    * What the record keeps the default election waiting for, or `null`. `why` explains it.
    *

@@ -5,7 +5,7 @@
  */
 
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
-import type { WitnessConfig } from "../core/input.ts";
+import type { OutageFixedBy, WitnessConfig } from "../core/input.ts";
 import { StaticPeers } from "../discovery/static_peers.ts";
 import type { Witness } from "../host/witness.ts";
 import { JOIN } from "../base/checks.ts";
@@ -71,14 +71,10 @@ export function readWitnessSettings(
   const outage = given.outage === undefined ? undefined : JOIN.number("outage", given.outage, rules);
   const isAdaptive = JOIN.boolean("adaptiveOutage", given.adaptiveOutage ?? adaptiveOutage === true);
   const cap = outageCapOf(given.witness, timeout);
-  const long = Math.min(cap, outage ?? Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout));
-  const short = Math.min(cap, outage ?? Math.max(DEFAULTS.shortOutage, SHORT_OUTAGE_TIMEOUTS * timeout));
   const named = isAdaptive ? machine : undefined;
   return {
-    // Each lost record costs the longest outage that a member may grant. The option `patient` has no say in this, because
-    // the members that run before it is set may hold the long one.
-    outage: isAdaptive && patient === true ? short : long,
-    shortOutage: short,
+    // The option `patient` has no say in the outages, because the members that run before it is set may hold the long one.
+    ...outagesOf(outage, { timeout, cap, losesRecords: isAdaptive && patient === true }),
     isAdaptive,
     founding: foundingOf(given, patient === true),
     machine: named === undefined ? undefined : JOIN.text("witness.machine", named, BOUNDS.maxMachineBytes),
@@ -86,6 +82,20 @@ export function readWitnessSettings(
     isOnlyDiscovery: given.peers === undefined,
     choosesSource: choosesSource(given),
   };
+}
+
+/** Returns the long and the short outage. `given` is the option and `cap` the former lock's duration, in ms. */
+function outagesOf(
+  given: number | undefined,
+  { timeout, cap, losesRecords }: { readonly timeout: number; readonly cap: number; readonly losesRecords: boolean },
+): Pick<WitnessConfig, "outage" | "shortOutage" | "outageFixedBy"> {
+  const short = given ?? Math.max(DEFAULTS.shortOutage, SHORT_OUTAGE_TIMEOUTS * timeout);
+  const fixed = (outage: number, outageFixedBy: OutageFixedBy) => ({ outage, shortOutage: outage, outageFixedBy });
+  if (cap <= short) return fixed(cap, "former-lock");
+  if (given !== undefined) return fixed(given, "option");
+  // Each lost record costs the longest outage that a member may grant.
+  if (losesRecords) return fixed(short, "store");
+  return { outage: Math.min(cap, Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout)), shortOutage: short };
 }
 
 /** Whether nothing in the options says what this member's address is. */

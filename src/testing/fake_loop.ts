@@ -65,7 +65,7 @@ export class FakeLoop {
       // Applications compare these times with their own clock.
       const lastContact = Date.now();
       const lastsUntil = lastContact + Math.round(leaseLength(settings.witness.outage, settings.drift));
-      this.#witness = { ...NO_CONTACT, lastContact, lastsUntil, version: 1 };
+      this.#witness = { ...NO_CONTACT, lastContact, lastsUntil, version: 1, outage: settings.witness.outage };
       // A member with a witness takes itself for a voter only once it is told.
       port.post({ type: "updated", member: this.#self });
     }

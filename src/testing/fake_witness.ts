@@ -7,13 +7,17 @@
 import { describe } from "../base/errors.ts";
 import type { WitnessInfo } from "../ipc/quorum.ts";
 
-/** All but `isAway` may also be null. */
+/** The fields that cannot be null. */
+const NEVER_NULL = ["isAway", "outage", "outageReason"];
+
 const TYPES: Readonly<Record<keyof WitnessInfo, string>> = {
   isAway: "boolean",
   error: "string",
   lastContact: "number",
   lastsUntil: "number",
   version: "number",
+  outage: "number",
+  outageReason: "string",
   waitsFor: "string",
   waitsUntil: "number",
 };
@@ -26,7 +30,7 @@ export function readWitnessChanges(changes: Partial<WitnessInfo>): Partial<Witne
       throw new TypeError(`Cannot update the witness: it has no field ${describe(name)}`);
     }
     const [expected, actual] = [TYPES[name as keyof WitnessInfo], typeof value];
-    if (actual === expected || (value === null && name !== "isAway")) continue;
+    if (actual === expected || (value === null && !NEVER_NULL.includes(name))) continue;
     throw new TypeError(`Cannot update the witness: "${name}" must be a ${expected}, got ${describe(value)}`);
   }
   return Object.fromEntries(entries);

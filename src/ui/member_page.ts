@@ -198,9 +198,9 @@ export class MemberPage {
     const { id } = this.#democracy;
     const { witness, voters: all } = this.#democracy.quorum();
     if (witness === undefined) return [];
-    const { isAway, error, lastContact, lastsUntil } = witness;
+    const { isAway, error, lastContact, lastsUntil, outageReason } = witness;
     const voters = all.map(({ id, source, state }) => ({ name: id ?? source, state }));
-    const report = { voters, isAway, error, lastContact, lastsUntil };
+    const report = { voters, isAway, error, lastContact, lastsUntil, outageReason };
     const facts = JSON.stringify(report);
     if (facts === this.#witness) return [];
     const changes: Change[] = [{ kind: "witness", at, id, ...report }];

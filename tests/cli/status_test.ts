@@ -72,6 +72,7 @@ Deno.test("status shows the voters and the witness by the sidecar's clock, and i
     version: 4,
     lastContact: "2020-01-01T00:00:00.000Z",
     lastsUntil: "2020-01-01T00:01:41.000Z",
+    outageReason: "The outage is long\nwitness: fine",
   };
   const unread = { isAway: false, error: null, version: null, lastContact: null, lastsUntil: null };
   const answers = [{ voters, witness: away, why: null }, { voters: [], witness: unread, why: "No answer" }];
@@ -87,6 +88,7 @@ Deno.test("status shows the voters and the witness by the sidecar's clock, and i
     assertEquals(await lines(), [
       "voters in version 4 of the record: m1 at 10.0.0.1:1, 10.0.0.2:1",
       "witness: AWAY, last answer 30 s ago; the cluster can go on without it for 71 s, until 2020-01-01T00:01:41.000Z",
+      "The outage is long\\u000awitness: fine",
       "witness error: refused\\u000awitness: fine\\u001b[2J",
     ]);
     assertEquals(await lines(), [

@@ -109,12 +109,14 @@ Deno.test("member page: it has the voters and the witness's times, and logs an o
   const page = new MemberPage({ democracy, cluster: "test", timeout: 1000 });
   try {
     await democracy.addPeer("beta");
+    await democracy.updateWitness({ outageReason: "The outage is long" });
     await democracy.updateWitness({ isAway: true, error: "refused", lastContact: 10_000, lastsUntil: 90_000 });
     const { witness } = await followUntil(page, (trace) => trace.witness?.isAway === true);
     assertEquals(witnessOf(witness!, 40_000), {
       title: "The witness is away",
       voters: "Voters: self, beta",
       contact: "Last answer 30 s ago. The cluster can go on without it for 50 s.",
+      outage: "The outage is long.",
       error: "refused",
     });
     assertEquals(

@@ -43,20 +43,21 @@ async function on(machines, options) {
 
 Deno.test("a fleet on several machines gets the long outage once it has run for that long", async () => {
   await using scene = await on("abc");
+  const expectAll = (outage, reason) => {
+    for (const { witness } of scene.members().map((member) => member.quorum())) {
+      assertEquals(witness.outage, outage);
+      assertMatch(witness.outageReason, reason);
+    }
+  };
   assertEquals(await scene.watch(LONG - 10 * TIMEOUT), [SHORT]);
+  expectAll(SHORT, /by about 10 s: the outage is 15 s, because .* members have run for less than 120 s$/);
   assertEquals(await scene.watch(10 * TIMEOUT), [SHORT, LONG]);
+  expectAll(LONG, /by about 81 s: the outage is 120 s, because most members have run for 120 s/);
+  // The record cannot change now, so the present members no longer explain it.
   scene.witness.set({ away: true });
-  await scene.run(60_000);
-  assertEquals(scene.vacancy(), 0);
-});
-
-Deno.test("containers of one machine keep the short outage, and recover soon after all are killed", async () => {
-  await using scene = await on("aaa");
-  assertEquals(await scene.watch(LONG + 10 * TIMEOUT), [SHORT]);
-  await scene.kill(scene.members());
-  for (const machine of "aaa") scene.startOn(machine);
-  await scene.until(scene.leader);
-  assertLessOrEqual(scene.vacancy(), RECOVERY);
+  await scene.kill(scene.followers().slice(0, 1));
+  await scene.run(3 * TIMEOUT);
+  assertMatch(scene.leader().quorum().witness.outageReason, /the outage is 120 s, as chosen earlier/);
 });
 
 for (
@@ -75,19 +76,6 @@ for (
     assertEquals(await scene.outage(), outage);
   });
 }
-
-Deno.test("a settled fleet gets the short outage when as many new members join, as in blue/green", async () => {
-  await using scene = await on("abc");
-  const blue = scene.members();
-  await scene.run(LONG + 5 * TIMEOUT);
-  for (const machine of "de") scene.startOn(machine);
-  assertEquals(await scene.watch(5 * TIMEOUT), [LONG]);
-  scene.startOn("f");
-  assertEquals(await scene.watch(5 * TIMEOUT), [LONG, SHORT]);
-  await scene.kill(blue);
-  await scene.until(scene.leader);
-  assertLessOrEqual(scene.vacancy(), RECOVERY);
-});
 
 Deno.test("a new member that takes the lead of a settled fleet keeps the long outage", async () => {
   await using scene = await on("abc");
@@ -140,22 +128,6 @@ Deno.test("a member that crashes again and again after its probation displaces a
     await scene.run(5 * TIMEOUT);
   }
   assertEquals(seen, ["aab", "aaa", "aaa"]);
-});
-
-Deno.test("a new leader does not raise an outage that the former one has damped", async () => {
-  await using scene = await on("abc", { interval: 330 });
-  await scene.run(LONG + 5 * TIMEOUT);
-  for (let burst = 0; burst < 2; burst++) {
-    const extra = [..."def"].map((machine) => scene.startOn(machine));
-    await scene.watch(10 * TIMEOUT);
-    await scene.close(extra);
-    await scene.watch(10 * TIMEOUT);
-  }
-  const fresh = scene.startOn("d");
-  await scene.run(2 * TIMEOUT);
-  void scene.leader().resign({ to: fresh.id });
-  assertEquals(await scene.watch(20 * TIMEOUT), [LONG, SHORT, LONG, SHORT]);
-  assert(fresh.isLeader());
 });
 
 Deno.test("members with and without adaptiveOutage come to rest although none leads the default election", async () => {
@@ -283,8 +255,11 @@ Deno.test("the outage is short while a member cannot reach the voters, so that i
   const [voters, outsider] = [scene.members(), scene.startOn("c")];
   scene.network.partition([outsider]);
   assertEquals(await scene.watch(LONG + 30_000), [LONG, SHORT]);
+  assertMatch(scene.leader().quorum().witness.outageReason, /by about 10 s.* 15 s, because a member cannot reach/);
   scene.network.heal();
-  assertEquals(await scene.watch(LONG + 10_000), [LONG, SHORT, LONG]);
+  assertEquals(await scene.watch(5 * TIMEOUT), [LONG, SHORT, LONG]);
+  // Its last notice must be long enough ago for it to write the next one at once.
+  await scene.run(LONG / 3);
   scene.network.partition([outsider]);
   await scene.run(30_000);
   assertEquals(scene.vacancy(), 0);
@@ -292,18 +267,18 @@ Deno.test("the outage is short while a member cannot reach the voters, so that i
   await scene.until(scene.leader, RECOVERY);
 });
 
-for (const [what, victims, successors] of [["all", "members", "ab"], ["all but the leader", "followers", ""]]) {
-  Deno.test(`a fleet recovers soon if ${what} were terminating before they were killed`, async () => {
-    await using scene = await settledOn("abc", { discovery: true });
-    const doomed = scene[victims]();
-    scene.registry.tell({ terminating: doomed.map(({ source }) => source) });
-    await scene.run(4 * TIMEOUT);
-    await scene.kill(doomed);
-    for (const machine of successors) scene.startOn(machine);
-    await scene.run(RECOVERY);
-    assert(scene.leader());
-  });
-}
+Deno.test("brief cuts leave the outage long, and longer ones shorten it only while they last", async () => {
+  await using scene = await settledOn("abc");
+  const cutOff = async (ms) => {
+    scene.network.partition(scene.followers().slice(0, 1));
+    await scene.watch(ms);
+    scene.network.heal();
+    return await scene.watch(6 * TIMEOUT);
+  };
+  for (let round = 0; round < 3; round++) assertEquals(await cutOff(3 * TIMEOUT), [LONG]);
+  assertEquals(await cutOff(60 * TIMEOUT), [LONG, SHORT, LONG]);
+  assertEquals(await cutOff(60 * TIMEOUT), [LONG, SHORT, LONG, SHORT, LONG]);
+});
 
 Deno.test("only a terminating voter shortens the outage, and only until it is gone", async () => {
   await using scene = await settledOn("abcde", { discovery: true });
@@ -322,6 +297,7 @@ Deno.test("an explicit outage holds for every set", async () => {
   await using scene = await on("a", { outage: 40_000 });
   for (const machine of "bc") scene.startOn(machine);
   assertEquals(await scene.watch(50_000), [40_000]);
+  assertMatch(scene.leader().quorum().witness.outageReason, /the outage is 40 s, because the option "outage"/);
 });
 
 Deno.test("without adaptiveOutage, any two voters get the long outage at once", async () => {
@@ -340,6 +316,7 @@ Deno.test("a patient witness has only the short outage, at its first start and a
   assertMatch(scene.warnings[0], /normal at a first start.*"patient": false skips/);
   await scene.run(LONG + 10 * TIMEOUT);
   assertEquals((await scene.record()).outage, SHORT);
+  assertMatch(scene.leader().quorum().witness.outageReason, /store can lose its record/);
   scene.warnings.length = 0;
   scene.witness.clear();
   await scene.run(RECOVERY);

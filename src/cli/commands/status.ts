@@ -54,7 +54,7 @@ function voting(quorum: SidecarState["quorum"] | undefined): string[] {
 /** Describes the witness, if there is one. Durations count from `at`, because this machine's clock may differ. */
 function witnessed({ quorum, at }: SidecarState): string[] {
   if (!quorum?.witness || !Array.isArray(quorum.voters)) return [];
-  const { voters, witness: { isAway, error, lastContact, lastsUntil, version } } = quorum;
+  const { voters, witness: { isAway, error, lastContact, lastsUntil, version, outageReason } } = quorum;
   const now = Date.parse(at);
   const names = voters.map(({ id, source }) => id === null ? source : `${id} at ${source}`);
   const contact = lastContact === null
@@ -67,6 +67,7 @@ function witnessed({ quorum, at }: SidecarState): string[] {
   return [
     version === null ? "voters: none recorded" : `voters in version ${version} of the record: ${names.join(", ")}`,
     `witness: ${isAway ? "AWAY, " : ""}${contact}; ${outlook}`,
+    ...(outageReason === undefined ? [] : [outageReason]),
     ...(error === null ? [] : [`witness error: ${error}`]),
   ];
 }

@@ -10,9 +10,11 @@ import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
 import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from "../message/record.ts";
 import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
+import { isPeerCutOff } from "./cut_off.ts";
+import { isDamped, prolongDamping } from "./damping.ts";
 import { isLopsided, type Nominee, spreadVoters, trimVoters } from "./machines.ts";
-import { chooseOutage, isSettled, prolongDamping, uptimeOf } from "./outage.ts";
-import { isLeaving, statusOf, type WitnessState } from "./state.ts";
+import { chooseOutage, isSettled, type OutageChoice, type OutageReason } from "./outage.ts";
+import { isLeaving, statusOf, uptimeOf, type WitnessState } from "./state.ts";
 
 /** The number of members from which on a cluster has the most voters. */
 const MANY_MEMBERS = 7;
@@ -99,13 +101,12 @@ export function turnAmongPeers(self: WitnessState): number {
 
 /**
  * Returns the set that this member would append. It prefers the current voters, and then the oldest members. A choice
- * that finds the cluster unsettled prolongs the damping of the long outage, even if it is never written.
+ * that finds most members new prolongs the damping of the long outage, even if it is never written.
  */
 export function chooseSet(self: WitnessState): NewSet {
   const { config, election, context: { now, config: { timeout } } } = self;
   const staying = stayingPeers(self);
-  const uptimes = staying.map((peer) => uptimeOf(self, peer));
-  if (!isLeaving(self)) uptimes.push(now - election.lease.startedAt);
+  const uptimes = uptimesOf(self, staying);
   const nominees = nomineesAmong(self, staying);
   const count = uptimes.length >= MANY_MEMBERS ? LIMITS.recordedVoters : LIMITS.fewVoters;
   const probation = (now - self.voterLostAt < PROBATION.memory * timeout ? PROBATION.afterLoss : PROBATION.usual) *
@@ -117,8 +118,39 @@ export function chooseSet(self: WitnessState): NewSet {
     nominees.every(({ machine }) => machine !== UNKNOWN_MACHINE);
   const usual = config.isAdaptive ? spreadVoters(nominees, count, { probation, mayBeEven }) : nominees.slice(0, count);
   const chosen = mayTrim ? trimIfSettled(self, usual, uptimes) : usual;
-  prolongDamping(self, chosen, uptimes);
-  return { voters: chosen.map(({ voter }) => voter), timeout, outage: chooseOutage(self, chosen, uptimes) };
+  prolongDamping(self, uptimes);
+  return { voters: chosen.map(({ voter }) => voter), timeout, outage: outageFor(self, chosen, uptimes).outage };
+}
+
+/** Returns how long these peers have run, and this member unless it is leaving. */
+export function uptimesOf(self: WitnessState, staying: readonly Peer[]): number[] {
+  const uptimes = staying.map((peer) => uptimeOf(self, peer));
+  if (!isLeaving(self)) uptimes.push(self.context.now - self.election.lease.startedAt);
+  return uptimes;
+}
+
+function outageFor(self: WitnessState, voters: readonly Nominee[], uptimes: readonly number[]): OutageChoice {
+  const { config, terminating } = self;
+  return chooseOutage({
+    config,
+    voters,
+    uptimes,
+    terminating,
+    isPeerCutOff: isPeerCutOff(self),
+    isDamped: isDamped(self),
+  });
+}
+
+/**
+ * Returns why the current set has its outage. The record holds no reason, so this member chooses the outage again.
+ * Returns undefined if it comes to another one, or misses a voter that it would need to tell.
+ */
+export function explainOutage(self: WitnessState, current: RecordedSet): OutageReason | undefined {
+  const peers = current.voters.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []);
+  const voters = nomineesAmong(self, peers).filter(({ votes }) => votes);
+  if (voters.length < current.voters.length && self.config.outageFixedBy === undefined) return undefined;
+  const { outage, reason } = outageFor(self, voters, uptimesOf(self, stayingPeers(self)));
+  return outage === current.outage ? reason : undefined;
 }
 
 /** Fewer voters need the witness to outlive a crash, so only a settled cluster pays that price. */

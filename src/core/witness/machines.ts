@@ -27,7 +27,7 @@ export function hostOf(address: string): string {
 }
 
 /** Whether two members run on one machine. Their hosts decide unless both know their machines. */
-export function isSameMachine(one: Nominee, other: Nominee): boolean {
+function isSameMachine(one: Nominee, other: Nominee): boolean {
   if (one.machine !== UNKNOWN_MACHINE && other.machine !== UNKNOWN_MACHINE) return one.machine === other.machine;
   return hostOf(one.voter.address) === hostOf(other.voter.address);
 }
@@ -45,6 +45,11 @@ export function spreadVoters(
   const even = fill([], proven, TWO_ON_EACH);
   const isOnTwo = even.length === TWO_ON_EACH && even.every((each) => neighboursOf(each, even) === TWO_ON_EACH / 2);
   return mayBeEven && isOnTwo ? even : fill(fill([], proven, count), nominees, count);
+}
+
+/** Whether no two of these voters are on different machines. */
+export function isOnOneMachine(voters: readonly Nominee[]): boolean {
+  return voters.every((each) => isSameMachine(voters[0]!, each));
 }
 
 /** Whether one machine holds more than half of the voters, so that its loss costs an outage. */

@@ -21,10 +21,11 @@ import {
   type WitnessRecord,
 } from "../message/record.ts";
 import { isDisplaced, lapsesAt, reviewMoves } from "../voters/mod.ts";
-import { isGoing, lacksVoters, reaches, reachesAll, stayingPeers } from "./choice.ts";
+import { isGoing, lacksVoters, reaches, reachesAll, stayingPeers, uptimesOf } from "./choice.ts";
+import { notePeerNotice, reviewPeerNotices } from "./cut_off.ts";
+import { noteShortened } from "./damping.ts";
 import { tell } from "./exchange.ts";
 import { nextSilenceDue } from "./holders.ts";
-import { isTerminating, noteShortened } from "./outage.ts";
 import { announcesFrom, listensUntil, owesEnd } from "./policy.ts";
 import { considerAsking } from "./requests.ts";
 import { statusOf, type WitnessState } from "./state.ts";
@@ -51,8 +52,10 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   }
   // The peer was only ahead, as a founder is.
   if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
-  if (record.notice) self.noticeAt = now;
-  if (record.notice && self.hasQuorum) self.peerCutOffAt = now;
+  if (record.notice) {
+    self.noticeAt = now;
+    notePeerNotice(self);
+  }
   const before = self.applied;
   self.applied = record;
   if (before === undefined || keyOf(currentOf(before)) !== keyOf(currentOf(record))) {
@@ -79,8 +82,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
 
 /** Notes what the choice of later sets goes by. */
 function noteChange(self: WitnessState, before: RecordedSet, next: RecordedSet): void {
-  // A series of drains should not cost the long outage for longer than each takes.
-  if (next.outage < before.outage && !next.voters.some((voter) => isTerminating(self, voter))) noteShortened(self);
+  if (next.outage < before.outage) noteShortened(self, uptimesOf(self, stayingPeers(self)));
   const isLost = (voter: RecordedVoter): boolean => !lists([next], voter.boot) && !reaches(self, voter);
   if (before.voters.some(isLost)) self.voterLostAt = self.context.now;
 }
@@ -127,6 +129,7 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   if (isPacket && now < self.dueAt && isLed === (self.vacantSince === undefined) && record?.sets.length === 1) return;
   self.vacantSince = isLed ? undefined : self.vacantSince ?? now;
   reviewMoves(recorded);
+  reviewPeerNotices(self);
   setLacksVoters(election.witnessNews, lacksVoters(self));
   self.hasQuorum = isLed || (record !== undefined && reachesAll(self, record.sets));
   if (self.hasQuorum) setCutOff(election.witnessNews, false);

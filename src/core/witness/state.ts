@@ -86,8 +86,8 @@ export interface WitnessState {
   otherLineage: string;
   /** When this member last saw a notice appear. */
   noticeAt: number;
-  /** When it last saw one although it had a quorum. Then the writer cannot reach the voters. */
-  peerCutOffAt: number;
+  /** Notices whose writer may still be cut off: from when they count, and when the last was seen. */
+  peerNotices: { readonly countFrom: number; readonly lastAt: number } | undefined;
   /** See `List`. */
   terminating: readonly string[];
   /** How long the cluster must be calm before it gets the long outage back, in ms, and when that will be over. */
@@ -148,7 +148,7 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     otherLineage: "",
     otherKindAt: never,
     noticeAt: never,
-    peerCutOffAt: never,
+    peerNotices: undefined,
     terminating: [],
     damping: 0,
     voterLostAt: never,
@@ -167,6 +167,11 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
 export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | undefined {
   const known = statuses.get(peer);
   return known?.boot === peer.boot ? known : undefined;
+}
+
+/** Returns how long a peer has run, in ms. Its first incarnation was the time of its start, on its own wall clock. */
+export function uptimeOf({ context: { now, wall } }: WitnessState, { aliveSince, incarnation }: Peer): number {
+  return Math.max(now - aliveSince, wall - incarnation);
 }
 
 /** Whether the witness has answered no request for a while. */

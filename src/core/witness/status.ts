@@ -6,9 +6,10 @@
 
 import { reportedAge } from "../election/witness_news.ts";
 import { leaseLength } from "../lease/mod.ts";
-import { currentOf } from "../message/record.ts";
+import { currentOf, type RecordedSet } from "../message/record.ts";
 import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.ts";
-import { reaches, reachesAll } from "./choice.ts";
+import { explainOutage, reaches, reachesAll } from "./choice.ts";
+import type { OutageReason } from "./outage.ts";
 import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { periodOf } from "./reads.ts";
 import { isSilent, type WitnessState } from "./state.ts";
@@ -47,6 +48,17 @@ export type Wait =
   /** These voters run and tend the record, but this member does not reach them. */
   | { readonly reason: "unreachable"; readonly addresses: readonly string[] };
 
+/** The outage of the current set. Times are in ms. */
+export interface OutageStatus {
+  readonly length: number;
+  /** How long a leader stays without the witness, if that goes away just before the next read. */
+  readonly outlasts: number;
+  /** How long a member counts as new. */
+  readonly settlesAfter: number;
+  /** Undefined if this member cannot tell. */
+  readonly reason: OutageReason | undefined;
+}
+
 /** Times are monotonic ms, or infinite if there is none. */
 export interface WitnessStatus {
   /** Whether it fails all requests, or all writes. */
@@ -58,6 +70,8 @@ export interface WitnessStatus {
   readonly lastContact: number;
   readonly lastsUntil: number;
   readonly version: number | undefined;
+  /** Undefined while there is no record. */
+  readonly outage: OutageStatus | undefined;
   readonly wait: Wait | undefined;
   readonly waitsUntil: number;
 }
@@ -77,8 +91,18 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
     lastContact: Math.max(self.answeredAt, confirmed),
     lastsUntil,
     version: record?.version,
+    outage: record && outageStatusOf(self, currentOf(record)),
     wait,
     waitsUntil,
+  };
+}
+
+function outageStatusOf(self: WitnessState, current: RecordedSet): OutageStatus {
+  return {
+    length: current.outage,
+    outlasts: leaseLength(current.outage, self.context.config.drift) - periodOf(self),
+    settlesAfter: self.config.outage,
+    reason: explainOutage(self, current),
   };
 }
 

@@ -58,6 +58,7 @@ export type Change =
     readonly error: string | null;
     readonly lastContact: number | null;
     readonly lastsUntil: number | null;
+    readonly outageReason?: string;
   }
   /** The member's jobs, as `jobsOf` gives them. The page ignores them, but 0.2.0 sent them to programs too. */
   | { readonly kind: "jobs"; readonly at: number; readonly id: string; readonly jobs: readonly object[] }
@@ -125,6 +126,7 @@ const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Che
     error: orNull(text),
     lastContact: orNull(time),
     lastsUntil: orNull(time),
+    outageReason: (value) => value === undefined || text(value),
   },
   jobs: { jobs: Array.isArray },
   follow: { leader: orNull(text) },

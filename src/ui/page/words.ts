@@ -90,9 +90,9 @@ export function leaseOf(
 
 /** Returns the lines of the witness's panel at time `at`. */
 export function witnessOf(
-  { voters, isAway, error, lastContact, lastsUntil }: WitnessReport,
+  { voters, isAway, error, lastContact, lastsUntil, outageReason }: WitnessReport,
   at: number,
-): Readonly<Record<"title" | "voters" | "contact" | "error", string>> {
+): Readonly<Record<"title" | "voters" | "contact" | "outage" | "error", string>> {
   const names = voters.map(({ name, state }) => state === "votes" ? name : `${name} (${state})`);
   const contact = lastContact === null
     ? "No answer yet."
@@ -104,6 +104,7 @@ export function witnessOf(
     title: isAway ? "The witness is away" : "Witness",
     voters: `Voters: ${names.length === 0 ? "none recorded" : names.join(", ")}`,
     contact: `${contact} ${outlook}`,
+    outage: outageReason === undefined ? "" : `${outageReason}.`,
     error: error ?? "",
   };
 }

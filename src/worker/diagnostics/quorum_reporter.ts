@@ -8,6 +8,7 @@ import type { QuorumStatus, VoterStatus } from "../../core/step.ts";
 import type { WitnessStatus } from "../../core/witness/status.ts";
 import type { QuorumReport, VoterInfo } from "../../ipc/quorum.ts";
 import type { IgnoredVoters } from "./ignored_voters.ts";
+import { outageText } from "./outage_text.ts";
 
 /** The least change of a time in the state of the witness that is worth a report, in ms. */
 const GRAIN = 100;
@@ -111,7 +112,8 @@ export class QuorumReporter {
     // These times are estimates that vary by a datagram's delay, and each report wakes the application's thread.
     const contact = witness &&
       [witness.lastContact, witness.lastsUntil, witness.waitsUntil].map((at) => Math.round(at / GRAIN));
-    const record = witness && [witness.isAway, witness.version, witness.wait, report.witness?.error, contact];
+    const record = witness &&
+      [witness.isAway, witness.version, witness.outage, witness.wait, report.witness?.error, contact];
     return JSON.stringify([isQuorum, report.isLate, needed, size, candidates, times, states, record]);
   }
 }
@@ -121,7 +123,7 @@ function witnessPart(
   timeOf: (at: number) => number,
   error?: string,
 ): Pick<QuorumReport, "witness" | "wait"> {
-  const { isAway, version = null, wait } = status;
+  const { isAway, version = null, outage, wait } = status;
   const [lastContact = null, lastsUntil = null, waitsUntil = null] = [
     status.lastContact,
     status.lastsUntil,
@@ -129,5 +131,6 @@ function witnessPart(
   ]
     .map((at) => Number.isFinite(at) ? timeOf(at) : null);
   const waitsFor = wait?.reason ?? null;
-  return { witness: { isAway, error: error ?? null, lastContact, lastsUntil, version, waitsFor, waitsUntil }, wait };
+  const contact = { isAway, error: error ?? null, lastContact, lastsUntil, version, waitsFor, waitsUntil };
+  return { witness: { ...contact, ...outage && { outage: outage.length, outageReason: outageText(outage) } }, wait };
 }

@@ -36,7 +36,7 @@ export const CHECKS: readonly Mutant[] = [
   },
   {
     bug: "every set gets the wrong outage",
-    changes: [{ of: "isSettled", instead: "(real, ...args) => !real(...args)" }],
+    changes: [{ of: "riskOf", instead: '(real, circumstances) => real(circumstances) ? undefined : "damped"' }],
     search: { from: FIRST_SEED_WITH_HOSTS, check: "recovery" },
   },
 ];

@@ -11,7 +11,7 @@ const byTests = "tests/witness/outage_slow_test.ts";
 export const OUTAGES: readonly Mutant[] = [
   {
     bug: "voters on one machine get the long outage",
-    changes: [{ of: "isSettled", without: ["isSameMachine"] }, { of: "isAtRisk", without: ["isLopsided"] }],
+    changes: [{ of: "isOnOneMachine", instead: "() => false" }, { of: "isLopsided", instead: "() => false" }],
     byTests,
   },
   { bug: "no set gets the long outage", changes: [{ of: "isSettled", instead: "() => false" }], byTests },
@@ -22,7 +22,7 @@ export const OUTAGES: readonly Mutant[] = [
   },
   {
     bug: "new members count as settled",
-    changes: [{ of: "isSettled", instead: "(real, voters, uptimes) => real(voters, uptimes, 0)" }],
+    changes: [{ of: "areMostNew", instead: "() => false" }],
     byTests,
   },
   {
@@ -32,14 +32,24 @@ export const OUTAGES: readonly Mutant[] = [
   },
   {
     bug: "voters that are mostly on one machine get the long outage",
-    changes: [{ of: "isAtRisk", without: ["isLopsided"] }],
+    changes: [{ of: "riskOf", swap: ["isLopsided", "(() => false)"] }],
     byTests,
   },
   { bug: "a peer's notices leave the outage long", changes: [{ of: "isPeerCutOff", instead: "() => false" }], byTests },
   {
     bug: "a terminating voter leaves the outage long",
-    changes: [{ of: "isTerminating", instead: "() => false" }],
+    changes: [{ of: "riskOf", instead: "(real, circumstances) => real({ ...circumstances, terminating: [] })" }],
     byTests,
+  },
+  {
+    bug: "a cut that has healed leaves the outage short",
+    changes: [{ of: "hasComeBack", instead: "() => false" }],
+    byTests,
+  },
+  {
+    bug: "a lead stays on the lease of the former voters",
+    changes: [{ of: "repeatMoves", instead: "() => {}" }],
+    byTests: "tests/witness/holders_test.ts",
   },
   {
     bug: "a member with the wrong secret becomes ready",

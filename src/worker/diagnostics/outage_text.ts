@@ -1,0 +1,50 @@
+/**
+ * Explains to an operator how long the cluster would outlast its witness.
+ *
+ * @module
+ */
+
+import { secondsOf } from "../../base/log/events.ts";
+import type { OutageReason } from "../../core/witness/outage.ts";
+import type { OutageStatus } from "../../core/witness/status.ts";
+
+/** Returns one sentence, without its full stop. */
+export function outageText({ length, outlasts, settlesAfter, reason }: OutageStatus): string {
+  const effect = `The leader would outlast the witness by about ${secondsOf(outlasts)}: ` +
+    `the outage is ${secondsOf(length)}`;
+  if (reason === undefined) return `${effect}, as chosen earlier or by another member`;
+  return `${effect}, because ${causeOf(reason, secondsOf(settlesAfter))}`;
+}
+
+function causeOf(reason: OutageReason, age: string): string {
+  switch (reason) {
+    case "option":
+      return 'the option "outage" says so';
+    case "store":
+      return "this kind of store can lose its record";
+    case "former-lock":
+      return "it may not be longer than the former lock's duration";
+    case "leaving":
+      return "all members are leaving";
+    case "one-voter":
+      return "there is only one voter";
+    case "one-machine":
+      return "all voters run on one machine";
+    case "cut-off":
+      return "a member cannot reach the voters";
+    case "new-members":
+      return `half or more of the members have run for less than ${age}`;
+    case "new-voters":
+      return `no two voters on different machines have run for ${age}`;
+    case "lopsided":
+      return "one machine holds most voters";
+    case "terminating":
+      return "a voter is terminating";
+    case "damped":
+      return "many members have started again and again";
+    case "settled":
+      return `most members have run for ${age}, and vote on several machines`;
+    case "several-voters":
+      return 'there are several voters, and "adaptiveOutage" is off';
+  }
+}
