@@ -25,8 +25,10 @@ export interface Datagram {
   readonly address: string;
   /** The largest datagram that it can send, in bytes, if that is less than UDP allows. */
   readonly sendLimit?: number;
+  /** The number of datagrams that wait for the system to take them. It may count only those that were sent as bulk. */
+  readonly queued?: number;
   /** Sends one datagram, or drops it if it cannot be sent. Never throws. `bytes` may be changed afterwards. */
-  send(bytes: Uint8Array, to: string): void;
+  send(bytes: Uint8Array, to: string, isBulk?: boolean): void;
   /** Closes the socket. No handler is called after the promise resolves. Safe to call more than once. */
   close(): Promise<void>;
 }

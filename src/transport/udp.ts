@@ -78,6 +78,9 @@ const SEND_ATTEMPTS = 12;
  */
 const BROKEN = { failures: 2048, failuresAgain: 16, pause: 200 } as const;
 
+/** Deno sends in a later task, and does not tell how many datagrams wait. Their callbacks do. */
+const HIDES_QUEUE = "deno" in process.versions;
+
 /** The default of `net.inet.udp.maxdgram`, in bytes. A larger send buffer would lift it, but Deno cannot set one. */
 const MACOS_SEND_LIMIT = 9216;
 
@@ -99,6 +102,8 @@ class UdpDatagram implements Datagram {
   #allowance: number = BROKEN.failures;
   /** Whether nothing has arrived since a socket broke. */
   #isDeaf = false;
+  /** The bulk datagrams whose callbacks are outstanding. Each socket has its own count, as a broken one may never call. */
+  #bulk = { queued: 0 };
   #replaced: Promise<void> | undefined;
   #closed: Promise<void> | undefined;
 
@@ -111,12 +116,18 @@ class UdpDatagram implements Datagram {
     this.#listen(socket);
   }
 
-  send(bytes: Uint8Array, to: string): void {
+  get queued(): number {
+    if (this.#socket === undefined || this.#closed !== undefined) return 0;
+    return HIDES_QUEUE ? this.#bulk.queued : this.#socket.getSendQueueCount?.() ?? 0;
+  }
+
+  send(bytes: Uint8Array, to: string, isBulk = false): void {
     const target = this.#targets.get(to) ?? this.#learn(to);
     if (target === undefined || this.#closed !== undefined) return;
     if (this.#allowance < BROKEN.failures) this.#allowance += 1;
     // The system may read the datagram after this call has returned, so it gets a copy.
-    this.#send(Buffer.from(bytes), target, SEND_ATTEMPTS);
+    if (isBulk && HIDES_QUEUE) this.#sendCounted(Buffer.from(bytes), target);
+    else this.#send(Buffer.from(bytes), target, SEND_ATTEMPTS);
   }
 
   close(): Promise<void> {
@@ -132,6 +143,7 @@ class UdpDatagram implements Datagram {
 
   #listen(socket: Socket): void {
     this.#socket = socket;
+    this.#bulk = { queued: 0 };
     socket.on("message", (message: Uint8Array, remote: RemoteInfo) => {
       this.#allowance = BROKEN.failures;
       if (this.#isDeaf) this.#handlers.log?.("info", "socket-recovered", `The socket at ${this.address} works again`);
@@ -179,6 +191,16 @@ class UdpDatagram implements Datagram {
       });
     } catch {
       // The protocol treats it like any other lost datagram.
+    }
+  }
+
+  #sendCounted(datagram: Uint8Array, target: Target): void {
+    const bulk = this.#bulk;
+    bulk.queued++;
+    try {
+      this.#socket?.send(datagram, target.port, target.host, () => bulk.queued--);
+    } catch {
+      bulk.queued--;
     }
   }
 

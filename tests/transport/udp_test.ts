@@ -5,6 +5,7 @@ import { bindUdp } from "../../src/transport/udp.ts";
 import { datagramContract, hasIpv6 } from "./contract.ts";
 import { skipIf } from "../tools.ts";
 import { LACKS } from "../support/harness/system.ts";
+import { until } from "../support/harness/waiting.ts";
 
 datagramContract("udp", bindUdp);
 
@@ -143,4 +144,15 @@ Deno.test("udp: a socket sends to more addresses than it caches", async () => {
   assertEquals(await received.promise, socket.address);
   clearInterval(timer);
   await Promise.all([socket.close(), other.close()]);
+});
+
+Deno.test("udp: bulk datagrams count as queued until they are sent, or have failed", async () => {
+  const socket = await bindUdp("127.0.0.1:0", SILENT, PACKET_SIZE);
+  try {
+    for (const size of [1, 1000, 70_000]) socket.send(new Uint8Array(size), socket.address, true);
+    assert(socket.queued! > 0);
+    await until("nothing is queued", () => socket.queued === 0);
+  } finally {
+    await socket.close();
+  }
 });
