@@ -346,7 +346,7 @@ export class Democracy extends TypedEvents implements Election {
 
   /**
    * Sends a custom event to every live peer. Peers receive it with `on(name, (data, from) => {})`. Delivery is best
-   * effort: losing one datagram loses the whole message.
+   * effort: losing one datagram loses the whole message, and messages are dropped while too many wait to be sent.
    *
    * @param name The event name.
    * @param data Any JSON value and most structured-cloneable values, up to 64 KiB when encoded.

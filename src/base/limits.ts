@@ -132,8 +132,12 @@ export const LIMITS = {
   messageKeys: 1024,
   /** Digits of a BigInt in a message. Converting one takes quadratic time. */
   messageDigits: 2048,
-  /** Bytes of messages that wait for the application's thread. */
-  backlogBytes: 4_194_304,
+  /** Bytes of messages that wait for the application's thread, and of those that wait to be sent. */
+  backlogBytes: { incoming: 4_194_304, outgoing: 33_554_432 },
+  /** Further room in each for the library's own messages, so that the application's do not crowd them out. */
+  ownMessageBytes: 1_048_576,
+  /** How long a closing member sends the messages that still wait, unless `timeout` is shorter. */
+  lastMessages: 1000,
   /** Incomplete messages per sender. */
   reassembliesPerSender: 16,
   /** Bytes of incomplete messages per sender. */

@@ -39,6 +39,7 @@ import {
   reviewLeases,
   saveState,
 } from "./lease/mod.ts";
+import { awaitsAnswers } from "./election/requests.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
 import { findSelf } from "./membership/listing.ts";
 import { cookieOf } from "./message/cookie.ts";
@@ -303,6 +304,13 @@ export function addressees(self: MemberState): { address: string; boot: Boot; co
     boot: peer.boot,
     cookie: cookieTo(peer),
   }));
+}
+
+/** Whether this member has waited a quarter of an interval for the votes that it asked for, or for a peer's sign of life. */
+export function isAnswerOverdue({ election, membership, context }: MemberState, now: number): boolean {
+  const longAgo = now - context.config.interval / 4;
+  if (awaitsAnswers(election) && election.askedAt < longAgo) return true;
+  return [...membership.probing.peers].some(({ probe }) => probe!.startedAt < longAgo);
 }
 
 /** The peers that must hear this member's leave first-hand, and the cookie for each. */

@@ -89,7 +89,8 @@ export class Host {
   readonly counters: Counters = new Counters();
   /** Whether the host will prove this member's end, so that nothing is lost if it cannot record that. */
   isEndProvable = false;
-  readonly #backlog = new Backlog();
+  readonly #incoming = new Backlog("incoming");
+  readonly #outgoing = new Backlog("outgoing");
   readonly #latch = new Latch();
   readonly #lastRun = new Stamp();
   readonly #settings: Settings;
@@ -179,7 +180,8 @@ export class Host {
       view: this.view.buffer,
       leases: this.leases.buffer,
       counters: this.counters.buffer,
-      backlog: this.#backlog.buffer,
+      incoming: this.#incoming.buffer,
+      outgoing: this.#outgoing.buffer,
       latch: this.#latch.buffer,
       sentAt: this.clock.now(),
       watched: settings.isolation === "worker",
@@ -188,9 +190,10 @@ export class Host {
     });
   }
 
-  /** Sends a command to the loop. Does nothing if the loop has ended. */
+  /** Sends a command to the loop. Does nothing if the loop has ended, or for a message if too many wait. */
   post(command: LoopCommand, transfer?: readonly object[]): void {
     if (this.#over) return;
+    if (command.type === "send" && !this.#outgoing.admits(command)) return;
     if (isLatched(command)) this.#latch.shut();
     this.#thread.post(command, transfer);
   }
@@ -266,7 +269,7 @@ export class Host {
       } else if (this.#isHeldBack(wall)) this.user.warn(HELD_BACK);
       this.post({ type: "clock", sentAt: this.clock.now() });
     }
-    if (report.type === "message") this.#backlog.taken(report);
+    if (report.type === "message") this.#incoming.taken(report);
     this.#handlers.onReport(report);
   }
 

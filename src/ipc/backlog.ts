@@ -1,46 +1,60 @@
 /**
- * Limits the messages queued from the loop to the application thread. A blocked thread consumes none, so peers could
- * otherwise grow the queue without bound.
+ * Limits the messages that wait on their way between the application thread and the network. A blocked thread consumes
+ * none, and a thread can produce them faster than a socket sends them, so either queue could grow without bound.
  *
  * @module
  */
 
 import { LIMITS } from "../base/limits.ts";
-import type { EncodedMessage } from "./protocol.ts";
+import { type EncodedMessage, isOwnMessage } from "./protocol.ts";
 
 /** Per-message overhead in bytes, for the name, the sender and the runtime's bookkeeping. */
 const ENVELOPE = 1024;
 
-/** Counts the queued bytes in memory shared by both threads. */
+const BYTES = 0;
+const REFUSED = 1;
+
+/** Counts the queued bytes of one direction, in memory shared by both threads. */
 export class Backlog {
   /** The buffer from which the other thread constructs its side. */
   readonly buffer: SharedArrayBuffer;
-  readonly #waiting: Int32Array;
+  readonly #limit: number;
+  readonly #cells: Int32Array;
 
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)) {
+  constructor(
+    direction: keyof typeof LIMITS.backlogBytes,
+    buffer: SharedArrayBuffer = new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT),
+  ) {
     this.buffer = buffer;
-    this.#waiting = new Int32Array(buffer);
+    this.#limit = LIMITS.backlogBytes[direction];
+    this.#cells = new Int32Array(buffer);
   }
 
   /** Number of bytes currently queued. */
   get bytes(): number {
-    return Atomics.load(this.#waiting, 0);
+    return Atomics.load(this.#cells, BYTES);
   }
 
   /**
-   * Reserves room for a message that the loop is about to post. Returns false and reserves nothing if the backlog is
+   * Reserves room for a message that this thread is about to post. Returns false and reserves nothing if the backlog is
    * full.
    */
   admits(message: EncodedMessage): boolean {
     const size = sizeOf(message);
-    if (this.bytes + size > LIMITS.backlogBytes) return false;
-    Atomics.add(this.#waiting, 0, size);
-    return true;
+    const hasRoom = this.bytes + size <= this.#limit + (isOwnMessage(message) ? LIMITS.ownMessageBytes : 0);
+    if (hasRoom) Atomics.add(this.#cells, BYTES, size);
+    else Atomics.add(this.#cells, REFUSED, 1);
+    return hasRoom;
   }
 
-  /** Frees the room of a message that the application thread has received. */
+  /** Frees the room of a message that waits no longer. */
   taken(message: EncodedMessage): void {
-    Atomics.sub(this.#waiting, 0, sizeOf(message));
+    Atomics.sub(this.#cells, BYTES, sizeOf(message));
+  }
+
+  /** Returns the number of messages that were refused since the last call. */
+  takeRefused(): number {
+    return Atomics.exchange(this.#cells, REFUSED, 0);
   }
 }
 

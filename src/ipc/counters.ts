@@ -10,7 +10,7 @@ import type { FragmentDrop } from "../wire/reassembler.ts";
 import { DURATION_CELLS, DurationRecord, type DurationStats } from "./durations.ts";
 import { LastSources } from "./last_sources.ts";
 
-/** The reason why a received datagram or message was dropped. */
+/** The reason why a datagram or message was dropped. */
 export type DropReason =
   | CoreDrop
   | WireDrop
@@ -27,6 +27,8 @@ export type DropReason =
   | "no-listener"
   /** The application thread was too far behind to accept another custom message. */
   | "backlog"
+  /** This member did not send a custom message of its own, because too many were waiting. */
+  | "unsent"
   /** @deprecated Never counted. See `too-many-members` and `flooded`. */
   | "too-many-strangers"
   /** @deprecated Never counted. See `bad-cookie`. */
@@ -92,6 +94,7 @@ const DROP_REASONS: Readonly<Record<DropReason, "usual" | "suspicious">> = {
   "bad-value": "suspicious",
   "no-listener": "usual",
   "backlog": "usual",
+  "unsent": "usual",
   "too-many-strangers": "usual",
   "not-a-member": "usual",
 };

@@ -91,8 +91,9 @@ export type LoopCommand =
     readonly leases: SharedArrayBuffer;
     /** See `Counters`. */
     readonly counters: SharedArrayBuffer;
-    /** See `Backlog`. */
-    readonly backlog: SharedArrayBuffer;
+    /** The `Backlog` of each direction. */
+    readonly incoming: SharedArrayBuffer;
+    readonly outgoing: SharedArrayBuffer;
     /** Opened when this member has handed over, or left; see `Latch`. */
     readonly latch: SharedArrayBuffer;
     /** When this was sent, in ms on the monotonic clock of the application's thread. */
@@ -205,6 +206,11 @@ export function failure(error: unknown): LoopReport {
 /** Returns the transfer list that moves a message instead of copying it. */
 export function transferOf({ body }: EncodedMessage): ArrayBuffer[] {
   return body.buffer instanceof ArrayBuffer ? [body.buffer] : [];
+}
+
+/** Whether a message is on one of the library's own channels, such as that of the jobs. */
+export function isOwnMessage({ name }: EncodedMessage): boolean {
+  return name.startsWith("@polis/democracy/");
 }
 
 /** Whether an exiting process waits for this command. The host shuts the latch for it, and the loop acknowledges it. */

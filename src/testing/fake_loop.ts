@@ -13,6 +13,7 @@ import { DEFAULT_ELECTION } from "../core/message/message.ts";
 import { metadataField } from "../core/message/metadata.ts";
 import { ClosedError, describe } from "../base/errors.ts";
 import { quorumOf } from "../core/voters/mod.ts";
+import { Backlog } from "../ipc/backlog.ts";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import { NO_CONTACT, type VoterInfo, type WitnessInfo } from "../ipc/quorum.ts";
 import type { SettingsUpdate } from "../options/update.ts";
@@ -46,12 +47,14 @@ export class FakeLoop {
   readonly #leaders = new Map<Name, LeaderInfo>();
   readonly #peers = new Map<string, MemberInfo>();
   readonly #channels: Set<string>;
+  readonly #outgoing: Backlog;
   #self: MemberInfo;
   #witness: WitnessInfo | undefined;
   #lastToken = 0;
   #isClosed = false;
 
-  constructor({ settings, view, leases }: Command<"start">, port: Port<LoopReport, LoopCommand>) {
+  constructor({ settings, view, leases, outgoing }: Command<"start">, port: Port<LoopReport, LoopCommand>) {
+    this.#outgoing = new Backlog("outgoing", outgoing);
     this.#port = port;
     const { id, advertise: source, weight, eligible, metadata } = settings;
     this.#self = { id, boot: randomBoot(), source, weight, eligible, voter: true, ...metadataField(metadata) };
@@ -95,6 +98,7 @@ export class FakeLoop {
         }
         return;
       case "send":
+        this.#outgoing.taken(command);
         return void this.sent.push(command);
       case "subscribe":
         return void this.#channels.add(command.channel);

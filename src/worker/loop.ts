@@ -45,7 +45,6 @@ import type { PreparedLeave } from "../ipc/prepared_leave.ts";
 import {
   type CommandBatch,
   type ElectionCommand,
-  type EncodedMessage,
   failure,
   isLatched,
   type LoopCommand,
@@ -128,12 +127,7 @@ export class Loop {
     this.#member = createMember(config, { now, wall: clock.wall() });
     this.#saver = new Saver(this.#member, storage, (...line) => port.post({ type: "log", line }));
     this.#messenger = new Messenger(this.#wire.payloadRoom(settings.maxPacketSize), settings.channels);
-    this.#exchange = new Exchange(this.#member, this.#messenger, new Backlog(start.backlog), settings.timeout, {
-      send: (to, cookie, piece) => this.#send(to, cookie, piece),
-      introduce: (boot) => this.#run({ kind: "introduce", boot }),
-      deliver: (from, message) => port.post({ type: "message", from, ...message }, transferOf(message)),
-      drop: (reason, count) => this.#inbox.drop(reason, count),
-    });
+    this.#exchange = this.#createExchange(start);
     this.#warnings = new Warnings({ ...settings, keyring: this.#keyring }, now, (report) => port.post(report));
     this.#link = new WitnessLink(settings.cluster, this.#keyring, () => this.#warnings.lostRecord());
     this.#route = this.#createRoute(start.isThreadLasting === true);
@@ -144,6 +138,24 @@ export class Loop {
     this.#gate = this.#leads.gateOf(undefined);
     this.#announcer = new Announcer(settings, this.#member, this.#gate, clock, (report) => port.post(report));
     port.post({ type: "ready", address, ...watched && { wall: clock.wall() } });
+  }
+
+  #createExchange({ settings, ...start }: Start): Exchange {
+    const backlogs = {
+      incoming: new Backlog("incoming", start.incoming),
+      outgoing: new Backlog("outgoing", start.outgoing),
+    };
+    return new Exchange(
+      { member: this.#member, messenger: this.#messenger, clock: this.#clock, settings, ...backlogs },
+      {
+        maySend: () => this.#maySend(),
+        queued: () => this.#socket.queued ?? 0,
+        send: (to, cookie, piece) => this.#send(to, cookie, piece),
+        introduce: (boot) => this.#run({ kind: "introduce", boot }),
+        deliver: (from, message) => this.#port.post({ type: "message", from, ...message }, transferOf(message)),
+        drop: (reason, count) => this.#inbox.drop(reason, count),
+      },
+    );
   }
 
   #createRoute(isLasting: boolean): WitnessRoute {
@@ -242,7 +254,7 @@ export class Loop {
       case "minted":
         return this.#admit(command);
       case "send":
-        return this.#spread(command);
+        return this.#exchange.spread(command);
       case "subscribe":
         return this.#messenger.subscribe(command.channel);
       case "unsubscribe":
@@ -250,15 +262,17 @@ export class Loop {
       case "step-down":
         return this.#run({ kind: "step-down", keep: command.keep });
       case "close":
+        this.#exchange.finish();
         if (this.#hasPeers) this.#run({ kind: "close", graceful: command.graceful });
         else this.#end({ type: "closed" });
     }
   }
 
-  #spread(message: EncodedMessage): void {
-    const now = this.#clock.now();
-    if (this.#hasPeers && hasClockJumped(this.#member, { now, wall: this.#clock.wall() })) this.#run({ kind: "tick" });
-    if (!this.#over) this.#exchange.spread(message, now);
+  /** Lets the core notice a clock jump first, because nothing may be sealed until it has. */
+  #maySend(): boolean {
+    const at = { now: this.#clock.now(), wall: this.#clock.wall() };
+    if (this.#hasPeers && hasClockJumped(this.#member, at)) this.#run({ kind: "tick" });
+    return !this.#over;
   }
 
   #update({ request, secrets, ...changes }: Extract<Command, { type: "update" }>): void {
@@ -414,13 +428,14 @@ export class Loop {
   #send(address: string, cookie: Cookie, payload: Payload): void {
     const bytes = this.#wire.seal(cookie, payload);
     this.#counters.sent(bytes.length);
-    this.#socket.send(bytes, address);
+    this.#socket.send(bytes, address, payload.kind === "data");
   }
 
   #end(last: LoopReport): void {
     if (this.#over) return;
     this.#over = true;
     this.#alarm.stop();
+    this.#exchange.stop();
     this.#route.close();
     this.#leads.clear();
     this.#latch.open();

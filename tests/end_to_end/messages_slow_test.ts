@@ -149,8 +149,8 @@ Deno.test("messages for a thread that is blocked are kept up to a bound in bytes
     await until("the queued messages have arrived", () => heard > 0);
     await sleep(500);
     assert(backlog > 0, `${heard} of ${sent} messages came, and none was dropped`);
-    assert(heard * bytes <= LIMITS.backlogBytes, `${heard} messages of ${bytes} bytes were kept`);
-    assert(heard * bytes > LIMITS.backlogBytes / 4, `only ${heard} messages of ${bytes} bytes were kept`);
+    assert(heard * bytes <= LIMITS.backlogBytes.incoming, `${heard} messages of ${bytes} bytes were kept`);
+    assert(heard * bytes > LIMITS.backlogBytes.incoming / 4, `only ${heard} messages of ${bytes} bytes were kept`);
     const before = heard;
     await until("there is room again", () => {
       sender.send("big", data);

@@ -63,6 +63,12 @@ export const DROP_TEXTS: Readonly<DropTable> = {
   },
 };
 
+/** The warnings about custom messages that are dropped because too many wait. */
+export const OVERFLOW_TEXTS: Readonly<Partial<Record<DropReason, string>>> = {
+  "unsent": "Dropping outgoing messages (unsent): the application sends them faster than this member can pass them on",
+  "backlog": "Dropping incoming messages (backlog): they arrive faster than the main thread takes them",
+};
+
 /** Replaces the texts of "bad-seal" if this member uses the key in the witness's record. */
 export const OTHER_KEY =
   "it does not have the key that this member took from the witness's record: it has not read that " +

@@ -11,7 +11,7 @@ import type { Notice } from "../../wire/notice.ts";
 import type { LoopCommand } from "../../ipc/protocol.ts";
 import type { QuorumReport } from "../../ipc/quorum.ts";
 import { awayText, BLOCKED_REASON, isLockedOut, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
-import { OTHER_KEY } from "./drop_texts.ts";
+import { OTHER_KEY, OVERFLOW_TEXTS } from "./drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "./hints.ts";
 import { IgnoredVoters } from "./ignored_voters.ts";
 import { mismatchText, noticeText, type OwnSettings, refusalText } from "./mismatches.ts";
@@ -55,6 +55,8 @@ export class Warnings {
 
   /** Records a dropped datagram. `context` is called only if a warning is emitted. */
   dropped(reason: DropReason, source: string | undefined, context: () => DropContext, now: number): void {
+    const overflow = OVERFLOW_TEXTS[reason];
+    if (overflow !== undefined) return this.#overflowed(reason, overflow, now);
     const otherKey = reason === "bad-seal" && this.#own.keyring?.sharesKey ? OTHER_KEY : undefined;
     this.#ignored.dropped(reason, source, now, otherKey);
     if (!hasHint(reason) || !this.#isNewDrop("from", reason, source, now)) return;
@@ -62,6 +64,12 @@ export class Warnings {
       ? hintOf(reason, context())
       : `the process at ${source} sends them, and ${otherKey}`;
     this.#log("warn", "datagrams-failed", `Ignoring incoming datagrams (${reason}): ${hint}`, { reason, source });
+  }
+
+  #overflowed(reason: DropReason, text: string, now: number): void {
+    const onOver = (): void =>
+      this.#log("info", "datagrams-recovered", `Messages are no longer being dropped (${reason})`, { reason });
+    if (this.#problems.isNews(reason, now, onOver)) this.#log("warn", "datagrams-failed", text, { reason });
   }
 
   /** Warns of a mismatch between two members. */

@@ -4,18 +4,23 @@
  * @module
  */
 
-import { addressees, type MemberState, speaker } from "../../core/step.ts";
+import type { Clock } from "../../base/clock.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { soon } from "../../base/soon.ts";
+import { addressees, isAnswerOverdue, type MemberState, speaker } from "../../core/step.ts";
 import type { MemberInfo } from "../../core/effect.ts";
 import { type Boot, type Cookie, NO_COOKIE } from "../../core/message/message.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { DataFragment } from "../../wire/fragments.ts";
 import type { Backlog } from "../../ipc/backlog.ts";
 import type { Messenger } from "./messenger.ts";
-import type { EncodedMessage } from "../../ipc/protocol.ts";
+import { type EncodedMessage, isOwnMessage } from "../../ipc/protocol.ts";
+import type { Settings } from "../../options/settings.ts";
+import { Pacer, type PacerLink, type Sending } from "./pacer.ts";
 import { WaitingMessages } from "./waiting_messages.ts";
 
 /** The operations that the loop provides to the exchange. */
-export interface Carrier {
+export interface Carrier extends Pick<PacerLink, "maySend" | "queued"> {
   send(address: string, cookie: Cookie, piece: DataFragment): void;
   /** Requests a cookie from the process. */
   introduce(boot: Boot): void;
@@ -24,62 +29,102 @@ export interface Carrier {
   drop(reason: DropReason, count?: number): void;
 }
 
+/** The parts of the loop that the exchange works with. */
+export interface ExchangeParts {
+  readonly member: MemberState;
+  readonly messenger: Messenger;
+  readonly incoming: Backlog;
+  readonly outgoing: Backlog;
+  readonly clock: Clock;
+  /** A message waits up to `timeout` for its recipient to issue a cookie. */
+  readonly settings: Pick<Settings, "interval" | "timeout">;
+}
+
 /** Connects the messenger to the peers. */
 export class Exchange {
-  readonly #member: MemberState;
-  readonly #messenger: Messenger;
-  readonly #backlog: Backlog;
-  readonly #cookieWait: number;
+  readonly #parts: ExchangeParts;
   readonly #carrier: Carrier;
+  readonly #pacer: Pacer;
   readonly #waiting = new WaitingMessages();
 
-  /** A message waits up to `cookieWait` ms for its recipient to issue a cookie. */
-  constructor(member: MemberState, messenger: Messenger, backlog: Backlog, cookieWait: number, carrier: Carrier) {
-    this.#member = member;
-    this.#messenger = messenger;
-    this.#backlog = backlog;
-    this.#cookieWait = cookieWait;
+  constructor(parts: ExchangeParts, carrier: Carrier) {
+    const { member, clock, settings } = this.#parts = parts;
     this.#carrier = carrier;
+    this.#pacer = new Pacer(clock, settings.interval, {
+      maySend: carrier.maySend,
+      queued: carrier.queued,
+      isCongested: () => isAnswerOverdue(member, clock.now()),
+    });
   }
 
-  /** Sends a message to all peers. `now` is in monotonic ms. */
-  spread(message: EncodedMessage, now: number): void {
-    const pieces = this.#messenger.cut(message);
-    for (const { address, boot, cookie } of addressees(this.#member)) {
-      if (cookie === NO_COOKIE) {
-        if (this.#waiting.hold(boot, pieces, now + this.#cookieWait)) this.#carrier.introduce(boot);
-      } else {
-        for (const piece of pieces) this.#carrier.send(address, cookie, piece);
-      }
+  /** Sends a message to all peers, when its turn comes. */
+  spread(message: EncodedMessage): void {
+    this.#pacer.add(this.#spreading(message), isOwnMessage(message));
+  }
+
+  *#spreading(message: EncodedMessage): Sending {
+    const { member, messenger, outgoing, clock, settings } = this.#parts;
+    const pieces = messenger.cut(message);
+    const all = addressees(member);
+    for (const { boot, cookie } of all) {
+      if (cookie !== NO_COOKIE) continue;
+      if (this.#waiting.hold(boot, pieces, clock.now() + settings.timeout)) this.#carrier.introduce(boot);
+      else this.#carrier.drop("unsent");
     }
+    for (const [index, { address, cookie }] of all.filter(({ cookie }) => cookie !== NO_COOKIE).entries()) {
+      if (index > 0) yield;
+      for (const piece of pieces) this.#carrier.send(address, cookie, piece);
+    }
+    outgoing.taken(message);
   }
 
-  /** Sends the messages that were waiting for this process's cookie. */
+  /** Sends the messages that were waiting for this process's cookie. They are older than all others that wait. */
   introduced(boot: Boot): void {
     const pieces = this.#waiting.take(boot);
-    if (pieces.length === 0) return;
-    const addressee = addressees(this.#member).find((each) => each.boot === boot);
+    // The core's step that brought the cookie is still under way, and sending may cause another.
+    if (pieces.length > 0) soon(() => this.#pacer.add(this.#catchingUp(boot, pieces), true));
+  }
+
+  *#catchingUp(boot: Boot, pieces: readonly DataFragment[]): Sending {
+    const addressee = addressees(this.#parts.member).find((each) => each.boot === boot);
     if (addressee === undefined) return;
-    for (const piece of pieces) this.#carrier.send(addressee.address, addressee.cookie, piece);
+    for (const piece of pieces) yield this.#carrier.send(addressee.address, addressee.cookie, piece);
+  }
+
+  /** Sends what it still can before this member leaves, because peers take no messages from it afterwards. */
+  finish(): void {
+    this.#pacer.flush(Math.min(this.#parts.settings.timeout, LIMITS.lastMessages));
+    this.stop();
+  }
+
+  /** Drops the messages that wait for their turn. */
+  stop(): void {
+    this.#countUnsent(this.#pacer.clear());
+  }
+
+  #countUnsent(discarded: number): void {
+    const count = discarded + this.#parts.outgoing.takeRefused();
+    if (count > 0) this.#carrier.drop("unsent", count);
   }
 
   /** Handles an incoming fragment. `now` is in monotonic ms. */
   take(from: Boot, cookie: Cookie, piece: DataFragment, now: number): void {
-    const member = speaker(this.#member, from, cookie);
+    const member = speaker(this.#parts.member, from, cookie);
     if (member === undefined) return this.#carrier.drop("bad-cookie");
-    const taken = this.#messenger.take(from, piece, now);
+    const taken = this.#parts.messenger.take(from, piece, now);
     if (taken === undefined) return;
     if (taken.message === undefined) return this.#carrier.drop(taken.reason);
     const { name, channel, value } = taken.message;
     const message: EncodedMessage = { name, channel, body: value };
-    if (!this.#backlog.admits(message)) return this.#carrier.drop("backlog");
+    if (!this.#parts.incoming.admits(message)) return this.#carrier.drop("backlog");
     this.#carrier.deliver(member, message);
   }
 
-  /** Discards messages that have waited too long. `now` is in monotonic ms. */
+  /** Discards messages that have waited too long, and counts those that found no room. `now` is in monotonic ms. */
   expire(now: number): void {
     this.#waiting.expire(now);
-    const lost = this.#messenger.expire(now);
+    this.#countUnsent(0);
+    const lost = this.#parts.messenger.expire(now);
     if (lost > 0) this.#carrier.drop("incomplete-message", lost);
   }
 }

@@ -1,0 +1,103 @@
+/**
+ * Spreads the sending of custom messages over time, so that heartbeats go first.
+ *
+ * Heartbeats share this thread, its socket and each receiver's buffer with the messages. So a burst gets only a share of
+ * the thread's time. That follows the speed of the machine, as no fixed rate would. It protects the receivers too,
+ * because a datagram costs about as much to open as to seal.
+ *
+ * @module
+ */
+
+import type { Clock } from "../../base/clock.ts";
+
+/** The share of the time for sending: usually, and while a peer is slow to answer, whose buffer may be full. */
+const SHARE = { usual: 1 / 2, congested: 1 / 16 } as const;
+/** The most sending time that can be saved up, in ms and in intervals. Ordinary use stays below it, and never waits. */
+const SAVED = { ms: 20, intervals: 1 / 10 } as const;
+/** The datagrams that may wait in the socket ahead of a heartbeat: at the start of a burst, and after its first pause. */
+const QUEUED = { atFirst: 512, later: 64 } as const;
+
+/** Sends a few datagrams at each step. */
+export type Sending = Iterator<void, void>;
+
+/** What the pacer asks of the loop. */
+export interface PacerLink {
+  /** Called before each run of steps. Returns false if nothing may be sent any more. */
+  maySend(): boolean;
+  /** The number of datagrams that the socket has yet to hand to the system. */
+  queued(): number;
+  /** Whether an answer to a heartbeat is overdue. */
+  isCongested(): boolean;
+}
+
+/** A queue of sendings. It has a timer only while some wait. */
+export class Pacer {
+  readonly #clock: Clock;
+  readonly #link: PacerLink;
+  readonly #mostCredit: number;
+  readonly #urgent: Sending[] = [];
+  readonly #ordinary: Sending[] = [];
+  /** The ms that may be spent on sending, as of `#creditAt`. */
+  #credit: number;
+  #creditAt: number;
+  #share: number = SHARE.usual;
+  #isSending = false;
+  #cancelPause: (() => void) | undefined;
+
+  /** `interval` is the time between heartbeats, in ms. */
+  constructor(clock: Clock, interval: number, link: PacerLink) {
+    this.#clock = clock;
+    this.#link = link;
+    this.#credit = this.#mostCredit = Math.min(SAVED.ms, SAVED.intervals * interval);
+    this.#creditAt = clock.now();
+  }
+
+  /** Sends at once, unless a burst is under way. Urgent sendings overtake the others, and each kind keeps its order. */
+  add(sending: Sending, isUrgent: boolean): void {
+    (isUrgent ? this.#urgent : this.#ordinary).push(sending);
+    if (!this.#isSending && this.#cancelPause === undefined) this.#run(QUEUED.atFirst);
+  }
+
+  /** Sends what waits without a pause, for `ms` at most. */
+  flush(ms: number): void {
+    const end = this.#clock.now() + ms;
+    if (this.#size > 0) this.#sendWhile(() => this.#clock.now() < end);
+  }
+
+  /** Discards the sendings that wait, and returns their number. */
+  clear(): number {
+    this.#cancelPause?.();
+    this.#cancelPause = undefined;
+    return this.#urgent.splice(0).length + this.#ordinary.splice(0).length;
+  }
+
+  get #size(): number {
+    return this.#urgent.length + this.#ordinary.length;
+  }
+
+  #run(mostQueued: number): void {
+    const start = this.#clock.now();
+    const credit = Math.min(this.#mostCredit, this.#credit + (start - this.#creditAt) * this.#share);
+    this.#sendWhile(() => this.#clock.now() - start < credit && this.#link.queued() < mostQueued);
+    // The debt is limited, because the time may have gone to a pause of the whole process.
+    this.#credit = Math.max(-this.#mostCredit / 2, credit - (this.#clock.now() - start));
+    this.#creditAt = start;
+    this.#share = this.#size > 0 && this.#link.isCongested() ? SHARE.congested : SHARE.usual;
+    if (this.#size === 0) return;
+    const repaidAt = start - this.#credit / this.#share;
+    this.#cancelPause = this.#clock.after(Math.max(1, Math.ceil(repaidAt - this.#clock.now())), () => {
+      this.#cancelPause = undefined;
+      this.#run(QUEUED.later);
+    });
+  }
+
+  #sendWhile(hasTime: () => boolean): void {
+    this.#isSending = true;
+    if (!this.#link.maySend()) this.clear();
+    while (this.#size > 0 && hasTime()) {
+      const queue = this.#urgent.length > 0 ? this.#urgent : this.#ordinary;
+      if (queue[0]!.next().done) queue.shift();
+    }
+    this.#isSending = false;
+  }
+}

@@ -1,0 +1,134 @@
+/** Whole members in virtual time, where sending takes time and a receiver's buffer can overflow. */
+
+import { assert, assertEquals } from "@std/assert";
+import { Democracy } from "../../mod.ts";
+import { LIMITS } from "../../src/base/limits.ts";
+import { jobHostOf } from "../../src/host/job_host.ts";
+import { onPlatform } from "../../src/host/seams.ts";
+import { localThread } from "../../src/ipc/port.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
+import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
+import { serve } from "../../src/worker/serve.ts";
+import { BusyClock } from "./busy_clock.ts";
+
+const LARGE = "x".repeat(60_000);
+/** The datagrams that a receiver's buffer holds. */
+const BUFFER = 200;
+
+/** The ms that one datagram takes its sender, and its receiver. */
+interface Costs {
+  readonly send: number;
+  readonly receive: number;
+}
+
+function network(clock: BusyClock, costs: Costs): Bind {
+  const sockets = new Map<string, { handlers: DatagramHandlers; freeAt: number }>();
+  return (address, handlers) => {
+    sockets.set(address, { handlers, freeAt: 0 });
+    const send = (bytes: Uint8Array, to: string): void => {
+      clock.spend(costs.send);
+      const [socket, copy] = [sockets.get(to), new Uint8Array(bytes)];
+      if (socket === undefined || socket.freeAt - clock.now() > BUFFER * costs.receive) return;
+      socket.freeAt = Math.max(socket.freeAt, clock.now()) + costs.receive;
+      clock.after(socket.freeAt - clock.now(), () => socket.handlers.onDatagram(copy, address));
+    };
+    return Promise.resolve({ address, send, close: () => Promise.resolve(void sockets.delete(address)) });
+  };
+}
+
+async function cluster(size: number, costs: Costs, options: object = {}) {
+  const clock = new BusyClock();
+  const bind = network(clock, costs);
+  const peers = Array.from({ length: size }, (_, index) => `127.0.0.1:${index + 1}`);
+  const [changes, warnings]: string[][] = [[], []];
+  const ignore = (): void => {};
+  const warn = (...line: unknown[]): void => void warnings!.push(JSON.stringify(line));
+  const logger = { debug: ignore, info: ignore, warn, error: warn };
+  const members = peers.map((source, index) =>
+    new Democracy(onPlatform({ source, peers, weight: size - index, broadcast: false, logger, ...options }, {
+      clock,
+      scope: "bursts",
+      start: () => localThread((port) => serve(port, bind, clock)),
+    }))
+  );
+  const heard = members.map((member) => {
+    const numbers: number[] = [];
+    member.on("news", ([number]) => numbers.push(number));
+    return numbers;
+  });
+  await clock.pass(4000);
+  assert(members[0]!.isLeader());
+  for (const member of members) {
+    for (const name of ["resigned", "removed"]) member.on(name, () => changes!.push(name));
+  }
+  warnings!.length = 0;
+  const burst = (from: number, count: number, text = ""): void => {
+    for (let number = 0; number < count; number++) members[from]!.send("news", [number, text]);
+  };
+  const close = async (): Promise<void> => {
+    const closed = members.map((member) => member.close());
+    await clock.pass(5000);
+    await Promise.all(closed);
+  };
+  return { clock, members, heard, changes: changes!, warnings: warnings!, burst, [Symbol.asyncDispose]: close };
+}
+
+for (
+  const [name, size, from, count, text, options] of [
+    ["the leader's large messages", 3, 0, 30, LARGE, {}],
+    ["the leader's small messages, with a secret", 3, 0, 1500, "", { secret: "a secret that is long enough" }],
+    ["a follower's messages to nine peers", 10, 1, 400, "", {}],
+  ] as const
+) {
+  Deno.test(`a burst of ${name} takes seconds, arrives in order, and changes nothing`, async () => {
+    await using scene = await cluster(size, { send: 0.5, receive: 0.5 }, options);
+    scene.burst(from, count, text);
+    await scene.clock.pass(6000);
+    assertEquals(scene.changes, []);
+    assertEquals(scene.heard[2], [...Array(count).keys()]);
+  });
+}
+
+Deno.test("a leader that is faster than its receivers slows down for its heartbeats", async () => {
+  await using scene = await cluster(3, { send: 0.1, receive: 2 });
+  scene.burst(0, 10_000);
+  await scene.clock.pass(8000);
+  assertEquals(scene.changes, []);
+});
+
+Deno.test("messages beyond the bound are counted and logged once, and those of the jobs still go first", async () => {
+  await using scene = await cluster(2, { send: 1, receive: 1 }, { maxPacketSize: 65_000 });
+  const [sender, receiver] = scene.members;
+  let heardBefore: number | undefined;
+  jobHostOf(receiver)!.subscribe(() => heardBefore = scene.heard[1]!.length);
+  for (let round = 1; round <= 2; round++) {
+    scene.burst(0, 600, LARGE);
+    if (round === 1) jobHostOf(sender)!.publish(LARGE);
+    await scene.clock.pass(3000);
+    const kept = scene.heard[1]!.length / round;
+    assertEquals(sender!.stats().dropped.unsent, round * (600 - kept));
+    assertEquals(kept, Math.floor(LIMITS.backlogBytes.outgoing / (LARGE.length + 1024 + 14)));
+  }
+  assert(heardBefore! < 100, `the jobs' message came after ${heardBefore} others`);
+  assertEquals(scene.warnings.map((line) => line.includes("(unsent)")), [true]);
+});
+
+Deno.test("a closing member sends what waits for up to a second, and counts the rest", async () => {
+  for (const [count, isWhole] of [[500, true], [2000, false]] as const) {
+    await using scene = await cluster(2, { send: 1, receive: 0.5 });
+    scene.burst(0, count);
+    void scene.members[0]!.close();
+    await scene.clock.pass(3000);
+    const { unsent } = scene.members[0]!.stats().dropped;
+    assertEquals([scene.heard[1]!.length + unsent, unsent === 0], [count, isWhole]);
+  }
+});
+
+Deno.test("a fake member frees the room of what it has sent", async () => {
+  await using fake = new FakeDemocracy();
+  for (let count = 0; count < 600; count++) {
+    fake.send("news", LARGE);
+    await Promise.resolve();
+  }
+  assertEquals(fake.sent.length, 600);
+});
