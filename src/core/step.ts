@@ -33,6 +33,7 @@ import {
   advance,
   freeGone,
   hasJumped,
+  leaseLength,
   noteSave,
   restoreVotes,
   retractStep,
@@ -306,9 +307,19 @@ export function addressees(self: MemberState): { address: string; boot: Boot; co
   }));
 }
 
-/** Whether this member has waited a quarter of an interval for the votes that it asked for, or for a peer's sign of life. */
+/**
+ * Whether this member has waited a quarter of an interval for the votes that it asked for, for a peer's sign of life, or
+ * for news that its leader has renewed the lease.
+ */
 export function isAnswerOverdue({ election, membership, context }: MemberState, now: number): boolean {
-  const longAgo = now - context.config.interval / 4;
+  const { boot, interval, timeout, drift } = context.config;
+  const { leader } = election;
+  const longAgo = now - interval / 4;
+  // Each heartbeat tells of the lease that the one before it has earned, so the news is up to two intervals old.
+  const renewedUntil = longAgo - 2 * interval + leaseLength(timeout, drift);
+  if (isMeshed(membership) && leader !== undefined && leader.boot !== boot && leader.leaseEnd < renewedUntil) {
+    return true;
+  }
   if (awaitsAnswers(election) && election.askedAt < longAgo) return true;
   return [...membership.probing.peers].some(({ probe }) => probe!.startedAt < longAgo);
 }

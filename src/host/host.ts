@@ -237,7 +237,8 @@ export class Host {
       // Set a time limit, because a hung worker never answers.
       const { timeout, witness } = this.#settings;
       const stay = timeout * (witness ? LIMITS.recordedStay + LIMITS.recordingEnd : graceful ? LIMITS.stay : 0);
-      const cancel = this.clock.after(stay + Math.min(2 * timeout, LONGEST_FAREWELL) + CLOSE_GRACE, resolve);
+      const farewell = Math.min(2 * timeout, LONGEST_FAREWELL);
+      const cancel = this.clock.after(LIMITS.lastMessages + stay + farewell + CLOSE_GRACE, resolve);
       this.#closed = (): void => {
         cancel();
         resolve();

@@ -205,6 +205,7 @@ export class Loop {
 
   /** Executes a command from the application thread. */
   obey(command: Command): void {
+    if (command.type === "close" && this.#exchange.isBusy) return this.#closeAfterMessages(command);
     if (command.type === "exit") {
       this.#reviewExit = recordExit(command, {
         member: this.#member,
@@ -218,6 +219,14 @@ export class Loop {
     for (const each of command.type === "batch" ? command.commands : [command]) {
       if (isLatched(each)) this.#latch.acknowledge();
     }
+  }
+
+  /** Peers take no messages from a member that has left. The hand-over need not wait for them. */
+  #closeAfterMessages(close: Command): void {
+    this.#exchange.finish(() => this.obey(close));
+    this.#run({ kind: "step-down" });
+    // On the application's thread, the process may be exiting, and then no timer fires.
+    if (this.#stalls === undefined) this.#exchange.finishNow();
   }
 
   #execute(command: Command): void {
@@ -262,7 +271,6 @@ export class Loop {
       case "step-down":
         return this.#run({ kind: "step-down", keep: command.keep });
       case "close":
-        this.#exchange.finish();
         if (this.#hasPeers) this.#run({ kind: "close", graceful: command.graceful });
         else this.#end({ type: "closed" });
     }

@@ -6,6 +6,7 @@ import { LIMITS } from "../../src/base/limits.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { onPlatform } from "../../src/host/seams.ts";
 import { localThread } from "../../src/ipc/port.ts";
+import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { serve } from "../../src/worker/serve.ts";
@@ -36,7 +37,8 @@ function network(clock: BusyClock, costs: Costs): Bind {
   };
 }
 
-async function cluster(size: number, costs: Costs, options: object = {}) {
+/** With `watched`, each loop takes itself to be in a worker. */
+async function cluster(size: number, costs: Costs, options: object = {}, watched = false) {
   const clock = new BusyClock();
   const bind = network(clock, costs);
   const peers = Array.from({ length: size }, (_, index) => `127.0.0.1:${index + 1}`);
@@ -45,11 +47,19 @@ async function cluster(size: number, costs: Costs, options: object = {}) {
   const warn = (...line: unknown[]): void => void warnings!.push(JSON.stringify(line));
   const logger = { debug: ignore, info: ignore, warn, error: warn };
   const members = peers.map((source, index) =>
-    new Democracy(onPlatform({ source, peers, weight: size - index, broadcast: false, logger, ...options }, {
-      clock,
-      scope: "bursts",
-      start: () => localThread((port) => serve(port, bind, clock)),
-    }))
+    new Democracy(
+      onPlatform({ source, peers, weight: size - index, broadcast: false, logger, stallTimeout: 60_000, ...options }, {
+        clock,
+        scope: "bursts",
+        start: () => {
+          const thread = localThread<LoopCommand, LoopReport>((port) => serve(port, bind, clock));
+          return {
+            ...thread,
+            post: (command) => thread.post(command.type === "start" ? { ...command, watched } : command),
+          };
+        },
+      }),
+    )
   );
   const heard = members.map((member) => {
     const numbers: number[] = [];
@@ -83,18 +93,20 @@ for (
   Deno.test(`a burst of ${name} takes seconds, arrives in order, and changes nothing`, async () => {
     await using scene = await cluster(size, { send: 0.5, receive: 0.5 }, options);
     scene.burst(from, count, text);
-    await scene.clock.pass(6000);
+    await scene.clock.pass(4500);
     assertEquals(scene.changes, []);
     assertEquals(scene.heard[2], [...Array(count).keys()]);
   });
 }
 
-Deno.test("a leader that is faster than its receivers slows down for its heartbeats", async () => {
-  await using scene = await cluster(3, { send: 0.1, receive: 2 });
-  scene.burst(0, 10_000);
-  await scene.clock.pass(8000);
-  assertEquals(scene.changes, []);
-});
+for (const [name, size, from] of [["leader", 3, 0], ["follower", 2, 1]] as const) {
+  Deno.test(`a ${name} that is faster than its receivers slows down for the heartbeats`, async () => {
+    await using scene = await cluster(size, { send: 0.1, receive: 1.5 });
+    scene.burst(from, 20_000 / (size - 1));
+    await scene.clock.pass(8000);
+    assertEquals(scene.changes, []);
+  });
+}
 
 Deno.test("messages beyond the bound are counted and logged once, and those of the jobs still go first", async () => {
   await using scene = await cluster(2, { send: 1, receive: 1 }, { maxPacketSize: 65_000 });
@@ -113,16 +125,26 @@ Deno.test("messages beyond the bound are counted and logged once, and those of t
   assertEquals(scene.warnings.map((line) => line.includes("(unsent)")), [true]);
 });
 
-Deno.test("a closing member sends what waits for up to a second, and counts the rest", async () => {
-  for (const [count, isWhole] of [[500, true], [2000, false]] as const) {
-    await using scene = await cluster(2, { send: 1, receive: 0.5 });
-    scene.burst(0, count);
-    void scene.members[0]!.close();
-    await scene.clock.pass(3000);
-    const { unsent } = scene.members[0]!.stats().dropped;
-    assertEquals([scene.heard[1]!.length + unsent, unsent === 0], [count, isWhole]);
-  }
-});
+for (const watched of [true, false]) {
+  const where = watched ? "in a worker" : "on the application's thread";
+  Deno.test(`a closing leader ${where} hands over, sends what waits for a while, and counts the rest`, async () => {
+    for (const [count, isWhole] of [[600, true], [2000, false]] as const) {
+      // On the application's thread the clock stands still for the peer too, so it needs more patience.
+      await using scene = await cluster(2, { send: 1, receive: 0.5 }, {
+        quorum: "none",
+        timeout: watched ? 1000 : 2500,
+      }, watched);
+      let [heardAtElection, isClosed] = [Infinity, false];
+      scene.members[1]!.on("elected", () => heardAtElection = scene.heard[1]!.length);
+      scene.burst(0, count);
+      void scene.members[0]!.close().then(() => isClosed = true);
+      await scene.clock.pass(2500);
+      const { unsent } = scene.members[0]!.stats().dropped;
+      assertEquals([scene.heard[1]!.length + unsent, unsent === 0, isClosed], [count, isWhole, true]);
+      if (watched) assert(heardAtElection < 300, `the successor was elected after ${heardAtElection} messages`);
+    }
+  });
+}
 
 Deno.test("a fake member frees the room of what it has sent", async () => {
   await using fake = new FakeDemocracy();

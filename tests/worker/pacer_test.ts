@@ -10,6 +10,7 @@ function bench() {
     maySend: () => link.isOpen,
     queued: () => link.queued,
     isCongested: () => link.isCongested,
+    onEmpty: () => {},
   });
   function* sending(label: unknown): Sending {
     yield;

@@ -46,6 +46,7 @@ export class Exchange {
   readonly #carrier: Carrier;
   readonly #pacer: Pacer;
   readonly #waiting = new WaitingMessages();
+  #finishing: { readonly resumes: (() => void)[]; readonly cancel: () => void } | undefined;
 
   constructor(parts: ExchangeParts, carrier: Carrier) {
     const { member, clock, settings } = this.#parts = parts;
@@ -54,6 +55,7 @@ export class Exchange {
       maySend: carrier.maySend,
       queued: carrier.queued,
       isCongested: () => isAnswerOverdue(member, clock.now()),
+      onEmpty: () => this.#resume(),
     });
   }
 
@@ -91,15 +93,34 @@ export class Exchange {
     for (const piece of pieces) yield this.#carrier.send(addressee.address, addressee.cookie, piece);
   }
 
-  /** Sends what it still can before this member leaves, because peers take no messages from it afterwards. */
-  finish(): void {
-    this.#pacer.flush(Math.min(this.#parts.settings.timeout, LIMITS.lastMessages));
+  /** Whether messages wait for their turn. */
+  get isBusy(): boolean {
+    return this.#pacer.size > 0;
+  }
+
+  /** Calls `resume` once the messages that wait are sent, or have been dropped after `LIMITS.lastMessages`. */
+  finish(resume: () => void): void {
+    this.#finishing ??= { resumes: [], cancel: this.#parts.clock.after(LIMITS.lastMessages, () => this.stop()) };
+    this.#finishing.resumes.push(resume);
+  }
+
+  /** Like `finish`, but blocks this thread. */
+  finishNow(): void {
+    this.#pacer.flush(LIMITS.lastMessages);
     this.stop();
   }
 
   /** Drops the messages that wait for their turn. */
   stop(): void {
     this.#countUnsent(this.#pacer.clear());
+    this.#resume();
+  }
+
+  #resume(): void {
+    const finishing = this.#finishing;
+    this.#finishing = undefined;
+    finishing?.cancel();
+    for (const resume of finishing?.resumes ?? []) resume();
   }
 
   #countUnsent(discarded: number): void {

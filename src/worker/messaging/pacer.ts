@@ -28,6 +28,8 @@ export interface PacerLink {
   queued(): number;
   /** Whether an answer to a heartbeat is overdue. */
   isCongested(): boolean;
+  /** Called when the last sending that waited has ended. */
+  onEmpty(): void;
 }
 
 /** A queue of sendings. It has a timer only while some wait. */
@@ -61,7 +63,7 @@ export class Pacer {
   /** Sends what waits without a pause, for `ms` at most. */
   flush(ms: number): void {
     const end = this.#clock.now() + ms;
-    if (this.#size > 0) this.#sendWhile(() => this.#clock.now() < end);
+    if (this.size > 0) this.#sendWhile(() => this.#clock.now() < end);
   }
 
   /** Discards the sendings that wait, and returns their number. */
@@ -71,7 +73,8 @@ export class Pacer {
     return this.#urgent.splice(0).length + this.#ordinary.splice(0).length;
   }
 
-  get #size(): number {
+  /** The number of sendings that have not ended. */
+  get size(): number {
     return this.#urgent.length + this.#ordinary.length;
   }
 
@@ -82,8 +85,8 @@ export class Pacer {
     // The debt is limited, because the time may have gone to a pause of the whole process.
     this.#credit = Math.max(-this.#mostCredit / 2, credit - (this.#clock.now() - start));
     this.#creditAt = start;
-    this.#share = this.#size > 0 && this.#link.isCongested() ? SHARE.congested : SHARE.usual;
-    if (this.#size === 0) return;
+    this.#share = this.size > 0 && this.#link.isCongested() ? SHARE.congested : SHARE.usual;
+    if (this.size === 0) return this.#link.onEmpty();
     const repaidAt = start - this.#credit / this.#share;
     this.#cancelPause = this.#clock.after(Math.max(1, Math.ceil(repaidAt - this.#clock.now())), () => {
       this.#cancelPause = undefined;
@@ -94,7 +97,7 @@ export class Pacer {
   #sendWhile(hasTime: () => boolean): void {
     this.#isSending = true;
     if (!this.#link.maySend()) this.clear();
-    while (this.#size > 0 && hasTime()) {
+    while (this.size > 0 && hasTime()) {
       const queue = this.#urgent.length > 0 ? this.#urgent : this.#ordinary;
       if (queue[0]!.next().done) queue.shift();
     }
