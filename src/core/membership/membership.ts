@@ -124,24 +124,27 @@ export function isVerified(peer: Peer, from: Boot, cookie: Cookie): boolean {
   return peer.alive && peer.proved && peer.boot === from && peer.expected === cookie;
 }
 
-/** Matches an ack to a pending ping. A ping matches only once. After one timeout, its ack only measures the delay. */
-export function matchAck(self: Membership, peer: Peer, nonce: number): boolean {
+/**
+ * Matches an ack to a pending ping. A ping matches only once. After one timeout, its ack only measures the delay. If
+ * either `mayHaveWaited` for something else, that delay is only an upper bound.
+ */
+export function matchAck(self: Membership, peer: Peer, nonce: number, mayHaveWaited = false): boolean {
   const { now, config: { timeout } } = self.context;
   const ping = peer.pings.find(nonce);
   if (ping === undefined) return false;
   const trip = now - ping.sentAt;
   peer.pings.free(ping);
-  peer.lateAckAt = trip > lateAfter(self) ? now : -Infinity;
-  recordRoundTrip(self, peer, trip);
+  peer.lateAckAt = trip > lateAfter(self) && !mayHaveWaited ? now : -Infinity;
+  recordRoundTrip(self, peer, trip, mayHaveWaited);
   return trip <= timeout;
 }
 
 /** Adds a round-trip time, in ms, to the estimate and to the statistics. */
-export function recordRoundTrip(self: Membership, peer: Peer, ms: number): void {
+export function recordRoundTrip(self: Membership, peer: Peer, ms: number, isUpperBound = false): void {
   const { now, config } = self.context;
   peer.fastestTrip = Math.min(peer.fastestTrip, ms);
   // A stranger could slow this member down by delaying its acks.
-  if (isCredible(self, peer)) noteRoundTrip(self.roundTrips, Math.min(ms, config.timeout), now);
+  if (isCredible(self, peer)) noteRoundTrip(self.roundTrips, Math.min(ms, config.timeout), now, isUpperBound);
   self.context.effects.push(self.context.pool.roundTrip(ms));
 }
 

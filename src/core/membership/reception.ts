@@ -160,7 +160,9 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const known = sender === "stranger" ? undefined : sender;
   const expected = expectedOf(self, status.address, from, known);
   const shows = cookie === expected;
-  const matched = known !== undefined && matchAck(self, known, nonce);
+  // With a witness, a handshake may have waited for the store. That says nothing about the network or the peer's load.
+  const mayHaveWaited = message.cookie !== NO_COOKIE && self.context.voters.recorded !== undefined;
+  const matched = known !== undefined && matchAck(self, known, nonce, mayHaveWaited);
   // An ack without a recent challenge may be a replay.
   const isAsked = known === undefined || self.context.now - known.challengedAt <= self.context.config.timeout;
   if (!matched && !(shows && isAsked) && !(known !== undefined && isVerified(known, from, cookie))) {

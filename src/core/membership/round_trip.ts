@@ -13,17 +13,22 @@ export interface RoundTrips {
   /** The latest sample, and when it was taken. */
   latest: number;
   latestAt: number;
+  /** Whether the estimate is only an upper bound, which the next sample replaces. */
+  isUpperBound: boolean;
 }
 
 const MEAN_GAIN = 1 / 8;
 const DEVIATION_GAIN = 1 / 4;
 const DEVIATIONS = 4;
 
-/** Adds a round-trip sample. */
-export function noteRoundTrip(trips: RoundTrips, ms: number, now: number): void {
+/** Adds a round-trip sample. One that is only an upper bound serves until there is a better one. */
+export function noteRoundTrip(trips: RoundTrips, ms: number, now: number, isUpperBound: boolean): void {
+  const isFirst = Number.isNaN(trips.mean) || trips.isUpperBound;
+  if (isUpperBound && !isFirst) return;
+  trips.isUpperBound = isUpperBound;
   trips.latest = ms;
   trips.latestAt = now;
-  if (Number.isNaN(trips.mean)) {
+  if (isFirst) {
     trips.mean = ms;
     trips.deviation = ms / 2;
     return;

@@ -179,7 +179,7 @@ export function createMembership(context: Context): Membership {
     byId: new Map(),
     voterPeers: new SmallSet(),
     orders: { credible: new ProbeOrder(), strangers: new ProbeOrder(), absent: new ProbeOrder() },
-    roundTrips: { mean: NaN, deviation: 0, latest: 0, latestAt: -Infinity },
+    roundTrips: { mean: NaN, deviation: 0, latest: 0, latestAt: -Infinity, isUpperBound: false },
     turns: new SmallSet(),
     skippedTurns: 0,
     budget: budgetOf({ peers: 0, absent: 0, lookups: 0, strain: 0 }),
