@@ -8,6 +8,7 @@ import { isListNews } from "./election/announce/lists.ts";
 import { abandon } from "./election/candidacy.ts";
 import { isAsked, repeatClaims } from "./election/claims.ts";
 import { isWilling } from "./election/eligibility.ts";
+import { nextLastRound, overdueAt } from "./election/last_rounds.ts";
 import { considerRebalance } from "./election/named/rebalance.ts";
 import { seeksQuorum } from "./election/named/standing.ts";
 import { isExhausted } from "./election/waits.ts";
@@ -33,6 +34,7 @@ import { findRepeats, findSkipped, findTurns, renewBudget } from "./membership/t
 import { reviewVoterLists } from "./membership/voter_lists.ts";
 import { untilNextBeat } from "./rhythm.ts";
 import type { MemberState } from "./state.ts";
+import { nextSilenceDue } from "./witness/holders.ts";
 
 /** Ping rounds per interval for peers that owe an answer. */
 const ROUNDS = 4;
@@ -74,15 +76,18 @@ export function heartbeat(self: MemberState): void {
 
 /**
  * Pings peers that owe an answer again: the voters while a claim lacks a quorum, and some unresponsive peers. A lost
- * datagram then costs a quarter of an interval instead of the leadership.
+ * datagram then costs a quarter of an interval instead of the leadership, and less in the last rounds before a deadline.
  */
 export function repeat(self: MemberState): void {
   const { membership, context: { now } } = self;
   const awaits = awaitsAnswers(self.election);
+  const isLast = now >= lastRoundsFrom(self);
   const isLate = now >= self.lastRound + answerWait(self, membership.localHealth);
   findRepeats(
     membership,
-    (peer) => awaits && owesAnswer(self.election, peer),
+    (peer) =>
+      (awaits && owesAnswer(self.election, peer)) ||
+      (isLast && now >= overdueAt(self.election, peer, answerWait(self, 0))),
     isLate ? listAwaited(membership) : NOT_AWAITED,
   );
   round(self, false);
@@ -107,15 +112,28 @@ export function isRepeatDue(self: MemberState): boolean {
 
 /** Returns when {@linkcode repeat} is next due, or Infinity if no peer owes an answer. */
 export function nextRepeatDue(self: MemberState): number {
+  if (self.closing?.departure !== undefined) return Infinity;
   const localHealth = repeatsWith(self);
-  if (localHealth === undefined) return Infinity;
-  // A candidate already asked all voters when it stood.
-  const last = Math.max(
-    self.lastRound,
-    candidacyIn(self.election)?.startedAt ?? -Infinity,
-    self.election.named.claimedAt,
-  );
-  return last + answerWait(self, localHealth);
+  const usual = localHealth === undefined ? Infinity : lastAskedAt(self) + answerWait(self, localHealth);
+  const from = lastRoundsFrom(self);
+  // A calm member goes no further, because its next heartbeat comes first.
+  if (from >= Math.min(usual, self.nextHeartbeat)) return usual;
+  let due = usual;
+  for (const peer of self.membership.voterPeers.items) {
+    due = Math.min(due, Math.max(from, overdueAt(self.election, peer, answerWait(self, 0))));
+  }
+  return due;
+}
+
+/** Returns the time of the latest round. A candidate already asked all voters when it stood. */
+function lastAskedAt({ election, lastRound }: MemberState): number {
+  return Math.max(lastRound, candidacyIn(election)?.startedAt ?? -Infinity, election.named.claimedAt);
+}
+
+/** Returns from when the next round is one of the last before a lease ends, or before a silent voter is replaced. */
+function lastRoundsFrom(self: MemberState): number {
+  const { election, witness } = self;
+  return nextLastRound(election, lastAskedAt(self), witness === undefined ? Infinity : nextSilenceDue(witness));
 }
 
 /**
@@ -123,7 +141,6 @@ export function nextRepeatDue(self: MemberState): number {
  * assume perfect health.
  */
 function repeatsWith(self: MemberState): number | undefined {
-  if (self.closing?.departure !== undefined) return undefined;
   if (awaitsAnswers(self.election) && owesVotes(self)) return 0;
   return isAwaited(self.membership) ? self.membership.localHealth : undefined;
 }

@@ -217,6 +217,34 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/sweeps/scale_election_test.ts",
   },
   {
+    bug: "a leader with no voter to spare retries no faster before its lease ends",
+    changes: [{ of: "nextLastRound", instead: "() => Infinity" }],
+    byTests: "tests/core/last_rounds_test.ts",
+  },
+  {
+    bug: "a leader retries no faster before it replaces a silent voter",
+    changes: [{ of: "nextLastRound", instead: "(real, self, last) => real(self, last, Infinity)" }],
+    byTests: "tests/witness/two_voters_test.ts",
+  },
+  {
+    bug: "a leader with a voter to spare retries faster too",
+    changes: [{ of: "overdueAt", without: ["isQuorum"] }],
+    byTests: "tests/core/last_rounds_test.ts",
+  },
+  {
+    bug: "a slow voter gets the faster retries",
+    changes: [{ of: "overdueAt", without: ["isSlow"] }],
+    byTests: "tests/core/last_rounds_test.ts",
+  },
+  {
+    bug: "an answer that may wait for a heartbeat is overdue as soon as an urgent one",
+    changes: [{
+      of: "overdueAt",
+      instead: "(real, self, voter, wait) => real({ ...self, askedAt: Infinity }, voter, wait)",
+    }],
+    byTests: "tests/witness/two_voters_test.ts",
+  },
+  {
     bug: "leader hints are not relayed",
     changes: [{ of: "sayLeader", instead: "() => undefined" }],
     byTests: "tests/sweeps/scale_election_test.ts",

@@ -135,6 +135,11 @@ export const MEMBERSHIP: readonly Mutant[] = [
     byTests: "tests/core/leftovers_test.ts",
   },
   {
+    bug: "a handshake that has waited for the store counts as a round trip",
+    changes: [{ of: "matchAck", instead: "(real, self, peer, nonce) => real(self, peer, nonce, false)" }],
+    byTests: "tests/core/last_rounds_test.ts",
+  },
+  {
     bug: "a probe is used again without a reset",
     changes: [{ of: "PendingProbes.begin", without: ["probe", "asked", "undefined"] }],
     byTests: "tests/core/leftovers_test.ts",

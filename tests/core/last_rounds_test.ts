@@ -1,0 +1,102 @@
+/** The faster retries just before a missing answer would cost a lease. */
+
+import { assert, assertEquals, assertLessOrEqual } from "@std/assert";
+import { isSlow } from "../../src/core/membership/congestion.ts";
+import { Cluster } from "./cluster.ts";
+
+const TIMING = { interval: 200, timeout: 1000, drift: 0.155 };
+const WITNESS = { outage: 120_000, shortOutage: 15_000, founding: "quick" };
+/** In each of them m1 needs the vote of m2. */
+const NO_SPARE = {
+  "two voters": { size: 2 },
+  "three voters of which one is down": { size: 3, down: 3 },
+  "two voters and a leader that does not vote": { size: 3, voters: [2, 3] },
+  "three voters of which one cannot hear the leader": { size: 3, deaf: 3 },
+};
+
+/** Starts a cluster in which m1 leads only `election`. If that is a named one, m2 leads the default one. */
+function led(election, { size, down, deaf, voters }) {
+  const leader = election === "" ? 0 : 1;
+  const configs = Array.from({ length: size }, (_, index) => ({ eligible: index <= 1, weight: +(index === leader) }));
+  const cluster = new Cluster(configs, { ...TIMING, voters });
+  cluster.start();
+  if (election !== "") cluster.command(1, { kind: "enter", election, byWeight: false, rebalances: false });
+  cluster.run(4000);
+  if (down) cluster.crash(down);
+  if (deaf) cluster.block(1, deaf);
+  cluster.run(8000);
+  assertEquals(cluster.leadersOf(election), [1]);
+  return cluster;
+}
+
+/** Returns the times of m1's requests to m2 from now on. The first `lost` of them do not arrive. */
+function requestsIn(cluster, lost) {
+  const times = [];
+  let isLost = false;
+  cluster.onSend = (from, to, { request }) => {
+    isLost = from === 1 && to === 2 && request !== undefined && times.push(cluster.now) <= lost;
+  };
+  cluster.passes = () => !isLost;
+  return times;
+}
+
+function countHastened(times) {
+  return times.filter((at, index) => at - times[index - 1] === TIMING.interval / 16).length;
+}
+
+for (const [name, shape] of Object.entries(NO_SPARE)) {
+  for (const [kind, election, lost] of [["the default", "", 18], ["a named", "job", 13]]) {
+    Deno.test(`with ${name}, ${kind} lead outlasts ${lost} lost requests in a row`, () => {
+      const cluster = led(election, shape);
+      const from = cluster.now;
+      const times = requestsIn(cluster, lost);
+      cluster.run(3000);
+      assert(times.length > lost);
+      assertEquals(cluster.since(from, "m1").filter((what) => what.startsWith("resigned")), []);
+    });
+  }
+}
+
+Deno.test("a voter that stays silent gets at most twelve faster retries", () => {
+  const cluster = led("", { size: 2 });
+  const times = requestsIn(cluster, Infinity);
+  cluster.run(10_000);
+  const hastened = countHastened(times);
+  assert(hastened > 0);
+  assertLessOrEqual(hastened, 12);
+});
+
+Deno.test("a leader with a voter to spare keeps the usual pace, even if it is cut off", () => {
+  const cluster = led("", { size: 3 });
+  const times = requestsIn(cluster, Infinity);
+  cluster.cut(1, 3);
+  cluster.run(3000);
+  assertEquals(countHastened(times), 0);
+});
+
+Deno.test("a voter whose acks are late gets no faster retries", () => {
+  const cluster = led("", { size: 2 });
+  cluster.delay = 120;
+  cluster.run(2000);
+  const times = requestsIn(cluster, Infinity);
+  cluster.run(1500);
+  assertEquals(countHastened(times), 0);
+});
+
+Deno.test("with a witness, a handshake that has waited for the store slows no retries", () => {
+  const cluster = new Cluster([{}, {}], { ...TIMING, witness: WITNESS });
+  cluster.start();
+  cluster.delay = 150;
+  const { membership } = cluster.state(1);
+  const [peer] = membership.peers.values();
+  cluster.runUntil(() => peer.alive, 1000);
+  assertEquals([membership.roundTrips.mean, isSlow(membership, peer)], [300, false]);
+  cluster.delay = 1;
+  cluster.run(1000);
+  // Each list causes a heartbeat, and a ping that soon follows another is acked.
+  for (let lists = 0; lists < 2; lists++) {
+    cluster.tell(1);
+    cluster.run(10);
+  }
+  assertEquals(membership.roundTrips.mean, 2);
+});
