@@ -17,22 +17,23 @@ function tell(event, details) {
   console.log(JSON.stringify({ at: Date.now(), pod: process.env.POD_NAME, event, ...details }));
 }
 
-function timed(fencing) {
-  return {
-    mint(request) {
-      const since = Date.now();
-      return fencing.mint(request).finally(() => tell("mint", { since }));
-    },
+/** Reports how long each token takes. The object stays the same, because it has more to it than `mint`. */
+function timeMints(fencing) {
+  const mint = fencing.mint.bind(fencing);
+  fencing.mint = (request) => {
+    const since = Date.now();
+    return mint(request).finally(() => tell("mint", { since }));
   };
 }
 
-/** Logs how long each call takes, to explain a gap. That time still counts. */
-function logged(witness) {
-  const relay = (method) => (...args) => {
-    const since = Date.now();
-    return witness[method](...args).finally(() => tell("log", { text: `${method} took ${Date.now() - since} ms` }));
-  };
-  return { place: witness.place, read: relay("read"), swap: relay("swap") };
+/**
+ * Returns the options with a logger, and times their tokens. The witness's calls are not timed, because a witness loses
+ * its thread if a call is replaced.
+ */
+export function observed(options) {
+  if (options.fencing !== undefined) timeMints(options.fencing);
+  const log = (text) => tell("log", { text });
+  return { ...options, logger: { debug() {}, info: log, warn: log, error: log } };
 }
 
 /** Returns a function that reports both threads' stalls since its last call. */
@@ -51,10 +52,7 @@ function stallReporter(democracy) {
 /** Creates a member and samples it. */
 export function sampled(options) {
   tell("start");
-  const log = (text) => tell("log", { text });
-  const logger = { debug() {}, info: log, warn: log, error: log };
-  const [fencing, witness] = [options.fencing && timed(options.fencing), options.witness && logged(options.witness)];
-  const democracy = new Democracy({ ...options, logger, fencing, witness });
+  const democracy = new Democracy(observed(options));
   const reportStalls = stallReporter(democracy);
   let led = false;
   const look = () => {

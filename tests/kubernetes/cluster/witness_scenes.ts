@@ -4,10 +4,14 @@
  * @module
  */
 
-import { assert } from "@std/assert";
+import { assert, assertLess } from "@std/assert";
 import { sleep } from "../../support/harness/waiting.ts";
 import type { Json } from "../../support/kubernetes/admin_client.ts";
+import { DEFAULTS } from "../../../src/base/limits.ts";
+import { currentOf } from "../../../src/core/message/record.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
+import { textIn } from "../../../src/kubernetes/record_lease.ts";
+import { parseRecord } from "../../../src/wire/record_text.ts";
 import type { Application, PodState } from "./application.ts";
 import type { Cluster } from "./cluster.ts";
 import { cutOffLeader, killLeader, restart } from "./disruptions.ts";
@@ -19,7 +23,7 @@ import { sidecarsAgree, walkThrough } from "./recipes.ts";
 import { CRASH, GRACEFUL, type Scene, UNTOUCHED } from "./scene.ts";
 import { TIMEOUT } from "./timing.ts";
 
-/** For the scenes that wait for one outage. The others keep the default, so that such a wait would fail them. */
+/** For the scenes that wait for one outage. The others keep the defaults, so that such a wait would fail them. */
 const OUTAGE = 6 * TIMEOUT;
 const DRIFT = 0.155;
 
@@ -142,7 +146,19 @@ function deleteMajority(flags: string): Scene["play"] {
   };
 }
 
+/** Returns the outage that the Lease has for the current voters, in ms. */
+async function recordedOutage(app: Application): Promise<number> {
+  const cluster = `${app.namespace}/app`;
+  const lease = JSON.parse(await app.shell("kubectl get lease app -o json"));
+  return currentOf(parseRecord(textIn(lease, cluster) ?? "", cluster).record).outage;
+}
+
+/** Only the long outage outlasts this minute without the API server, and the pods must first have run for that long. */
 async function killLeaderWithoutApi(app: Application, cluster: Cluster): Promise<void> {
+  assertLess(await recordedOutage(app), DEFAULTS.outage, "new pods should have the short outage");
+  await eventually("the voters have the long outage", async () => await recordedOutage(app) >= DEFAULTS.outage);
+  // Each member must have read that record.
+  await sleep(2 * TIMEOUT);
   const [leader] = await byRole(app);
   await cluster.control.stopApiServer();
   try {
