@@ -17,7 +17,7 @@ const POSITIVE = { least: 1, most: Infinity, whole: true };
 export const SCHEDULES_USAGE =
   `Usage: deno task bench --schedules [--smoke] [--only TEXT]... [--count N]... [--members N]...
 
-Fires many schedules in the same second, beside pg-boss, and prints their lateness and cost, in about 25 minutes.
+Fires many schedules in the same second, beside pg-boss, and prints their lateness and cost, in about 30 minutes.
 Needs Linux, Node and the servers (Postgres, Redis, MariaDB, MongoDB, MinIO), and is skipped without them.
 Exits with 1 if a trial breaks, or if this library exceeds a bound, loses a lead, warns, or does not run each firing once.
 

@@ -19,7 +19,7 @@ const GROWTH = 1.25;
 
 const COSTS = ["statements", "calls", "CPU", "server CPU"];
 const HEAD = [
-  ...["system", "schedules", "members", "start s", "late median", "p99", "max"],
+  ...["system", "schedules", "members", "start s", "rebalanced s", "late median", "p99", "max"],
   ...COSTS.map((name) => `${name}/firing`),
   ...COSTS.map((name) => `idle ${name}/s`),
   "first peak MiB",
@@ -63,7 +63,7 @@ export function missesOf(rows: readonly Row[]): string[] {
 }
 
 function cellsOf(row: Row): string[] {
-  const { system, schedules, members, start, lateness, perFiring, perIdleSecond, peak, memory } = row;
+  const { system, schedules, members, start, rebalanced, lateness, perFiring, perIdleSecond, peak, memory } = row;
   const costs = ({ statements, calls, memberCpu, serverCpu }: Cost): string[] => [
     rounded(statements),
     system.kind === "democracy" ? rounded(calls) : "-",
@@ -73,7 +73,7 @@ function cellsOf(row: Row): string[] {
   return [
     system.name,
     ...[schedules, members].map(String),
-    (start / 1000).toFixed(1),
+    ...[start, rebalanced].map((ms) => Number.isNaN(ms) ? "-" : (ms / 1000).toFixed(1)),
     ...[median(lateness), percentile(lateness, 0.99), greatest(lateness)].map(String),
     ...costs(perFiring),
     ...costs(perIdleSecond),

@@ -41,6 +41,8 @@ export interface Cost {
 export interface Outcome {
   /** The ms from the launch until any schedule could fire. */
   readonly start: number;
+  /** The ms from the launch until the last lead moved, or NaN if the system has no leads. */
+  readonly rebalanced: number;
   /** The ms from each firing until its work began. */
   readonly lateness: readonly number[];
   readonly perFiring: Cost;
@@ -56,7 +58,8 @@ interface Run {
   readonly name: string;
   readonly at: number;
   readonly begunAt: number;
-  readonly token?: number;
+  /** Whether its member did not lead the job. It then knew no leader, or the leader was late. */
+  readonly isWithoutLead?: boolean;
 }
 
 type Reading = Cost & { readonly at: number };
@@ -67,7 +70,7 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
   await using stack = new AsyncDisposableStack();
   const server = stack.use(await database.start());
   const folder = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
-  const course = await system.course(schedules);
+  const course = await system.course(schedules, effort);
   const sources = await freeAddresses(trial.members);
   const [members, launchedAt] = [[] as Rival[], Date.now()];
   while (members.length < trial.members) {
@@ -81,16 +84,19 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
   const cluster = { database, server, members, schedules };
   await course.settle(cluster);
   const start = Date.now() - launchedAt;
+  const rebalanced = (await course.rebalance?.(cluster) ?? NaN) - launchedAt;
 
   const { bursts, end } = await course.arm(cluster);
   const firings = bursts.length * schedules;
   await sleep(bursts[0]! - MARGIN - Date.now());
   const [before, earlier] = [await read(cluster), await sumOf(members, "runs")];
+  const elected = await sumOf(members, "elected");
   await sleep((bursts[1] ?? end) - MARGIN - Date.now());
   const peak = greatest(members.map(({ pid }) => memoryOf(pid, "VmHWM")));
   await sleep(end - MARGIN - Date.now());
   while (await sumOf(members, "runs") - earlier < firings && Date.now() < end + STRAGGLING) await sleep(250);
   const after = await read(cluster);
+  const changes = await sumOf(members, "elected") - elected;
   const memory = greatest(members.map(({ pid }) => memoryOf(pid)));
   await sleep(effort.ms(IDLE));
   const idle = await read(cluster);
@@ -99,12 +105,13 @@ export async function runTrial(trial: Trial, packages: string, effort: Effort): 
   const runs = tallies.flatMap(({ runs }) => runs).filter(({ at }) => bursts.includes(at));
   return {
     start,
+    rebalanced,
     lateness: runs.map(({ at, begunAt }) => begunAt - at),
     perFiring: costBetween(before, after, firings),
     perIdleSecond: costBetween(after, idle, (idle.at - after.at) / 1000),
     peak,
     memory,
-    flaws: [...flawsOf(runs, firings), ...tallies.flatMap(({ warnings }) => warnings)],
+    flaws: [...flawsOf(runs, firings, changes), ...tallies.flatMap(({ warnings }) => warnings)],
   };
 }
 
@@ -128,14 +135,17 @@ function costBetween(before: Cost, after: Cost, units: number): Cost {
   };
 }
 
-/** A job's token changes with its lead, so a second token shows a lease that was lost or handed over. */
-function flawsOf(runs: readonly Run[], firings: number): string[] {
-  const distinct = (keyOf: (run: Run) => string): number => new Set(runs.map(keyOf)).size;
-  const begun = distinct(({ name, at }) => `${name} ${at}`);
+/**
+ * `changes` counts the leads that were won during the bursts. Tokens cannot tell that: a run without the lead takes its
+ * token from the clock, and each later run under the same lead then adds one.
+ */
+function flawsOf(runs: readonly Run[], firings: number, changes: number): string[] {
+  const begun = new Set(runs.map(({ name, at }) => `${name} ${at}`)).size;
   const counts = {
     "firings did not run": firings - begun,
     "runs were repeats": runs.length - begun,
-    "leads changed between bursts": distinct(({ name, token }) => `${name} ${token}`) - distinct(({ name }) => name),
+    "leads changed during the bursts": changes,
+    "runs began without the lead": runs.filter(({ isWithoutLead }) => isWithoutLead).length,
   };
   return Object.entries(counts).filter(([, count]) => count > 0).map(([what, count]) => `${count} ${what}`);
 }

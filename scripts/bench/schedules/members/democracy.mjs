@@ -6,6 +6,7 @@ export async function join({ module, database, url, source, folder, isPooled, na
   const driver = load(database.driver);
   const client = isPooled ? new driver.Pool({ connectionString: url }) : url;
   const witness = witnesses[database.witness](client, { driver, directory: folder });
+  // A witness loses its thread if a call is replaced, but one with a `driver` has none.
   for (const method of ["read", "swap"]) {
     const call = witness[method].bind(witness);
     witness[method] = (key, expected, ...rest) => {
@@ -20,18 +21,23 @@ export async function join({ module, database, url, source, folder, isPooled, na
     };
   }
   const warn = (message) => tally.warnings.push(message);
+  const leads = new Set();
   // Only the log has the events of a job's election.
-  const debug = (message, { event, reason }) => {
-    if (event === "elected") tally.led++;
-    if (event === "resigned") tally.led--;
+  const debug = (message, { event, election, reason }) => {
+    if (event === "elected") {
+      leads.add(election);
+      tally.elected++;
+    }
+    if (event === "resigned") leads.delete(election);
+    tally.led = leads.size;
     if (event === "resigned" && reason !== "outweighed") warn(message);
   };
   const info = (message, { event }) => event === "resigned" && warn(message);
   const logger = { debug, info, warn, error: warn };
   const democracy = new Democracy({ cluster: "bench", source, witness, patient: false, logger });
   for (const name of names) {
-    schedule(democracy, name, pattern, ({ at, token }) => {
-      tally.runs.push({ name, at: at.getTime(), begunAt: Date.now(), token });
+    schedule(democracy, name, pattern, ({ at }) => {
+      tally.runs.push({ name, at: at.getTime(), begunAt: Date.now(), isWithoutLead: !leads.has(`job:${name}`) });
     });
   }
   await democracy.ready;

@@ -11,7 +11,7 @@ const [kind, text] = process.argv.slice(2);
 const settings = JSON.parse(text);
 const { join } = await import(`./${kind}.mjs`);
 const names = Array.from({ length: settings.schedules }, (_, index) => `job-${index}`);
-const tally = { runs: [], warnings: [], calls: 0, answers: 0, records: 0, led: 0 };
+const tally = { runs: [], warnings: [], calls: 0, answers: 0, records: 0, led: 0, elected: 0 };
 
 function tell(line) {
   process.stdout.write(`${JSON.stringify(line)}\n`);
