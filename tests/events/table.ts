@@ -10,6 +10,9 @@ export const TABLE_FILE = new URL("./table.txt", import.meta.url);
 const SECONDS = [0.05, 0.2, 1, 2.5, 5, 10, 16, 25, 30, 40, 50, 60, 75, 95, 110, 120, 135, 150, 170, 180, 210, 300];
 const LEASES = [0, 3, 10, 30, 100, 1000];
 
+/** Room for the usual cells, so that a change of one leaves the other lines alone. */
+const CELL_WIDTH = 9;
+
 const HEAD = `\
 What ordinary events cost, in virtual time and at the default options. To rewrite this file, run
 UPDATE_TRANSCRIPTS=1 deno task test tests/events/table_slow_test.ts
@@ -60,7 +63,8 @@ export function formatTable(measure) {
       ...placements.map((each) => event.needs.every((need) => need(each)) ? measure(event, each) : "-"),
     ];
     const lines = EVENTS.flatMap((group) => group.map(lineOf));
-    return table([title, ...placements.map(({ name }) => name)], lines, { alignsNumbers: false }).join("\n");
+    const head = [title, ...placements.map(({ name }) => name)];
+    return table(head, lines.map((line) => line.map((cell) => cell.padEnd(CELL_WIDTH)))).join("\n");
   });
   return `${[HEAD, ...parts].join("\n\n")}\n`;
 }
