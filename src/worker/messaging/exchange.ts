@@ -59,9 +59,14 @@ export class Exchange {
     });
   }
 
-  /** Sends a message to all peers, when its turn comes. */
+  /**
+   * Sends a message to all peers, when its turn comes. The library's own messages go at once. Their senders pace them,
+   * and a member that lacks the news of a job asks the store or runs the job, which adds load when there is too much.
+   */
   spread(message: EncodedMessage): void {
-    this.#pacer.add(this.#spreading(message), isOwnMessage(message));
+    const sending = this.#spreading(message);
+    if (!isOwnMessage(message)) return this.#pacer.add(sending, false);
+    if (this.#carrier.maySend()) { while (!sending.next().done); }
   }
 
   *#spreading(message: EncodedMessage): Sending {
