@@ -44,7 +44,7 @@ const TABLE = [
   ["aBC", "aa", {}, SHORT, "new-voters", /no two voters on different machines/],
   ["aab", "", {}, SHORT, "lopsided", /holds most voters/],
   ["abc", "", { terminating: [FIRST] }, SHORT, "terminating", /is terminating/],
-  ["abc", "", { isPeerCutOff: true }, SHORT, "cut-off", /cannot reach the voters/],
+  ["abc", "", { isPeerCutOff: true }, SHORT, "cut-off", /unable to reach the voters/],
   ["abc", "", { isDamped: true }, SHORT, "damped", /again and again/],
   ["abc", "DEF", { isDamped: true }, SHORT, "new-members"],
   ["abc", "", { uptimes: [] }, SHORT, "leaving", /are leaving/],

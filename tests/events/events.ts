@@ -42,8 +42,8 @@ function pause(it, pods, ms) {
   it.run(ms);
 }
 
-function cutOff(it, pods, ms) {
-  it.cutOff(pods);
+function cutOff(it, pods, ms, how) {
+  it.cutOff(pods, how);
   it.run(ms);
   it.heal();
 }
@@ -82,9 +82,9 @@ function scaleTwice(it) {
 }
 
 /** Cuts off a follower for 3 s before each of these waits, and then loses the store. Only that loss is counted. */
-function loseStoreAfterCuts(it, waits) {
+function loseStoreAfterCuts(it, waits, how) {
   for (const wait of waits) {
-    cutOff(it, it.followers.slice(0, 1), 3 * SECOND);
+    cutOff(it, it.followers.slice(0, 1), 3 * SECOND, how);
     it.run(wait);
   }
   it.costs.take(it.world.now);
@@ -92,11 +92,11 @@ function loseStoreAfterCuts(it, waits) {
 }
 
 /** The newcomer reaches only the store. */
-function loseAllButNewcomer(it, ms) {
-  const { pods } = it;
-  it.cutOff(it.add(["v"]));
-  it.run(ms);
-  it.crash(pods);
+function loseAllButNewcomer(it, meanwhile) {
+  const [newcomer] = it.add(["v"]);
+  it.cutOff([newcomer]);
+  meanwhile();
+  it.crash(it.pods.filter((pod) => pod !== newcomer));
 }
 
 function row(name, needs, play) {
@@ -197,10 +197,16 @@ export const EVENTS = [[
     for (const machine of new Set(it.placement.machines)) it.cutOff(it.podsOn(machine));
     loseStore(it, 3 * SECOND);
   }),
-  row("A newcomer is cut off for 30 s, then the rest are lost", [witness, machines], (it) => {
-    loseAllButNewcomer(it, 30 * SECOND);
+  row("A newcomer is cut off, and 3 s later the rest are lost", [witness, machines], (it) => {
+    loseAllButNewcomer(it, () => it.run(3 * SECOND));
   }),
-  row("The same after 90 s", [witness, machines], (it) => loseAllButNewcomer(it, 90 * SECOND)),
+  row("The same after 60 s, in which another has come", [witness, machines], (it) => {
+    loseAllButNewcomer(it, () => {
+      it.run(52 * SECOND);
+      pause(it, it.add(["a"]), 2 * SECOND);
+      it.run(6 * SECOND);
+    });
+  }),
 ], [
   row("The store is away for 60 s", [witness], (it) => loseStore(it, MINUTE)),
   row("The same, and a follower restarts", [followers, witness], (it) => {
@@ -212,7 +218,10 @@ export const EVENTS = [[
   row("The same, 5 s after a follower's cut of 3 s", [followers, witness, udp, machines], (it) => {
     loseStoreAfterCuts(it, [5 * SECOND]);
   }),
-  row("The same, after two such cuts within 30 s", [followers, witness, udp, machines], (it) => {
+  row("The same, if that cut was only one way", [followers, witness, udp, machines], (it) => {
+    loseStoreAfterCuts(it, [5 * SECOND], { isOneWay: true });
+  }),
+  row("The same, after two cuts within 30 s", [followers, witness, udp, machines], (it) => {
     loseStoreAfterCuts(it, [25 * SECOND, 5 * SECOND]);
   }),
   row("The same, after scaling up and down twice", [witness], (it) => {

@@ -144,10 +144,11 @@ export class Service {
     }
   }
 
-  /** Cuts replicas off from all others, until `heal`. */
-  cutOff(pods) {
+  /** Cuts replicas off from all others, until `heal`. With `isOneWay`, their own datagrams still arrive. */
+  cutOff(pods, { isOneWay = false } = {}) {
     for (const pod of pods) this.costs.impaired.add(pod);
-    this.world.separate(pods);
+    if (!isOneWay) return this.world.separate(pods);
+    for (const other of this.pods) for (const pod of pods) this.world.network.cut(other.index, pod.index);
   }
 
   /** Cuts replicas off from the store, and in Kubernetes from discovery too, until `heal`. By default, all of them. */

@@ -255,9 +255,9 @@ Deno.test("the outage is short while a member cannot reach the voters, so that i
   const [voters, outsider] = [scene.members(), scene.startOn("c")];
   scene.network.partition([outsider]);
   assertEquals(await scene.watch(LONG + 30_000), [LONG, SHORT]);
-  assertMatch(scene.leader().quorum().witness.outageReason, /by about 10 s.* 15 s, because a member cannot reach/);
+  assertMatch(scene.leader().quorum().witness.outageReason, /by about 10 s.* 15 s, because .* unable to reach/);
   scene.network.heal();
-  assertEquals(await scene.watch(5 * TIMEOUT), [LONG, SHORT, LONG]);
+  assertEquals(await scene.watch(15 * TIMEOUT), [LONG, SHORT, LONG]);
   // Its last notice must be long enough ago for it to write the next one at once.
   await scene.run(LONG / 3);
   scene.network.partition([outsider]);
@@ -273,7 +273,7 @@ Deno.test("brief cuts leave the outage long, and longer ones shorten it only whi
     scene.network.partition(scene.followers().slice(0, 1));
     await scene.watch(ms);
     scene.network.heal();
-    return await scene.watch(6 * TIMEOUT);
+    return await scene.watch(15 * TIMEOUT);
   };
   for (let round = 0; round < 3; round++) assertEquals(await cutOff(3 * TIMEOUT), [LONG]);
   assertEquals(await cutOff(60 * TIMEOUT), [LONG, SHORT, LONG]);

@@ -2,18 +2,19 @@
  * Tells whether another member stays cut off from the voters. Such a member writes notices, although the voters run and
  * this member hears them.
  *
- * A notice does not name its writer, and a cut of a few seconds causes one too. So a notice does not count yet while any
- * member has only just fallen silent, and is forgotten when any member comes back into reach. If another is still cut
- * off, it writes the next one.
+ * A cut of a few seconds causes a notice too, and a notice does not name its writer. So this member goes by which peers
+ * have just gone out of reach, and which have just come back.
  *
  * @module
  */
 
 import type { Peer } from "../membership/peer.ts";
-import { uptimeOf, type WitnessState } from "./state.ts";
+import type { PeerNotices, WitnessState } from "./state.ts";
 
 /** Timeouts for which a cut may last without counting. */
 const BRIEF_CUT = 5;
+/** Timeouts within which a member that is still cut off writes its next notice, once it knows that the outage is short. */
+const NEXT_NOTICE = 10;
 
 /** Whether a member has been cut off for more than a moment, and has not come back. */
 export function isPeerCutOff({ peerNotices, context: { now } }: WitnessState): boolean {
@@ -21,34 +22,38 @@ export function isPeerCutOff({ peerNotices, context: { now } }: WitnessState): b
 }
 
 /**
- * Notes a notice. If this member has no quorum either, the voters may simply be gone. Without `adaptiveOutage` the
- * notice counts even then, so that members on one host that take over from another do not begin with the long outage.
+ * Notes a notice, and the peers that are out of reach. If this member has no quorum either, the voters may simply be
+ * gone. Without `adaptiveOutage` the notice counts even then, so that members on one host that take over from another
+ * do not begin with the long outage.
  */
-export function notePeerNotice(self: WitnessState): void {
-  const { now } = self.context;
+export function notePeerNotice(self: WitnessState, unreached: readonly Peer[]): void {
+  const { peerNotices, context: { now } } = self;
   if (!self.hasQuorum && self.config.isAdaptive) return;
-  self.peerNotices = { countFrom: self.peerNotices?.countFrom ?? briefCutsEnd(self), lastAt: now };
+  const notices = { countFrom: peerNotices?.countFrom ?? briefCutsEnd(self, unreached), lastAt: now, unreached };
+  if (peerNotices !== undefined || !mayBeBack(self, notices)) self.peerNotices = notices;
 }
 
-/** Returns when the silence of every peer that is silent now will be more than a brief cut. */
-function briefCutsEnd({ membership, context: { config } }: WitnessState): number {
-  const silent = [...membership.peers.values()].filter(({ alive, suspicion }) => !alive || suspicion !== undefined);
-  return silent.reduce((last, { lastSign }) => Math.max(last, lastSign), -Infinity) + BRIEF_CUT * config.timeout;
-}
-
-/** Forgets the notices once their writer may be back, or has written none for a long outage. */
+/** Forgets the notices once their writer is back, or has fallen silent. */
 export function reviewPeerNotices(self: WitnessState): void {
-  const { peerNotices, membership, config, context: { now, config: { timeout } } } = self;
+  const { peerNotices, config: { outage }, context: { now, config: { timeout } } } = self;
   if (peerNotices === undefined) return;
-  // A member that comes back brings its notice along, so it may arrive just before that is seen.
-  const since = peerNotices.lastAt - BRIEF_CUT * timeout;
-  const isHealed = [...membership.byBoot.values()].some((peer) => hasComeBack(self, peer, since));
-  if (isHealed || now - peerNotices.lastAt >= config.outage) self.peerNotices = undefined;
+  const quiet = now - peerNotices.lastAt;
+  // The peer that came back may be another one. So notices that already count are kept until the next one is overdue.
+  if (isPeerCutOff(self) && quiet < NEXT_NOTICE * timeout) return;
+  // A writer that still goes by the long outage waits for up to a third of it.
+  if (mayBeBack(self, peerNotices) || quiet >= outage / 2) self.peerNotices = undefined;
 }
 
-/** A peer that came into reach right after its start cannot have written a notice, because it listens first. */
-function hasComeBack(self: WitnessState, peer: Peer, since: number): boolean {
-  const { now, config } = self.context;
-  const uptimeThen = uptimeOf(self, peer) - (now - peer.aliveSince);
-  return peer.aliveSince >= since && uptimeThen > config.timeout;
+/** Returns from when none of these peers is out of reach only briefly. */
+function briefCutsEnd({ context: { config } }: WitnessState, unreached: readonly Peer[]): number {
+  // After a cut in one direction, a peer still shows signs of life.
+  const times = unreached.map((peer) => peer.alive && peer.suspicion === undefined ? peer.lastHeardBy : peer.lastSign);
+  return Math.max(...times) + BRIEF_CUT * config.timeout;
+}
+
+/** Whether a peer has come back since the last notice was seen, or just before: a peer brings its own notice along. */
+function mayBeBack({ membership, context: { config } }: WitnessState, { lastAt, unreached }: PeerNotices): boolean {
+  const since = lastAt - BRIEF_CUT * config.timeout;
+  return unreached.some(({ lastHeardBy }) => lastHeardBy > lastAt) ||
+    [...membership.byBoot.values()].some(({ aliveSince }) => aliveSince >= since);
 }

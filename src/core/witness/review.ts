@@ -21,7 +21,7 @@ import {
   type WitnessRecord,
 } from "../message/record.ts";
 import { isDisplaced, lapsesAt, reviewMoves } from "../voters/mod.ts";
-import { isGoing, lacksVoters, reaches, reachesAll, stayingPeers, uptimesOf } from "./choice.ts";
+import { isGoing, lacksVoters, reaches, reachesAll, reachesPeer, stayingPeers, uptimesOf } from "./choice.ts";
 import { notePeerNotice, reviewPeerNotices } from "./cut_off.ts";
 import { noteShortened } from "./damping.ts";
 import { tell } from "./exchange.ts";
@@ -54,7 +54,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
   if (record.notice) {
     self.noticeAt = now;
-    notePeerNotice(self);
+    notePeerNotice(self, [...membership.peers.values()].filter((peer) => !reachesPeer(self, peer)));
   }
   const before = self.applied;
   self.applied = record;

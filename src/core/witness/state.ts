@@ -34,6 +34,15 @@ export interface PeerStatus {
   toldAt: number;
 }
 
+/** Notices whose writer may still be cut off. See `cut_off.ts`. */
+export interface PeerNotices {
+  /** From when they shorten the outage. */
+  readonly countFrom: number;
+  /** When the last one was seen, and the peers that were out of reach then. */
+  readonly lastAt: number;
+  readonly unreached: readonly Peer[];
+}
+
 /** Times are monotonic ms. */
 export interface WitnessState {
   readonly context: Context;
@@ -86,8 +95,7 @@ export interface WitnessState {
   otherLineage: string;
   /** When this member last saw a notice appear. */
   noticeAt: number;
-  /** Notices whose writer may still be cut off: from when they count, and when the last was seen. */
-  peerNotices: { readonly countFrom: number; readonly lastAt: number } | undefined;
+  peerNotices: PeerNotices | undefined;
   /** See `List`. */
   terminating: readonly string[];
   /** How long the cluster must be calm before it gets the long outage back, in ms, and when that will be over. */
@@ -167,11 +175,6 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
 export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | undefined {
   const known = statuses.get(peer);
   return known?.boot === peer.boot ? known : undefined;
-}
-
-/** Returns how long a peer has run, in ms. Its first incarnation was the time of its start, on its own wall clock. */
-export function uptimeOf({ context: { now, wall } }: WitnessState, { aliveSince, incarnation }: Peer): number {
-  return Math.max(now - aliveSince, wall - incarnation);
 }
 
 /** Whether the witness has answered no request for a while. */

@@ -31,7 +31,7 @@ function causeOf(reason: OutageReason, age: string): string {
     case "one-machine":
       return "all voters run on one machine";
     case "cut-off":
-      return "a member cannot reach the voters";
+      return "a member has lately been unable to reach the voters";
     case "new-members":
       return `half or more of the members have run for less than ${age}`;
     case "new-voters":

@@ -43,7 +43,7 @@ export const OUTAGES: readonly Mutant[] = [
   },
   {
     bug: "a cut that has healed leaves the outage short",
-    changes: [{ of: "hasComeBack", instead: "() => false" }],
+    changes: [{ of: "mayBeBack", instead: "() => false" }],
     byTests,
   },
   {
