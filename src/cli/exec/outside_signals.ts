@@ -43,6 +43,8 @@ export class OutsideSignals {
     const noted = this.#noted;
     this.#replace();
     await noted;
+    // Next, `exec` signals what the command has left behind, and the guard with it. That must not complete a sweep.
+    if (this.#commandState === "exited") this.#atSentinel.delete(name);
     return (this.#sweeps.get(name) ?? -Infinity) > since && this.#sweeps.delete(name);
   }
 
