@@ -55,7 +55,7 @@ const TABLE = [
   ["a", "", { config: PLAIN }, SHORT, "one-voter"],
   ["ab", "", { config: PLAIN, uptimes: [] }, SHORT, "leaving"],
 
-  ["A", "", fixedBy("option"), 40_000, "option", /the option "outage"/],
+  ["A", "", fixedBy("option"), 40_000, "option", /the option is set/],
   ["abc", "", fixedBy("store"), 40_000, "store", /can lose its record/],
   ["abc", "", fixedBy("former-lock"), 40_000, "former-lock", /former lock/],
 ];

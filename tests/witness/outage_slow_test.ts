@@ -50,14 +50,14 @@ Deno.test("a fleet on several machines gets the long outage once it has run for 
     }
   };
   assertEquals(await scene.watch(LONG - 10 * TIMEOUT), [SHORT]);
-  expectAll(SHORT, /by about 10 s: the outage is 15 s, because .* members have run for less than 120 s$/);
+  expectAll(SHORT, /at least 10 s. "outage" is 15 s, because .* members have run for less than 120 s$/);
   assertEquals(await scene.watch(10 * TIMEOUT), [SHORT, LONG]);
-  expectAll(LONG, /by about 81 s: the outage is 120 s, because most members have run for 120 s/);
+  expectAll(LONG, /at least 81 s. "outage" is 120 s, because most members have run for 120 s/);
   // The record cannot change now, so the present members no longer explain it.
   scene.witness.set({ away: true });
   await scene.kill(scene.followers().slice(0, 1));
   await scene.run(3 * TIMEOUT);
-  assertMatch(scene.leader().quorum().witness.outageReason, /the outage is 120 s, as chosen earlier/);
+  assertMatch(scene.leader().quorum().witness.outageReason, /is 120 s in the last record/);
 });
 
 for (
@@ -255,7 +255,7 @@ Deno.test("the outage is short while a member cannot reach the voters, so that i
   const [voters, outsider] = [scene.members(), scene.startOn("c")];
   scene.network.partition([outsider]);
   assertEquals(await scene.watch(LONG + 30_000), [LONG, SHORT]);
-  assertMatch(scene.leader().quorum().witness.outageReason, /by about 10 s.* 15 s, because .* unable to reach/);
+  assertMatch(scene.leader().quorum().witness.outageReason, /at least 10 s.* 15 s, because .* unable to reach/);
   scene.network.heal();
   assertEquals(await scene.watch(15 * TIMEOUT), [LONG, SHORT, LONG]);
   // Its last notice must be long enough ago for it to write the next one at once.
@@ -297,7 +297,7 @@ Deno.test("an explicit outage holds for every set", async () => {
   await using scene = await on("a", { outage: 40_000 });
   for (const machine of "bc") scene.startOn(machine);
   assertEquals(await scene.watch(50_000), [40_000]);
-  assertMatch(scene.leader().quorum().witness.outageReason, /the outage is 40 s, because the option "outage"/);
+  assertMatch(scene.leader().quorum().witness.outageReason, /is 40 s, because the option is set/);
 });
 
 Deno.test("without adaptiveOutage, any two voters get the long outage at once", async () => {

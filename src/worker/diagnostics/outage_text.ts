@@ -8,20 +8,20 @@ import { secondsOf } from "../../base/log/events.ts";
 import type { OutageReason } from "../../core/witness/outage.ts";
 import type { OutageStatus } from "../../core/witness/status.ts";
 
-/** Returns one sentence, without its full stop. */
+/** Returns two sentences, without the last full stop. */
 export function outageText({ length, outlasts, settlesAfter, reason }: OutageStatus): string {
-  const effect = `The leader would outlast the witness by about ${secondsOf(outlasts)}: ` +
-    `the outage is ${secondsOf(length)}`;
-  if (reason === undefined) return `${effect}, as chosen earlier or by another member`;
-  return `${effect}, because ${causeOf(reason, secondsOf(settlesAfter))}`;
+  const effect = `Whenever the witness goes away, a leader can stay for at least ${secondsOf(outlasts)}`;
+  const setting = `"outage" is ${secondsOf(length)}`;
+  if (reason === undefined) return `${effect}. ${setting} in the last record that this member has seen, and may change`;
+  return `${effect}. ${setting}, because ${causeOf(reason, secondsOf(settlesAfter))}`;
 }
 
 function causeOf(reason: OutageReason, age: string): string {
   switch (reason) {
     case "option":
-      return 'the option "outage" says so';
+      return "the option is set";
     case "store":
-      return "this kind of store can lose its record";
+      return "this kind of store can lose its record, and each loss leaves the cluster without a leader for that long";
     case "former-lock":
       return "it may not be longer than the former lock's duration";
     case "leaving":
