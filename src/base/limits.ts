@@ -136,8 +136,8 @@ export const LIMITS = {
   backlogBytes: { incoming: 4_194_304, outgoing: 33_554_432 },
   /** Further room in each for the library's own messages, so that the application's do not crowd them out. */
   ownMessageBytes: 1_048_576,
-  /** How long a closing member sends the messages that still wait. Its leave must fit into `exitWorkerWait` too. */
-  lastMessages: 1500,
+  /** How long a closing member sends the messages that still wait. An exit has less time. */
+  lastMessages: 3000,
   /** Incomplete messages per sender. */
   reassembliesPerSender: 16,
   /** Bytes of incomplete messages per sender. */

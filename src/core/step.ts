@@ -33,14 +33,12 @@ import {
   advance,
   freeGone,
   hasJumped,
-  leaseLength,
   noteSave,
   restoreVotes,
   retractStep,
   reviewLeases,
   saveState,
 } from "./lease/mod.ts";
-import { awaitsAnswers } from "./election/requests.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
 import { findSelf } from "./membership/listing.ts";
 import { cookieOf } from "./message/cookie.ts";
@@ -305,23 +303,6 @@ export function addressees(self: MemberState): { address: string; boot: Boot; co
     boot: peer.boot,
     cookie: cookieTo(peer),
   }));
-}
-
-/**
- * Whether this member has waited a quarter of an interval for the votes that it asked for, for a peer's sign of life, or
- * for news that its leader has renewed the lease.
- */
-export function isAnswerOverdue({ election, membership, context }: MemberState, now: number): boolean {
-  const { boot, interval, timeout, drift } = context.config;
-  const { leader } = election;
-  const longAgo = now - interval / 4;
-  // Each heartbeat tells of the lease that the one before it has earned, so the news is up to two intervals old.
-  const renewedUntil = longAgo - 2 * interval + leaseLength(timeout, drift);
-  if (isMeshed(membership) && leader !== undefined && leader.boot !== boot && leader.leaseEnd < renewedUntil) {
-    return true;
-  }
-  if (awaitsAnswers(election) && election.askedAt < longAgo) return true;
-  return [...membership.probing.peers].some(({ probe }) => probe!.startedAt < longAgo);
 }
 
 /** The peers that must hear this member's leave first-hand, and the cookie for each. */

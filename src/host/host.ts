@@ -198,6 +198,11 @@ export class Host {
     this.#thread.post(command, transfer);
   }
 
+  /** Blocks this thread until the worker has sent the messages that wait, for `ms` at most, and drops the rest. */
+  finishMessages(ms: number): void {
+    if (this.#isWorkerRunning() && !this.#outgoing.waitUntilEmpty(ms)) this.post({ type: "drop-messages" });
+  }
+
   /** Blocks this thread until the loop has sent its resignations, for `ms` at most. */
   flush(ms: number): void {
     this.#thread.flush();
@@ -270,7 +275,11 @@ export class Host {
       } else if (this.#isHeldBack(wall)) this.user.warn(HELD_BACK);
       this.post({ type: "clock", sentAt: this.clock.now() });
     }
-    if (report.type === "message") this.#incoming.taken(report);
+    if (report.type === "message") {
+      this.#incoming.taken(report);
+      // Node runs no timer between the messages of a burst, but a thread that takes one after another is not stuck.
+      this.#lastRun.write(this.clock.now());
+    }
     this.#handlers.onReport(report);
   }
 

@@ -49,7 +49,19 @@ export class Backlog {
 
   /** Frees the room of a message that waits no longer. */
   taken(message: EncodedMessage): void {
-    Atomics.sub(this.#cells, BYTES, sizeOf(message));
+    const size = sizeOf(message);
+    if (Atomics.sub(this.#cells, BYTES, size) === size) Atomics.notify(this.#cells, BYTES);
+  }
+
+  /** Blocks this thread until no message waits, for at most `ms`. Returns whether none does. */
+  waitUntilEmpty(ms: number): boolean {
+    const end = performance.now() + ms;
+    for (let bytes; (bytes = this.bytes) > 0;) {
+      const left = end - performance.now();
+      if (left <= 0) return false;
+      Atomics.wait(this.#cells, BYTES, bytes, left);
+    }
+    return true;
   }
 
   /** Returns the number of messages that were refused since the last call. */

@@ -138,6 +138,8 @@ export type LoopCommand =
   | ExitCommand
   | ({ readonly type: "ends" } & Ends)
   | ({ readonly type: "send" } & EncodedMessage)
+  /** Drops the messages that wait to be sent. */
+  | { readonly type: "drop-messages" }
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
   /** See the core's input. */
   | ({ readonly type: "step-down" } & Kept)

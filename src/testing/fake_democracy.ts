@@ -120,7 +120,15 @@ export class FakeDemocracy extends Democracy {
       scope: randomBoot(),
       timers: REAL_TIMERS,
       onWork: (work, signal) => clock.track(work, signal),
-      start: () => ({ ...near, terminate: () => Promise.resolve() }),
+      start: () => ({
+        ...near,
+        post(command): void {
+          near.post(command);
+          // No message waits in a fake, so none is dropped.
+          if (command.type === "send") near.flush();
+        },
+        terminate: () => Promise.resolve(),
+      }),
     }));
     const host = jobHostOf(this)!;
     Object.assign(host, fakeJobs(host, clock), { onWait });

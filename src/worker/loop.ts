@@ -205,6 +205,9 @@ export class Loop {
 
   /** Executes a command from the application thread. */
   obey(command: Command): void {
+    const isLeaving = command.type === "step-down" || command.type === "close";
+    // On the application's thread, the process may be exiting, and then no timer fires.
+    if (isLeaving && this.#stalls === undefined) this.#exchange.finishNow();
     if (command.type === "close" && this.#exchange.isBusy) return this.#closeAfterMessages(command);
     if (command.type === "exit") {
       this.#reviewExit = recordExit(command, {
@@ -225,8 +228,6 @@ export class Loop {
   #closeAfterMessages(close: Command): void {
     this.#exchange.finish(() => this.obey(close));
     this.#run({ kind: "step-down" });
-    // On the application's thread, the process may be exiting, and then no timer fires.
-    if (this.#stalls === undefined) this.#exchange.finishNow();
   }
 
   #execute(command: Command): void {
@@ -264,6 +265,8 @@ export class Loop {
         return this.#admit(command);
       case "send":
         return this.#exchange.spread(command);
+      case "drop-messages":
+        return this.#exchange.stop();
       case "subscribe":
         return this.#messenger.subscribe(command.channel);
       case "unsubscribe":

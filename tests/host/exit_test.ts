@@ -20,6 +20,23 @@ Deno.test("with a silent store, the members of all copies of the library wait 2 
   assertEquals(stdout, `${"records 0\n".repeat(3)}${"leaves 1750\n".repeat(3)}ends 2000\n`);
 });
 
+Deno.test("an exit keeps the leads while it sends the last messages, and drops those that take too long", async () => {
+  const program = `
+    import { Democracy } from "./mod.ts";
+    const democracy = new Democracy({ source: "127.0.0.1:0", peers: [] });
+    await democracy.lead(() => {});
+    // The worker never gets a message, so its room is never freed.
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (command, ...rest) {
+      if (command.type !== "send") postMessage.call(this, command, ...rest);
+      if (["drop-messages", "step-down", "close"].includes(command.type)) console.log(command.type);
+    };
+    democracy.send("news", 1);
+    Deno.exit();`;
+  const { stdout } = await capture(Deno.execPath(), ["eval", program], { cwd: ROOT, env: { NO_COLOR: "1" } });
+  assertEquals(stdout, "drop-messages\nclose\n");
+});
+
 /** Exits during a run, and returns when the member has left and given up. The store never takes the member's end. */
 async function exitInRun({ isAnswered, lastWrite }) {
   const program = `
@@ -34,7 +51,7 @@ async function exitInRun({ isAnswered, lastWrite }) {
     JSON.stringify(lastWrite)
   }) };
     closeWithProcess({
-      host: { hasWitnessThread: true, post, flush: nothing, settle: nothing },
+      host: { hasWitnessThread: true, post, finishMessages: nothing, flush: nothing, settle: nothing },
       over: new AbortController().signal,
       handles: () => [run],
       end: nothing,

@@ -7,6 +7,7 @@ import { jobHostOf } from "../../src/host/job_host.ts";
 import { onPlatform } from "../../src/host/seams.ts";
 import { localThread } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
+import { Stamp } from "../../src/ipc/stamp.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { serve } from "../../src/worker/serve.ts";
@@ -38,11 +39,12 @@ function network(clock: BusyClock, costs: Costs): Bind {
 }
 
 /** With `watched`, each loop takes itself to be in a worker. */
-async function cluster(size: number, costs: Costs, options: object = {}, watched = false) {
+async function cluster(size: number, costs: Costs, options: { timeout?: number } = {}, watched = false) {
   const clock = new BusyClock();
   const bind = network(clock, costs);
   const peers = Array.from({ length: size }, (_, index) => `127.0.0.1:${index + 1}`);
   const [changes, warnings]: string[][] = [[], []];
+  const stamps: Stamp[] = [];
   const ignore = (): void => {};
   const warn = (...line: unknown[]): void => void warnings!.push(JSON.stringify(line));
   const logger = { debug: ignore, info: ignore, warn, error: warn };
@@ -55,7 +57,10 @@ async function cluster(size: number, costs: Costs, options: object = {}, watched
           const thread = localThread<LoopCommand, LoopReport>((port) => serve(port, bind, clock));
           return {
             ...thread,
-            post: (command) => thread.post(command.type === "start" ? { ...command, watched } : command),
+            post(command) {
+              if (command.type === "start") stamps.push(new Stamp(command.stamp));
+              thread.post(command.type === "start" ? { ...command, watched } : command);
+            },
           };
         },
       }),
@@ -66,7 +71,7 @@ async function cluster(size: number, costs: Costs, options: object = {}, watched
     member.on("news", ([number]) => numbers.push(number));
     return numbers;
   });
-  await clock.pass(4000);
+  await clock.pass(4000 + (options.timeout ?? 0));
   assert(members[0]!.isLeader());
   for (const member of members) {
     for (const name of ["resigned", "removed"]) member.on(name, () => changes!.push(name));
@@ -80,7 +85,7 @@ async function cluster(size: number, costs: Costs, options: object = {}, watched
     await clock.pass(5000);
     await Promise.all(closed);
   };
-  return { clock, members, heard, changes: changes!, warnings: warnings!, burst, [Symbol.asyncDispose]: close };
+  return { clock, members, stamps, heard, changes: changes!, warnings: warnings!, burst, [Symbol.asyncDispose]: close };
 }
 
 for (
@@ -128,17 +133,17 @@ Deno.test("messages beyond the bound are counted and logged once, and those of t
 for (const watched of [true, false]) {
   const where = watched ? "in a worker" : "on the application's thread";
   Deno.test(`a closing leader ${where} hands over, sends what waits for a while, and counts the rest`, async () => {
-    for (const [count, isWhole] of [[600, true], [2000, false]] as const) {
+    for (const [count, isWhole] of [[600, true], [4000, false]] as const) {
       // On the application's thread the clock stands still for the peer too, so it needs more patience.
       await using scene = await cluster(2, { send: 1, receive: 0.5 }, {
         quorum: "none",
-        timeout: watched ? 1000 : 2500,
+        timeout: watched ? 1000 : 4000,
       }, watched);
       let [heardAtElection, isClosed] = [Infinity, false];
       scene.members[1]!.on("elected", () => heardAtElection = scene.heard[1]!.length);
       scene.burst(0, count);
       void scene.members[0]!.close().then(() => isClosed = true);
-      await scene.clock.pass(2500);
+      await scene.clock.pass(4500);
       const { unsent } = scene.members[0]!.stats().dropped;
       assertEquals([scene.heard[1]!.length + unsent, unsent === 0, isClosed], [count, isWhole, true]);
       if (watched) assert(heardAtElection < 300, `the successor was elected after ${heardAtElection} messages`);
@@ -146,11 +151,17 @@ for (const watched of [true, false]) {
   });
 }
 
-Deno.test("a fake member frees the room of what it has sent", async () => {
+Deno.test("a thread that takes a message shows that it is not stuck, although no timer has run", async () => {
+  await using scene = await cluster(2, { send: 1, receive: 1 });
+  const ages: number[] = [];
+  scene.members[0]!.on("news", () => ages.push(scene.clock.now() - scene.stamps[0]!.read()));
+  scene.burst(1, 100);
+  await scene.clock.pass(1000);
+  assertEquals([ages.length, Math.max(...ages) < 20], [100, true], `${ages}`);
+});
+
+Deno.test("a fake member keeps every message of a burst", async () => {
   await using fake = new FakeDemocracy();
-  for (let count = 0; count < 600; count++) {
-    fake.send("news", LARGE);
-    await Promise.resolve();
-  }
+  for (let count = 0; count < 600; count++) fake.send("news", LARGE);
   assertEquals(fake.sent.length, 600);
 });

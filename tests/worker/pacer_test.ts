@@ -30,16 +30,26 @@ Deno.test("a few messages are sent at once, and leave no timer", () => {
   assertEquals([sent.length, clock.timers], [15, 0]);
 });
 
-Deno.test("a burst gets half of the time, and a sixteenth while an answer is overdue", async () => {
-  for (const [isCongested, share] of [[false, 1 / 2], [true, 1 / 16]] as const) {
-    const { clock, link, sent, add } = bench();
-    link.isCongested = isCongested;
-    add(1000);
+Deno.test("a burst's share of the time grows from half, falls while an answer is overdue, and returns slowly", async () => {
+  const { clock, link, sent, add } = bench();
+  add(5000);
+  assert(sent.length < 50, `${sent.length} ms passed before the first pause`);
+  const expectShare = async (ms: number, least: number, most: number): Promise<void> => {
     const before = sent.length;
-    assert(before < 50, `${before} ms passed before the first pause`);
-    await clock.pass(800);
-    assert(Math.abs(sent.length - before - 800 * share) < 5, `${sent.length - before} of 800 ms went to sending`);
-  }
+    await clock.pass(ms);
+    const share = (sent.length - before) / ms;
+    assert(share >= least && share <= most, `${share} of ${ms} ms went to sending`);
+  };
+  await expectShare(100, 0.4, 0.6);
+  await expectShare(500, 0.6, 0.9);
+  await expectShare(1000, 0.8, 0.9);
+  link.isCongested = true;
+  await clock.pass(50);
+  await expectShare(800, 0.05, 0.08);
+  link.isCongested = false;
+  await expectShare(600, 0.06, 0.125);
+  await clock.pass(2000);
+  await expectShare(500, 0.8, 0.9);
 });
 
 Deno.test("urgent sendings overtake a burst, which keeps its order and leaves no timer", async () => {

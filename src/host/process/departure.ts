@@ -111,6 +111,7 @@ function departAtExit(
       : atExit({ record, leave: nothing, handOver: nothing, flush: nothing, settle: nothing });
   }
   return atExit({
+    finishMessages: (ms) => member.host.finishMessages(ms),
     record,
     leave: () => {
       void member.end({ graceful: false });

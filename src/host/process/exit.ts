@@ -23,6 +23,8 @@ export interface Recording {
 
 /** A member in an exiting process. Other copies of this library call it too, so its methods must keep their meaning. */
 export interface Departing {
+  /** Blocks until its last messages are sent, for at most `ms`. Copies of 0.5.0 and before lack this. */
+  finishMessages?(ms: number): void;
   /** Begins to record the exit, if it can. Returns immediately. */
   record(): Recording | undefined;
   /** Leaves the cluster because the process is exiting. Returns immediately. */
@@ -39,7 +41,7 @@ const isDeno = "Deno" in globalThis;
 const TROUBLE = ["error", "unhandledrejection"] as const;
 /** How often the listeners are re-registered to run after any that the application has added since, in ms. */
 const RENEWAL = 1000;
-/** The ms of an exit's wait that are kept for the leave and the end, however slow the store is. */
+/** The ms of an exit's wait that are kept for the leave and the end, however slow the store and the last messages are. */
 const LEAVING_TIME = 200;
 const ALL_DEPARTING = Symbol.for("@polis/democracy/departing");
 
@@ -95,6 +97,7 @@ function leaveAll(): void {
   ofAllCopies().clear();
   const left = countdown(LIMITS.exitWorkerWait - LIMITS.exitAnswerWait);
   const recordings = members.flatMap((member) => member.record() ?? []);
+  for (const member of members) member.finishMessages?.(left() - LEAVING_TIME);
   const areRunsLeased = recordings.map((recording) => recording.beforeLeave(left() - LEAVING_TIME)).every(Boolean);
   for (const member of members) member.leave();
   settleAll(members, left);

@@ -65,7 +65,8 @@ export const DROP_TEXTS: Readonly<DropTable> = {
 
 /** The warnings about custom messages that are dropped because too many wait. */
 export const OVERFLOW_TEXTS: Readonly<Partial<Record<DropReason, string>>> = {
-  "unsent": "Dropping outgoing messages (unsent): the application sends them faster than this member can pass them on",
+  "unsent":
+    "Dropping outgoing messages (unsent): too many were waiting to be sent, or this member closed before their turn",
   "backlog": "Dropping incoming messages (backlog): they arrive faster than the main thread takes them",
 };
 

@@ -7,8 +7,9 @@
 import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { soon } from "../../base/soon.ts";
-import { addressees, isAnswerOverdue, type MemberState, speaker } from "../../core/step.ts";
+import { addressees, type MemberState, speaker } from "../../core/step.ts";
 import type { MemberInfo } from "../../core/effect.ts";
+import { isAnswerOverdue } from "../../core/overdue_answers.ts";
 import { type Boot, type Cookie, NO_COOKIE } from "../../core/message/message.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { DataFragment } from "../../wire/fragments.ts";

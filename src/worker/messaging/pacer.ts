@@ -10,8 +10,12 @@
 
 import type { Clock } from "../../base/clock.ts";
 
-/** The share of the time for sending: usually, and while a peer is slow to answer, whose buffer may be full. */
-const SHARE = { usual: 1 / 2, congested: 1 / 16 } as const;
+/**
+ * The share of the time for sending. It falls to the least while a peer is slow to answer, whose buffer may be full.
+ * Otherwise it grows, slowly enough for the next heartbeats to show whether the receivers keep up.
+ */
+const SHARE = { least: 1 / 16, first: 1 / 2, most: 7 / 8 } as const;
+const INTERVALS_TO_DOUBLE = 3;
 /** The most sending time that can be saved up, in ms and in intervals. Ordinary use stays below it, and never waits. */
 const SAVED = { ms: 20, intervals: 1 / 10 } as const;
 /** The datagrams that may wait in the socket ahead of a heartbeat: at the start of a burst, and after its first pause. */
@@ -36,13 +40,14 @@ export interface PacerLink {
 export class Pacer {
   readonly #clock: Clock;
   readonly #link: PacerLink;
+  readonly #interval: number;
   readonly #mostCredit: number;
   readonly #urgent: Sending[] = [];
   readonly #ordinary: Sending[] = [];
   /** The ms that may be spent on sending, as of `#creditAt`. */
   #credit: number;
   #creditAt: number;
-  #share: number = SHARE.usual;
+  #share: number = SHARE.first;
   #isSending = false;
   #cancelPause: (() => void) | undefined;
 
@@ -50,6 +55,7 @@ export class Pacer {
   constructor(clock: Clock, interval: number, link: PacerLink) {
     this.#clock = clock;
     this.#link = link;
+    this.#interval = interval;
     this.#credit = this.#mostCredit = Math.min(SAVED.ms, SAVED.intervals * interval);
     this.#creditAt = clock.now();
   }
@@ -80,18 +86,26 @@ export class Pacer {
 
   #run(mostQueued: number): void {
     const start = this.#clock.now();
-    const credit = Math.min(this.#mostCredit, this.#credit + (start - this.#creditAt) * this.#share);
+    const passed = start - this.#creditAt;
+    const credit = Math.min(this.#mostCredit, this.#credit + passed * this.#share);
     this.#sendWhile(() => this.#clock.now() - start < credit && this.#link.queued() < mostQueued);
     // The debt is limited, because the time may have gone to a pause of the whole process.
     this.#credit = Math.max(-this.#mostCredit / 2, credit - (this.#clock.now() - start));
     this.#creditAt = start;
-    this.#share = this.size > 0 && this.#link.isCongested() ? SHARE.congested : SHARE.usual;
+    this.#share = this.#nextShare(passed, credit === this.#mostCredit);
     if (this.size === 0) return this.#link.onEmpty();
     const repaidAt = start - this.#credit / this.#share;
     this.#cancelPause = this.#clock.after(Math.max(1, Math.ceil(repaidAt - this.#clock.now())), () => {
       this.#cancelPause = undefined;
       this.#run(QUEUED.later);
     });
+  }
+
+  /** A share that was not used up has not been tried on the receivers, so it grows no further than the first. */
+  #nextShare(passed: number, wasUnused: boolean): number {
+    if (this.size > 0 && this.#link.isCongested()) return SHARE.least;
+    const grown = this.#share * 2 ** (passed / (INTERVALS_TO_DOUBLE * this.#interval));
+    return Math.min(grown, wasUnused ? SHARE.first : SHARE.most);
   }
 
   #sendWhile(hasTime: () => boolean): void {
