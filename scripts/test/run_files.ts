@@ -60,17 +60,20 @@ export async function runFiles(files: readonly string[], flags: readonly string[
   });
   const run = async (some: string[], lanes: number): Promise<Result[]> =>
     (await runJobs(some.map(jobOf), lanes)).flat();
-  const { alone = [], background = [], heavy = [], first = [], rest = [] } = Object.groupBy(
+  const { alone = [], background = [], heavy = [], waiting = [], first = [], rest = [] } = Object.groupBy(
     files,
-    (file) => (["alone", "background", "heavy", "first"] as const).find((list) => placeOf(file, list)) ?? "rest",
+    (file) =>
+      (["alone", "background", "heavy", "waiting", "first"] as const).find((list) => placeOf(file, list)) ?? "rest",
   );
 
   const results = await run(alone, 1);
-  hasForeground = first.length + rest.length + heavy.length > 0;
+  hasForeground = alone.length + background.length < files.length;
   const computed = run(background, CORES);
   results.push(...await run(heavy, 1));
+  const waited = run(waiting, 1);
   // Nightly tests keep the processors busy.
   results.push(...await run([...first, ...rest], files.some((file) => groupOf(file) === "nightly") ? 1 : LANES));
+  results.push(...await waited);
   hasForeground = false;
   return [...results, ...await computed];
 }

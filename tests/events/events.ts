@@ -108,8 +108,8 @@ function install(name, needs, play) {
   return { name, needs, play, isInstall: true };
 }
 
-/** The events, in groups. */
-export const EVENTS = [[
+/** The events: of one member, of deploys, of machines, of the network and of the store. */
+export const EVENTS = [
   row("The leader closes", [], (it) => replaceAfterClose(it, [it.leader])),
   row("The leader crashes", [], (it) => restartAfterCrash(it, [it.leader])),
   row("The leader freezes for 30 s", [], (it) => pause(it, [it.leader], 30 * SECOND)),
@@ -119,7 +119,7 @@ export const EVENTS = [[
   row("A follower is terminating, and is killed", [followers, discovery], (it) => {
     it.terminate(it.followers.slice(0, 1), GRACE);
   }),
-], [
+
   install("A first install", [], (it) => it.add(it.placement.machines)),
   install("A first install beside a silent pod", [discovery], (it) => {
     it.list("v");
@@ -162,7 +162,7 @@ export const EVENTS = [[
     it.run(10 * SECOND);
     loseWithMachines(it, it.pods);
   }),
-], [
+
   row("The leader's machine is lost", [machines], (it) => loseWithMachines(it, it.podsOn(it.machineOf(it.leader)))),
   row("Machine a is lost", [machines, udp], (it) => loseWithMachines(it, it.podsOn("a"))),
   row("The same, after a replica of 0.4.0 has joined there", [witness, machines, udp], (it) => {
@@ -184,7 +184,7 @@ export const EVENTS = [[
     scaleTwice(it);
     loseWithMachines(it, it.pods);
   }),
-], [
+
   row("20 % of datagrams are lost for 20 min", [followers, udp, machines], (it) => {
     it.setLoss(0.2);
     it.run(20 * MINUTE);
@@ -207,7 +207,7 @@ export const EVENTS = [[
       it.run(6 * SECOND);
     });
   }),
-], [
+
   row("The store is away for 60 s", [witness], (it) => loseStore(it, MINUTE)),
   row("The same, and a follower restarts", [followers, witness], (it) => {
     loseStore(it, MINUTE, () => restartAfterCrash(it, it.followers.slice(0, 1)));
@@ -233,4 +233,9 @@ export const EVENTS = [[
     it.world.register.erase();
     it.run(2 * MINUTE);
   }),
-]];
+];
+
+/** Returns the events that apply to a placement. */
+export function eventsFor(placement) {
+  return EVENTS.filter(({ needs }) => needs.every((need) => need(placement)));
+}

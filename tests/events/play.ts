@@ -26,10 +26,14 @@ export function play(event, placement, seed, { isThorough = false } = {}) {
     service.run(service.random.between(...CALM));
     costs.take(world.now);
   }
-  event.play(service);
-  service.run(AFTERMATH);
-  service.until(() => costs.isWell);
-  service.run(AFTERMATH);
+  try {
+    event.play(service);
+    service.run(AFTERMATH);
+    service.until(() => costs.isWell);
+    service.run(AFTERMATH);
+  } catch (error) {
+    throw new Error(`${event.name}, ${placement.name}, seed ${seed}: ${error.message}`, { cause: error });
+  }
   return costs.take(world.now);
 }
 

@@ -55,14 +55,11 @@ export function figuresOf(cell) {
   return { leaderless, unready, lost };
 }
 
-/** Returns the text of the file. `measure(event, placement)` returns a cell. */
-export function formatTable(measure) {
+/** Returns the text of the file, for cells as {@linkcode cellsIn} returns them. */
+export function formatTable(cells) {
   const parts = Object.entries(PARTS).map(([title, placements]) => {
-    const lineOf = (event) => [
-      event.name,
-      ...placements.map((each) => event.needs.every((need) => need(each)) ? measure(event, each) : "-"),
-    ];
-    const lines = EVENTS.flatMap((group) => group.map(lineOf));
+    const lineOf = ({ name }) => [name, ...placements.map((each) => cells.get(`${name}, ${each.name}`) ?? "-")];
+    const lines = EVENTS.map(lineOf);
     const head = [title, ...placements.map(({ name }) => name)];
     return table(head, lines.map((line) => line.map((cell) => cell.padEnd(CELL_WIDTH)))).join("\n");
   });

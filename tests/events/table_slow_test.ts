@@ -1,14 +1,18 @@
 import { assertEquals } from "@std/assert";
-import { play } from "./play.ts";
-import { cellOf, cellsIn, formatTable, TABLE_FILE } from "./table.ts";
+import { PARTS } from "./placements.ts";
+import { cellsIn, formatTable, TABLE_FILE } from "./table.ts";
 
-/** Large clusters take most of the time. */
-const seedsOf = ({ machines }) => machines.length < 5 ? [0, 1, 2] : [0, 1];
+/** Returns the cells of one part of the table, from a thread of its own. */
+function measure(part) {
+  const worker = new Worker(new URL("./worker.ts", import.meta.url), { type: "module", name: part });
+  return new Promise((resolve, reject) => {
+    worker.onmessage = ({ data }) => resolve(data);
+    worker.onerror = (event) => (event.preventDefault(), reject(new Error(event.message)));
+  }).finally(() => worker.terminate());
+}
 
 Deno.test("each ordinary event costs what the table says", async () => {
-  const actual = formatTable((event, placement) =>
-    cellOf(seedsOf(placement).map((seed) => play(event, placement, seed)))
-  );
+  const actual = formatTable(new Map((await Promise.all(Object.keys(PARTS).map(measure))).flat()));
   if (Deno.env.get("UPDATE_TRANSCRIPTS") === "1") await Deno.writeTextFile(TABLE_FILE, actual);
   const expected = await Deno.readTextFile(TABLE_FILE);
   const recorded = cellsIn(expected);

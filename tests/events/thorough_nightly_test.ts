@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { EVENTS } from "./events.ts";
+import { eventsFor } from "./events.ts";
 import { PARTS } from "./placements.ts";
 import { play } from "./play.ts";
 import { cellOf, cellsIn, figuresOf, TABLE_FILE } from "./table.ts";
@@ -15,8 +15,7 @@ function isMuchWorse(cell, before) {
 
 for (const placement of Object.values(PARTS).flat()) {
   Deno.test(`the table holds for "${placement.name}" with other seeds, and without the frozen minutes`, () => {
-    const events = EVENTS.flat().filter(({ needs }) => needs.every((need) => need(placement)));
-    const worse = events.flatMap((event) => {
+    const worse = eventsFor(placement).flatMap((event) => {
       const cell = cellOf(SEEDS.map((seed) => play(event, placement, seed, { isThorough: true })));
       const before = recorded.get(`${event.name}, ${placement.name}`);
       return isMuchWorse(cell, before) ? `${event.name}: ${cell} instead of ${before}` : [];

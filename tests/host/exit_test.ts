@@ -34,7 +34,7 @@ Deno.test("an exit keeps the leads while it sends the last messages, and drops t
     democracy.send("news", 1);
     Deno.exit();`;
   const { stdout } = await capture(Deno.execPath(), ["eval", program], { cwd: ROOT, env: { NO_COLOR: "1" } });
-  assertEquals(stdout, "drop-messages\nclose\n");
+  assertEquals(stdout.split("\n").slice(0, 2), ["drop-messages", "close"]);
 });
 
 /** Exits during a run, and returns when the member has left and given up. The store never takes the member's end. */

@@ -1,3 +1,3 @@
 import { FIRST, PART, SEEDS, testParts } from "./sweep_parts.ts";
 
-testParts(FIRST + 2 * PART, SEEDS / PART - 2);
+testParts(FIRST + PART, SEEDS / PART - 1);

@@ -6,8 +6,8 @@ import { planOf } from "../support/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../support/simulate/sweep.ts";
 import { FIRST, SEEDS, testParts } from "./sweep_parts.ts";
 
-// The other eight hundred are in sweep_nightly_test.ts.
-testParts(FIRST, 2);
+// The other nine hundred are in sweep_nightly_test.ts.
+testParts(FIRST, 1);
 
 Deno.test("the seeds vary in size, quorum and treatment", () => {
   const plans = [...seedsFrom(FIRST, SEEDS)].map(planOf);

@@ -1,0 +1,18 @@
+/** Measures the part of the table that this worker is named after, and posts its cells. */
+
+import { eventsFor } from "./events.ts";
+import { PARTS } from "./placements.ts";
+import { play } from "./play.ts";
+import { cellOf } from "./table.ts";
+
+/** Large clusters take most of the time. */
+const seedsOf = ({ machines }) => machines.length < 5 ? [0, 1, 2] : [0, 1];
+
+function cellsOf(placement) {
+  return eventsFor(placement).map((event) => {
+    const runs = seedsOf(placement).map((seed) => play(event, placement, seed));
+    return [`${event.name}, ${placement.name}`, cellOf(runs)];
+  });
+}
+
+self.postMessage(PARTS[self.name].flatMap(cellsOf));
