@@ -275,11 +275,7 @@ export class Host {
       } else if (this.#isHeldBack(wall)) this.user.warn(HELD_BACK);
       this.post({ type: "clock", sentAt: this.clock.now() });
     }
-    if (report.type === "message") {
-      this.#incoming.taken(report);
-      // Node runs no timer between the messages of a burst, but a thread that takes one after another is not stuck.
-      this.#lastRun.write(this.clock.now());
-    }
+    if (report.type === "message") this.#incoming.taken(report);
     this.#handlers.onReport(report);
   }
 

@@ -159,7 +159,7 @@ export const EVENTS = [
   }),
   row("All stop, and are lost before their work ends", [witness, machines], (it) => {
     it.stopWithWork(it.pods);
-    it.run(10 * SECOND);
+    it.run(7 * SECOND);
     loseWithMachines(it, it.pods);
   }),
 
@@ -200,9 +200,13 @@ export const EVENTS = [
   row("A newcomer is cut off, and 3 s later the rest are lost", [witness, machines], (it) => {
     loseAllButNewcomer(it, () => it.run(3 * SECOND));
   }),
-  row("The same after 60 s, in which another has come", [witness, machines], (it) => {
+  row("The same after 60 s, in which others come and go", [witness, machines], (it) => {
     loseAllButNewcomer(it, () => {
-      it.run(52 * SECOND);
+      for (let round = 0; round < 13; round++) {
+        const brief = it.add(["a"]);
+        it.run(4 * SECOND);
+        it.kill(brief);
+      }
       pause(it, it.add(["a"]), 2 * SECOND);
       it.run(6 * SECOND);
     });

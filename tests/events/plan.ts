@@ -7,7 +7,7 @@ import { PROMPT_SERVICE } from "../support/simulate/world/witness_plan.ts";
 /** The machines of all placements, and as many that are free at first. */
 const MACHINES = "abcdevwxyz";
 /** The most pods that an event starts on one machine. No address is used twice. */
-const PODS_PER_MACHINE = 9;
+const PODS_PER_MACHINE = 18;
 /** The longest time that discovery takes to tell a member of a change, and a machine to prove an end, in ms. */
 const DISCOVERY = 100;
 const PROOF = 10;

@@ -5,9 +5,9 @@ import { Democracy } from "../../mod.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { onPlatform } from "../../src/host/seams.ts";
+import { Backlog } from "../../src/ipc/backlog.ts";
 import { localThread } from "../../src/ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../../src/ipc/protocol.ts";
-import { Stamp } from "../../src/ipc/stamp.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import type { Bind, DatagramHandlers } from "../../src/transport/datagram.ts";
 import { serve } from "../../src/worker/serve.ts";
@@ -44,7 +44,7 @@ async function cluster(size: number, costs: Costs, options: { timeout?: number }
   const bind = network(clock, costs);
   const peers = Array.from({ length: size }, (_, index) => `127.0.0.1:${index + 1}`);
   const [changes, warnings]: string[][] = [[], []];
-  const stamps: Stamp[] = [];
+  const backlogs: Backlog[] = [];
   const ignore = (): void => {};
   const warn = (...line: unknown[]): void => void warnings!.push(JSON.stringify(line));
   const logger = { debug: ignore, info: ignore, warn, error: warn };
@@ -58,7 +58,7 @@ async function cluster(size: number, costs: Costs, options: { timeout?: number }
           return {
             ...thread,
             post(command) {
-              if (command.type === "start") stamps.push(new Stamp(command.stamp));
+              if (command.type === "start") backlogs.push(new Backlog("outgoing", command.outgoing));
               thread.post(command.type === "start" ? { ...command, watched } : command);
             },
           };
@@ -85,7 +85,16 @@ async function cluster(size: number, costs: Costs, options: { timeout?: number }
     await clock.pass(5000);
     await Promise.all(closed);
   };
-  return { clock, members, stamps, heard, changes: changes!, warnings: warnings!, burst, [Symbol.asyncDispose]: close };
+  return {
+    clock,
+    members,
+    backlogs,
+    heard,
+    changes: changes!,
+    warnings: warnings!,
+    burst,
+    [Symbol.asyncDispose]: close,
+  };
 }
 
 for (
@@ -146,19 +155,11 @@ for (const watched of [true, false]) {
       await scene.clock.pass(4500);
       const { unsent } = scene.members[0]!.stats().dropped;
       assertEquals([scene.heard[1]!.length + unsent, unsent === 0, isClosed], [count, isWhole, true]);
+      assertEquals(scene.backlogs[0]!.bytes, 0, "an exit would wait for these bytes");
       if (watched) assert(heardAtElection < 300, `the successor was elected after ${heardAtElection} messages`);
     }
   });
 }
-
-Deno.test("a thread that takes a message shows that it is not stuck, although no timer has run", async () => {
-  await using scene = await cluster(2, { send: 1, receive: 1 });
-  const ages: number[] = [];
-  scene.members[0]!.on("news", () => ages.push(scene.clock.now() - scene.stamps[0]!.read()));
-  scene.burst(1, 100);
-  await scene.clock.pass(1000);
-  assertEquals([ages.length, Math.max(...ages) < 20], [100, true], `${ages}`);
-});
 
 Deno.test("a fake member keeps every message of a burst", async () => {
   await using fake = new FakeDemocracy();

@@ -14,7 +14,7 @@ import { isPeerCutOff } from "./cut_off.ts";
 import { isDamped, prolongDamping } from "./damping.ts";
 import { isLopsided, type Nominee, spreadVoters, trimVoters } from "./machines.ts";
 import { chooseOutage, isSettled, type OutageChoice, type OutageReason } from "./outage.ts";
-import { isLeaving, statusOf, type WitnessState } from "./state.ts";
+import { isLeaving, statusOf, uptimeOf, type WitnessState } from "./state.ts";
 
 /** The number of members from which on a cluster has the most voters. */
 const MANY_MEMBERS = 7;
@@ -120,11 +120,6 @@ export function chooseSet(self: WitnessState): NewSet {
   const chosen = mayTrim ? trimIfSettled(self, usual, uptimes) : usual;
   prolongDamping(self, uptimes);
   return { voters: chosen.map(({ voter }) => voter), timeout, outage: outageFor(self, chosen, uptimes).outage };
-}
-
-/** Returns how long a peer has run, in ms. Its first incarnation was the time of its start, on its own wall clock. */
-function uptimeOf({ context: { now, wall } }: WitnessState, { aliveSince, incarnation }: Peer): number {
-  return Math.max(now - aliveSince, wall - incarnation);
 }
 
 /** Returns how long these peers have run, and this member unless it is leaving. */

@@ -9,7 +9,7 @@
  */
 
 import type { Peer } from "../membership/peer.ts";
-import type { PeerNotices, WitnessState } from "./state.ts";
+import { type PeerNotices, uptimeOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a cut may last without counting. */
 const BRIEF_CUT = 5;
@@ -51,9 +51,17 @@ function briefCutsEnd({ context: { config } }: WitnessState, unreached: readonly
   return Math.max(...times) + BRIEF_CUT * config.timeout;
 }
 
-/** Whether a peer has come back since the last notice was seen, or just before: a peer brings its own notice along. */
-function mayBeBack({ membership, context: { config } }: WitnessState, { lastAt, unreached }: PeerNotices): boolean {
-  const since = lastAt - BRIEF_CUT * config.timeout;
-  return unreached.some(({ lastHeardBy }) => lastHeardBy > lastAt) ||
-    [...membership.byBoot.values()].some(({ aliveSince }) => aliveSince >= since);
+/**
+ * Whether a peer that can have written the last notice has come back since that was seen, or just before: a peer brings
+ * its own notice along.
+ */
+function mayBeBack(self: WitnessState, { lastAt, unreached }: PeerNotices): boolean {
+  const { membership, context: { now, config: { timeout } } } = self;
+  return [...membership.byBoot.values()].some((peer) => {
+    // A new member listens for a timeout before it writes, and meets the others in that time unless it is cut off.
+    const writesFrom = now - uptimeOf(self, peer) + timeout;
+    if (writesFrom > lastAt) return false;
+    const isReadded = peer.aliveSince >= Math.max(writesFrom, lastAt - BRIEF_CUT * timeout);
+    return isReadded || (unreached.includes(peer) && peer.lastHeardBy > lastAt);
+  });
 }

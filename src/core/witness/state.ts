@@ -177,6 +177,11 @@ export function statusOf({ statuses }: WitnessState, peer: Peer): PeerStatus | u
   return known?.boot === peer.boot ? known : undefined;
 }
 
+/** Returns how long a peer has run, in ms. Its first incarnation was the time of its start, on its own wall clock. */
+export function uptimeOf({ context: { now, wall } }: WitnessState, { aliveSince, incarnation }: Peer): number {
+  return Math.max(now - aliveSince, wall - incarnation);
+}
+
 /** Whether the witness has answered no request for a while. */
 export function isSilent({ unanswered, unansweredSince, context: { now, config } }: WitnessState): boolean {
   return unanswered > 0 && now - unansweredSince >= AWAY * config.timeout;

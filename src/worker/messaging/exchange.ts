@@ -47,6 +47,8 @@ export class Exchange {
   readonly #carrier: Carrier;
   readonly #pacer: Pacer;
   readonly #waiting = new WaitingMessages();
+  /** The messages that still take up room in the outgoing backlog. */
+  readonly #unsent = new Set<EncodedMessage>();
   #finishing: { readonly resumes: (() => void)[]; readonly cancel: () => void } | undefined;
 
   constructor(parts: ExchangeParts, carrier: Carrier) {
@@ -65,13 +67,14 @@ export class Exchange {
    * and a member that lacks the news of a job asks the store or runs the job, which adds load when there is too much.
    */
   spread(message: EncodedMessage): void {
+    this.#unsent.add(message);
     const sending = this.#spreading(message);
     if (!isOwnMessage(message)) return this.#pacer.add(sending, false);
     if (this.#carrier.maySend()) { while (!sending.next().done); }
   }
 
   *#spreading(message: EncodedMessage): Sending {
-    const { member, messenger, outgoing, clock, settings } = this.#parts;
+    const { member, messenger, clock, settings } = this.#parts;
     const pieces = messenger.cut(message);
     const all = addressees(member);
     for (const { boot, cookie } of all) {
@@ -83,7 +86,11 @@ export class Exchange {
       if (index > 0) yield;
       for (const piece of pieces) this.#carrier.send(address, cookie, piece);
     }
-    outgoing.taken(message);
+    this.#free(message);
+  }
+
+  #free(message: EncodedMessage): void {
+    if (this.#unsent.delete(message)) this.#parts.outgoing.taken(message);
   }
 
   /** Sends the messages that were waiting for this process's cookie. They are older than all others that wait. */
@@ -119,6 +126,7 @@ export class Exchange {
   /** Drops the messages that wait for their turn. */
   stop(): void {
     this.#countUnsent(this.#pacer.clear());
+    for (const message of this.#unsent) this.#free(message);
     this.#resume();
   }
 
