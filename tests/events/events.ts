@@ -197,8 +197,8 @@ export const EVENTS = [
     for (const machine of new Set(it.placement.machines)) it.cutOff(it.podsOn(machine));
     loseStore(it, 3 * SECOND);
   }),
-  row("A newcomer is cut off, and 3 s later the rest are lost", [witness, machines], (it) => {
-    loseAllButNewcomer(it, () => it.run(3 * SECOND));
+  row("A newcomer is cut off, and 1 s later the rest are lost", [witness, machines], (it) => {
+    loseAllButNewcomer(it, () => it.run(SECOND));
   }),
   row("The same after 60 s, in which others come and go", [witness, machines], (it) => {
     loseAllButNewcomer(it, () => {

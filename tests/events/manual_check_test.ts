@@ -88,7 +88,7 @@ Deno.test("so are the times in the README", () => {
   expectTime(wait, MOST_GONE, SETTLED);
   const [withoutUdp, partly] = filledIn(README, "replacing a leader takes …, or … if only");
   expectTime(withoutUdp, [...CRASH, ...FREEZE], ["no UDP"]);
-  expectTime(partly, ["A newcomer is cut off, and 3 s later the rest are lost"], STORES);
+  expectTime(partly, ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
 });
 
 Deno.test("a wrong time is noticed", () => {
