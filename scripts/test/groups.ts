@@ -36,7 +36,7 @@ export const PLACES = {
     "tests/wire",
     "tests/witness/outage_slow_test.ts",
   ],
-  /** They wait for minutes and compute little, so they share a lane of their own. */
+  /** They spend minutes in waits, so they share a lane of their own. */
   waiting: ["tests/recipes/urls_test.ts", "tests/releases/stored_test.ts", "tests/releases/witness_upgrade_test.ts"],
   /** The files of each take turns. */
   serial: ["tests/kubernetes/control_plane", "tests/netns"],
