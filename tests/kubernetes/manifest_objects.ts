@@ -94,10 +94,24 @@ export interface Objects {
   readonly NetworkPolicy?: { readonly spec: unknown };
 }
 
-/** Generates the manifests and returns them by kind. */
+/** Any object, with the fields of a Role, a RoleBinding and a Service. */
+export interface AnyObject {
+  readonly kind: string;
+  readonly metadata: Metadata;
+  readonly spec?: unknown;
+  readonly rules?: readonly { readonly resourceNames?: readonly string[] }[];
+  readonly roleRef?: { readonly name: string };
+  readonly subjects?: readonly unknown[];
+}
+
+/** Generates the manifests. */
+export async function listOf(values: Values): Promise<readonly AnyObject[]> {
+  return parseAllDocuments(await manifestYaml(manifestOptions({ ...FINE, ...values }))).map((each) => each.toJS());
+}
+
+/** Generates the manifests and returns the last of each kind. */
 export async function objectsOf(values: Values = {}): Promise<Objects> {
-  const documents = parseAllDocuments(await manifestYaml(manifestOptions({ ...FINE, ...values })));
-  return Object.fromEntries(documents.map((document) => [document.toJS().kind, document.toJS()])) as unknown as Objects;
+  return Object.fromEntries((await listOf(values)).map((object) => [object.kind, object])) as unknown as Objects;
 }
 
 /** The StatefulSet or Deployment. */

@@ -36,15 +36,13 @@ interface NameRule {
 }
 
 const LETTERS = 'lower-case letters, digits and "-"';
-/**
- * The rule for Service names, shortened because a StatefulSet's pods carry its name, a hyphen and a hash in a
- * 63-character label.
- */
-const OBJECT: NameRule = {
+const SERVICE: NameRule = {
   pattern: /^[a-z]([a-z0-9-]*[a-z0-9])?$/u,
-  longest: 52,
+  longest: 63,
   words: `a letter and then ${LETTERS}`,
 };
+/** It is shorter, because a StatefulSet's pods carry its name, a hyphen and a hash in a 63-character label. */
+const OBJECT: NameRule = { ...SERVICE, longest: 52 };
 const NAMESPACE: NameRule = { pattern: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/u, longest: 63, words: LETTERS };
 const SUBDOMAIN: NameRule = {
   pattern: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/u,
@@ -74,7 +72,7 @@ export async function printManifests(values: Values): Promise<number> {
 
 /** Returns warnings for settings that are valid but risky or incomplete. */
 function adviceOn(options: ManifestOptions): readonly string[] {
-  const { replicas, secretName, networkPolicy, port, discovery, witness } = options;
+  const { replicas, secretName, networkPolicy, port, discovery, witness, leaderService } = options;
   const advice: string[] = [];
   if (witness === undefined && replicas < 3) {
     const risk = replicas === 1 ? "1 replica no other pod can take over" : "2 replicas both are needed for a leader";
@@ -93,6 +91,12 @@ function adviceOn(options: ManifestOptions): readonly string[] {
       `The NetworkPolicy lets only the election out: another policy must let the pods reach ${
         [...dns, ...api].join(" and ")
       }`,
+    );
+  }
+  if (leaderService !== undefined && networkPolicy.startsWith("default-deny")) {
+    advice.push(
+      `The NetworkPolicy lets only the election in: another policy must let the clients of ${leaderService.name} ` +
+        `reach TCP port ${leaderService.port}`,
     );
   }
   return advice;
@@ -140,6 +144,7 @@ export function manifestOptions(values: Values): ManifestOptions {
     image,
     sidecar,
     check: checkOf(values),
+    leaderService: leaderServiceOf(values, name),
     namespace: namespace === undefined ? undefined : named("namespace", namespace, NAMESPACE),
     replicas,
     voters: values.witness ? undefined : votersOf(values.voters, replicas, workload),
@@ -170,6 +175,20 @@ function checkOf({ check, sidecar, exec }: Values): string | undefined {
   return check;
 }
 
+/** Validates `--leader-service` and `--leader-port`. */
+function leaderServiceOf({ leaderService, leaderPort }: Values, members: string): ManifestOptions["leaderService"] {
+  if (leaderService === undefined && leaderPort === undefined) return undefined;
+  if (leaderService === undefined) throw new UsageError("--leader-port needs --leader-service");
+  const name = named("leaderService", leaderService, SERVICE);
+  if (name === members) {
+    throw new UsageError(`--leader-service must differ from the name of the members' Service, got ${told(name)}`);
+  }
+  if (leaderPort === undefined) {
+    throw new UsageError("--leader-service needs --leader-port, the TCP port on which the pods take its traffic");
+  }
+  return { name, port: wholeNumber("leaderPort", leaderPort, 65_535) };
+}
+
 /** Validates `--former-lock`. */
 function formerLockFor(values: Values, options: Omit<ManifestOptions, "formerLock">): LockChoice | undefined {
   if (values.formerLock === undefined) return undefined;
@@ -184,6 +203,12 @@ function formerLockFor(values: Values, options: Omit<ManifestOptions, "formerLoc
   if (lock.namespace !== undefined && namespace === undefined) {
     throw new UsageError(
       "--former-lock with a namespace needs --namespace, because its RoleBinding must name the pods' own",
+    );
+  }
+  if (lock.kind === "endpoints" && !isElsewhere(lock, options) && lock.name === options.leaderService?.name) {
+    throw new UsageError(
+      `--former-lock names the Endpoints of the Service ${lock.name}, which Kubernetes deletes with that Service, ` +
+        "so a rollback could free the lock under a leader: give --leader-service another name",
     );
   }
   const most = Math.floor(lock.duration / BOUNDS.minTimeoutsPerOutage);

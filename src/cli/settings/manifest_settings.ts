@@ -42,6 +42,17 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     value: "<lock>",
     help: "with --witness: lease/NAME or endpoints/NAME, the lock of the pods to replace; add :30s for its duration",
   },
+  {
+    name: "leaderService",
+    value: "<name>",
+    help: "adds a Service of this name that reaches only the leader; needs --leader-port",
+  },
+  {
+    name: "leaderPort",
+    value: "<port>",
+    help: "with --leader-service: TCP port on which the pods take that Service's traffic",
+    parse: parseNumber,
+  },
   { name: "replicas", value: "<number>", help: "number of pods; default 3", parse: parseNumber },
   {
     name: "maxReplicas",

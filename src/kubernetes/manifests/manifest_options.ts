@@ -32,6 +32,8 @@ export interface ManifestOptions {
   readonly jobsLease: string | undefined;
   /** The lock of the pods that these replace. */
   readonly formerLock: LockChoice | undefined;
+  /** The Service that reaches only the leader, and the pods' TCP port behind it. */
+  readonly leaderService: { readonly name: string; readonly port: number } | undefined;
   /** The witness's outage in ms. Undefined uses the library default. */
   readonly outage: number | undefined;
   /** Whether the pods wait one outage whenever they find no record. */
@@ -79,6 +81,6 @@ export function isElsewhere(lock: LockChoice, { namespace }: Pick<ManifestOption
 }
 
 /** Whether the pods talk to the API server. */
-export function usesApi({ discovery, lease, jobsLease }: ManifestOptions): boolean {
-  return discovery !== "dns" || lease !== undefined || jobsLease !== undefined;
+export function usesApi({ discovery, lease, jobsLease, leaderService }: ManifestOptions): boolean {
+  return discovery !== "dns" || (lease ?? jobsLease ?? leaderService) !== undefined;
 }

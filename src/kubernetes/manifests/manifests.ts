@@ -17,7 +17,7 @@ import { RoleBinding } from "kubernetes-models/rbac.authorization.k8s.io/v1/Role
 import { Service } from "kubernetes-models/v1/Service";
 import { ServiceAccount } from "kubernetes-models/v1/ServiceAccount";
 import { CLUSTER_SIZE } from "../labels.ts";
-import { isElsewhere, kindOf, type ManifestOptions } from "./manifest_options.ts";
+import { isElsewhere, kindOf, type ManifestOptions, usesApi } from "./manifest_options.ts";
 import { isToldByService, podTemplate } from "./pod_template.ts";
 
 /** A Kubernetes object that can validate itself. */
@@ -39,6 +39,8 @@ interface Rule {
 const API_RESOURCES = {
   lease: { apiGroups: ["coordination.k8s.io"], resources: ["leases"] },
   endpoints: { apiGroups: [""], resources: ["endpoints"] },
+  slice: { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"] },
+  service: { apiGroups: [""], resources: ["services"] },
 };
 const READ_AND_WRITE = ["get", "create", "update"];
 
@@ -51,11 +53,12 @@ const CPU_TARGET = 80;
 export function manifests(options: ManifestOptions): readonly Manifest[] {
   const rules = rulesFor(options);
   const objects: readonly Manifest[] = [
-    new ServiceAccount({ metadata: metadataOf(options), automountServiceAccountToken: rules.length > 0 }),
+    new ServiceAccount({ metadata: metadataOf(options), automountServiceAccountToken: usesApi(options) }),
     ...(rules.length === 0 ? [] : roleAndBinding(options, rules)),
     ...formerLockRights(options),
     ...(options.lease === undefined ? [] : [lease(options, options.lease)]),
     headlessService(options),
+    ...leaderServiceAndRights(options),
     workload(options),
     ...(options.maxReplicas === undefined ? [] : [autoscaler(options, options.maxReplicas)]),
     disruptionBudget(options),
@@ -90,7 +93,7 @@ function rulesFor({ discovery, lease, witness, jobsLease, name }: ManifestOption
   const follow = ["list", "watch"];
   const rules: Rule[] = [];
   if (discovery === "api") {
-    rules.push({ apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: follow });
+    rules.push({ ...API_RESOURCES.slice, verbs: follow });
   }
   if (discovery === "endpoints") {
     rules.push({ ...API_RESOURCES.endpoints, resourceNames: [name], verbs: follow });
@@ -150,6 +153,26 @@ function headlessService(options: ManifestOptions): Manifest {
       ports: [{ name: "election", port: options.port, protocol: "UDP", targetPort: "election" }],
     },
   });
+}
+
+/**
+ * The Service has no selector, because the leader writes its EndpointSlice. That slice is left out, because each apply
+ * would overwrite it. The Role is separate, because a namespace's administrator may lack the right to grant it.
+ */
+function leaderServiceAndRights(options: ManifestOptions): readonly Manifest[] {
+  if (options.leaderService === undefined) return [];
+  const { name, port } = options.leaderService;
+  const rules = [
+    { ...API_RESOURCES.slice, resourceNames: [name], verbs: ["get", "create", "patch", "update"] },
+    { ...API_RESOURCES.service, resourceNames: [name], verbs: ["get"] },
+  ];
+  return [
+    new Service({
+      metadata: metadataOf(options, name),
+      spec: { ports: [{ name: "leader", port, protocol: "TCP", targetPort: port }] },
+    }),
+    ...roleAndBinding(options, rules, metadataOf(options, `${options.name}.leader-service`)),
+  ];
 }
 
 /**

@@ -166,6 +166,7 @@ function variables(options: ManifestOptions): Variable[] {
     ["DEMOCRACY_PATIENT", options.patient ? "true" : undefined],
     ["DEMOCRACY_VOTERS", voters],
     ["DEMOCRACY_SERVICE", name],
+    ["DEMOCRACY_LEADER_SERVICE", options.leaderService?.name],
     ["DEMOCRACY_PORT", port],
     ["DEMOCRACY_DISCOVERY", discovery],
     ["DEMOCRACY_LEASE", lease],
@@ -177,7 +178,9 @@ function variables(options: ManifestOptions): Variable[] {
     field("POD_NAME", "metadata.name"),
     field("POD_IP", "status.podIP"),
     field("POD_NAMESPACE", "metadata.namespace"),
-    ...(witness === undefined ? [] : [field("POD_UID", "metadata.uid"), field("NODE_NAME", "spec.nodeName")]),
+    ...((witness ?? options.leaderService) === undefined
+      ? []
+      : [field("POD_UID", "metadata.uid"), field("NODE_NAME", "spec.nodeName")]),
     ...given.flatMap(([variable, value]) => value === undefined ? [] : [{ name: variable, value: String(value) }]),
   ];
 }
