@@ -61,6 +61,8 @@ export interface List {
   readonly clusterSize: number;
   /** The members that the platform is about to kill. Only policy goes by it. */
   readonly terminating?: readonly string[];
+  /** The members' zones by address, as far as they are known. Only policy goes by it. */
+  readonly zones?: Readonly<Record<string, string>>;
 }
 
 /** Goes to the witness with a request, and comes back with its answer. */

@@ -60,7 +60,7 @@ import { noteDiscovered, takeFromWitness, takeVoters } from "./voters/mod.ts";
 import { removeGone } from "./witness/ends.ts";
 import { noteResignation } from "./witness/pardon.ts";
 import { takeAnswer } from "./witness/requests.ts";
-import { applyRecord, noteAsked, noteRefusal, noteTerminating, reviewWitness } from "./witness/review.ts";
+import { applyRecord, noteAsked, notePlatform, noteRefusal, reviewWitness } from "./witness/review.ts";
 import { pingVoters } from "./witness/staying_voters.ts";
 import { type WitnessStatus, witnessStatusOf } from "./witness/status.ts";
 
@@ -184,7 +184,7 @@ function hearList({ membership, witness, context: { voters } }: MemberState, lis
   } else {
     findSelf(membership, list.addresses, undefined);
     noteDiscovered(voters.recorded, fact(list.addresses));
-    noteTerminating(witness!, list.terminating ?? []);
+    notePlatform(witness!, list);
     followVoters(membership, before, voters.role);
   }
 }

@@ -29,6 +29,8 @@ export interface DiscoveryUpdate {
   readonly unresolved?: readonly string[];
   /** The `peers` that the platform is about to kill. With `adaptiveOutage`, the outage is short while one of them votes. */
   readonly terminating?: readonly string[];
+  /** The zone of each of the `peers`, by `ip:port`. With `adaptiveOutage`, the voters are spread over the zones. */
+  readonly zones?: Readonly<Record<string, string>>;
   /** What the platform calls the `peers`, by `ip:port`. The log uses it for members that a first start waits for. */
   readonly names?: Readonly<Record<string, string>>;
 }

@@ -26,6 +26,7 @@ export interface Voters {
   readonly unresolved?: readonly string[];
   /** See `DiscoveryUpdate`. */
   readonly terminating?: readonly string[];
+  readonly zones?: Readonly<Record<string, string>>;
   readonly names?: Readonly<Record<string, string>>;
 }
 
@@ -121,7 +122,8 @@ function readUpdate(update: DiscoveryUpdate, options: FollowOptions, problems: S
   }
   const details = {
     ...readUnresolved(update.unresolved),
-    ...readNames(update.names),
+    ...isTable(update.names) && { names: readTexts(update.names) },
+    ...isTable(update.zones) && { zones: readTexts(update.zones) },
     ...Array.isArray(update.terminating) &&
       { terminating: readAddresses(update.terminating, "terminating peer", problems) },
   };
@@ -158,9 +160,14 @@ function readUnresolved(values: unknown): Pick<Voters, "unresolved"> {
   return { unresolved: values.filter((value) => typeof value === "string").slice(0, BOUNDS.maxConfiguredPeers) };
 }
 
-function readNames(names: unknown): Pick<Voters, "names"> {
-  if (typeof names !== "object" || names === null) return {};
-  return { names: Object.fromEntries(Object.entries(names).filter(([, name]) => typeof name === "string")) };
+function isTable(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+/** Reads a table of texts by address. Skips other values. */
+function readTexts(table: object): Readonly<Record<string, string>> {
+  const texts = Object.entries(table).filter(([, text]) => typeof text === "string");
+  return Object.fromEntries(texts.map(([address, text]) => [canonicalAddress(address) ?? address, text]));
 }
 
 function isClusterSize(value: unknown): boolean {

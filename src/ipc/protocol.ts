@@ -116,6 +116,7 @@ export type LoopCommand =
     readonly unresolved?: readonly string[];
     /** See `DiscoveryUpdate`. */
     readonly terminating?: readonly string[];
+    readonly zones?: Readonly<Record<string, string>>;
     readonly names?: Readonly<Record<string, string>>;
   }
   /** The last `peers` list may be stale, or is current again. */

@@ -26,6 +26,8 @@ export interface Found {
   readonly names: ReadonlyMap<string, string>;
   /** The addresses of the pods that are being deleted. Only EndpointSlices tell. */
   readonly terminating: ReadonlySet<string>;
+  /** The zones of the pods' nodes by address. Only EndpointSlices tell. */
+  readonly zones: ReadonlyMap<string, string>;
   /** The desired replica count, if the Service has the cluster-size label. */
   readonly size: number | undefined;
 }
@@ -35,19 +37,36 @@ interface Collector {
   readonly ipv6: Set<string>;
   readonly names: Map<string, string>;
   readonly terminating: Set<string>;
+  readonly zones: Map<string, string>;
   size: number | undefined;
 }
 
 function collector(): Collector {
-  return { ipv4: new Set(), ipv6: new Set(), names: new Map(), terminating: new Set(), size: undefined };
+  return {
+    ipv4: new Set(),
+    ipv6: new Set(),
+    names: new Map(),
+    terminating: new Set(),
+    zones: new Map(),
+    size: undefined,
+  };
 }
 
-function collect(found: Collector, ip: unknown, name: string | undefined, port: number, isTerminating = false): void {
+/** What an object tells of one pod. */
+interface Endpoint {
+  readonly ip: unknown;
+  readonly name: string | undefined;
+  readonly zone?: string;
+  readonly isTerminating?: boolean;
+}
+
+function collect(found: Collector, { ip, name, zone, isTerminating }: Endpoint, port: number): void {
   const host = typeof ip === "string" ? canonicalHost(ip) : undefined;
   if (host === undefined) return;
   const address = formatAddress({ ...host, port });
   found[host.kind].add(address);
   if (name !== undefined) found.names.set(address, name);
+  if (zone) found.zones.set(address, zone);
   if (isTerminating) found.terminating.add(address);
 }
 
@@ -89,15 +108,13 @@ export function readSlices(slices: Iterable<unknown>, rules: EndpointRules): Fou
     readSize(found, slice);
     for (const endpoint of listAt(slice, "endpoints")) {
       if (!includes(rules.including, at(endpoint, "conditions"))) continue;
-      const name = textAt(endpoint, "targetRef", "name");
-      // All addresses of one endpoint are the same pod, and the API says to use the first.
-      collect(
-        found,
-        listAt(endpoint, "addresses")[0],
-        name,
-        rules.port,
-        at(endpoint, "conditions", "terminating") === true,
-      );
+      collect(found, {
+        // All addresses of one endpoint are the same pod, and the API says to use the first.
+        ip: listAt(endpoint, "addresses")[0],
+        name: textAt(endpoint, "targetRef", "name"),
+        zone: textAt(endpoint, "zone"),
+        isTerminating: at(endpoint, "conditions", "terminating") === true,
+      }, rules.port);
     }
   }
   return found;
@@ -111,7 +128,7 @@ export function readEndpoints(objects: Iterable<unknown>, rules: EndpointRules):
     readSize(found, object);
     for (const subset of listAt(object, "subsets")) {
       for (const address of lists.flatMap((list) => listAt(subset, list))) {
-        collect(found, textAt(address, "ip"), textAt(address, "targetRef", "name"), rules.port);
+        collect(found, { ip: textAt(address, "ip"), name: textAt(address, "targetRef", "name") }, rules.port);
       }
     }
   }

@@ -203,12 +203,17 @@ class ServicePeers implements Discovery {
 function updateOf(peers: readonly string[], found: Found, voters: number | undefined): DiscoveryUpdate {
   if (voters !== undefined) return { peers, voters: votersOf(peers, found, voters), clusterSize: voters };
   const terminating = peers.filter((peer) => found.terminating.has(peer));
-  const named = peers.filter((peer) => found.names.has(peer));
+  const ofPeers = (texts: ReadonlyMap<string, string>): Record<string, string> | undefined => {
+    const known = peers.filter((peer) => texts.has(peer));
+    return known.length === 0 ? undefined : Object.fromEntries(known.map((peer) => [peer, texts.get(peer)!]));
+  };
+  const [names, zones] = [ofPeers(found.names), ofPeers(found.zones)];
   return {
     peers,
     ...found.size !== undefined && { clusterSize: found.size },
     ...terminating.length > 0 && { terminating },
-    ...named.length > 0 && { names: Object.fromEntries(named.map((peer) => [peer, found.names.get(peer)!])) },
+    ...names && { names },
+    ...zones && { zones },
   };
 }
 

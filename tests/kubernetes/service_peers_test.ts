@@ -40,10 +40,15 @@ Deno.test("kubernetesPeers lists the slices of the Service, and then watches the
   assertEquals(await seen.update(2), ["10.0.0.3:7"]);
 });
 
-Deno.test("kubernetesPeers names the pods, and reports when one begins to terminate", async () => {
+Deno.test("kubernetesPeers names the pods and their zones, and reports when one begins to terminate", async () => {
   await using api = await FakeApiServer.start();
   const list = (terminating) => {
-    const endpoints = [{ addresses: ["10.0.0.1"], targetRef: { name: "app-a" }, conditions: { terminating } }];
+    const endpoints = [{
+      addresses: ["10.0.0.1"],
+      targetRef: { name: "app-a" },
+      zone: "north",
+      conditions: { terminating },
+    }];
     api.put(`${SLICES}/app-x`, { ...slice("app-x"), endpoints });
   };
   list(false);
@@ -53,7 +58,7 @@ Deno.test("kubernetesPeers names the pods, and reports when one begins to termin
     if (updates.push(update) === 2) break;
     void watched(api).then(() => list(true));
   }
-  const running = { peers: ["10.0.0.1:7"], names: { "10.0.0.1:7": "app-a" } };
+  const running = { peers: ["10.0.0.1:7"], names: { "10.0.0.1:7": "app-a" }, zones: { "10.0.0.1:7": "north" } };
   assertEquals(updates, [running, { ...running, terminating: running.peers }]);
 });
 

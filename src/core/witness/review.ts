@@ -8,6 +8,7 @@ import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
 import { sooner } from "../election/review.ts";
 import { isHolder } from "../election/state.ts";
 import { setCutOff, setLacksVoters } from "../election/witness_news.ts";
+import type { List } from "../input.ts";
 import { reviewVoters } from "../lease/mod.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
 import { audience } from "../membership/state.ts";
@@ -103,9 +104,10 @@ export function noteAsked(self: WitnessState): void {
   self.admission = { since: self.admission?.since ?? now, askedAt: now };
 }
 
-/** Takes the addresses of the members that the platform is about to kill. */
-export function noteTerminating(self: WitnessState, addresses: readonly string[]): void {
-  self.terminating = addresses;
+/** Takes what the platform tells of the members: which it is about to kill, and in which zones they run. */
+export function notePlatform(self: WitnessState, { terminating = [], zones = {} }: List): void {
+  self.terminating = terminating;
+  self.zones = zones;
 }
 
 /** Notes that a member with another store has refused this one. */

@@ -98,6 +98,7 @@ export interface WitnessState {
   peerNotices: PeerNotices | undefined;
   /** See `List`. */
   terminating: readonly string[];
+  zones: Readonly<Record<string, string>>;
   /** How long the cluster must be calm before it gets the long outage back, in ms, and when that will be over. */
   damping: number;
   dampedUntil: number;
@@ -158,6 +159,7 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     noticeAt: never,
     peerNotices: undefined,
     terminating: [],
+    zones: {},
     damping: 0,
     voterLostAt: never,
     dampedUntil: never,
