@@ -20,3 +20,15 @@ Deno.test("--check is left out, with a warning, if the application runs the memb
   assertEquals([code, stdout.includes(check)], [0, false]);
   assertStringIncludes(stderr, "--check has no effect without --sidecar or --exec");
 });
+
+Deno.test("a command as --check causes a warning only with the sidecar, whose image has no shell", async () => {
+  const cases = [
+    [["--sidecar=democracy:1", "--check=pg_isready"], true],
+    [["--sidecar=democracy:1", `--check=${check}`], false],
+    [["--witness", "--exec", "--check=pg_isready"], false],
+  ] as const;
+  for (const [flags, warns] of cases) {
+    const { code, stderr } = await runCli(["manifests", "--name=app", "--image=app:1", ...flags]);
+    assertEquals([code, stderr.includes("needs a shell")], [0, warns]);
+  }
+});

@@ -27,12 +27,25 @@ Deno.test("a former lock in another namespace gets its Role there, and may have 
   assertEquals(RoleBinding.subjects, [{ kind: "ServiceAccount", name: "app", namespace: "shop" }]);
 });
 
+Deno.test("Endpoints can be the former lock if their name or namespace is not the Service's", () => {
+  const cases = [
+    { formerLock: "endpoints/app", service: "members" },
+    { formerLock: "endpoints/locks/app", namespace: "shop" },
+  ];
+  for (const values of cases) {
+    assertEquals(manifestOptions({ ...FINE, witness: true, ...values }).formerLock?.name, "app");
+  }
+});
+
 Deno.test("--former-lock is refused where the pods could not hold it", () => {
   const cases = [
     [{ formerLock: "old" }, "--former-lock must be lease/NAME"],
     [{ formerLock: "lease/old", witness: false }, "--former-lock needs --witness"],
     [{ formerLock: "lease/app" }, "--witness kubernetes:NAME"],
     [{ formerLock: "lease/shop/app", namespace: "shop" }, "--witness kubernetes:NAME"],
+    [{ formerLock: "endpoints/app" }, "another name with --service"],
+    [{ formerLock: "endpoints/shop/app", namespace: "shop" }, "another name with --service"],
+    [{ formerLock: "endpoints/members", service: "members" }, "another name with --service"],
     [{ formerLock: "lease/app.jobs" }, "--jobs-lease NAME"],
     [{ formerLock: "lease/old", lease: "old" }, "--lease NAME"],
     [{ formerLock: "lease/locks/old" }, "needs --namespace"],

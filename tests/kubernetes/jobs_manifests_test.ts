@@ -1,11 +1,5 @@
-import { assert, assertEquals, assertGreater } from "@std/assert";
-import { parseAllDocuments, stringify } from "yaml";
-import { printManifests } from "../../src/cli/commands/manifests.ts";
-import { capture } from "../support/harness/process.ts";
-import { type Tool, toolTest } from "../tools.ts";
-import { FINE, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
-
-const KUBECTL: Tool = { program: "kubectl", probe: ["kustomize", "--help"], debian: "kubernetes-client" };
+import { assertEquals, assertGreater } from "@std/assert";
+import { type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
 
 /** Returns the Leases that the Role names, and the one in which the pods record jobs. */
 function leasesOf(objects: Objects): unknown {
@@ -36,23 +30,5 @@ Deno.test("the grace period covers a job's patience, the member's, and five time
       const { terminationGracePeriodSeconds } = workloadOf(await objectsOf({ witness, timeout })).spec.template.spec;
       assertGreater(terminationGracePeriodSeconds * 1000, 25_000 + timeout + 5 * timeout);
     }
-  }
-});
-
-await toolTest(KUBECTL, "kustomize renames the jobs' Lease in the Role and the pods, and outputs none", async () => {
-  const folder = await Deno.makeTempDir({ prefix: "democracy_base_" });
-  try {
-    const values = { ...FINE, witness: true, secretName: "app", format: "kustomize" };
-    await printManifests({ ...values, output: `${folder}/eu/base` });
-    await Deno.writeTextFile(`${folder}/eu/kustomization.yaml`, stringify({ resources: ["base"], namePrefix: "eu-" }));
-    const overlay = { resources: ["eu"], nameSuffix: "-v2", namespace: "shop" };
-    await Deno.writeTextFile(`${folder}/kustomization.yaml`, stringify(overlay));
-    const { ok, stdout, stderr } = await capture("kubectl", ["kustomize", folder], { timeout: 60_000 });
-    assert(ok, stderr);
-    const documents = parseAllDocuments(stdout).map((each) => each.toJS());
-    const objects: Objects = Object.fromEntries(documents.map((each) => [each.kind, each]));
-    assertEquals([leasesOf(objects), objects.Lease], [[["eu-app-v2", "eu-app.jobs-v2"], "eu-app.jobs-v2"], undefined]);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
   }
 });

@@ -43,7 +43,9 @@ Deno.test("--leader-service is refused without a port, and with a name that is t
     [{ leaderPort: 0 }, "--leader-port must be a whole number"],
     [{ leaderService: "app.leader" }, "--leader-service must be a letter"],
     [{ leaderService: "app" }, "must differ from the name of the members' Service"],
-    [{ witness: true, formerLock: "endpoints/primary" }, "give --leader-service another name"],
+    [{ service: "primary" }, "must differ from the name of the members' Service"],
+    [{ witness: { name: "primary" }, format: "kustomize" }, "another Lease than --leader-service"],
+    [{ witness: true, formerLock: "endpoints/primary" }, "another name with --leader-service"],
   ] as const;
   for (const [values, message] of cases) {
     assertThrows(() => manifestOptions({ ...FINE, ...LEADER, ...values }), UsageError, message);

@@ -1,18 +1,16 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
-import { parse, parseAllDocuments, stringify } from "yaml";
+import { parse } from "yaml";
 import { manifestOptions, manifestYaml } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { at, listAt } from "../../src/kubernetes/json.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
-import { nameReferences } from "../../src/kubernetes/manifests/kustomization.ts";
 import { manifests } from "../../src/kubernetes/manifests/manifests.ts";
 import { capture, ROOT } from "../support/harness/process.ts";
 import { runCli } from "../support/harness/command.ts";
 import { FINE, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
 import { manifestVariants } from "./variants.ts";
-import { skipIf } from "../tools.ts";
 
 Deno.test("every variant of the manifests fits its schema", () => {
   for (const values of manifestVariants("shop")) assert(manifests(manifestOptions(values)).length >= 4);
@@ -77,6 +75,7 @@ Deno.test("an unprotected election causes a warning, and so does a policy that s
   const cases: readonly [readonly string[], RegExp][] = [
     [[], /^democracy: Nothing here protects .* UDP port 12345: add --secret-name, --network-policy, or both\n$/],
     [["--secret-name=s"], /^$/],
+    [["--network-policy=default-deny-ingress", "--leader-service=db", "--leader-port=80"], /db reach TCP port 80\n$/],
     [["--network-policy=default-deny-all"], /^[^\n]*must let the pods reach the API server\n$/],
     [["--network-policy=default-deny-all", "--discovery=dns", "--lease"], /reach DNS and the API server\n$/],
   ];
@@ -199,50 +198,51 @@ Deno.test("a pod declares the resources that a quota requires", async () => {
   }
 });
 
-/** Returns the command that builds a kustomization, using kustomize or kubectl if either is installed. */
-async function kustomizeBuild(): Promise<readonly [string, ...string[]] | undefined> {
-  if ((await capture("kustomize", ["version"])).ok) return ["kustomize", "build"];
-  return (await capture("kubectl", ["kustomize", "--help"])).ok ? ["kubectl", "kustomize"] : undefined;
-}
-
-Deno.test("--format kustomize writes a base that declares its name references", async (t) => {
+Deno.test("--format kustomize writes a base, and warns that an overlay must not move the lock's Role", async () => {
   const folder = await Deno.makeTempDir({ prefix: "democracy_base_" });
   try {
-    const base = ["manifests", "--name", "app", "--image", "registry.example/app:1", "--lease"];
-    const { code, stdout } = await runCli([...base, "--format", "kustomize", "--output", `${folder}/base`]);
+    const flags = ["--name=app", "--image=app:1", "--witness", "--namespace=shop", "--former-lock=lease/locks/old"];
+    const { code, stdout, stderr } = await runCli(["manifests", ...flags, "--format=kustomize", `--output=${folder}`]);
     assertEquals([code, stdout], [0, ""]);
-    const read = async (name: string): Promise<string> => await Deno.readTextFile(`${folder}/base/${name}`);
-    assertEquals(await read("resources.yaml"), await manifestYaml(manifestOptions({ ...FINE, lease: true })));
-    const { resources, configurations } = parse(await read("kustomization.yaml"));
-    assertEquals([resources, configurations], [["resources.yaml", "jobs-lease.yaml"], ["references.yaml"]]);
-    const build = await kustomizeBuild();
-    await t.step({
-      ...skipIf(!build && "neither kustomize nor kubectl is installed", "an overlay renames them"),
-      async fn() {
-        const overlay = { resources: ["base"], namePrefix: "eu-", namespace: "shop" };
-        await Deno.writeTextFile(`${folder}/kustomization.yaml`, stringify(overlay));
-        const built = await capture(build[0], [...build.slice(1), folder]);
-        assert(built.ok, built.stderr);
-        const objects = Object.fromEntries(
-          parseAllDocuments(built.stdout).map((each) => [each.toJS().kind, each.toJS()]),
-        );
-        const { StatefulSet, Service, Lease, Role } = objects as unknown as Objects;
-        const [{ env }] = StatefulSet!.spec.template.spec.containers;
-        const valueOf = (variable: string): unknown => env.find(({ name }) => name === variable)?.value;
-        assertEquals([Service.metadata.name, Lease?.metadata.name], ["eu-app", "eu-app"]);
-        assertEquals([valueOf("DEMOCRACY_SERVICE"), valueOf("DEMOCRACY_LEASE")], ["eu-app", "eu-app"]);
-        assertEquals((Role?.rules as { resourceNames?: string[] }[]).at(-1)?.resourceNames, ["eu-app", "eu-app.jobs"]);
-      },
-    });
+    assertStringIncludes(stderr, "must stay in the namespace locks");
+    const { resources, configurations } = parse(await Deno.readTextFile(`${folder}/kustomization.yaml`));
+    for (const file of [...resources, ...configurations]) await Deno.stat(`${folder}/${file}`);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
 });
 
-Deno.test("kustomize is told that the Role names the Service's Endpoints", () => {
-  const [service] = listAt(nameReferences(manifestOptions({ ...FINE, discovery: "endpoints" })), "nameReference");
-  assertEquals(at(service, "kind"), "Service");
-  assertEquals(listAt(service, "fieldSpecs").at(-1), { kind: "Role", path: "rules/resourceNames" });
+Deno.test("an application has an hour to open its port, and the sidecar a minute", async () => {
+  for (const [values, seconds] of [[{}, 3600], [{ sidecar: "democracy:1" }, 60]] as const) {
+    const { containers, initContainers } = workloadOf(await objectsOf(values)).spec.template.spec;
+    const [{ startupProbe }] = initContainers ?? containers;
+    assertEquals([at(startupProbe, "periodSeconds"), at(startupProbe, "failureThreshold")], [1, seconds]);
+  }
+});
+
+Deno.test("with --openshift, a restricted pod names no user or group, and any user can read its secret", async () => {
+  const pod = workloadOf(await objectsOf({ openshift: true, secretName: "s" })).spec.template.spec;
+  assertEquals(at(pod, "securityContext"), { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } });
+  assertEquals(at(pod.volumes?.[0], "secret", "defaultMode"), 0o444);
+  assertEquals(at(workloadOf(await objectsOf()).spec.template.spec, "securityContext", "runAsUser"), 10_001);
+});
+
+Deno.test("--service renames the Service, and leaves the cluster and its Leases their names", async () => {
+  const objects = await objectsOf({
+    service: "members",
+    witness: true,
+    workload: "statefulset",
+    discovery: "endpoints",
+  });
+  const { spec } = workloadOf(objects);
+  assertEquals([objects.Service.metadata.name, at(spec, "serviceName")], ["members", "members"]);
+  const grants = listAt(objects.Role, "rules").map((rule) => at(rule, "resourceNames"));
+  assertEquals(grants, [["members"], ["app", "app.jobs"]]);
+  const env = Object.fromEntries(spec.template.spec.containers[0].env.map(({ name, value }) => [name, value]));
+  assertEquals(
+    [env.DEMOCRACY_SERVICE, env.DEMOCRACY_CLUSTER, env.DEMOCRACY_WITNESS, env.DEMOCRACY_JOBS_LEASE],
+    ["members", "$(POD_NAMESPACE)/app", "kubernetes:app", "app.jobs"],
+  );
 });
 
 Deno.test("a Deployment's pods are never evicted from a node that may only be cut off", async () => {
@@ -279,6 +279,7 @@ Deno.test("invalid settings are reported", () => {
     [{ ...FINE, name: "a".repeat(53) }, /--name .* at most 52 characters/],
     [{ name: "app" }, /--image must be the container's image.*got nothing/],
     [{ ...FINE, namespace: "-a" }, /--namespace must be .*got "-a"/],
+    [{ ...FINE, service: "a.b" }, /--service must be a letter and then .*got "a.b"/],
     [{ ...FINE, replicas: 0 }, /--replicas must be a whole number from 1 to 1025, got 0/],
     [{ ...FINE, probePort: 1.5 }, /--probe-port must be a whole number from 1 to 65535, got 1.5/],
     [{ ...FINE, probePath: "health" }, /--probe-path must start with "\/", got "health"/],

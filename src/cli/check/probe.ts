@@ -23,7 +23,7 @@ export type Probe = (signal: AbortSignal) => Promise<void>;
 /** Returns the probe for a URL or a command. Throws a UsageError if `target` is neither. */
 export function probeOf(target: string, environment: Environment): Probe {
   if (target.trim() === "") throw new UsageError(`"check" must be a command or a URL, got ${describe(target)}`);
-  if (!/^\w+:\/\//u.test(target)) return (signal) => runCheck(target, environment, signal);
+  if (isCommand(target)) return (signal) => runCheck(target, environment, signal);
   if (/^\w+:\/\/[^/]*@/u.test(target)) {
     throw new UsageError('The URL of "check" must have no user or password; use a command such as curl for that');
   }
@@ -31,6 +31,11 @@ export function probeOf(target: string, environment: Environment): Probe {
   throw new UsageError(
     `The URL of "check" must be a valid http: or https: URL, got ${describe(withoutPasswords(target))}`,
   );
+}
+
+/** Whether a check runs in a shell, because it is no URL. */
+export function isCommand(target: string): boolean {
+  return !/^\w+:\/\//u.test(target);
 }
 
 function requestProbe(url: URL, environment: Environment): Probe {

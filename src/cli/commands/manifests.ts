@@ -17,12 +17,12 @@ import {
   UPDATE_STRATEGIES,
   usesApi,
 } from "../../kubernetes/manifests/manifest_options.ts";
-import { kustomization, localLease, nameReferences } from "../../kubernetes/manifests/kustomization.ts";
+import { kustomizeBase } from "../../kubernetes/manifests/kustomization.ts";
 import { formerLockIn, type LockChoice, refuseOwnLease } from "../../kubernetes/former_lock/choice.ts";
 import { jobsLeaseOf } from "../../kubernetes/jobs_lease.ts";
 import { LONGEST_NAME } from "../../kubernetes/limits.ts";
 import { ALL_VOTE, CHOSEN } from "../../options/chosen_voters.ts";
-import { probeOf } from "../check/probe.ts";
+import { isCommand, probeOf } from "../check/probe.ts";
 import { flagOf, type Values } from "../settings/settings.ts";
 import { complain, say } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
@@ -64,15 +64,16 @@ export async function printManifests(values: Values): Promise<number> {
   }
   if (typeof output === "string") await writeKustomization(options, output);
   else say(...(await manifestYaml(options)).trimEnd().split("\n"));
-  for (const advice of adviceOn(options)) complain(advice);
+  for (const advice of adviceOn(options, format === "kustomize")) complain(advice);
   // No error, because a file or a variable may hold the check of another command.
   if (values.check !== options.check) complain("--check has no effect without --sidecar or --exec");
   return 0;
 }
 
 /** Returns warnings for settings that are valid but risky or incomplete. */
-function adviceOn(options: ManifestOptions): readonly string[] {
-  const { replicas, secretName, networkPolicy, port, discovery, witness, leaderService } = options;
+function adviceOn(options: ManifestOptions, isBase: boolean): readonly string[] {
+  const { replicas, secretName, networkPolicy, port, discovery, witness, leaderService, sidecar, check, formerLock } =
+    options;
   const advice: string[] = [];
   if (witness === undefined && replicas < 3) {
     const risk = replicas === 1 ? "1 replica no other pod can take over" : "2 replicas both are needed for a leader";
@@ -99,34 +100,45 @@ function adviceOn(options: ManifestOptions): readonly string[] {
         `reach TCP port ${leaderService.port}`,
     );
   }
+  if (sidecar !== undefined && check !== undefined && isCommand(check)) {
+    advice.push(
+      "--check is a command, which runs in the sidecar's container and needs a shell there. The image from Democracy's " +
+        "Dockerfile has none, so no pod would lead: give a URL instead",
+    );
+  }
+  if (isBase && formerLock?.namespace !== undefined) {
+    advice.push(
+      `The former lock's Role and RoleBinding must stay in the namespace ${formerLock.namespace}: ` +
+        'an overlay that sets "namespace" must move them back',
+    );
+  }
   return advice;
 }
 
 /** Returns all objects as YAML. Throws a UsageError if `kubernetes-models` is not installed. */
 export async function manifestYaml(options: ManifestOptions): Promise<string> {
-  const { manifests } = await load();
-  return manifests(options).map((object) => stringify(object.toJSON(), { lineWidth: 0 })).join("---\n");
+  return yamlOf(await plainObjects(options));
 }
 
-/** Writes a kustomize base. Renaming its objects also updates their names in the pods' environment. */
+async function plainObjects(options: ManifestOptions): Promise<readonly unknown[]> {
+  const { manifests } = await load();
+  return manifests(options).map((object) => object.toJSON());
+}
+
+function yamlOf(documents: readonly unknown[]): string {
+  return documents.map((document) => stringify(document, { lineWidth: 0 })).join("---\n");
+}
+
 async function writeKustomization(options: ManifestOptions, folder: string): Promise<void> {
-  const { jobsLease, namespace } = options;
-  const resources = {
-    "resources.yaml": await manifestYaml(options),
-    ...(jobsLease === undefined ? {} : { "jobs-lease.yaml": stringify(localLease(jobsLease, namespace)) }),
-  };
-  const files = {
-    "kustomization.yaml": stringify(kustomization(Object.keys(resources), ["references.yaml"])),
-    "references.yaml": stringify(nameReferences(options)),
-    ...resources,
-  };
+  const files = kustomizeBase(options, await plainObjects(options));
   await mkdir(folder, { recursive: true });
-  for (const [name, text] of Object.entries(files)) await writeFile(`${folder}/${name}`, text);
+  for (const [name, documents] of Object.entries(files)) await writeFile(`${folder}/${name}`, yamlOf(documents));
 }
 
 /** Converts settings to manifest options. Throws a UsageError that names the invalid setting. */
 export function manifestOptions(values: Values): ManifestOptions {
   const name = named("name", values.name, OBJECT);
+  const service = named("service", values.service ?? name, SERVICE);
   const { image, sidecar, namespace, lease, secretName } = values;
   if (typeof image !== "string" || image === "") {
     throw new UsageError(`--image must be the container's image, like registry.example/app:1, got ${told(image)}`);
@@ -141,10 +153,11 @@ export function manifestOptions(values: Values): ManifestOptions {
   const replicas = wholeNumber("replicas", values.replicas ?? 3, MOST_REPLICAS);
   const options: Omit<ManifestOptions, "jobsLease" | "formerLock"> = {
     name,
+    service,
     image,
     sidecar,
     check: checkOf(values),
-    leaderService: leaderServiceOf(values, name),
+    leaderService: leaderServiceOf(values, service),
     namespace: namespace === undefined ? undefined : named("namespace", namespace, NAMESPACE),
     replicas,
     voters: values.witness ? undefined : votersOf(values.voters, replicas, workload),
@@ -159,6 +172,7 @@ export function manifestOptions(values: Values): ManifestOptions {
       ? undefined
       : named("lease", lease === true ? name : lease, SUBDOMAIN),
     secretName: secretName === undefined ? undefined : named("secretName", secretName, SUBDOMAIN),
+    openshift: values.openshift === true,
     probePort: wholeNumber("probePort", values.probePort ?? 4040, 65_535),
     probePath: path("probePath", values.probePath ?? "/healthz"),
     readyPath: path("readyPath", values.readyPath ?? "/readyz"),
@@ -205,16 +219,24 @@ function formerLockFor(values: Values, options: Omit<ManifestOptions, "formerLoc
       "--former-lock with a namespace needs --namespace, because its RoleBinding must name the pods' own",
     );
   }
-  if (lock.kind === "endpoints" && !isElsewhere(lock, options) && lock.name === options.leaderService?.name) {
-    throw new UsageError(
-      `--former-lock names the Endpoints of the Service ${lock.name}, which Kubernetes deletes with that Service, ` +
-        "so a rollback could free the lock under a leader: give --leader-service another name",
-    );
-  }
+  if (lock.kind === "endpoints" && !isElsewhere(lock, options)) refuseOwnEndpoints(lock, options);
   const most = Math.floor(lock.duration / BOUNDS.minTimeoutsPerOutage);
   if (timeout <= most) return lock;
   throw new UsageError(
     `--timeout must be at most ${most} ms, a third of the former lock's duration, got ${timeout} ms`,
+  );
+}
+
+function refuseOwnEndpoints(
+  { name }: LockChoice,
+  { service, leaderService }: Pick<ManifestOptions, "service" | "leaderService">,
+): void {
+  if (name !== service && name !== leaderService?.name) return;
+  throw new UsageError(
+    `--former-lock names the Endpoints of the Service ${name}. Kubernetes deletes them with that Service, so a rollback ` +
+      `could give two leaders: give the Service another name with ${
+        name === service ? "--service" : "--leader-service"
+      }`,
   );
 }
 
@@ -260,9 +282,10 @@ function witnessOf(
     throw new UsageError("--exec and --sidecar exclude each other, because a pod has one member");
   }
   const lease = witness === true ? name : named("witness", Object(witness).name, SUBDOMAIN);
-  if (values.format === "kustomize" && lease !== name && lease === values.lease) {
+  const namesake = ["lease", "leaderService"].find((each) => values[each] === lease);
+  if (values.format === "kustomize" && lease !== name && namesake !== undefined) {
     throw new UsageError(
-      "--witness must name another Lease than --lease, because kustomize would rename only the latter",
+      `--witness must name another Lease than ${flagOf(namesake)}, because kustomize would rename only the latter`,
     );
   }
   const least = BOUNDS.minTimeoutsPerOutage * (paceOf(values).timeout ?? DEFAULTS.timeout);

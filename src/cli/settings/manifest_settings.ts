@@ -12,6 +12,7 @@ import { parseBoolean, parseCheck, parseLease, parseNumber, parsePath } from "./
 /** Settings of `democracy manifests`. */
 export const MANIFEST_SETTINGS: readonly Setting[] = [
   { name: "name", value: "<name>", help: "name of every object; required" },
+  { name: "service", value: "<name>", help: "another name for the headless Service that lists the pods" },
   { name: "image", value: "<image>", help: "image of the application; required" },
   {
     name: "sidecar",
@@ -109,6 +110,12 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
     value: "<kind>",
     help: "default rolling; with on-delete you evict a StatefulSet's pods yourself, which always keeps the quorum",
     choices: UPDATE_STRATEGIES,
+  },
+  {
+    name: "openshift",
+    value: "[boolean]",
+    help: "names no user and group for the pods, so that the cluster or the image chooses them",
+    parse: parseBoolean,
   },
   {
     name: "probePort",

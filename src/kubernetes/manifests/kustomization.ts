@@ -1,44 +1,137 @@
 /**
- * A base for kustomize.
+ * A base for kustomize, in which the pods' variables and grants follow the objects that an overlay renames.
+ *
+ * kustomize finds a reference by the kind of its object and the path of its field, in the whole build. A rule for the
+ * `env` of Deployments, or for the `resourceNames` of Roles, would also rename the user's values. So our references
+ * stand where nothing else does: under keys of a ConfigMap, and in Roles that begin with a kind of their own.
  *
  * @module
  */
 
-import { kindOf, type ManifestOptions } from "./manifest_options.ts";
+import { at, listAt } from "../json.ts";
+import { formerLockRoleOf, kindOf, type ManifestOptions } from "./manifest_options.ts";
 
-/** Returns a kustomization for the given resource and configuration files. */
-export function kustomization(resources: readonly string[], configurations: readonly string[]): object {
-  return { apiVersion: "kustomize.config.k8s.io/v1beta1", kind: "Kustomization", resources, configurations };
+/** The original kind of the Roles whose grants follow an overlay. */
+const OWN_ROLE = "DemocracyRole";
+/** The original kind of the former lock's Role. No rule matches it, because the old pods decide the lock's name. */
+const LOCK_ROLE = "DemocracyFormerLockRole";
+
+const SERVICE = { version: "v1", kind: "Service" };
+const LEASE = { group: "coordination.k8s.io", version: "v1", kind: "Lease" };
+
+/** A variable whose value ends in the name of an object. */
+interface Reference {
+  readonly variable: string;
+  /** The key in the ConfigMap, and the variable that holds its value. */
+  readonly key: string;
+  readonly name: string;
+  readonly target: typeof SERVICE;
 }
 
-/**
- * Returns the jobs' Lease as an object that kustomize renames, along with the references to it, but does not output.
- * Applying or pruning a real one could erase the record.
- */
-export function localLease(name: string, namespace: string | undefined): object {
-  const annotations = { "config.kubernetes.io/local-config": "true" };
-  return { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name, namespace, annotations } };
-}
-
-/**
- * Tells kustomize that the Service and Lease names also appear in the pods' environment and in the Role. Otherwise a
- * name prefix would leave the pods pointing at a nonexistent Service.
- */
-export function nameReferences(options: ManifestOptions): object {
-  const { sidecar, lease, jobsLease } = options;
-  const kind = kindOf(options);
-  const containers = sidecar === undefined ? "containers" : "initContainers";
-  const variables = { kind, path: `spec/template/spec/${containers}/env/value` };
-  const fieldSpecs = [variables, { kind: "Role", path: "rules/resourceNames" }];
-  return {
-    nameReference: [
-      { kind: "Service", version: "v1", fieldSpecs },
-      ...((lease ?? jobsLease) === undefined ? [] : [{
-        kind: "Lease",
-        group: "coordination.k8s.io",
-        version: "v1",
-        fieldSpecs,
-      }]),
-    ],
+/** Returns the YAML documents of each file of the base, given the manifests as plain objects. */
+export function kustomizeBase(
+  options: ManifestOptions,
+  objects: readonly unknown[],
+): Readonly<Record<string, readonly unknown[]>> {
+  const references = referencesOf(options);
+  const leases = localLeases(options, references);
+  const resources = {
+    "resources.yaml": objects.map((object) => forBase(object, options, references)),
+    ...(leases.length === 0 ? {} : { "local-leases.yaml": leases }),
   };
+  const kustomization = {
+    apiVersion: "kustomize.config.k8s.io/v1beta1",
+    kind: "Kustomization",
+    resources: Object.keys(resources),
+    configurations: ["references.yaml"],
+    // A generated name changes with the content, so the pods of each revision keep their own values.
+    configMapGenerator: [{
+      name: configMapOf(options),
+      namespace: options.namespace,
+      literals: references.map(({ key, name }) => `${key}=${name}`),
+    }],
+    patches: [{
+      target: { kind: `(${OWN_ROLE}|${LOCK_ROLE})` },
+      patch: JSON.stringify([{ op: "replace", path: "/kind", value: "Role" }]),
+    }],
+  };
+  return { "kustomization.yaml": [kustomization], "references.yaml": [nameReferences(references)], ...resources };
+}
+
+function configMapOf({ name }: ManifestOptions): string {
+  return `${name}.names`;
+}
+
+function referencesOf({ name, service, leaderService, lease, jobsLease, witness }: ManifestOptions): Reference[] {
+  // The members derive both from the Service's name, unless that differs.
+  const cluster = service === name ? undefined : name;
+  const names = [
+    ["SERVICE", service, SERVICE],
+    ["LEADER_SERVICE", leaderService?.name, SERVICE],
+    ["LEASE", lease, LEASE],
+    ["JOBS_LEASE", jobsLease, LEASE],
+    ["CLUSTER", cluster, LEASE],
+    ["WITNESS", witness === name ? cluster : undefined, LEASE],
+  ] as const;
+  return names.flatMap(([setting, name, target]) =>
+    name === undefined ? [] : [{ variable: `DEMOCRACY_${setting}`, key: `KUSTOMIZED_${setting}`, name, target }]
+  );
+}
+
+/**
+ * Returns Leases that kustomize renames, along with the references to them, but does not output. Applying or pruning a
+ * real one could erase its record.
+ */
+function localLeases({ namespace, lease }: ManifestOptions, references: readonly Reference[]): readonly object[] {
+  const annotations = { "config.kubernetes.io/local-config": "true" };
+  const names = references.filter(({ target, name }) => target === LEASE && name !== lease).map(({ name }) => name);
+  return [...new Set(names)].map((name) => ({
+    apiVersion: "coordination.k8s.io/v1",
+    kind: "Lease",
+    metadata: { name, namespace, annotations },
+  }));
+}
+
+function nameReferences(references: readonly Reference[]): object {
+  // kustomize has these two rules for any Role. An overlay needs them if it adds such grants to ours.
+  const usual = ["ConfigMap", "Secret"].map((kind) => ({ version: "v1", kind }));
+  const targets = new Set([...references.map(({ target }) => target), ...usual]);
+  return {
+    nameReference: [...targets].map((target) => ({
+      ...target,
+      fieldSpecs: [
+        ...references.filter((each) => each.target === target)
+          .map(({ key }) => ({ kind: "ConfigMap", path: `data/${key}` })),
+        { kind: OWN_ROLE, path: "rules/resourceNames" },
+      ],
+    })),
+  };
+}
+
+function forBase(object: unknown, options: ManifestOptions, references: readonly Reference[]): unknown {
+  const copy = structuredClone(object) as object;
+  if (at(copy, "kind") === "Role") {
+    return { ...copy, kind: at(copy, "metadata", "name") === formerLockRoleOf(options) ? LOCK_ROLE : OWN_ROLE };
+  }
+  if (at(copy, "kind") === kindOf(options)) {
+    const containers = options.sidecar === undefined ? "containers" : "initContainers";
+    const [member] = listAt(copy, "spec", "template", "spec", containers);
+    const env = listAt(member, "env").flatMap((variable) => throughConfigMap(variable, options, references));
+    Object.assign(member as object, { env });
+  }
+  return copy;
+}
+
+/**
+ * The variable keeps a `value`, which Kubernetes expands from a second variable. With `valueFrom` it would become
+ * invalid once an overlay's patch sets its value.
+ */
+function throughConfigMap(variable: unknown, options: ManifestOptions, references: readonly Reference[]): unknown[] {
+  const reference = references.find((each) => each.variable === at(variable, "name"));
+  if (reference === undefined) return [variable];
+  const { key, name } = reference;
+  return [
+    { name: key, valueFrom: { configMapKeyRef: { name: configMapOf(options), key } } },
+    { name: reference.variable, value: `${String(at(variable, "value")).slice(0, -name.length)}$(${key})` },
+  ];
 }

@@ -14,8 +14,10 @@ export const UPDATE_STRATEGIES = ["rolling", "on-delete"] as const;
 
 /** Application-specific manifest settings. */
 export interface ManifestOptions {
-  /** The name of every object, at most 52 characters. */
+  /** The default name of every object, at most 52 characters. */
   readonly name: string;
+  /** The name of the members' headless Service. No other name depends on it. */
+  readonly service: string;
   /** If undefined, the namespace is chosen when the manifests are applied. */
   readonly namespace: string | undefined;
   /** The application's image. */
@@ -62,6 +64,8 @@ export interface ManifestOptions {
    * line.
    */
   readonly secretName: string | undefined;
+  /** Whether the pods name no user and group, because the cluster assigns them. */
+  readonly openshift: boolean;
   /** The TCP port for probes, which succeed regardless of leadership. */
   readonly probePort: number;
   /** The path that returns 200 while the process is healthy. */
@@ -78,6 +82,13 @@ export function kindOf({ workload }: ManifestOptions): string {
 /** Whether the lock may be outside the pods' namespace, where their Role does not reach. */
 export function isElsewhere(lock: LockChoice, { namespace }: Pick<ManifestOptions, "namespace">): boolean {
   return lock.namespace !== undefined && lock.namespace !== namespace;
+}
+
+/** Returns the name of the Role and the RoleBinding for the former lock, if there is one. */
+export function formerLockRoleOf(options: ManifestOptions): string | undefined {
+  const { formerLock, name, namespace } = options;
+  if (formerLock === undefined) return undefined;
+  return isElsewhere(formerLock, options) ? `${name}.${namespace}.former-lock` : `${name}.former-lock`;
 }
 
 /** Whether the pods talk to the API server. */

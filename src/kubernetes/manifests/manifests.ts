@@ -17,7 +17,7 @@ import { RoleBinding } from "kubernetes-models/rbac.authorization.k8s.io/v1/Role
 import { Service } from "kubernetes-models/v1/Service";
 import { ServiceAccount } from "kubernetes-models/v1/ServiceAccount";
 import { CLUSTER_SIZE } from "../labels.ts";
-import { isElsewhere, kindOf, type ManifestOptions, usesApi } from "./manifest_options.ts";
+import { formerLockRoleOf, kindOf, type ManifestOptions, usesApi } from "./manifest_options.ts";
 import { isToldByService, podTemplate } from "./pod_template.ts";
 
 /** A Kubernetes object that can validate itself. */
@@ -89,14 +89,14 @@ function metadataOf(options: ManifestOptions, name = options.name): Metadata {
 }
 
 /** Returns the least-privilege rules. */
-function rulesFor({ discovery, lease, witness, jobsLease, name }: ManifestOptions): readonly Rule[] {
+function rulesFor({ discovery, lease, witness, jobsLease, service }: ManifestOptions): readonly Rule[] {
   const follow = ["list", "watch"];
   const rules: Rule[] = [];
   if (discovery === "api") {
     rules.push({ ...API_RESOURCES.slice, verbs: follow });
   }
   if (discovery === "endpoints") {
-    rules.push({ ...API_RESOURCES.endpoints, resourceNames: [name], verbs: follow });
+    rules.push({ ...API_RESOURCES.endpoints, resourceNames: [service], verbs: follow });
   }
   const resourceNames = [...new Set([lease, witness, jobsLease])].filter((each) => each !== undefined);
   if (resourceNames.length > 0) {
@@ -107,11 +107,12 @@ function rulesFor({ discovery, lease, witness, jobsLease, name }: ManifestOption
 
 /** The lock has a Role of its own, because it can be in another namespace. */
 function formerLockRights(options: ManifestOptions): readonly Manifest[] {
-  const { formerLock: lock, name, namespace } = options;
+  const { formerLock: lock } = options;
   if (lock === undefined) return [];
-  const metadata = isElsewhere(lock, options)
-    ? { ...metadataOf(options, `${name}.${namespace}.former-lock`), namespace: lock.namespace }
-    : metadataOf(options, `${name}.former-lock`);
+  const metadata = metadataOf(
+    { ...options, namespace: lock.namespace ?? options.namespace },
+    formerLockRoleOf(options),
+  );
   const rule = { ...API_RESOURCES[lock.kind], resourceNames: [lock.name], verbs: READ_AND_WRITE };
   return roleAndBinding(options, [rule], metadata);
 }
@@ -140,7 +141,7 @@ function lease(options: ManifestOptions, name: string): Manifest {
 }
 
 function headlessService(options: ManifestOptions): Manifest {
-  const metadata = metadataOf(options);
+  const metadata = metadataOf(options, options.service);
   const size = isToldByService(options) ? { [CLUSTER_SIZE]: String(options.replicas) } : {};
   return new Service({
     metadata: { ...metadata, labels: { ...metadata.labels, ...size } },
@@ -185,7 +186,6 @@ function settlingOf({ discovery }: ManifestOptions): number {
 
 function workload(options: ManifestOptions): Manifest {
   const template = podTemplate(options, labelsOf(options));
-  const { name } = options;
   // Otherwise each apply would undo the autoscaler's choice.
   const size = options.maxReplicas === undefined ? { replicas: options.replicas } : {};
   const maxSurge = options.witness === undefined ? 1 : AT_ONCE;
@@ -206,7 +206,7 @@ function workload(options: ManifestOptions): Manifest {
     spec: {
       ...size,
       minReadySeconds: settlingOf(options),
-      serviceName: name,
+      serviceName: options.service,
       selector: selectorOf(options),
       // "OrderedReady" would deadlock: it creates no pod until the lower ones are ready, and they need a quorum for that.
       podManagementPolicy: "Parallel",

@@ -22,6 +22,13 @@ const JOB_GRACE = DEFAULTS.jobPatience / 1000 + 5;
 const GRACE_TIMEOUTS = 6;
 /** A UID that is unlikely to exist on the host. */
 const USER = 10_001;
+/**
+ * The seconds that an application may take to answer its first probe. Frameworks open their port only after a
+ * migration in `runOnce`, and one that is killed starts again from the beginning.
+ */
+const APPLICATION_START = 3600;
+/** The same for the sidecar, which waits for nothing before it opens its port. */
+const SIDECAR_START = 60;
 
 const SECRET_FOLDER = "/etc/democracy";
 
@@ -63,9 +70,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
       terminationGracePeriodSeconds: graceOf(options),
       securityContext: {
         runAsNonRoot: true,
-        runAsUser: USER,
-        runAsGroup: USER,
-        fsGroup: USER,
+        ...(options.openshift ? {} : { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
         seccompProfile: { type: "RuntimeDefault" },
       },
       // One node failure must not take down the majority.
@@ -79,7 +84,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
       // The pod's own first process then reaps the orphans of the command.
       ...(options.exec ? { shareProcessNamespace: true } : {}),
       ...containersOf(options),
-      ...(options.secretName === undefined ? {} : { volumes: [secretVolume(options.secretName)] }),
+      ...(options.secretName === undefined ? {} : { volumes: [secretVolume(options)] }),
     },
   };
 }
@@ -89,8 +94,10 @@ function graceOf({ timeout = DEFAULTS.timeout }: ManifestOptions): number {
 }
 
 /** Mounts the secret as a file, because environment variables are more widely exposed. */
-function secretVolume(secretName: string): NonNullable<PodSpec["volumes"]>[number] {
-  return { name: "secret", secret: { secretName, defaultMode: 0o440, items: [{ key: "secret", path: "secret" }] } };
+function secretVolume({ secretName, openshift }: ManifestOptions): NonNullable<PodSpec["volumes"]>[number] {
+  // The file belongs to root's group, unless the pod has an `fsGroup`.
+  const defaultMode = openshift ? 0o444 : 0o440;
+  return { name: "secret", secret: { secretName, defaultMode, items: [{ key: "secret", path: "secret" }] } };
 }
 
 function containersOf(options: ManifestOptions): Pick<PodSpec, "containers" | "initContainers"> {
@@ -140,10 +147,14 @@ function memberOf(options: ManifestOptions): Omit<Container, "name"> {
 }
 
 /** Probes must not depend on leadership, or a rollout would never finish. */
-function probesOf({ probePath, readyPath }: ManifestOptions): Omit<Container, "name"> {
+function probesOf({ probePath, readyPath, sidecar }: ManifestOptions): Omit<Container, "name"> {
   const isWell = { httpGet: { path: probePath, port: "http" } };
   return {
-    startupProbe: { ...isWell, periodSeconds: 1, failureThreshold: 60 },
+    startupProbe: {
+      ...isWell,
+      periodSeconds: 1,
+      failureThreshold: sidecar === undefined ? APPLICATION_START : SIDECAR_START,
+    },
     readinessProbe: { httpGet: { path: readyPath, port: "http" }, periodSeconds: 1 },
     livenessProbe: { ...isWell, periodSeconds: 10, failureThreshold: 3 },
   };
@@ -151,6 +162,7 @@ function probesOf({ probePath, readyPath }: ManifestOptions): Omit<Container, "n
 
 function variables(options: ManifestOptions): Variable[] {
   const { name, port, replicas, voters, discovery, lease, secretName, interval, timeout, witness, outage } = options;
+  const { service } = options;
   const field = (variable: string, fieldPath: string): Variable => ({
     name: variable,
     valueFrom: { fieldRef: { fieldPath } },
@@ -158,14 +170,16 @@ function variables(options: ManifestOptions): Variable[] {
   const given: readonly [string, string | number | undefined][] = [
     ["CLUSTER_SIZE", witness !== undefined || isToldByService(options) ? undefined : replicas],
     // Without a name, the Lease follows the Service when kustomize renames that.
-    ["DEMOCRACY_WITNESS", witness && (witness === name ? "kubernetes" : `kubernetes:${witness}`)],
+    ["DEMOCRACY_WITNESS", witness && (witness === service ? "kubernetes" : `kubernetes:${witness}`)],
     ["DEMOCRACY_JOBS_LEASE", options.jobsLease],
     ["DEMOCRACY_FORMER_LOCK", options.formerLock && formatFormerLock(options.formerLock)],
     ["DEMOCRACY_CHECK", options.check],
     ["DEMOCRACY_OUTAGE", outage],
     ["DEMOCRACY_PATIENT", options.patient ? "true" : undefined],
     ["DEMOCRACY_VOTERS", voters],
-    ["DEMOCRACY_SERVICE", name],
+    ["DEMOCRACY_SERVICE", service],
+    // By default the cluster has the Service's name, so a rollout that renames the Service would form a second cluster.
+    ["DEMOCRACY_CLUSTER", service === name ? undefined : `$(POD_NAMESPACE)/${name}`],
     ["DEMOCRACY_LEADER_SERVICE", options.leaderService?.name],
     ["DEMOCRACY_PORT", port],
     ["DEMOCRACY_DISCOVERY", discovery],
