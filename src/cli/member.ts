@@ -53,6 +53,7 @@ const READ_HERE: Readonly<Record<Indirect | "peers" | "secret" | "witness", true
   discovery: true,
   lease: true,
   formerLock: true,
+  leaderService: true,
   check: true,
   checkInterval: true,
   checkTimeout: true,

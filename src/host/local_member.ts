@@ -30,6 +30,7 @@ import type { Settings } from "../options/settings.ts";
 import { adviceOn, adviceOnElections } from "../options/advice.ts";
 import { JOIN } from "../base/checks.ts";
 import type { Waits } from "../options/election_options.ts";
+import { type LeadObserver, type ObservedMember, observeLeadOf } from "../options/lead_observer.ts";
 import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
 import { closeWithProcess } from "./process/departure.ts";
@@ -64,6 +65,7 @@ export class LocalMember {
   readonly #owner: HandleOwner;
   readonly #listener: Listener;
   readonly #following: Following;
+  readonly #observer: LeadObserver | undefined;
   readonly #hasLogger: boolean;
   readonly #takesCtrlC: boolean;
   /** Aborts with a reason when this member closes or fails. */
@@ -110,7 +112,10 @@ export class LocalMember {
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, log };
     this.host = new Host(settings, start, {
-      onReport: (news) => this.#hear(news),
+      onReport: (news) => {
+        this.#hear(news);
+        this.#observer?.review();
+      },
       mayLead: () => this.mayLead(),
       silentPeers: () => this.#following.silentPeers(),
       onLeave: leaveListenerOf(options),
@@ -121,6 +126,7 @@ export class LocalMember {
     this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
     this.named = new NamedHandles(this.host, this.#owner);
     this.idleLeader = new IdleLeaderWatch(this, listener.target);
+    this.#observer = observeLeadOf(options)?.(this.#asObserved());
     if (platform === undefined) warnOfReload(this, options);
     secretSourceOf(options)?.follow({
       signal: this.#over.signal,
@@ -157,6 +163,16 @@ export class LocalMember {
       period: settings.interval,
       post: (command) => this.host.post(command),
       log: this.log,
+    };
+  }
+
+  #asObserved(): ObservedMember {
+    return {
+      timeout: this.settings.timeout,
+      log: this.log,
+      token: () => this.handle.token,
+      knowsLeader: () => this.handle.leader() !== null,
+      isLastToLeave: () => this.isLeaving() && !this.roster.hasEligiblePeer(),
     };
   }
 
@@ -294,6 +310,7 @@ export class LocalMember {
       stepDown: (keep) => this.host.post({ type: "step-down", keep }),
       error: () => closedError("lead", id, signal),
     });
+    this.#observer?.review();
     // Capturing a stack trace would delay the hand-over.
     if (!this.#joined) this.#settle.reject(closedError("join", id, signal));
     if (ended !== undefined) {
@@ -311,6 +328,7 @@ export class LocalMember {
 
   #endRequests(): void {
     this.#requests.end(undefined);
+    this.#observer?.stop();
     this.#callOffExit();
   }
 

@@ -66,6 +66,10 @@ export class Roster {
     this.#peers.delete(peer.boot);
   }
 
+  hasEligiblePeer(): boolean {
+    return [...this.#peers.values()].some(({ eligible }) => eligible);
+  }
+
   /** Returns an election's last reported leader. Only its lease says whether the local member still leads. */
   leaderOf(election: string | undefined): LeaderInfo | null {
     return this.#leaders.get(election) ?? null;

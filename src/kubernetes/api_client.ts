@@ -1,7 +1,7 @@
 /**
- * A minimal Kubernetes API client for discovery and leases. It supports JSON requests and watches.
+ * A minimal Kubernetes API client for discovery, leases and the leader's Service. It supports JSON requests and watches.
  *
- * The official `@kubernetes/client-node` would add 68 packages and 71 MB for these two operations, and the HTTP library
+ * The official `@kubernetes/client-node` would add 68 packages and 71 MB for these few operations, and the HTTP library
  * of its version 2.0 does not load in Node 20.
  *
  * @module
@@ -10,6 +10,7 @@
 import { onAbort } from "../base/abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
+import type { StoreUser } from "../base/store_calls.ts";
 import { runningTime } from "../base/waits.ts";
 import { type ConnectionOptions, PooledCalls } from "../witness/connection/pooled_calls.ts";
 import { ApiError, errorOfAnswer, hasStatus, retryAfterOf } from "./api_error.ts";
@@ -71,6 +72,11 @@ export class ApiClient {
     }, connections);
   }
 
+  /** Keeps an idle connection open until the user's signal aborts. */
+  join(user: StoreUser): Promise<void> {
+    return this.#calls.join(user);
+  }
+
   /** Returns this pod's namespace. Throws a DiscoveryError if it cannot be determined. */
   async namespace(): Promise<string> {
     return this.#namespace ?? (await readAccount(this.#folder, "namespace")).trim();
@@ -81,8 +87,8 @@ export class ApiClient {
    * this pod has no token. Network errors propagate.
    */
   async request(request: ApiRequest): Promise<JsonObject> {
-    const { method, path, signal } = request;
-    const action = method === "PUT" ? "swap" : "read";
+    const { method = "GET", path, signal } = request;
+    const action = method === "GET" ? "read" : "swap";
     const answer = await this.#calls.call(action, path, signal, (link) => answerTo(request, link));
     if (answer instanceof ApiError) throw answer;
     return answer;

@@ -22,7 +22,8 @@ import type { JsonObject } from "./json.ts";
 
 /** A request to the API server. */
 export interface ApiRequest {
-  readonly method?: "GET" | "PUT";
+  /** A PATCH is a server-side apply. */
+  readonly method?: "GET" | "PUT" | "PATCH";
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: JsonObject;
@@ -81,7 +82,7 @@ export class ApiLink implements PoolLink {
         agent: this.#agent,
         // The lookup of a name must not block a thread or delay process exit. Deno 2.6 refuses the option.
         ...(isIP(this.#hostname) ? {} : { lookup: lookupBy(signal) }),
-        headers: headersOf(token, payload),
+        headers: headersOf(token, method, payload),
       }, (response) => {
         this.#slowest = Math.max(SILENCE.decay * this.#slowest, UNHELD_CLOCK.now() - sentAt);
         answer = response.once("end", release).once("close", release);
@@ -124,14 +125,13 @@ export class ApiLink implements PoolLink {
   }
 }
 
-function headersOf(token: string, payload: string | undefined): Record<string, string> {
+function headersOf(token: string, method: string, payload: string | undefined): Record<string, string> {
+  const type = method === "PATCH" ? "application/apply-patch+yaml" : "application/json";
   return {
     accept: "application/json",
     authorization: `Bearer ${token.trim()}`,
     "user-agent": "democracy",
-    ...(payload === undefined
-      ? {}
-      : { "content-type": "application/json", "content-length": String(Buffer.byteLength(payload)) }),
+    ...(payload === undefined ? {} : { "content-type": type, "content-length": String(Buffer.byteLength(payload)) }),
   };
 }
 

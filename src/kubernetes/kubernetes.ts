@@ -32,6 +32,7 @@ import {
   podIdentity,
   textOf,
 } from "./environment.ts";
+import { podLeaderService } from "./leader_service/choice.ts";
 import { kubernetesLease } from "./lease.ts";
 import { podWitness } from "./pod_witness.ts";
 import { endpointsPeers, kubernetesPeers } from "./service_peers.ts";
@@ -75,6 +76,14 @@ export interface KubernetesOptions extends ApiOptions {
    * @default `DEMOCRACY_FORMER_LOCK`, or none
    */
   readonly formerLock?: string;
+  /**
+   * A Service without a selector, which the leader of the default election points at its own pod. The members need `get`
+   * on that Service, and `get`, `create`, `patch` and `update` on the EndpointSlice of the same name. A request can reach
+   * a former leader for a moment, so its handler must check `isLeader()`. `false` ignores the variable.
+   *
+   * @default `DEMOCRACY_LEADER_SERVICE`, or none
+   */
+  readonly leaderService?: string | false;
   /**
    * The number of replicas, for fixed voters. With `"api"` or `"endpoints"` discovery, the Service's `democracy.polis/cluster-size` label
    * takes precedence. Without a size, no leader is elected unless `quorum` is `"none"`.
@@ -156,6 +165,7 @@ const KUBERNETES_OPTIONS = [
   "discovery",
   "witness",
   "formerLock",
+  "leaderService",
   "clusterSize",
   "voters",
   "lease",
@@ -174,7 +184,7 @@ const ANY = 1;
  *
  * - `POD_NAME`, `POD_IP` and `POD_NAMESPACE`, from the downward API.
  * - `CLUSTER_SIZE`, `DEMOCRACY_SERVICE`, `DEMOCRACY_CLUSTER`, `DEMOCRACY_VOTERS`, `DEMOCRACY_PORT`,
- *   `DEMOCRACY_DISCOVERY`, `DEMOCRACY_LEASE` and `DEMOCRACY_WEIGHT`.
+ *   `DEMOCRACY_DISCOVERY`, `DEMOCRACY_LEASE`, `DEMOCRACY_LEADER_SERVICE` and `DEMOCRACY_WEIGHT`.
  * - `DEMOCRACY_WITNESS`, and with a witness `DEMOCRACY_OUTAGE`, `DEMOCRACY_ADAPTIVE_OUTAGE`, `DEMOCRACY_PATIENT`,
  *   `DEMOCRACY_FORMER_LOCK`, `DEMOCRACY_JOBS_LEASE`, `POD_UID` and `NODE_NAME`. The last two come from the downward
  *   API. The UID lets a restarted container prove that its predecessor has ended, and the voters are spread over the
@@ -225,6 +235,7 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
     ...electorate,
     ...secret,
     ...tokens,
+    ...podLeaderService(options, variables, pod, service),
   };
 }
 

@@ -7,7 +7,9 @@
 
 const PREFIX = "democracy.polis";
 
-/** Lease annotation: the last minted token. */
+/** Names this package as the manager of the leader's EndpointSlice. */
+export const MANAGER: string = PREFIX;
+/** Lease annotation: the last minted token. On the leader's EndpointSlice, the token of the leader that wrote it. */
 export const TOKEN: string = `${PREFIX}/token`;
 /** Lease annotation: the term of that token. */
 export const TERM: string = `${PREFIX}/term`;

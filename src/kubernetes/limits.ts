@@ -24,6 +24,14 @@ export const API_LIMITS = {
   messageText: 500,
 } as const;
 
+/** The bounds of the leader's Service. */
+export const ROUTE_LIMITS = {
+  /** The time between a leader's checks of the Service and its slice. */
+  check: 10_000,
+  /** Conflicts in a row that count as a failure. */
+  attempts: 3,
+} as const;
+
 /** The most characters in the name of a Lease. */
 export const LONGEST_NAME = 253;
 

@@ -1,6 +1,6 @@
 /**
- * Kubernetes integration: pod identity, peer discovery, a witness in a Lease and tokens minted by the API server. The
- * main entry point does not load this module.
+ * Kubernetes integration: pod identity, peer discovery, a witness in a Lease, tokens minted by the API server and a
+ * Service that reaches the leader. The main entry point does not load this module.
  *
  * @example Configuring a pod from its environment
  * ```ts

@@ -16,6 +16,7 @@ export type Subject =
   | "election"
   | "job-record"
   | "job-store"
+  | "leader-service"
   | "listing"
   | "mint"
   | "secrets"

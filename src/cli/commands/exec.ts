@@ -44,6 +44,12 @@ export async function exec(command: readonly string[], values: Values, environme
       "Cannot run a command with preempt: the lead would be handed over while the command still runs",
     );
   }
+  if (values.leaderService !== undefined && values.election !== undefined && values.job === undefined) {
+    throw new UsageError(
+      "Cannot use --leader-service with --election: the Service follows the default election, so it would reach a " +
+        "pod that may not run the command; use --cluster instead",
+    );
+  }
   if (values.quorum === "none") complain('with quorum "none" each side of a partition runs the command');
   const pace = paceOf(values);
   const warnings: string[] = [];

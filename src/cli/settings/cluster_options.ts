@@ -29,6 +29,9 @@ export async function readClusterOptions(
   if (values.formerLock !== undefined && (!witness || isStore(witness))) {
     throw new UsageError("--former-lock needs --witness kubernetes or --witness kubernetes:NAME");
   }
+  if (values.leaderService !== undefined && values.service === undefined) {
+    throw new UsageError("--leader-service needs a pod, and --service with the headless Service that selects the pods");
+  }
   const hasTable = [witness, values.store].some((choice) =>
     isStore(choice) && choice.kind !== "local" && STORE_KINDS[choice.kind].readTable !== undefined
   );
@@ -112,8 +115,9 @@ async function readPod(values: Values, environment: Environment): Promise<Values
   // The settings already include the secret, and a flag may override its variable.
   const variables: Record<string, string | undefined> = { ...withoutSecrets(environment) };
   for (const [name, value] of Object.entries(set)) if (value !== undefined) variables[name] = String(value);
-  // A command that does not join has no such setting, and must not renew the lock.
+  // A command that does not join has neither setting, and must not renew the lock.
   variables.DEMOCRACY_FORMER_LOCK = formerLockOf(values);
+  variables.DEMOCRACY_LEADER_SERVICE = values.leaderService as string | undefined;
   const pod = service === undefined
     ? {}
     : kubernetes({ environment: variables, witness, ...(quorum === "none" ? { quorum } : {}) });

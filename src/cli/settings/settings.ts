@@ -46,6 +46,7 @@ export type Indirect =
   | "discovery"
   | "lease"
   | "formerLock"
+  | "leaderService"
   | "witnessDirectory"
   | "witnessProofs"
   | "witnessSchema"
@@ -233,6 +234,11 @@ export const MEMBER_SETTINGS = [
     value: "<lock>",
     help:
       "in a pod: lease/NAME or endpoints/NAME, the lock of the pods that are being replaced; add :30s for its duration",
+  },
+  {
+    name: "leaderService",
+    value: "<name>",
+    help: "in a pod: a Service without a selector, which the leader points at its own pod",
   },
 ] as const satisfies readonly Setting<Spoken | Indirect>[];
 

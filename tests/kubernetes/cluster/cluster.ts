@@ -30,9 +30,17 @@ export class Cluster {
   readonly control: Control;
   readonly network: ClusterNetwork;
   readonly logs: PodLogs;
+  readonly programs: Programs;
   readonly #nodes: ReadonlyMap<number, Node>;
 
-  private constructor(control: Control, network: ClusterNetwork, nodes: ReadonlyMap<number, Node>, logs: PodLogs) {
+  private constructor(
+    control: Control,
+    network: ClusterNetwork,
+    nodes: ReadonlyMap<number, Node>,
+    logs: PodLogs,
+    programs: Programs,
+  ) {
+    this.programs = programs;
     this.control = control;
     this.network = network;
     this.logs = logs;
@@ -53,7 +61,7 @@ export class Cluster {
       return [number, await Node.start(options, images)] as const;
     }));
     const logs = new PodLogs(nodes.map((node) => Node.logsIn(folderOf(node))));
-    const cluster = new Cluster(plane, network, new Map(started), logs);
+    const cluster = new Cluster(plane, network, new Map(started), logs, programs);
     await cluster.#tryPods();
     return cluster;
   }

@@ -140,7 +140,7 @@ function isStarved(events: readonly PodEvent[], { from, to }: Period, timeout: n
 }
 
 /** Returns the ms of the period that events of these kinds cover. Simultaneous events count once. */
-function timeIn(events: readonly PodEvent[], kinds: readonly PodEvent["event"][], period: Period): number {
+export function timeIn(events: readonly PodEvent[], kinds: readonly PodEvent["event"][], period: Period): number {
   const parts = events.filter(({ event }) => kinds.includes(event))
     .map(({ at, since = at }) => ({ from: since, to: Math.min(at, period.to) }))
     .sort((one, other) => one.from - other.from);

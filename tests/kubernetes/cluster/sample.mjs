@@ -5,6 +5,7 @@
  * @module
  */
 
+import { createServer } from "node:http";
 import process from "node:process";
 import { Democracy } from "@polis/democracy";
 
@@ -65,6 +66,9 @@ export function sampled(options) {
     reportStalls();
   };
   setInterval(look, PACE);
+  if (process.env.DEMOCRACY_LEADER_SERVICE) {
+    createServer((_, response) => response.end(JSON.stringify(democracy.token))).listen(8080);
+  }
   democracy.on("resigned", ({ reason }) => tell("resigned", { text: reason }));
   process.once("SIGTERM", () => tell("SIGTERM"));
   process.once("exit", reportStalls);

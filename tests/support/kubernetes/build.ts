@@ -72,6 +72,7 @@ const RECIPES = {
   "kube-controller-manager": ofKubernetes("kube-controller-manager", "1 to 6 minutes"),
   "kube-scheduler": ofKubernetes("kube-scheduler", "half a minute"),
   kubelet: ofKubernetes("kubelet", "1 or 2 minutes"),
+  "kube-proxy": ofKubernetes("kube-proxy", "1 or 2 minutes"),
   kubectl: ofKubernetes("kubectl", "1 or 2 minutes"),
   coredns: {
     takes: "1 or 2 minutes",

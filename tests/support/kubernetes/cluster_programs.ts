@@ -15,7 +15,15 @@ import { UnavailableError } from "./unavailable_error.ts";
 /** The directory of the CNI plugins in Debian's containernetworking-plugins package. */
 export const CNI_FOLDER = "/usr/lib/cni";
 
-const BUILT = ["kube-controller-manager", "kube-scheduler", "kubelet", "kubectl", "coredns", "pause"] as const;
+const BUILT = [
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kubelet",
+  "kube-proxy",
+  "kubectl",
+  "coredns",
+  "pause",
+] as const;
 const INSTALLED = {
   buildah: "buildah",
   sysctl: "procps",

@@ -1,0 +1,51 @@
+/**
+ * Reads `leaderService` from the options of `kubernetes()` or the pod's environment.
+ *
+ * @module
+ */
+
+import { describe } from "../../base/errors.ts";
+import { observedBy } from "../../options/lead_observer.ts";
+import { ApiClient, type ApiOptions } from "../api_client.ts";
+import { type Environment, isName, type PodIdentity, textOf } from "../environment.ts";
+import { formerLockIn } from "../former_lock/choice.ts";
+import { LeaderRoute } from "./route.ts";
+
+/** The options of `kubernetes()` that choose the Service, or can conflict with it. */
+type Given = ApiOptions & { readonly leaderService?: unknown; readonly formerLock?: unknown };
+
+const LONGEST_SERVICE_NAME = 63;
+
+/**
+ * Returns the options of a member that points the leader's Service at its pod, if one is chosen. `service` is that of
+ * the members. Throws a TypeError if the choice is invalid.
+ */
+export function podLeaderService(given: Given, variables: Environment, pod: PodIdentity, service: string): object {
+  const name = given.leaderService ?? textOf(variables, "DEMOCRACY_LEADER_SERVICE") ?? false;
+  if (name === false) return {};
+  const label = '"leaderService", or DEMOCRACY_LEADER_SERVICE,';
+  if (!isName(name) || name.includes(".") || name.length > LONGEST_SERVICE_NAME) {
+    throw new TypeError(
+      `${label} must be the name of a Service, of at most ${LONGEST_SERVICE_NAME} lower-case letters, digits and "-", ` +
+        `got ${describe(name)}`,
+    );
+  }
+  if (name === service) throw new TypeError(`${label} must name another Service than the members', got "${name}"`);
+  if (name === lockedEndpoints(given, variables, pod)) {
+    throw new TypeError(
+      `${label} must not have the name of the former lock, because Kubernetes deletes those Endpoints with the ` +
+        `Service, got "${name}"`,
+    );
+  }
+  const client = new ApiClient(given);
+  const endpoint = { ...pod, uid: textOf(variables, "POD_UID"), node: textOf(variables, "NODE_NAME") };
+  return observedBy((member) => new LeaderRoute({ client, name, pod: endpoint }, member));
+}
+
+/** Returns the name of the former lock, if it is Endpoints in the pod's namespace. */
+function lockedEndpoints({ formerLock }: Given, variables: Environment, pod: PodIdentity): string | undefined {
+  const text = formerLock ?? textOf(variables, "DEMOCRACY_FORMER_LOCK");
+  if (text === undefined) return undefined;
+  const { kind, name, namespace = pod.namespace } = formerLockIn(text, '"formerLock"');
+  return kind === "endpoints" && namespace === pod.namespace ? name : undefined;
+}
