@@ -46,20 +46,12 @@ Deno.test("what a page quotes from examples/ is in that file", async () => {
       'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
     ),
     "kubernetes/main.mjs": await docBlock("js", 'import { createServer } from "node:http";\nimport { Democracy }'),
-    "pod-label/leader_label.mjs": await docBlock("js", "import { X509Certificate }"),
   };
   for (const [file, text] of Object.entries(wholeFiles)) assertEquals(text, readExample(file), file);
   for (const { path, text } of await docBlocks()) {
     const [, file, lines] = QUOTE.exec(text) ?? [];
     if (file) assert(`\n${readExample(file)}`.includes(lines), `${path} should quote examples/${file} as it is`);
   }
-});
-
-Deno.test("the pod label's application is the one that the cluster's tests run, with the label added", () => {
-  assertEquals(
-    readExample("pod-label/main.mjs").replaceAll(/.*labelLeader.*\n/gu, ""),
-    readExample("kubernetes/main.mjs"),
-  );
 });
 
 Deno.test("every example is a doc test or is read by a test, and every test finds its example", async () => {

@@ -55,7 +55,7 @@ export const SCENES: readonly Scene[] = [
   {
     name: "sidecar in place of leader-elector",
     short: true,
-    values: { name: "jobs", witness: true, workload: "deployment" },
+    values: { name: "jobs", service: "jobs-members", witness: true, workload: "deployment" },
     start: replaceElector,
   },
   { name: "sidecar's page by port-forward", short: true, values: SIDECAR, start: forwardToPage },

@@ -44,16 +44,6 @@ const tasks = {
     await new Promise((resolve) => stop.signal.addEventListener("abort", resolve));
   },
 
-  /** Leads a cluster of one and labels the leader with the documented recipe. */
-  async label({ recipe }) {
-    const { labelLeader } = await import(recipe);
-    const democracy = new library.Democracy({ source: "127.0.0.1:0", peers: [], isolation: "none", logger });
-    const labelling = labelLeader(democracy);
-    await new Promise((resolve) => stop.signal.addEventListener("abort", resolve));
-    await democracy.close();
-    await labelling;
-  },
-
   /** Runs a member configured only by the environment. Pod addresses are mapped to loopback. */
   async member({ options, durations }) {
     const member = library.kubernetes(options);

@@ -44,6 +44,8 @@ export class FakeApiServer {
   readonly seen: Seen[] = [];
   /** The TLS connections so far. */
   handshakes = 0;
+  /** The requests with the fault `"hang"` whose clients still wait. */
+  hanging = 0;
   port = 0;
   /** Chooses the fault to inject into each request, if any. */
   fault: (request: Seen) => Fault = () => undefined;
@@ -192,7 +194,10 @@ export class FakeApiServer {
     this.seen.push(seen);
     this.before(seen);
     const fault = this.fault(seen);
-    if (fault === "hang") return;
+    if (fault === "hang") {
+      this.hanging++;
+      return void request.socket.once("close", () => this.hanging--);
+    }
     if (fault !== "break" && fault?.retryAfter) response.setHeader("retry-after", fault.retryAfter);
     if (fault === "break") request.socket.destroy();
     else if (fault !== undefined) this.#answer(response, fault.status, fault.body ?? {});
@@ -221,13 +226,14 @@ export class FakeApiServer {
     this.#watchers.add({ collection: path, response });
   }
 
-  /** Serves a POST, or a PUT of a kind that an update may create, such as a Lease. */
+  /** Serves a POST, a PUT, or a PATCH that creates. A PUT can create a Lease or Endpoints, but no EndpointSlice. */
   #write({ method, path, body = {} }: Seen, response: ServerResponse): void {
     const metadata = body.metadata as Json;
     const target = method === "POST" ? `${path}/${metadata.name}` : path;
     const stored = this.#objects.get(target)?.metadata as Json | undefined;
     const refuse = (code: number, reason: string, message?: string): void =>
       this.#answer(response, code, statusOf(code, reason, message));
+    if (method === "PUT" && stored === undefined && path.includes("/endpointslices/")) return refuse(404, "NotFound");
     if (metadata.uid !== undefined && metadata.uid !== stored?.uid) return refuse(409, "Conflict");
     if (stored === undefined) return this.#answer(response, 201, this.put(target, body));
     if (method === "POST") return refuse(409, "AlreadyExists");
