@@ -62,7 +62,7 @@ Examples:
   democracy sidecar --source 10.0.0.7:12345 --peers ${PEERS}
   democracy sidecar --witness redis://cache:6379 --cluster billing
   democracy sidecar --election=jobs --id=pod-1 --http=:4040 --ttl=10s --service=jobs-members \\
-    --witness=kubernetes --former-lock=endpoints/default/jobs`,
+    --witness=kubernetes:jobs --former-lock=endpoints/default/jobs`,
   status: `
 Exits with 0 if a leader is known, 3 if none is, and 69 if no member answers.
 With --witness: 0 if voters are recorded, or only jobs; 3 if not, 65 if a record is damaged, and 69 if it cannot be fetched.
