@@ -40,7 +40,7 @@ import {
   saveState,
 } from "./lease/mod.ts";
 import { reviewCongestion } from "./membership/congestion.ts";
-import { findSelf } from "./membership/listing.ts";
+import { findSelf, takeDiscovered } from "./membership/listing.ts";
 import { cookieOf } from "./message/cookie.ts";
 import { setPeers, setStale } from "./membership/membership.ts";
 import { infoOf } from "./membership/peer.ts";
@@ -135,7 +135,7 @@ function obey(self: MemberState, input: Input | ElectionEvent): void {
       removeGone(self.witness!, freeGone(self.lease, fact(input)));
       break;
     case "stale":
-      if (self.witness === undefined) setStale(membership, input.isStale);
+      setStale(membership, input.isStale);
       break;
     case "update":
       reconfigure(self, input);
@@ -182,7 +182,7 @@ function hearList({ membership, witness, context: { voters } }: MemberState, lis
     takeVoters(voters.listed, fact(list), membership.listing.isDelisted);
     setPeers(membership, before);
   } else {
-    findSelf(membership, list.addresses, undefined);
+    takeDiscovered(membership, list);
     noteDiscovered(voters.recorded, fact(list.addresses));
     notePlatform(witness!, list);
     followVoters(membership, before, voters.role);

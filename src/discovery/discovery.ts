@@ -29,6 +29,11 @@ export interface DiscoveryUpdate {
   readonly unresolved?: readonly string[];
   /** The `peers` that the platform is about to kill. With `adaptiveOutage`, the outage is short while one of them votes. */
   readonly terminating?: readonly string[];
+  /**
+   * Set it if `peers` names all members, whatever their health, and this member is not among them. With a witness, a
+   * member that has never been listed then leaves each election to the listed members that may lead it.
+   */
+  readonly unlisted?: boolean;
   /** The zone of each of the `peers`, by `ip:port`. With `adaptiveOutage`, the voters are spread over the zones. */
   readonly zones?: Readonly<Record<string, string>>;
   /** What the platform calls the `peers`, by `ip:port`. The log uses it for members that a first start waits for. */

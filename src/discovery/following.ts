@@ -23,6 +23,7 @@ export class Following {
   readonly #stop = new AbortController();
   /** The other listed members, or `null` while not even this one is listed. */
   #peers: readonly string[] | null = null;
+  #isUnlisted = false;
 
   constructor(discovery: Discovery, followers: Followers) {
     this.#discovery = discovery;
@@ -37,6 +38,7 @@ export class Following {
     const patience = RESPONSE_TIMEOUTS * timeout;
     const onVoters = (found: Voters): void => {
       this.#peers = found.addresses.length === 0 ? null : found.addresses.filter((address) => address !== source);
+      this.#isUnlisted = found.unlisted === true;
       followers.onVoters(found);
     };
     void followDiscovery(this.#discovery, { ...followers, onVoters, clusterSize, patience, source, signal });
@@ -45,6 +47,11 @@ export class Following {
   /** See `StoreUser`. */
   silentPeers(): readonly string[] | null {
     return this.#peers && this.#peers.filter((peer) => !this.#followers.isAlive?.(peer));
+  }
+
+  /** Whether the platform does not list this member, and a member that it lists is alive. */
+  isBesideListed(): boolean {
+    return this.#isUnlisted && this.#peers?.some((peer) => this.#followers.isAlive?.(peer)) === true;
   }
 
   /** Stops permanently. */

@@ -58,6 +58,8 @@ export interface JobHost {
   isCutOff(): boolean;
   /** Whether it may begin a run without the lead: it is eligible, and needs no minted token. */
   mayBypass(): boolean;
+  /** Whether the platform does not list it, and a member that it lists is alive. */
+  isBesideListed(): boolean;
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;
   /** Stands in the election of a job. */
@@ -106,6 +108,7 @@ export function hostJobs(
     isLeaving: () => member.isLeaving(),
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
     mayBypass: () => hasRecordLeases && fencing === undefined && member.mayLead(),
+    isBesideListed: () => member.isBesideListed(),
     whyNobody: () => member.quorum().why,
     enter(election, runs, target): NamedHandle {
       member.checkMayEnter([election]);

@@ -202,6 +202,11 @@ export class LocalMember {
     return this.roster.self.eligible && this.#joined && !this.#isDelisted;
   }
 
+  /** See `Following`. */
+  isBesideListed(): boolean {
+    return this.#following.isBesideListed();
+  }
+
   /** Changes options at run time. Throws before anything changes if one of them is wrong. */
   update(options: UpdateOptions): Promise<void> {
     const changes = readUpdate(options, this.settings.maxPacketSize, this.settings.witness !== undefined);

@@ -174,7 +174,9 @@ class ServicePeers implements Discovery {
       }
       if (isEmptied) logger.info(`The ${what} list pods again`, RECOVERED);
       isEmptied = false;
-      const update = updateOf(peers, found, this.#options.voters);
+      // A list that is filtered by health says nothing about a pod that it lacks.
+      const unlisted = this.#rules.including === "running" && lacksPod(peers, context.source);
+      const update = { ...updateOf(peers, found, this.#options.voters), ...unlisted && { unlisted } };
       const after = peers.length === 0 ? "" : JSON.stringify(update);
       if (after === before) continue;
       before = after;
@@ -215,6 +217,12 @@ function updateOf(peers: readonly string[], found: Found, voters: number | undef
     ...names && { names },
     ...zones && { zones },
   };
+}
+
+/** Whether the Service lists pods, and none with the IP address of `source`. */
+function lacksPod(peers: readonly string[], source: string): boolean {
+  const host = source.slice(0, source.lastIndexOf(":") + 1);
+  return peers.length > 0 && !peers.some((peer) => peer.startsWith(host));
 }
 
 /** Returns the pods with the lowest ordinals. */

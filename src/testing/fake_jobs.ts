@@ -19,6 +19,7 @@ export function fakeJobs({ enter, log, patience }: JobHost, clock: Clock): Parti
     // A fake stands in for a member that is configured elsewhere.
     isUnnamed: false,
     mayBypass: () => false,
+    isBesideListed: () => false,
     // Its hand-overs take real time.
     enter: (election, runs, target) =>
       enter(election, { ...runs, patience: Math.min(runs.patience, patience) }, target),

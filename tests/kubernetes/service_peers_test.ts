@@ -218,3 +218,18 @@ Deno.test("kubernetesPeers refuses wrong options early", () => {
     assertMatch(error.message, message);
   }
 });
+
+Deno.test("kubernetesPeers calls a member unlisted only if a list of all running pods lacks its IP address", async () => {
+  await using api = await FakeApiServer.start();
+  const isUnlisted = async (source, options) => {
+    const context = { signal: new AbortController().signal, source, logger: quiet };
+    const peers = kubernetesPeers({ service: "app", port: 7, ...api.options, ...options });
+    for await (const { unlisted } of peers.watch(context)) return unlisted === true;
+  };
+  assertEquals(await isUnlisted("10.0.0.1:7"), false, "a Service that lists nobody");
+  put(api, "app-x", "10.0.0.11");
+  assertEquals(await isUnlisted("10.0.0.1:7"), true);
+  assertEquals(await isUnlisted("10.0.0.1:7", { including: "ready" }), false);
+  assertEquals(await isUnlisted("10.0.0.11:7"), false);
+  assertEquals(await isUnlisted("10.0.0.11:8"), false, "a second member in a listed pod");
+});

@@ -15,11 +15,11 @@ import { setLeader } from "./announce/leader.ts";
 import { reviewLead, scheduleRebalance, updateEntry } from "./announce/lists.ts";
 import { cancelClaims, queueClaims } from "./claims.ts";
 import { shrinkWindows } from "./pacing.ts";
-import { newSuccessor, type Participation, type Successor } from "./participation.ts";
+import { newSuccessor, type Participation, standsLast, type Successor } from "./participation.ts";
 import { backoffAfter, RETRY, turnOf } from "./waits.ts";
 import { releaseTerm } from "./releases.ts";
 import { ask, requestTo } from "./requests.ts";
-import { type ElectionState, isNamedParticipation, isQuorum, participationIn } from "./state.ts";
+import { candidacyIn, type ElectionState, isNamedParticipation, isQuorum, participationIn } from "./state.ts";
 
 /** What the peers are told about the end of a term. */
 export interface Ending {
@@ -50,6 +50,11 @@ export function stand(self: ElectionState, participation: Participation, success
 
 /** Handles a win. */
 export function takeOffice(self: ElectionState, candidacy: Candidacy): void {
+  const participation = participationIn(self, candidacy.election)!;
+  if (participation.yields) {
+    participation.winsWhileYielding += 1;
+    participation.wonWhileYieldingAt = self.context.now;
+  }
   announce(self, candidacy, true);
   if (candidacy.election === DEFAULT_ELECTION) return;
   self.named.candidates -= 1;
@@ -76,6 +81,15 @@ export function stepBack(self: ElectionState, candidacy: Candidacy | undefined):
   if (candidacy?.elected !== false) return;
   endCandidacy(self.lease, candidacy, "requested");
   finish(self, candidacy, {});
+}
+
+/** Acts on a change of `isLastResort` or `yields`. */
+export function applyLastResort(self: ElectionState, participation: Participation): void {
+  if (standsLast(participation)) stepBack(self, candidacyIn(self, participation.election));
+  if (!isNamedParticipation(participation)) return;
+  updateEntry(self, participation);
+  scheduleRebalance(self);
+  self.named.isDirty = true;
 }
 
 /** Ends a candidacy that has missed the quorum. */

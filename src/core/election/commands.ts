@@ -10,7 +10,7 @@ import { isWithholding, noteTerm } from "../lease/mod.ts";
 import { DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { nextRandom } from "../util/random.ts";
 import { reviewLead, scheduleRebalance, setEntry, updateEntry } from "./announce/lists.ts";
-import { leaveOffice, overtake, stand, stepBack } from "./candidacy.ts";
+import { applyLastResort, leaveOffice, overtake, stand, stepBack } from "./candidacy.ts";
 import { mayLead } from "./eligibility.ts";
 import { forgetFailures, noteFailure } from "./named/probation.ts";
 import { rankedRivals } from "./named/standing.ts";
@@ -115,11 +115,7 @@ export function setLastResort(self: ElectionState, election: ElectionName, isLas
   const participation = participationIn(self, election);
   if (participation === undefined) return;
   participation.isLastResort = isLastResort;
-  if (isLastResort) stepBack(self, candidacyIn(self, election));
-  if (!isNamedParticipation(participation)) return;
-  updateEntry(self, participation);
-  scheduleRebalance(self);
-  self.named.isDirty = true;
+  applyLastResort(self, participation);
 }
 
 /** Ends all candidacies, and hands over every lead except those in `keep`. See `Ending` for `isLeaving`. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { standsLast } from "./participation.ts";
 import type { ElectionState } from "./state.ts";
 
 /** Whether this member may begin to lead any election. */
@@ -18,5 +19,5 @@ export function isEligible(self: ElectionState): boolean {
 
 /** Whether peers should wait for it, or hand over to it, in the default election. They know this as `eligible`. */
 export function isWilling(self: ElectionState): boolean {
-  return isEligible(self) && !self.default.isLastResort;
+  return isEligible(self) && !standsLast(self.default);
 }

@@ -30,8 +30,14 @@ export interface Participation {
   notBefore: number;
   /** After resigning on request, it stands aside until this time. */
   retiredUntil: number;
-  /** Whether it leads only while no other member can. */
+  /** Whether the application wants it to lead only while no other member can. */
   isLastResort: boolean;
+  /** Whether it leaves the election to a listed member, and from when it may begin to. See `unlisted.ts`. */
+  yields: boolean;
+  yieldsFrom: number;
+  /** How often it has won although it yields, since a listed member last led, and when it last did. */
+  winsWhileYielding: number;
+  wonWhileYieldingAt: number;
   /** Consecutive candidacies that no quorum answered. */
   failures: number;
   successor: Successor | undefined;
@@ -50,6 +56,11 @@ export interface Blocked {
   readonly participations: Iterable<Participation>;
 }
 
+/** Whether this member leads the election only while no other member can. */
+export function standsLast({ isLastResort, yields }: Participation): boolean {
+  return isLastResort || yields;
+}
+
 /** Returns the successor `boot`, which a leader has just named. */
 export function newSuccessor({ now, config }: Context, boot: Boot, released: TermId, chosen?: boolean): Successor {
   // The application's choice must outlast a wait for room in the windows.
@@ -65,6 +76,10 @@ export function newParticipation(election: ElectionName, lot: number): Participa
     notBefore: -Infinity,
     retiredUntil: -Infinity,
     isLastResort: false,
+    yields: false,
+    yieldsFrom: -Infinity,
+    winsWhileYielding: 0,
+    wonWhileYieldingAt: -Infinity,
     failures: 0,
     successor: undefined,
     claimed: new Map(),

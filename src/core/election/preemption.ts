@@ -1,21 +1,29 @@
 /**
  * With `preempt`, the leader hands over to a heavier member once that member has been healthy long enough. A member
- * whose earlier leaderships were short gets fewer offers. A leader of last resort hands over to any member.
+ * whose earlier leaderships were short gets fewer offers. A leader of last resort hands over to any member, and
+ * one that yields to a listed member.
  *
  * @module
  */
 
 import type { Peer } from "../membership/peer.ts";
 import { DEFAULT_ELECTION } from "../message/message.ts";
+import { OUT_OF_TOUCH } from "./named/reach.ts";
 import { heaviest, outranks } from "./rank.ts";
 import { isReady, rivals } from "./standing.ts";
 import { type ElectionState, leadIn } from "./state.ts";
 import { findSuccessor } from "./succession.ts";
+import { listedPeers } from "./unlisted.ts";
+import { handsOverFrom } from "./waits.ts";
 
 /** Asks for the lead to move if a peer should have it. */
 export function considerHandOver(self: ElectionState): void {
   if (leadIn(self) === undefined) return;
-  const successor = self.default.isLastResort ? findSuccessor(self, DEFAULT_ELECTION) : findHeavier(self);
+  const successor = self.default.isLastResort
+    ? findSuccessor(self, DEFAULT_ELECTION)
+    : self.default.yields
+    ? findListed(self)
+    : findHeavier(self);
   if (successor !== undefined) self.context.effects.push({ kind: "relocate", to: successor.id });
 }
 
@@ -23,6 +31,13 @@ export function considerHandOver(self: ElectionState): void {
 export function noteOffer({ damping, membership, context: { config } }: ElectionState, to: string | undefined): void {
   const successor = to === undefined ? undefined : membership.byId.get(to);
   if (config.preemptAfter !== undefined && successor !== undefined) damping.offer(successor);
+}
+
+function findListed(self: ElectionState): Peer | undefined {
+  const { now, config } = self.context;
+  if (now < handsOverFrom(self, self.default)) return undefined;
+  const isProven = (peer: Peer): boolean => now - peer.aliveSince >= OUT_OF_TOUCH * config.timeout;
+  return heaviest(listedPeers(self).filter((peer) => peer.eligible && isReady(self, peer) && isProven(peer)));
 }
 
 function findHeavier(self: ElectionState): Peer | undefined {

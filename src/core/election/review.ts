@@ -29,6 +29,7 @@ import { reviewReadiness } from "./readiness.ts";
 import { considerStanding } from "./standing.ts";
 import { candidacyIn, type ElectionState, type KnownLeader } from "./state.ts";
 import { reviewSuccession } from "./succession.ts";
+import { reviewYielding } from "./unlisted.ts";
 import { isVoteFree, reviewDeferred } from "./voting.ts";
 import { reviewVote } from "./wasted_votes.ts";
 
@@ -44,6 +45,7 @@ export function review(self: ElectionState, anew: boolean): void {
   if (reviewVoters(self.lease)) reviewAllOwed(self);
   reviewDelisting(self);
   if (self.leader !== undefined && isGone(self, self.leader)) setLeader(self, undefined);
+  reviewYielding(self);
   reviewVote(self);
   reviewQuarantine(self);
   reviewDeferred(self);

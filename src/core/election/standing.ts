@@ -14,7 +14,7 @@ import { nextRandom } from "../util/random.ts";
 import { isDelisted } from "../voters/mod.ts";
 import { stand } from "./candidacy.ts";
 import { isEligible } from "./eligibility.ts";
-import type { Participation } from "./participation.ts";
+import { type Participation, standsLast } from "./participation.ts";
 import { LAST_RESORT, turnOf } from "./waits.ts";
 import { outranks } from "./rank.ts";
 import { hasPromptQuorum, noteBlocked } from "./recovery.ts";
@@ -150,16 +150,19 @@ function standingAt(self: ElectionState, vacantSince: number): number {
   const rank = waitOf(self.rank, self.default.lot);
   const inTurn = vacantSince + (rank + hearingOf(self)) * interval;
   const staggered = (self.readySince ?? now) + rank * STAGGER * interval;
-  return Math.max(inTurn, staggered, lastResortAt(self, self.default, vacantSince), self.default.notBefore);
+  // The listed members may have been waiting for the same quorum.
+  const from = self.default.yields ? self.readySince ?? now : vacantSince;
+  return Math.max(inTurn, staggered, lastResortAt(self, self.default, from), self.default.notBefore);
 }
 
 /** Returns when a member of last resort may stand, counting `from` then. Other members need not wait. */
 export function lastResortAt(
   { context: { config } }: ElectionState,
-  { isLastResort, lot }: Participation,
+  participation: Participation,
   from: number,
 ): number {
-  return isLastResort ? from + LAST_RESORT * config.timeout + lot * config.interval : -Infinity;
+  if (!standsLast(participation)) return -Infinity;
+  return from + LAST_RESORT * config.timeout + participation.lot * config.interval;
 }
 
 /** Returns how many intervals a rank waits. `lot` is a random number in [0, 1) that stays fixed during a vacancy. */

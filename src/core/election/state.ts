@@ -104,6 +104,8 @@ export interface ElectionState {
   ready: boolean;
   /** Whether it was delisted at the last review. */
   wasDelisted: boolean;
+  /** When `unlisted.ts` next looks at the peers, if this member is unlisted, and how many changes it has seen. */
+  readonly yielding: { reviewAt: number | undefined; seenChanges: number };
 }
 
 /** Creates the policy's state for a member that has just started. */
@@ -137,6 +139,7 @@ export function createElection(membership: Membership, lease: LeaseState): Elect
     joined: false,
     ready: false,
     wasDelisted: false,
+    yielding: { reviewAt: undefined, seenChanges: 0 },
   };
 }
 

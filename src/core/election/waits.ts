@@ -6,6 +6,7 @@
 
 import { type Candidacy, isOutdated } from "../lease/mod.ts";
 import { answerTime } from "../membership/round_trip.ts";
+import type { Participation } from "./participation.ts";
 import type { ElectionState } from "./state.ts";
 
 /** Intervals that a candidate waits for a quorum before giving up. */
@@ -22,6 +23,18 @@ const LONGEST_FIRST_WAIT = 30;
 export const RETIREMENT = 2;
 /** Timeouts for which a candidate of last resort leaves a vacancy to the others. */
 export const LAST_RESORT = 2;
+/** Timeouts for which a new member keeps its leads although it is not listed. The platform may only be late. */
+const TIME_TO_LIST = 10;
+
+/**
+ * Returns from when a member that yields hands its lead to a listed one. Each win shows that the listed members could not
+ * lead, as when they are cut off from the voters, and quadruples the wait.
+ */
+export function handsOverFrom(self: ElectionState, { winsWhileYielding, wonWhileYieldingAt }: Participation): number {
+  const { lease, membership, context: { config: { timeout } } } = self;
+  if (membership.voterList.isStale) return Infinity;
+  return Math.max(lease.startedAt + TIME_TO_LIST * timeout, wonWhileYieldingAt + 4 ** winsWhileYielding * timeout);
+}
 
 /** Returns the backoff in ms after an unanswered candidacy that followed `failures` others. */
 export function backoffAfter({ context: { config: { interval, timeout } } }: ElectionState, failures: number): number {

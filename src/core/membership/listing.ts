@@ -8,6 +8,7 @@
  * @module
  */
 
+import type { List } from "../input.ts";
 import { hashOf } from "../util/hash.ts";
 import { setDelisted } from "../voters/mod.ts";
 import { type Membership, votes } from "./state.ts";
@@ -29,6 +30,12 @@ export function findSelf(self: Membership, addresses: readonly string[], voters:
     listing.isDelisted = true;
     listing.inDoubtUntil = now + RETIRING * timeout;
   }
+}
+
+/** Applies a new list in a cluster with a witness, where the list names no voters. */
+export function takeDiscovered(self: Membership, { addresses, unlisted = false }: List): void {
+  findSelf(self, addresses, undefined);
+  self.listing.isUnlisted = unlisted && self.listing.listedBy === undefined;
 }
 
 /** Follows the live voters' lists if this member's own does not tell. */

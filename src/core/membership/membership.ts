@@ -40,8 +40,9 @@ export function setPeers(self: Membership, before: VoterSet): void {
 export function setStale(self: Membership, isStale: boolean): void {
   if (self.voterList.isStale === isStale) return;
   self.voterList.isStale = isStale;
-  // There is nothing to announce before the first list arrives.
-  if (!Number.isFinite(self.context.voters.proposal.size)) return;
+  const { voters } = self.context;
+  // There is nothing to announce with a witness, or before the first list arrives.
+  if (voters.listed === undefined || !Number.isFinite(voters.proposal.size)) return;
   renewVoterList(self);
   if (isStale) return;
   for (const peer of [...self.byBoot.values()]) {

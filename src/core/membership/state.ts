@@ -78,6 +78,8 @@ export interface Listing {
   inDoubtUntil: number;
   /** Whether it was listed and no longer is. It must then hand over and stay out. */
   isDelisted: boolean;
+  /** Whether the platform lists all members, and has never listed this one. Only with a witness. */
+  isUnlisted: boolean;
 }
 
 /** The list of voters that this member compares with its peers'. See `voter_lists.ts`. */
@@ -169,7 +171,7 @@ export function createMembership(context: Context): Membership {
     nonces: createNonces(config.nonceSeed),
     incarnation: Math.min(Math.max(0, Math.floor(wall)), LIMITS.maxTerm - 1),
     toldEligible: config.eligible,
-    listing: { listedBy: undefined, inDoubtUntil: -Infinity, isDelisted: false },
+    listing: { listedBy: undefined, inDoubtUntil: -Infinity, isDelisted: false, isUnlisted: false },
     voterList: { isStale: false, told: { isMany: false, hashes: [] }, nextReview: now },
     peers: new Map(),
     changes: 0,

@@ -28,6 +28,8 @@ const TIME_TO_ELECT = 2000;
 const TIME_TO_CLAIM = 4000;
 /** A follower wakes this many ms after a step is due, which leaves a burst to the leaders. A change of leader wakes it. */
 const LEADERS_HEAD_START = 1500;
+/** How many ms longer an unlisted member waits before it goes on without the lead. It exceeds the head start. */
+const LISTED_GO_FIRST = 3000;
 /** The time that a live member gets to withdraw a claim or record an outcome, in ms. It exceeds its longest retry. */
 const TIME_TO_RECORD = 5000;
 /** A run that is taken over within this many ms of an outage of the store was lost to that outage. */
@@ -74,6 +76,8 @@ export class Turns {
   #ranAt = -Infinity;
   /** The version whose runner was given time after a failure of the store, and since when. */
   #waited: { readonly base: Version; readonly since: number } | undefined;
+  /** The version whose next step was left to the listed members, and since when. */
+  #yielded: { readonly base: Version; readonly since: number } | undefined;
   /** A change whose write has failed, and may be stored all the same. */
   #unanswered: { readonly text: string; onStored(): void } | undefined;
 
@@ -141,11 +145,22 @@ export class Turns {
   /** Returns the ms until this member may take a step that is due. */
   #untilTurn(base: Version, step: RunStep | WriteStep, situation: Situation, isLeader: boolean): number {
     const untilLeaseEnds = takeoverAfter(base.record, isLeader) - situation.age;
-    return Math.max(
+    const wait = Math.max(
       untilLeaseEnds > 0 ? untilLeaseEnds : this.#untilRunnerHadTime(base),
       this.#untilOthersHadTime(Math.min(situation.age, step.kind === "run" ? step.lateBy : Infinity)),
       isLeader ? 0 : this.#untilLeaderHadTime(base, this.#agenda.dueFor(step, situation)),
     );
+    return wait > 0 || isLeader ? wait : this.#untilListedHadTime(base);
+  }
+
+  /** An unlisted member lets the listed ones go first, unless they have left the last run to it. They may lack the job. */
+  #untilListedHadTime(base: Version): number {
+    const { clock, settings: { id }, isBesideListed } = this.#job.host;
+    if (!isBesideListed() || base.record?.last?.runner === id) return 0;
+    if (this.#yielded === undefined || this.#yielded.base.text !== base.text) {
+      this.#yielded = { base, since: clock.now() };
+    }
+    return this.#yielded.since + LISTED_GO_FIRST - clock.now();
   }
 
   /** A hindered member lets the others go first. A leader does too, because those beyond its reach may be better off. */

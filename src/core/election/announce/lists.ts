@@ -27,6 +27,7 @@ import { evictOldest } from "../../util/small_set.ts";
 import { isWilling, mayLead } from "../eligibility.ts";
 import { ownRank } from "../named/rank.ts";
 import { isUnfitFor, type KnownLead, type NamedParticipation, type OwnList, type PeerList } from "../named/state.ts";
+import { standsLast } from "../participation.ts";
 import { candidacyIn, type ElectionState, leadIn, windowTo } from "../state.ts";
 
 /** Minimum time between two announcements of changes, as a fraction of the interval. */
@@ -50,10 +51,10 @@ export function setEntry(self: ElectionState, entry: ListEntry): void {
 
 /** Brings this member's election list entry up to date. */
 export function updateEntry(self: ElectionState, participation: NamedParticipation): void {
-  const { election, isLastResort, isShard } = participation;
+  const { election, isShard } = participation;
   const term = leadIn(self, election)?.term ?? 0;
   const isUnfit = term === 0 && isUnfitFor(self.named, participation);
-  const stands = !isLastResort && !isUnfit && !self.named.retired.has(participation);
+  const stands = !standsLast(participation) && !isUnfit && !self.named.retired.has(participation);
   setEntry(self, { election, stands, term, ...(isShard && { isShard }) });
 }
 

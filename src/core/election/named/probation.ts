@@ -9,6 +9,7 @@
 import type { Boot } from "../../message/message.ts";
 import { updateEntry } from "../announce/lists.ts";
 import { candidacyIn, type ElectionState, leadIn } from "../state.ts";
+import { standsLast } from "../participation.ts";
 import { affinity, ownRank } from "./rank.ts";
 import type { NamedParticipation } from "./state.ts";
 
@@ -102,7 +103,7 @@ function bestTrial(self: ElectionState, shards: readonly NamedParticipation[]): 
   const { key } = ownRank(self);
   let best: NamedParticipation | undefined;
   for (const shard of shards) {
-    if (shard.isLastResort || self.named.retired.has(shard)) continue;
+    if (standsLast(shard) || self.named.retired.has(shard)) continue;
     if (best === undefined || shard.failedAt < best.failedAt) best = shard;
     else if (shard.failedAt === best.failedAt && affinity(shard.election, key) > affinity(best.election, key)) {
       best = shard;

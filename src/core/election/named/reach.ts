@@ -12,7 +12,7 @@ import { reachesQuorum } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
 
 /** Timeouts for which a peer has not heard this member before it is out of touch. */
-const OUT_OF_TOUCH = 3;
+export const OUT_OF_TOUCH = 3;
 
 /** Whether a peer can be handed a lead, and its election list can be believed. */
 export function isInTouch({ membership, context: { now, config } }: ElectionState, peer: Peer): boolean {

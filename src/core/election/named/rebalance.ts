@@ -7,8 +7,10 @@
 
 import { scheduleRebalance } from "../announce/lists.ts";
 import { haveCaughtUp } from "../claims.ts";
+import { standsLast } from "../participation.ts";
 import { healthyPeers, isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies, windowTo } from "../state.ts";
+import { handsOverFrom } from "../waits.ts";
 import { challengeStaleLeads } from "./challenge.ts";
 import { placeShards } from "./placement.ts";
 import { reviewProbation } from "./probation.ts";
@@ -51,8 +53,10 @@ export function considerRebalance(self: ElectionState): void {
     if (!elected || (isUnsure && participation.isShard)) continue;
     const successor = destinationOf(self, participation, others);
     if (successor === undefined) continue;
-    if (!participation.isLastResort && now < healthyAt(self, successor)) {
-      named.rebalanceAt = Math.min(named.rebalanceAt, healthyAt(self, successor));
+    const healthy = participation.isLastResort ? now : healthyAt(self, successor);
+    if (now < healthy) named.rebalanceAt = Math.min(named.rebalanceAt, healthy);
+    else if (participation.yields && !participation.isLastResort && now < handsOverFrom(self, participation)) {
+      scheduleRebalance(self);
     } else if (isReady(self, successor.peer)) moves.push({ participation, successor });
     else named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
   }
@@ -90,9 +94,9 @@ function destinationOf(
   participation: NamedParticipation,
   others: readonly Rival[],
 ): Rival | undefined {
-  const { target, rebalances, isLastResort, chosen } = participation;
+  const { target, rebalances, chosen } = participation;
   if (target !== undefined) return others.find(({ peer }) => peer.boot === target);
-  return isLastResort || (rebalances && !chosen) ? firstBefore(self, participation, others) : undefined;
+  return standsLast(participation) || (rebalances && !chosen) ? firstBefore(self, participation, others) : undefined;
 }
 
 /** Returns the top-ranked member of the election, or undefined if this member ranks first. */
@@ -101,7 +105,7 @@ function firstBefore(
   participation: NamedParticipation,
   others: readonly Rival[],
 ): Rival | undefined {
-  const own = participation.isLastResort ? undefined : ownRank(self);
+  const own = standsLast(participation) ? undefined : ownRank(self);
   let first: Rival | undefined;
   for (const rival of candidatesOf(self, participation, others)) {
     const best = first ?? own;

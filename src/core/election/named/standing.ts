@@ -13,7 +13,7 @@ import { forgetGone, isFarBehind, noteRankChange, updateEntry } from "../announc
 import { abandon, stand } from "../candidacy.ts";
 import { mayLead } from "../eligibility.ts";
 import { roomToStand, turnsToFill } from "../pacing.ts";
-import type { Successor } from "../participation.ts";
+import { standsLast, type Successor } from "../participation.ts";
 import { isExhausted, turnOf } from "../waits.ts";
 import { noteBlocked } from "../recovery.ts";
 import {
@@ -131,7 +131,7 @@ export function standDespiteLeader(self: ElectionState, led: readonly NamedParti
     if (candidacyIn(self, election) !== undefined || now < Math.max(retiredUntil, notBefore)) continue;
     const { holder } = stateIn(lease, election);
     if (holder?.boot !== config.boot && now < forceEnds(lease, holder)) continue;
-    if (participation.isLastResort ? rank < Infinity : rankIn(self, participation, others) > rank) continue;
+    if (standsLast(participation) ? rank < Infinity : rankIn(self, participation, others) > rank) continue;
     standIn(self, participation);
     room -= 1;
     // That pass also ends the candidacies that have timed out.

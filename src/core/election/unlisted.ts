@@ -1,0 +1,54 @@
+/**
+ * A member that the platform has never listed, such as a debugging copy of a pod, can become a voter through the
+ * witness. It _yields_ each election that a listed member may lead: it acts as a last resort there, which peers of any
+ * release understand. In all other elections it is a member like any other.
+ *
+ * @module
+ */
+
+import type { Peer } from "../membership/peer.ts";
+import { DEFAULT_ELECTION } from "../message/message.ts";
+import { nextRandom } from "../util/random.ts";
+import { applyLastResort } from "./candidacy.ts";
+import { isInTouch } from "./named/reach.ts";
+import type { Participation } from "./participation.ts";
+import { healthyPeers } from "./standing.ts";
+import type { ElectionState } from "./state.ts";
+
+/** Brings `yields` up to date in every election: after a change among the peers, and once in an interval. */
+export function reviewYielding(self: ElectionState): void {
+  const { membership, named, yielding, context: { now, config } } = self;
+  const { isUnlisted } = membership.listing;
+  if (!isUnlisted && yielding.reviewAt === undefined) return;
+  const changes = membership.changes + membership.rankChanges + named.listChanges + named.list.version;
+  if (isUnlisted && changes === yielding.seenChanges && now < (yielding.reviewAt ?? now)) return;
+  yielding.seenChanges = changes;
+  yielding.reviewAt = isUnlisted ? now + config.interval : undefined;
+  const peers = isUnlisted ? listedPeers(self) : [];
+  reviewOne(self, self.default, peers);
+  for (const participation of named.participations.values()) reviewOne(self, participation, peers);
+}
+
+/** Returns the healthy peers that discovery lists and that hear this member. */
+export function listedPeers(self: ElectionState): Peer[] {
+  const { discovered } = self.context.voters;
+  return healthyPeers(self).filter((peer) => discovered?.has(peer.address) && isInTouch(self, peer));
+}
+
+function reviewOne(self: ElectionState, participation: Participation, peers: readonly Peer[]): void {
+  const { named: { lists, leads }, context: { now, config, random } } = self;
+  const { election } = participation;
+  const isDefault = election === DEFAULT_ELECTION;
+  const leader = isDefault ? self.leader : leads.get(election);
+  if (peers.some(({ boot }) => boot === leader?.boot)) participation.winsWhileYielding = 0;
+  const yields = peers.some(({ boot, eligible }) => {
+    if (isDefault) return eligible;
+    const list = lists.get(boot);
+    return list?.entries.get(election)?.stands === true && (eligible || list.isAside);
+  });
+  if (yields === participation.yields || (yields && now < participation.yieldsFrom)) return;
+  // Two members whose lists name only each other would otherwise yield and return in step for ever.
+  if (!yields) participation.yieldsFrom = now + config.timeout * nextRandom(random);
+  participation.yields = yields;
+  applyLastResort(self, participation);
+}
