@@ -1,23 +1,25 @@
 /**
- * The scenes that measure the seconds without a leader.
+ * The scenes that measure the seconds without a leader, and without a ready pod.
  *
  * @module
  */
 
 import { sleep } from "../../../tests/support/harness/waiting.ts";
+import { eventually } from "../../../tests/support/kubernetes/pods/fleet.ts";
 import type { Pod } from "../../../tests/support/kubernetes/pods/pod.ts";
+import { podsWithoutElection } from "../../../tests/support/kubernetes/pods/templates.ts";
 import { uncovered } from "../recovery/gaps.ts";
-import { mostOf, type Scene, settle, type Stage } from "./scene.ts";
+import { type Figures, mostOf, type Scene, settle, type Stage } from "./scene.ts";
 
 /** Kubernetes' default grace period, in ms. */
 const GRACE = 30_000;
 /** How long a scene goes on after its fault, and again once a pod leads, in ms. A lead can outlast a fault briefly. */
 const AFTERMATH = 8000;
 
-/** Returns a measure of the seconds from the start of `disrupt` in which a process runs and none leads. */
+/** Returns a measure of the seconds from the start of `disrupt` in which a process runs and none leads, or is ready. */
 function gapOf(disrupt: (stage: Stage) => Promise<unknown>): Scene["measure"] {
   return async (stage) => {
-    const { fleet, template, effort } = stage;
+    const { fleet, effort } = stage;
     const from = Date.now();
     await disrupt(stage);
     await sleep(effort.ms(AFTERMATH));
@@ -25,13 +27,24 @@ function gapOf(disrupt: (stage: Stage) => Promise<unknown>): Scene["measure"] {
       await fleet.leader();
       await sleep(AFTERMATH);
       await fleet.leader();
+      await eventually("a pod is ready", () => fleet.pods.some(({ isReady }) => isReady));
     }
     const watched = { from, to: Date.now() };
-    const without = (what: string): number =>
-      uncovered(fleet.spansOf(template).filter((span) => span.what === what), watched);
-    const seconds = (without("lead") - without("process")) / 1000;
-    return [String(Number(seconds.toFixed(seconds < 10 ? 1 : 0)))];
+    const without = (what: string): number => uncovered(fleet.spans.filter((span) => span.what === what), watched);
+    const secondsWithout = (what: string): number => (without(what) - without("process")) / 1000;
+    return { leaderless: [secondsWithout("lead")], unready: [secondsWithout("ready")] };
   };
+}
+
+/** Measures the gaps of a rolling update, and how long it takes. */
+async function timedRollout(stage: Stage): Promise<Figures> {
+  let seconds = NaN;
+  const gaps = await gapOf(async ({ fleet, template }) => {
+    const from = Date.now();
+    await fleet.rollOut(template);
+    seconds = (Date.now() - from) / 1000;
+  })(stage);
+  return { ...gaps, rollout: [seconds] };
 }
 
 async function followers({ fleet }: Stage): Promise<Pod[]> {
@@ -73,13 +86,29 @@ export const FAULTS: readonly Scene[] = [
     name: "crowded-node",
     rows: ["A node with most pods is lost"],
     least: 3,
-    prepare: (stage) => settle(stage, mostOf(stage.size)),
+    prepare: (stage) => settle(stage, (index) => index < mostOf(stage.size) ? { node: "crowded" } : {}),
+    measure: gapOf(loseMost),
+  },
+  {
+    name: "zone",
+    rows: ["A zone with most pods is lost"],
+    least: 3,
+    prepare: (stage) => settle(stage, (index) => ({ zone: index < mostOf(stage.size) ? "a" : index % 2 ? "c" : "b" })),
     measure: gapOf(loseMost),
   },
   {
     name: "rollout",
     rows: ["A rolling update"],
-    measure: gapOf(({ fleet, template }) => fleet.rollOut(template)),
+    measure: timedRollout,
+  },
+  {
+    name: "adoption",
+    rows: ["The rollout that first adds the election"],
+    async prepare({ fleet, template, size }): Promise<void> {
+      const old = podsWithoutElection(template);
+      for (let added = 0; added < size; added++) await fleet.addReady(old);
+    },
+    measure: timedRollout,
   },
   {
     name: "api",
@@ -123,6 +152,17 @@ export const FAULTS: readonly Scene[] = [
     rows: ["Most nodes are lost at once"],
     least: 2,
     measure: gapOf(loseMost),
+  },
+  {
+    name: "all-nodes",
+    rows: ["All nodes restart, with new pods"],
+    measure: gapOf(async (stage) => {
+      const { fleet, size } = stage;
+      // A pod that saw itself terminating could prepare for its end.
+      for (const pod of fleet.pods) pod.freeze();
+      await Promise.all(fleet.pods.map((pod) => fleet.delete(pod, 0)));
+      await add(stage, size);
+    }),
   },
   {
     name: "install",

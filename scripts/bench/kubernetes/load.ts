@@ -5,7 +5,7 @@
  */
 
 import { sleep } from "../../../tests/support/harness/waiting.ts";
-import type { Scene, Stage } from "./scene.ts";
+import type { Figures, Scene, Stage } from "./scene.ts";
 
 const MINUTE = 60_000;
 const READS = ["get", "list", "watch"];
@@ -42,18 +42,18 @@ export const LOAD: readonly Scene[] = [
   {
     name: "load",
     rows: ["Reads", "Writes", "New connections", "Requests while all get 429"],
-    async measure(stage): Promise<string[]> {
+    async measure(stage): Promise<Figures> {
       const { reads, writes, connections } = await calmMinute(stage);
-      return [reads, writes, connections, await overloadedMinute(stage)].map(String);
+      return { load: [reads, writes, connections, await overloadedMinute(stage)] };
     },
   },
   {
     name: "schedules",
     rows: ["Requests with ten firings of jobs", "The same while all get 429"],
     application: import.meta.resolve("./schedules.mjs"),
-    async measure(stage): Promise<string[]> {
+    async measure(stage): Promise<Figures> {
       const { reads, writes } = await calmMinute(stage);
-      return [reads + writes, await overloadedMinute(stage)].map(String);
+      return { load: [reads + writes, await overloadedMinute(stage)] };
     },
   },
 ];

@@ -15,19 +15,21 @@ import { parseKubernetesArguments } from "./arguments.ts";
 import { AuditLog } from "./audit_log.ts";
 import { FAULTS } from "./faults.ts";
 import { LOAD } from "./load.ts";
-import { type Scene, settle } from "./scene.ts";
+import { type Figures, type Scene, settle, type Table, TITLES } from "./scene.ts";
 
 /** A scene at one size. */
 interface Turn {
   readonly scene: Scene;
   readonly size: number;
   /** The figures of each system, or undefined where it failed. */
-  results: readonly (readonly string[] | undefined)[];
+  results: readonly (Figures | undefined)[];
 }
 
 const SYSTEMS = ["democracy", "client-go"] as const;
 /** The time between the first turns, in ms. It also keeps their faults apart. */
 const STAGGER = 4000;
+/** The readiness probe's period, in s. The table of readiness leaves out scenes with only shorter gaps. */
+const NOTICEABLE = 1;
 
 const programs: Programs = JSON.parse(Deno.args[0]!);
 const { effort, scenes, sizes, jobs } = parseKubernetesArguments(Deno.args.slice(1));
@@ -35,7 +37,7 @@ const logs = `${effort.out}/bench_kubernetes`;
 const audit = new AuditLog();
 const plane = await ControlPlane.start(programs, audit.flags);
 
-async function play({ scene, size }: Turn, system: typeof SYSTEMS[number]): Promise<readonly string[] | undefined> {
+async function play({ scene, size }: Turn, system: typeof SYSTEMS[number]): Promise<Figures | undefined> {
   const name = `${scene.name}-${size}-${system}`;
   await using fleet = await Fleet.create(plane);
   try {
@@ -48,7 +50,8 @@ async function play({ scene, size }: Turn, system: typeof SYSTEMS[number]): Prom
     const leads = fleet.spansOf(template).filter(({ what }) => what === "lead");
     const [overlap] = overlaps(leads, leads);
     if (overlap !== undefined) throw new Error(`Two leaders: ${overlap}`);
-    console.log(`${name}: ${figures.join(", ")}`);
+    const told = Object.entries(figures).map(([table, row]) => `${table} ${row.map(rounded).join(", ")}`);
+    console.log(`${name}: ${told.join("; ")}`);
     return figures;
   } catch (error) {
     console.log(`${name}: FAILED: ${error}`);
@@ -59,8 +62,9 @@ async function play({ scene, size }: Turn, system: typeof SYSTEMS[number]): Prom
 }
 
 async function playAll(turns: readonly Turn[]): Promise<void> {
-  // The last scenes take longest.
-  const waiting = turns.toReversed().values();
+  // The longest turns start first: those of the load, and then the last faults.
+  const order = [...LOAD, ...FAULTS.toReversed()];
+  const waiting = turns.toSorted((one, other) => order.indexOf(one.scene) - order.indexOf(other.scene)).values();
   await Promise.all(Array.from({ length: Math.min(jobs, turns.length) }, async (_, lane) => {
     await sleep(lane * effort.ms(STAGGER));
     for (const turn of waiting) {
@@ -70,15 +74,26 @@ async function playAll(turns: readonly Turn[]): Promise<void> {
   }));
 }
 
-function printTable(title: string, group: readonly Scene[], turns: readonly Turn[]): void {
+function rounded(figure: number): number {
+  return Number(figure.toFixed(figure < 10 ? 1 : 0));
+}
+
+/** Returns the scenes that have a figure of at least `least` for this table. */
+function scenesWith(table: Table, least: number, turns: readonly Turn[]): Scene[] {
+  const reaches = (figures: Figures | undefined): boolean => figures?.[table]?.some((each) => each >= least) ?? false;
+  return scenes.filter((scene) => turns.some((turn) => turn.scene === scene && turn.results.some(reaches)));
+}
+
+function printTable(table: Table, group: readonly Scene[], turns: readonly Turn[]): void {
   const cellOf = (scene: Scene, size: number, row: number): string => {
     const turn = turns.find((each) => each.scene === scene && each.size === size);
-    return turn?.results.map((figures) => figures?.[row] ?? "failed").join(" / ") ?? "-";
+    const figures = turn?.results.map((result) => result?.[table]?.[row]);
+    return figures?.map((figure) => figure === undefined ? "failed" : rounded(figure)).join(" / ") ?? "-";
   };
   const rows = group.filter((scene) => scenes.includes(scene)).flatMap((scene) =>
     scene.rows.map((name, row) => [name, ...sizes.map((size) => cellOf(scene, size, row))])
   );
-  const head = [title, ...sizes.map((size) => size === 1 ? "1 pod" : `${size} pods`)];
+  const head = [TITLES[table], ...sizes.map((size) => size === 1 ? "1 pod" : `${size} pods`)];
   if (rows.length > 0) console.log(`\n${markdown(head, rows).join("\n")}`);
 }
 
@@ -87,8 +102,10 @@ const turns = scenes.flatMap((scene) =>
 );
 await Deno.mkdir(logs, { recursive: true });
 await playAll(turns);
-printTable("In a minute", LOAD, turns);
-printTable("Seconds without a leader", FAULTS, turns);
+printTable("load", LOAD, turns);
+printTable("leaderless", FAULTS, turns);
+printTable("unready", scenesWith("unready", NOTICEABLE, turns), turns);
+printTable("rollout", scenesWith("rollout", 0, turns), turns);
 console.log(`\nEach cell is Democracy / client-go, on kube-apiserver ${await plane.admin.version()}.`);
 console.log(`${navigator.hardwareConcurrency} cores, load average ${Deno.loadavg()[1]?.toFixed(1)}`);
 Deno.exit(turns.some(({ results }) => results.includes(undefined)) ? 1 : 0);

@@ -6,6 +6,7 @@
 
 import { sleep } from "../../../tests/support/harness/waiting.ts";
 import type { Fleet } from "../../../tests/support/kubernetes/pods/fleet.ts";
+import type { Placement } from "../../../tests/support/kubernetes/pods/pod.ts";
 import type { Template } from "../../../tests/support/kubernetes/pods/templates.ts";
 import type { Effort } from "../effort.ts";
 import type { AuditLog } from "./audit_log.ts";
@@ -22,6 +23,20 @@ export interface Stage {
   readonly audit: AuditLog;
 }
 
+/** The titles of the tables. */
+export const TITLES = {
+  load: "In a minute",
+  leaderless: "Seconds without a leader",
+  unready: "Seconds without a ready pod",
+  rollout: "Seconds that a rollout takes",
+} as const;
+
+/** One of the tables. */
+export type Table = keyof typeof TITLES;
+
+/** For each table that a scene appears in, a figure for each of its rows. */
+export type Figures = Partial<Record<Table, readonly number[]>>;
+
 /** One experiment on a fresh fleet. */
 export interface Scene {
   readonly name: string;
@@ -33,8 +48,7 @@ export interface Scene {
   readonly application?: string;
   /** Starts the pods. By default, each has a node to itself, and they settle. */
   prepare?(stage: Stage): Promise<void>;
-  /** Returns a figure for each row. */
-  measure(stage: Stage): Promise<readonly string[]>;
+  measure(stage: Stage): Promise<Figures>;
 }
 
 /** The age at which a cluster has its long outage, in ms. */
@@ -47,10 +61,13 @@ export function mostOf(size: number): number {
   return Math.floor(size / 2) + 1;
 }
 
-/** Starts the pods one by one, and lets them settle. The first `crowded` share a node. */
-export async function settle({ fleet, template, size, effort }: Stage, crowded = 0): Promise<void> {
+/** Starts the pods one by one, each where `place` says, and lets them settle. */
+export async function settle(
+  { fleet, template, size, effort }: Stage,
+  place?: (index: number) => Partial<Placement>,
+): Promise<void> {
   for (let index = 0; index < size; index++) {
-    await fleet.addReady(template, index < crowded ? "crowded" : undefined);
+    await fleet.addReady(template, place?.(index));
     await fleet.leader();
   }
   await sleep(effort.ms(SETTLED + RETRY_PERIOD * Math.random()));

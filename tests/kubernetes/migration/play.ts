@@ -37,7 +37,7 @@ async function outcomeOf(scene: Scene, index: number): Promise<Outcome> {
     PLANTED: planted,
   });
   const failure = await play({ fleet, old, ours }).then(() => undefined, String);
-  const work = fleet.spansOf(ours).filter(({ what }) => what !== "process");
+  const work = fleet.spansOf(ours).filter(({ what }) => what !== "process" && what !== "ready");
   const oldLeads = fleet.spansOf(old).filter(({ what }) => what === "lead");
   return { overlaps: overlaps(work, oldLeads), failure, log: fleet.log.join("\n") };
 }

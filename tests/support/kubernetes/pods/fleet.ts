@@ -6,10 +6,10 @@
 
 import { mustRun } from "../../harness/process.ts";
 import { sleep, until } from "../../harness/waiting.ts";
-import type { Json } from "../admin_client.ts";
 import type { ControlPlane } from "../control_plane.ts";
-import { Pod, type Span } from "./pod.ts";
+import { type Placement, Pod, type Span } from "./pod.ts";
 import { POD_NETWORK } from "./sandbox.ts";
+import { slicesOf } from "./slices.ts";
 import type { Site, Template } from "./templates.ts";
 
 /** Longer than any wait of either system, in ms. */
@@ -35,20 +35,27 @@ export class Fleet implements Site, AsyncDisposable {
   readonly #slices = `/apis/discovery.k8s.io/v1/namespaces/${this.namespace}/endpointslices`;
   /** Also those that were deleted. */
   readonly #all: Pod[] = [];
-  #published: Promise<unknown> = Promise.resolve();
+  /** The text of each slice as it was last written, by name. */
+  readonly #written = new Map<string, string>();
+  #published: Promise<void> = Promise.resolve();
 
   private constructor(readonly plane: ControlPlane) {}
 
   static async create(plane: ControlPlane): Promise<Fleet> {
     const fleet = new Fleet(plane);
     await plane.admin.call("POST", "/api/v1/namespaces", { metadata: { name: fleet.namespace } });
-    await plane.admin.call("POST", fleet.#slices, fleet.#slice());
+    await fleet.#publish();
     return fleet;
   }
 
   /** The output of all pods, in order. */
   get log(): string[] {
     return this.#all.flatMap(({ log }) => log).sort();
+  }
+
+  /** What all pods have done so far. */
+  get spans(): Span[] {
+    return this.#all.flatMap(({ spans }) => spans);
   }
 
   /** Returns what the pods of a template have done so far. */
@@ -63,11 +70,12 @@ export class Fleet implements Site, AsyncDisposable {
     return find()!;
   }
 
-  /** Lists a pod without starting it. By default, it has a node to itself. */
-  async list(template: Template, node?: string): Promise<Pod> {
+  /** Lists a pod without starting it. By default, it has a node to itself, and all nodes are in one zone. */
+  async list(template: Template, where: Partial<Placement> = {}): Promise<Pod> {
     const number = this.#all.length + 1;
+    const placement = { node: `node-${number}`, zone: "a", ...where };
     // A name that ends in a number would be that of a StatefulSet's pod.
-    const pod = new Pod(template, `app-${number}x`, `${this.#subnet}.${number}`, node ?? `node-${number}`);
+    const pod = new Pod(template, `app-${number}x`, `${this.#subnet}.${number}`, placement);
     this.#all.push(pod);
     this.pods = [...this.pods, pod];
     await this.#publish();
@@ -75,15 +83,15 @@ export class Fleet implements Site, AsyncDisposable {
   }
 
   /** Lists and starts a pod. */
-  async add(template: Template, node?: string): Promise<Pod> {
-    const pod = await this.list(template, node);
+  async add(template: Template, where?: Partial<Placement>): Promise<Pod> {
+    const pod = await this.list(template, where);
     pod.start();
     return pod;
   }
 
   /** Adds a pod, and waits until it is ready. */
-  async addReady(template: Template, node?: string): Promise<Pod> {
-    const pod = await this.add(template, node);
+  async addReady(template: Template, where?: Partial<Placement>): Promise<Pod> {
+    const pod = await this.add(template, where);
     await eventually(`${pod.name} is ready`, () => pod.isReady);
     await this.#publish();
     return pod;
@@ -126,22 +134,16 @@ export class Fleet implements Site, AsyncDisposable {
     await Promise.all(this.#all.map((pod) => pod.stop("SIGKILL")));
   }
 
-  #publish(): Promise<unknown> {
-    const put = (): Promise<Json> => this.plane.admin.call("PUT", `${this.#slices}/app`, this.#slice());
-    return this.#published = this.#published.then(put);
+  #publish(): Promise<void> {
+    return this.#published = this.#published.then(() => this.#writeChangedSlices());
   }
 
-  #slice(): Json {
-    return {
-      metadata: { name: "app", labels: { "kubernetes.io/service-name": "app" } },
-      addressType: "IPv4",
-      endpoints: this.pods.map(({ name, uid, ip, node, isReady, isTerminating }) => ({
-        addresses: [ip],
-        nodeName: node,
-        targetRef: { kind: "Pod", name, uid },
-        // The Service has `publishNotReadyAddresses`.
-        conditions: { ready: true, serving: isReady, terminating: isTerminating },
-      })),
-    };
+  async #writeChangedSlices(): Promise<void> {
+    for (const [name, slice] of Object.entries(slicesOf(this.pods))) {
+      const [before, text] = [this.#written.get(name), JSON.stringify(slice)];
+      if (before === undefined) await this.plane.admin.call("POST", this.#slices, slice);
+      else if (before !== text) await this.plane.admin.call("PUT", `${this.#slices}/${name}`, slice);
+      this.#written.set(name, text);
+    }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A pod that elects with this library. Each line is a time and `ready`, `begins WHAT` or `ends WHAT`.
+ * A pod that elects with this library. Each line is a time and `begins WHAT` or `ends WHAT`.
  *
  * `APPLICATION` may be the URL of a module that exports `work`, which adds shards or jobs, and `configure`, which
  * replaces the call to `kubernetes()`.
@@ -19,17 +19,12 @@ const { kubernetes } = await load("kubernetes");
 const { work, configure = (optionsOf) => optionsOf() } = APPLICATION ? await import(APPLICATION) : {};
 const democracy = new Democracy(await configure(() => kubernetes({ serviceAccount: ACCOUNT })));
 
-let leads = false;
-let isReady = false;
+const said = { lead: false, ready: false };
 
 function report() {
-  if (leads !== democracy.isLeader()) {
-    leads = !leads;
-    say(leads ? "begins lead" : "ends lead");
-  }
-  if (!isReady && democracy.isReady()) {
-    isReady = true;
-    say("ready");
+  for (const [what, holds] of [["lead", democracy.isLeader()], ["ready", democracy.isReady()]]) {
+    if (said[what] !== holds) say(`${holds ? "begins" : "ends"} ${what}`);
+    said[what] = holds;
   }
 }
 

@@ -11,7 +11,7 @@ import type { Template } from "./templates.ts";
 /** A time in which a pod did something, in Unix ms. */
 export interface Span {
   readonly pod: string;
-  /** `process`, `lead`, or a word of the application. */
+  /** `process`, `ready`, `lead`, or a word of the application. */
   readonly what: string;
   readonly from: number;
   /** Infinity while it lasts. */
@@ -28,19 +28,29 @@ export function overlaps(these: readonly Span[], those: readonly Span[]): string
   );
 }
 
+/** Where a pod runs. */
+export interface Placement {
+  readonly node: string;
+  readonly zone: string;
+}
+
 /** One container. It restarts at once whenever it ends by itself, without a kubelet's backoff. */
 export class Pod {
   readonly uid: string = crypto.randomUUID();
   readonly spans: Span[] = [];
   readonly log: string[] = [];
-  isReady = false;
   isTerminating = false;
   #child: Deno.ChildProcess | undefined;
   #ended: Promise<void> = Promise.resolve();
   #frozenAt = Infinity;
   #restarts = true;
 
-  constructor(readonly template: Template, readonly name: string, readonly ip: string, readonly node: string) {}
+  constructor(readonly template: Template, readonly name: string, readonly ip: string, readonly placement: Placement) {}
+
+  /** Whether its readiness probe passes now. */
+  get isReady(): boolean {
+    return this.does("ready");
+  }
 
   /** Whether it does that now. */
   does(what: string): boolean {
@@ -75,7 +85,7 @@ export class Pod {
 
   async #keepRunning(): Promise<void> {
     const [program = "", ...args] = this.template.command;
-    const identity = { POD_NAME: this.name, POD_IP: this.ip, POD_UID: this.uid, NODE_NAME: this.node };
+    const identity = { POD_NAME: this.name, POD_IP: this.ip, POD_UID: this.uid, NODE_NAME: this.placement.node };
     while (this.#restarts) {
       this.#begin(Date.now(), "process");
       const child = this.#child = new Deno.Command(program, {
@@ -89,7 +99,6 @@ export class Pod {
         stderr: "piped",
       }).spawn();
       await Promise.all([this.#read(child.stdout), this.#read(child.stderr), child.status]);
-      this.isReady = false;
       this.#end(Date.now());
     }
   }
@@ -98,7 +107,6 @@ export class Pod {
     for await (const line of readLines(stream)) {
       this.log.push(`${new Date().toISOString()} ${this.name}: ${line}`);
       const [, at, event, what = ""] = /^(\d+) (\w+) ?(.*)$/u.exec(line) ?? [];
-      if (event === "ready") this.isReady = true;
       if (event === "begins") this.#begin(Number(at), what);
       if (event === "ends") this.#end(Number(at), what);
     }

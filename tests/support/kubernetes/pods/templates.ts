@@ -20,6 +20,8 @@ export interface Template {
   readonly command: readonly string[];
   readonly env: Variables;
   readonly link: Link;
+  /** The container's UDP port with the name `election`, if it has one. */
+  readonly port?: number;
 }
 
 /** Where pods run. */
@@ -62,7 +64,13 @@ export async function democracyPods(
   for (const { name, value } of podTemplate(options, {}).spec?.containers[0]?.env ?? []) {
     if (value !== undefined) env[name] = value;
   }
-  return await templateOf(site, options.name, ["node", `${import.meta.dirname}/member.mjs`], env);
+  const template = await templateOf(site, options.name, ["node", `${import.meta.dirname}/member.mjs`], env);
+  return { ...template, port: options.port };
+}
+
+/** The pods of the release before the one that adds an election. They are ready, and do nothing. */
+export function podsWithoutElection({ link }: Template): Template {
+  return { command: ["sh", "-c", 'echo "$(date +%s%3N) begins ready" && exec sleep infinity'], env: {}, link };
 }
 
 /** Pods that elect with client-go. */

@@ -60,6 +60,6 @@ func main() {
 		say("ends lead")
 		cancel()
 	}()
-	say("ready")
+	say("begins ready")
 	leaderelection.RunOrDie(running, election)
 }
