@@ -14,6 +14,7 @@ import { DemocracyError, HandOverError } from "../base/errors.ts";
 import { PROMETHEUS_CONTENT_TYPE } from "../metrics/prometheus.ts";
 import { isKnownHost, readHostNames } from "./host_check.ts";
 import { leaderElectorResponse } from "./leader_elector.ts";
+import { routedPath, UNKNOWN_ELECTION_PATH } from "./routed_path.ts";
 import type { Sidecar, SidecarElection } from "./sidecar.ts";
 
 /** Options for {@linkcode createApp}. */
@@ -29,41 +30,18 @@ export interface AppOptions {
 /** The Hono app. Each request carries its client's identity. */
 export type SidecarApp = Hono<{ Bindings: { readonly client: string } }>;
 
-const ENDPOINTS = [
-  "/elections",
-  "/leader",
-  "/healthz",
-  "/readyz",
-  "/members",
-  "/state",
-  "/metrics",
-  "/events",
-  "/sse",
-  "/resign",
-  "/cordon",
-  "/uncordon",
-];
-
-/**
- * Strips a trailing slash from known endpoints. Otherwise `/leader/` would hit the catch-all route, and a load balancer
- * would see every member as the leader.
- */
-function pathOf(request: Request): string {
-  const path = new URL(request.url).pathname;
-  return path.endsWith("/") && ENDPOINTS.includes(path.slice(0, -1)) ? path.slice(0, -1) : path;
-}
-
 /** Creates the sidecar's Hono app. Unknown paths get the leader-elector sidecar's response. */
 export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarApp {
-  const app: SidecarApp = new Hono({ getPath: pathOf });
+  const app: SidecarApp = new Hono({ getPath: ({ url }) => routedPath(new URL(url).pathname) });
   const hosts = readHostNames(options.hosts ?? []);
   app.use(async (context, next) => isKnownHost(context.req.header("host"), hosts) ? await next() : notFrom());
   app.all("/leader", () => leader(sidecar));
   app.get("/elections", () => json(sidecar.elections()));
   app.all("/elections/:name/leader", ({ req }) => leaderOf(sidecar.election(req.param("name"))));
   app.all("/elections/:name/resign", ({ req }) => resignFrom(sidecar, req, options.resignToken));
-  app.get("/healthz", () => check(sidecar.alive, "the election loop is stalled"));
-  app.get("/readyz", () => check(sidecar.ready && sidecar.alive, sidecar.unready));
+  app.all(UNKNOWN_ELECTION_PATH, () => json({ error: "Use /elections/NAME/leader or /elections/NAME/resign" }, 404));
+  app.all("/healthz", () => check(sidecar.alive, "the election loop is stalled"));
+  app.all("/readyz", () => check(sidecar.ready && sidecar.alive, sidecar.unready));
   app.get("/members", () => json(sidecar.state().members));
   app.get("/state", () => json(sidecar.state()));
   app.get("/metrics", () => text(sidecar.metrics(), PROMETHEUS_CONTENT_TYPE));
