@@ -19,6 +19,7 @@ import { codeOf } from "../base/error_code.ts";
 import { runningTime } from "../base/waits.ts";
 import { type PoolLink, UNHELD_CLOCK } from "../witness/connection/link.ts";
 import type { JsonObject } from "./json.ts";
+import { trustIn } from "./trust.ts";
 
 /** A request to the API server. */
 export interface ApiRequest {
@@ -75,7 +76,7 @@ export class ApiLink implements PoolLink {
         port: this.#port,
         path: search === "" ? path : `${path}?${search}`,
         method,
-        ca,
+        ...trustIn(ca),
         // Always verify the certificate to protect the token, regardless of NODE_TLS_REJECT_UNAUTHORIZED.
         rejectUnauthorized: true,
         ...(isIPv6(this.#hostname) ? { checkServerIdentity: (_, peer) => checkAddress(this.#hostname, peer) } : {}),

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { capture } from "../support/harness/process.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
-import { makeCertificate } from "./fake/certificate.ts";
+import { type Authority, makeAuthority, makeCertificate } from "./fake/certificate.ts";
 import { HAS_IPV6 } from "../support/harness/loopbacks.ts";
 import { skipIf } from "../tools.ts";
 import { fileURLToPath } from "node:url";
@@ -44,6 +44,29 @@ Deno.test("the API server's certificate is verified, whatever variable is set", 
       assertEquals(api.seen.length, before, `${what}: no token was shown to a server that is not the real one`);
     }
   }
+});
+
+Deno.test("an intermediate authority is trusted without its root, and its siblings are not", async () => {
+  const root = makeAuthority("company");
+  const [cluster, sibling] = [makeAuthority("cluster", root), makeAuthority("sibling", root)];
+  const serve = async (issuer: Authority): Promise<FakeApiServer> => {
+    const { certificate, key } = makeCertificate(1, issuer);
+    const chain = certificate + issuer.certificate + root.certificate;
+    const api = await FakeApiServer.start("127.0.0.1", { certificate: chain, key });
+    await writeFile(`${api.folder}/ca.crt`, makeAuthority("former").certificate + cluster.certificate);
+    return api;
+  };
+  await using own = await serve(cluster);
+  await using other = await serve(sibling);
+  for await (const { name, command: [program = "", ...args] } of runtimes(own.folder)) {
+    for (const version of [[], ["20.0.0"]]) {
+      const ask = async ({ options, folder }: FakeApiServer): Promise<string> =>
+        (await capture(program, [...args, options.server, folder, ...version])).stdout;
+      assertStringIncludes(await ask(own), "answered", `${name} ${version}`);
+      assertStringIncludes(await ask(other), "refused: ", `${name} ${version}`);
+    }
+  }
+  assertEquals(other.seen, [], "no token was shown to the sibling's server");
 });
 
 Deno.test(
