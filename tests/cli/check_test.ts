@@ -2,7 +2,8 @@ import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/a
 import { Command, runCli } from "../support/harness/command.ts";
 import { until } from "../support/harness/waiting.ts";
 import { CheckedDemocracy } from "../../src/cli/check/checked_democracy.ts";
-import { readCheck } from "../../src/cli/check/health_check.ts";
+import { type CheckFailure, readCheck } from "../../src/cli/check/health_check.ts";
+import { whyNoShell } from "../../src/cli/check/probe.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { LACKS } from "../support/harness/system.ts";
@@ -13,9 +14,13 @@ const MAX_WAIT = 60_000;
 const ALONE = ["--source=127.0.0.1:0", "--peers=", "--interval=50ms", "--timeout=2m", "--quarantine=until-idle"];
 const OFTEN = ["--check-interval=20ms", "--check-timeout=1m"];
 
-function resultOf(values: Values, stop = new AbortController().signal): Promise<string | undefined> {
+function failureOf(values: Values, stop = new AbortController().signal): Promise<CheckFailure | undefined> {
   const environment = { ...Deno.env.toObject(), DEMOCRACY_SECRET: "hidden", OTHER: "kept" };
   return readCheck({ checkTimeout: MAX_WAIT, ...values }, environment)!.run(stop);
+}
+
+async function resultOf(values: Values, stop?: AbortSignal): Promise<string | undefined> {
+  return (await failureOf(values, stop))?.reason;
 }
 
 function serve(answer: (request: Request) => Response | Promise<Response>) {
@@ -35,6 +40,35 @@ Deno.test("a command passes by its exit code, in time, and sees no secret", asyn
     await resultOf({ check: 'node -e "setTimeout(Date, 60000)"', checkTimeout: 20 }),
     "no result within 20 ms",
   );
+});
+
+Deno.test(skipIf(LACKS.processGroups, "a command that cannot be started is told from one that fails"), async () => {
+  const tooLongToSpawn = `true ${"x".repeat(3_000_000)}`;
+  const cures = { "/no/such/program": "install it", "/dev/null": "make it executable", [tooLongToSpawn]: "to a URL" };
+  for (const [check, cure] of Object.entries(cures)) {
+    const failure = await failureOf({ check });
+    assertEquals(failure?.kind, "unstartable", cure);
+    assertStringIncludes(failure!.reason, cure);
+  }
+  assertEquals((await failureOf({ check: "exit 1" }))?.kind, "failed");
+  assertStringIncludes(whyNoShell(Object.assign(new Error("spawn"), { code: "ENOENT" })), "an image with a shell");
+});
+
+Deno.test("a check that cannot be started is told once, also after another failure", async () => {
+  const kinds: CheckFailure["kind"][] = ["failed", "unstartable", "unstartable", "failed", "unstartable"];
+  const results = kinds.map((kind) => ({ kind, reason: "why" }));
+  const told: string[] = [];
+  await using _member = new CheckedDemocracy(
+    { source: "127.0.0.1:0", peers: [], ...QUICK, isolation: "none", broadcast: false },
+    { interval: 5, run: () => Promise.resolve(results.shift()) },
+    (message) => told.push(message),
+  );
+  await until("the check passes", () => told.includes("The check passes"), MAX_WAIT);
+  assertEquals(told, [
+    "The check fails (why): this member will not lead until it passes",
+    "Cannot start the check, so this member will not lead: why",
+    "The check passes",
+  ]);
 });
 
 Deno.test("a command that is cut short ends with its children", async () => {
@@ -70,7 +104,7 @@ Deno.test("a wrong check is refused at the start", () => {
 });
 
 Deno.test("a check and a cordon do not undo each other", async () => {
-  let failure: string | undefined;
+  let failure: CheckFailure | undefined;
   const told: string[] = [];
   await using member = new CheckedDemocracy(
     { source: "127.0.0.1:0", peers: [], ...QUICK, isolation: "none", broadcast: false },
@@ -80,7 +114,7 @@ Deno.test("a check and a cordon do not undo each other", async () => {
   const isEligible = () => member.nodes()[member.id]?.eligible;
   assert(!isEligible(), "the member is not eligible before the first result");
   await until("the member leads", () => member.isLeader(), MAX_WAIT);
-  failure = "down";
+  failure = { kind: "failed", reason: "down" };
   await until("the check fails", () => told.length === 2, MAX_WAIT);
   await member.update({ eligible: true });
   assert(!isEligible() && !member.isLeader(), "an uncordon does not override a failing check");

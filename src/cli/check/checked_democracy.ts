@@ -8,7 +8,7 @@ import { sleep } from "../../base/waits.ts";
 import { Democracy } from "../../api/democracy.ts";
 import type { Options } from "../../options/options.ts";
 import type { UpdateOptions } from "../../options/update.ts";
-import type { HealthCheck } from "./health_check.ts";
+import type { CheckFailure, HealthCheck } from "./health_check.ts";
 
 /** A member that is eligible only while its check passes and it is not cordoned. Neither overrides the other. */
 export class CheckedDemocracy extends Democracy {
@@ -43,11 +43,17 @@ export class CheckedDemocracy extends Democracy {
   async #watch(check: HealthCheck, tell: (message: string) => void): Promise<void> {
     const { signal } = this.#stop;
     await this.ready;
+    // Each kind of failure is told once, until the check passes again.
+    const told = new Set<CheckFailure["kind"] | undefined>();
     while (!signal.aborted) {
       const failure = await check.run(signal);
       const passes = failure === undefined;
-      if (passes !== this.#passes && !signal.aborted) {
-        tell(passes ? "The check passes" : `The check fails (${failure}): this member will not lead until it passes`);
+      if (signal.aborted) return;
+      const hasChanged = passes !== this.#passes;
+      if (hasChanged) told.clear();
+      if (!told.has(failure?.kind)) tell(messageOf(failure));
+      told.add(failure?.kind);
+      if (hasChanged) {
         if (!passes) await this.drain();
         this.#passes = passes;
         await this.update({ eligible: this.#isAllowed });
@@ -55,4 +61,11 @@ export class CheckedDemocracy extends Democracy {
       await sleep(check.interval, signal);
     }
   }
+}
+
+function messageOf(failure: CheckFailure | undefined): string {
+  if (failure === undefined) return "The check passes";
+  return failure.kind === "failed"
+    ? `The check fails (${failure.reason}): this member will not lead until it passes`
+    : `Cannot start the check, so this member will not lead: ${failure.reason}`;
 }

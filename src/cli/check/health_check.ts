@@ -10,14 +10,21 @@ import { JOIN } from "../../base/checks.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
 import { type Environment, type Values, withoutSecrets } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
-import { type Probe, probeOf } from "./probe.ts";
+import { NotStartedError, type Probe, probeOf } from "./probe.ts";
+
+/** Why a check did not pass. */
+export interface CheckFailure {
+  /** `unstartable` is a fault of the setup, and not of the application. */
+  readonly kind: "failed" | "unstartable";
+  readonly reason: string;
+}
 
 /** A periodic health check. */
 export interface HealthCheck {
   /** The pause between two runs, in ms. */
   readonly interval: number;
-  /** Runs it once. Resolves with the reason if it fails, and with `undefined` if it passes. */
-  run(stop: AbortSignal): Promise<string | undefined>;
+  /** Runs it once. Resolves with `undefined` if it passes. */
+  run(stop: AbortSignal): Promise<CheckFailure | undefined>;
 }
 
 /** Returns the check that the settings describe, if any. Throws a UsageError or a RangeError if one is wrong. */
@@ -34,7 +41,7 @@ export function readCheck(values: Values, environment: Environment): HealthCheck
   return { interval, run: (stop) => failureOf(probe, timeout, stop) };
 }
 
-async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Promise<string | undefined> {
+async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Promise<CheckFailure | undefined> {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeout);
   const callOff = onAbort(stop, () => limit.abort());
@@ -42,12 +49,16 @@ async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Prom
     await probe(limit.signal);
     return undefined;
   } catch (error) {
-    if (limit.signal.aborted) return `no result within ${timeout} ms`;
-    if (!(error instanceof Error)) return String(error);
-    // `fetch` keeps the reason in the cause.
-    return withoutPasswords((error.cause instanceof Error && error.cause.message) || error.message);
+    if (limit.signal.aborted) return { kind: "failed", reason: `no result within ${timeout} ms` };
+    return { kind: error instanceof NotStartedError ? "unstartable" : "failed", reason: reasonOf(error) };
   } finally {
     clearTimeout(timer);
     callOff();
   }
+}
+
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  // `fetch` keeps the reason in the cause.
+  return withoutPasswords((error.cause instanceof Error && error.cause.message) || error.message);
 }

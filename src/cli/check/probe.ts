@@ -11,6 +11,7 @@ import { onAbort } from "../../base/abort.ts";
 import { canonicalHost } from "../../base/address.ts";
 import { IS_WINDOWS } from "../../base/builtin.ts";
 import { isLoopback } from "../../discovery/own_addresses.ts";
+import { codeOf } from "../../base/error_code.ts";
 import { describe } from "../../base/errors.ts";
 import { directStatus } from "../http/direct_request.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
@@ -19,6 +20,17 @@ import { UsageError } from "../usage_error.ts";
 
 /** Resolves if the check passes, and rejects with the reason if not. Ends soon after `signal` aborts. */
 export type Probe = (signal: AbortSignal) => Promise<void>;
+
+/** A command that did not get to run, and so says nothing about the application. The message has the cure. */
+export class NotStartedError extends Error {
+  override readonly name = "NotStartedError";
+}
+
+/** What the exit codes of a POSIX shell say about a command that it could not start. */
+const SHELL_REFUSALS: Readonly<Record<number, string>> = {
+  126: "the shell cannot execute it (exit code 126); make it executable",
+  127: "the shell does not find it (exit code 127); install it, or give its full path",
+};
 
 /** Returns the probe for a URL or a command. Throws a UsageError if `target` is neither. */
 export function probeOf(target: string, environment: Environment): Probe {
@@ -65,9 +77,25 @@ async function fetchStatus(url: URL, signal: AbortSignal): Promise<number> {
 }
 
 async function runCheck(command: string, environment: Environment, signal: AbortSignal): Promise<void> {
-  const child = spawn(command, { shell: true, detached: !IS_WINDOWS, stdio: "ignore", env: environment });
-  const [code, endedBy] = await once(child, "exit").finally(onAbort(signal, () => killTree(child)));
+  const [code, endedBy] = await runInShell(command, environment, signal).catch((error: Error) => {
+    throw new NotStartedError(whyNoShell(error));
+  });
+  const refusal = IS_WINDOWS ? undefined : SHELL_REFUSALS[Number(code)];
+  if (refusal !== undefined) throw new NotStartedError(refusal);
   if (code !== 0) throw new Error(code === null ? `ended by ${endedBy}` : `exit code ${code}`);
+}
+
+/** Resolves with the exit code and the signal. Rejects only if the shell does not start. */
+async function runInShell(command: string, environment: Environment, signal: AbortSignal): Promise<unknown[]> {
+  const child = spawn(command, { shell: true, detached: !IS_WINDOWS, stdio: "ignore", env: environment });
+  return await once(child, "exit").finally(onAbort(signal, () => killTree(child)));
+}
+
+/** Explains a failure to spawn the shell, and names the cure. */
+export function whyNoShell(error: Error): string {
+  return codeOf(error) === "ENOENT"
+    ? "a command needs a shell, and this system has none; set --check to a URL, or use an image with a shell"
+    : `the shell did not start (${error.message}); remove that cause, or set --check to a URL`;
 }
 
 /** Kills a shell and all that it has started. */
