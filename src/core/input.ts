@@ -63,6 +63,8 @@ export interface List {
   readonly terminating?: readonly string[];
   /** The members' zones by address, as far as they are known. Only policy goes by it. */
   readonly zones?: Readonly<Record<string, string>>;
+  /** The addresses at which no member seems to run. */
+  readonly jobPods?: readonly string[];
   /** Whether the platform lists all members, and not this one. Only policy goes by it. */
   readonly unlisted?: boolean;
 }

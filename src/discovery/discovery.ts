@@ -30,6 +30,12 @@ export interface DiscoveryUpdate {
   /** The `peers` that the platform is about to kill. With `adaptiveOutage`, the outage is short while one of them votes. */
   readonly terminating?: readonly string[];
   /**
+   * The `peers` that seem to run no member, such as the pods of a Job with the application's labels. One that does run
+   * a member joins like any other. With a witness, a first start does not wait for the silent ones, so never name a
+   * member that may lead. With fixed voters they still count, and a warning names them.
+   */
+  readonly jobPods?: readonly string[];
+  /**
    * Set it if `peers` names all members, whatever their health, and this member is not among them. With a witness, a
    * member that has never been listed then leaves each election to the listed members that may lead it.
    */

@@ -26,6 +26,7 @@ export interface Voters {
   readonly unresolved?: readonly string[];
   /** See `DiscoveryUpdate`. */
   readonly terminating?: readonly string[];
+  readonly jobPods?: readonly string[];
   readonly unlisted?: boolean;
   readonly zones?: Readonly<Record<string, string>>;
   readonly names?: Readonly<Record<string, string>>;
@@ -123,6 +124,7 @@ function readUpdate(update: DiscoveryUpdate, options: FollowOptions, problems: S
   }
   const details = {
     ...readUnresolved(update.unresolved),
+    ...Array.isArray(update.jobPods) && { jobPods: readAddresses(update.jobPods, "Job's pod", problems) },
     ...update.unlisted === true && { unlisted: true },
     ...isTable(update.names) && { names: readTexts(update.names) },
     ...isTable(update.zones) && { zones: readTexts(update.zones) },

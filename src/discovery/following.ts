@@ -6,6 +6,7 @@
 
 import type { Settings } from "../options/settings.ts";
 import type { Discovery } from "./discovery.ts";
+import { MISCONFIGURED } from "./discovery_logger.ts";
 import { followDiscovery, type FollowOptions, type Voters } from "./follow.ts";
 
 /** Timeouts that a newly listed member has to respond before its next address is tried. */
@@ -13,7 +14,7 @@ const RESPONSE_TIMEOUTS = 2;
 
 /** Callbacks and settings for following a discovery. */
 type Followers = Pick<FollowOptions, "logger" | "isAlive" | "onStale" | "onVoters"> & {
-  readonly settings: Pick<Settings, "clusterSize" | "timeout">;
+  readonly settings: Pick<Settings, "clusterSize" | "timeout" | "witness" | "quorum">;
 };
 
 /** Follows a discovery from the moment this member's address is known until it is stopped. */
@@ -24,6 +25,8 @@ export class Following {
   /** The other listed members, or `null` while not even this one is listed. */
   #peers: readonly string[] | null = null;
   #isUnlisted = false;
+  /** The Jobs' pods of the last update, which have been named in a warning. */
+  #jobPods: ReadonlySet<string> = new Set();
 
   constructor(discovery: Discovery, followers: Followers) {
     this.#discovery = discovery;
@@ -39,6 +42,7 @@ export class Following {
     const onVoters = (found: Voters): void => {
       this.#peers = found.addresses.length === 0 ? null : found.addresses.filter((address) => address !== source);
       this.#isUnlisted = found.unlisted === true;
+      this.#warnOfJobPods(found, source);
       followers.onVoters(found);
     };
     void followDiscovery(this.#discovery, { ...followers, onVoters, clusterSize, patience, source, signal });
@@ -57,5 +61,22 @@ export class Following {
   /** Stops permanently. */
   stop(): void {
     this.#stop.abort();
+  }
+
+  /** A fixed voter cannot be left out on a guess, because that could give two leaders. */
+  #warnOfJobPods({ jobPods = [], voters, names }: Voters, source: string): void {
+    const { logger, settings: { witness, quorum } } = this.#followers;
+    if (witness !== undefined || quorum === "none") return;
+    const voting = jobPods.filter((pod) => pod !== source && (voters?.includes(pod) ?? true));
+    for (const pod of voting.filter((each) => !this.#jobPods.has(each))) {
+      logger.warn(
+        `The pod ${
+          names?.[pod] ?? "without a name"
+        } at ${pod} lacks the election's port, but counts as a voter. If it ` +
+          "runs no member, the cluster survives fewer failures. Give it labels that the Service does not select",
+        MISCONFIGURED,
+      );
+    }
+    this.#jobPods = new Set(voting);
   }
 }

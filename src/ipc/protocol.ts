@@ -116,6 +116,7 @@ export type LoopCommand =
     readonly unresolved?: readonly string[];
     /** See `DiscoveryUpdate`. */
     readonly terminating?: readonly string[];
+    readonly jobPods?: readonly string[];
     readonly unlisted?: boolean;
     readonly zones?: Readonly<Record<string, string>>;
     readonly names?: Readonly<Record<string, string>>;

@@ -28,6 +28,8 @@ export interface Found {
   readonly terminating: ReadonlySet<string>;
   /** The zones of the pods' nodes by address. Only EndpointSlices tell. */
   readonly zones: ReadonlyMap<string, string>;
+  /** The addresses of the pods that have the election's port. A pod lacks a `targetPort` whose name it does not declare. */
+  readonly withPort: ReadonlySet<string>;
   /** The desired replica count, if the Service has the cluster-size label. */
   readonly size: number | undefined;
 }
@@ -38,6 +40,7 @@ interface Collector {
   readonly names: Map<string, string>;
   readonly terminating: Set<string>;
   readonly zones: Map<string, string>;
+  readonly withPort: Set<string>;
   size: number | undefined;
 }
 
@@ -48,6 +51,7 @@ function collector(): Collector {
     names: new Map(),
     terminating: new Set(),
     zones: new Map(),
+    withPort: new Set(),
     size: undefined,
   };
 }
@@ -56,18 +60,25 @@ function collector(): Collector {
 interface Endpoint {
   readonly ip: unknown;
   readonly name: string | undefined;
+  readonly hasPort: boolean;
   readonly zone?: string;
   readonly isTerminating?: boolean;
 }
 
-function collect(found: Collector, { ip, name, zone, isTerminating }: Endpoint, port: number): void {
+function collect(found: Collector, { ip, name, hasPort, zone, isTerminating }: Endpoint, port: number): void {
   const host = typeof ip === "string" ? canonicalHost(ip) : undefined;
   if (host === undefined) return;
   const address = formatAddress({ ...host, port });
   found[host.kind].add(address);
   if (name !== undefined) found.names.set(address, name);
+  if (hasPort) found.withPort.add(address);
   if (zone) found.zones.set(address, zone);
   if (isTerminating) found.terminating.add(address);
+}
+
+/** Whether a slice or a subset has the port. */
+function listsPort(group: unknown, port: number): boolean {
+  return listAt(group, "ports").some((each) => at(each, "port") === port);
 }
 
 /**
@@ -106,12 +117,14 @@ export function readSlices(slices: Iterable<unknown>, rules: EndpointRules): Fou
   for (const slice of slices) {
     if (textAt(slice, "addressType") === "FQDN") continue;
     readSize(found, slice);
+    const hasPort = listsPort(slice, rules.port);
     for (const endpoint of listAt(slice, "endpoints")) {
       if (!includes(rules.including, at(endpoint, "conditions"))) continue;
       collect(found, {
         // All addresses of one endpoint are the same pod, and the API says to use the first.
         ip: listAt(endpoint, "addresses")[0],
         name: textAt(endpoint, "targetRef", "name"),
+        hasPort,
         zone: textAt(endpoint, "zone"),
         isTerminating: at(endpoint, "conditions", "terminating") === true,
       }, rules.port);
@@ -127,8 +140,9 @@ export function readEndpoints(objects: Iterable<unknown>, rules: EndpointRules):
   for (const object of objects) {
     readSize(found, object);
     for (const subset of listAt(object, "subsets")) {
+      const hasPort = listsPort(subset, rules.port);
       for (const address of lists.flatMap((list) => listAt(subset, list))) {
-        collect(found, { ip: textAt(address, "ip"), name: textAt(address, "targetRef", "name") }, rules.port);
+        collect(found, { ip: textAt(address, "ip"), name: textAt(address, "targetRef", "name"), hasPort }, rules.port);
       }
     }
   }

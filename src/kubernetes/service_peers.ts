@@ -9,6 +9,7 @@ import { describe, DiscoveryError } from "../base/errors.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { type EndpointRules, type Found, type Including, readEndpoints, readSlices } from "./endpoints.ts";
 import { checkName, checkPort, ordinalOf } from "./environment.ts";
+import { jobPodsAmong } from "./job_pods.ts";
 import { listWatch, type ListWatchOptions } from "./list_watch.ts";
 import { MISCONFIGURED, RECOVERED } from "../discovery/discovery_logger.ts";
 
@@ -39,7 +40,8 @@ export interface ServicePeersOptions extends ApiOptions {
   readonly including?: Including;
   /**
    * The number of StatefulSet pods that vote, starting from the lowest ordinal (`app-0`). A StatefulSet never runs two
-   * pods with the same name, so all members agree on the voters. Pods without an ordinal cause an error.
+   * pods with the same name, so all members agree on the voters. Pods without an ordinal cause an error, except
+   * those of a Job that lack the port.
    *
    * @default All pods
    */
@@ -203,7 +205,11 @@ class ServicePeers implements Discovery {
 }
 
 function updateOf(peers: readonly string[], found: Found, voters: number | undefined): DiscoveryUpdate {
-  if (voters !== undefined) return { peers, voters: votersOf(peers, found, voters), clusterSize: voters };
+  const jobPods = jobPodsAmong(peers, found);
+  if (voters !== undefined) {
+    const replicas = peers.filter((peer) => !jobPods.includes(peer));
+    return { peers, voters: votersOf(replicas, found, voters), clusterSize: voters };
+  }
   const terminating = peers.filter((peer) => found.terminating.has(peer));
   const ofPeers = (texts: ReadonlyMap<string, string>): Record<string, string> | undefined => {
     const known = peers.filter((peer) => texts.has(peer));
@@ -214,6 +220,7 @@ function updateOf(peers: readonly string[], found: Found, voters: number | undef
     peers,
     ...found.size !== undefined && { clusterSize: found.size },
     ...terminating.length > 0 && { terminating },
+    ...jobPods.length > 0 && { jobPods },
     ...names && { names },
     ...zones && { zones },
   };

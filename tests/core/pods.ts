@@ -16,8 +16,8 @@ export class Pods {
   readonly all;
   /** The state of each pod's core. */
   readonly states = new Map();
-  /** The pods that discovery reports as `portless`. */
-  portless = [];
+  /** The pods that discovery reports as `jobPods`. */
+  jobPods = [];
   readonly #lists = new Map();
   readonly #wins = new Map();
 
@@ -42,7 +42,7 @@ export class Pods {
     this.world.enrolment.peersOf = ({ address }) => {
       const addresses = this.#lists.get(address) ?? [];
       const unlisted = isComplete && addresses.length > 0 && !addresses.includes(address);
-      return { kind: "peers", addresses, clusterSize: 1, unlisted, portless: this.portless.map(addressOf) };
+      return { kind: "peers", addresses, clusterSize: 1, unlisted, jobPods: this.jobPods.map(addressOf) };
     };
   }
 

@@ -33,9 +33,10 @@ export function findSelf(self: Membership, addresses: readonly string[], voters:
 }
 
 /** Applies a new list in a cluster with a witness, where the list names no voters. */
-export function takeDiscovered(self: Membership, { addresses, unlisted = false }: List): void {
+export function takeDiscovered(self: Membership, { addresses, unlisted = false, jobPods }: List): void {
   findSelf(self, addresses, undefined);
   self.listing.isUnlisted = unlisted && self.listing.listedBy === undefined;
+  self.listing.jobPods = new Set(jobPods);
 }
 
 /** Follows the live voters' lists if this member's own does not tell. */

@@ -80,6 +80,8 @@ export interface Listing {
   isDelisted: boolean;
   /** Whether the platform lists all members, and has never listed this one. Only with a witness. */
   isUnlisted: boolean;
+  /** The listed addresses at which no member seems to run. Only with a witness. */
+  jobPods: ReadonlySet<string>;
 }
 
 /** The list of voters that this member compares with its peers'. See `voter_lists.ts`. */
@@ -171,7 +173,7 @@ export function createMembership(context: Context): Membership {
     nonces: createNonces(config.nonceSeed),
     incarnation: Math.min(Math.max(0, Math.floor(wall)), LIMITS.maxTerm - 1),
     toldEligible: config.eligible,
-    listing: { listedBy: undefined, inDoubtUntil: -Infinity, isDelisted: false, isUnlisted: false },
+    listing: { listedBy: undefined, inDoubtUntil: -Infinity, isDelisted: false, isUnlisted: false, jobPods: new Set() },
     voterList: { isStale: false, told: { isMany: false, hashes: [] }, nextReview: now },
     peers: new Map(),
     changes: 0,

@@ -3,5 +3,5 @@
 import type { DiscoveryUpdate } from "@polis/democracy";
 
 const peer = "127.0.0.1:12345";
-({ peers: [peer], unlisted: true }) satisfies DiscoveryUpdate;
+({ peers: [peer], unlisted: true, jobPods: [peer] }) satisfies DiscoveryUpdate;
 console.log("done");
