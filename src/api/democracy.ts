@@ -399,10 +399,11 @@ export class Democracy extends TypedEvents implements Election {
 
   /**
    * Checks whether this member participates fully. Readiness probes and rolling updates should wait for this rather
-   * than for leadership. Once joined, a member stays ready even if it loses its peers. With a witness, a member that
-   * the network keeps from running voters is ready too.
+   * than for leadership. Once joined, a member stays ready even if it loses its peers. With a witness, a member is
+   * ready too if the network keeps it from running voters, or if it only waits out an `outage`. So a ready member may
+   * know no leader.
    *
-   * @returns `true` if a quorum has acknowledged the member, it may vote (if it is a voter), and it is not closing.
+   * @returns `true` if the member has joined, it may vote (if it is a voter), and it is not closing.
    */
   isReady(): boolean {
     return this.#member.isReady();

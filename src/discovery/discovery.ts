@@ -27,7 +27,7 @@ export interface DiscoveryUpdate {
   readonly clusterSize?: number;
   /** Members whose host names do not currently resolve. `quorum()` displays them. */
   readonly unresolved?: readonly string[];
-  /** The `peers` that the platform is about to kill. With `adaptiveOutage`, the outage is short while one of them votes. */
+  /** The `peers` that the platform is about to kill. With a witness, other members take over their votes. */
   readonly terminating?: readonly string[];
   /**
    * The `peers` that seem to run no member, such as the pods of a Job with the application's labels. One that does run

@@ -70,13 +70,19 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
           `own. ${outage}; give the copy another "cluster", or give all members one database.${cause}`;
       }
       return `Nobody can be elected here yet: ${silenceText(wait)}. ${outage}; to avoid that, let SIGTERM reach the ` +
-        `members, or restart them on the same machine with the same "directory".${cause}`;
+        `members, or restart them on the same machine with the same "directory".${
+          wait.areUnlisted ? END_THE_WAIT : ""
+        }${cause}`;
     case "ended":
       return `Nobody can be elected yet: the voters have ended, and their last votes run out. The cluster ${waits}.${cause}`;
     case "unconfirmed":
       return `Nobody can be elected: the witness has not confirmed the voters for too long.${cause}`;
   }
 }
+
+/** A member that has read the record takes its deletion for a loss and waits anew, so all must stop first. */
+const END_THE_WAIT = " If no old member runs, as after an uninstall, you can end the wait: stop the new ones, " +
+  "delete the witness's record (in Kubernetes, its Lease), and start them again.";
 
 function silenceText({ addresses, cause }: Extract<Wait, { reason: "notice" }>): string {
   const named = addresses.slice(0, NAMED_ADDRESSES).join(", ");

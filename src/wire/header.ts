@@ -20,7 +20,8 @@
  * meanings or depend on an answer to its additions. An earlier version counts unknown kinds as `unknown-kind` and
  * ignores unknown flags and trailing bytes. A datagram with another major version is dropped as `bad-version`.
  * Version 2.1 adds the witness and the flag for shards. Version 2.2 adds a member's machine, and admission.
- * Version 2.3 adds the flag by which a member accepts fewer voters.
+ * Version 2.3 adds the flag by which a member accepts fewer voters. Version 2.4 adds the one by which it goes by zones
+ * and terminating members.
  *
  * @module
  */
@@ -35,7 +36,7 @@ export const MAGIC = 0xd3c4;
 /** The protocol version that this code implements. */
 export const MAJOR = 2;
 /** See {@linkcode MAJOR}. Only members with a witness say it. Other datagrams say the lowest version that they need. */
-export const MINOR = 3;
+export const MINOR = 4;
 /** The minor version that added the flag for shards. */
 export const SHARD_MINOR = 1;
 /** The offset of the minor version in a datagram. */

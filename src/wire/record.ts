@@ -25,6 +25,8 @@ const HAS_QUORUM = 2;
 const MACHINE = 4;
 /** Since 2.3. */
 const ACCEPTS_FEWER = 8;
+/** Since 2.4. */
+const FOLLOWS_PLATFORM = 16;
 /** Record flag. */
 const HAS_NOTICE = 1;
 /** Stands for an age that is unknown, or too long to matter. */
@@ -38,7 +40,7 @@ export function writeRecordStatus(writer: ByteWriter, told: RecordStatus): void 
   void ({
     isLeaving: writer.u8(
       (told.isLeaving ? LEAVING : 0) | (told.hasQuorum ? HAS_QUORUM : 0) | (hasMachine ? MACHINE : 0) |
-        (told.acceptsFewer ? ACCEPTS_FEWER : 0),
+        (told.acceptsFewer ? ACCEPTS_FEWER : 0) | (told.followsPlatform ? FOLLOWS_PLATFORM : 0),
     ),
     lineage: writer.boot(told.lineage, "witness.lineage"),
     version: writer.integer(told.version, "witness.version"),
@@ -47,16 +49,17 @@ export function writeRecordStatus(writer: ByteWriter, told: RecordStatus): void 
     highestTerm: writer.integer(told.highestTerm, "witness.highestTerm"),
     place: writer.boot(told.place, "witness.place"),
     machine: hasMachine && writer.u32(told.machine),
-  } satisfies Steps<Omit<RecordStatus, "hasQuorum" | "acceptsFewer">>);
+  } satisfies Steps<Omit<RecordStatus, "hasQuorum" | "acceptsFewer" | "followsPlatform">>);
 }
 
 /** Reads a status, into the same object each time. */
 export function readRecordStatus(reader: ByteReader, exact: boolean): RecordStatus {
-  const flags = readFlags(reader, LEAVING | HAS_QUORUM | MACHINE | ACCEPTS_FEWER, exact);
+  const flags = readFlags(reader, LEAVING | HAS_QUORUM | MACHINE | ACCEPTS_FEWER | FOLLOWS_PLATFORM, exact);
   void ({
     isLeaving: status.isLeaving = (flags & LEAVING) !== 0,
     hasQuorum: status.hasQuorum = (flags & HAS_QUORUM) !== 0,
     acceptsFewer: status.acceptsFewer = (flags & ACCEPTS_FEWER) !== 0,
+    followsPlatform: status.followsPlatform = (flags & FOLLOWS_PLATFORM) !== 0,
     lineage: status.lineage = reader.bootOrNone(),
     version: status.version = reader.integer(),
     age: status.age = reader.u32(),

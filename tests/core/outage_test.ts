@@ -37,8 +37,8 @@ const TABLE = [
   ["abc", "DE", {}, LONG, "settled"],
   ["abc", "d", { terminating: [FOURTH] }, LONG, "settled"],
   ["a", "", {}, SHORT, "one-voter", /only one voter/],
-  ["aaa", "", {}, SHORT, "one-machine", /on one machine/],
-  ["AAA", "", {}, SHORT, "one-machine"],
+  ["aaa", "", {}, SHORT, "one-domain", /on one machine/],
+  ["AAA", "", {}, SHORT, "one-domain"],
   ["ABC", "", {}, SHORT, "new-members", /members have run for less than 120 s/],
   ["abc", "DEF", {}, SHORT, "new-members"],
   ["aBC", "aa", {}, SHORT, "new-voters", /no two voters on different machines/],
@@ -63,6 +63,8 @@ const TABLE = [
 for (const [voters, others, more, outage, reason, text] of TABLE) {
   Deno.test(`voters ${voters} beside ${others || "nobody"} get ${outage} ms as ${reason}: ${JSON.stringify(more)}`, () => {
     assertEquals(chooseOutage(circumstancesOf(voters, others, more)), { outage, reason });
-    if (text) assertMatch(outageText({ length: outage, outlasts: 0, settlesAfter: LONG, reason }), text);
+    if (text) {
+      assertMatch(outageText({ length: outage, outlasts: 0, settlesAfter: LONG, reason, domain: "machine" }), text);
+    }
   });
 }

@@ -16,6 +16,8 @@ const witness = ({ settings }) => settings.witness !== undefined;
 const discovery = ({ settings }) => settings.witness?.isOnlyDiscovery === false;
 const machines = ({ isOneMachine }) => !isOneMachine;
 const twoMachines = ({ machines }) => new Set(machines).size > 1;
+/** Leaves out the columns with zones, to save time in a long event that zones do not bear on. */
+const noZones = ({ zones }) => zones === undefined;
 const udp = ({ loss }) => loss !== 1;
 
 function restartAfterCrash(it, pods) {
@@ -129,6 +131,14 @@ export const EVENTS = [
     it.setLoss(1);
     it.add(it.placement.machines);
   }),
+  install("The rollout that first adds the library", [discovery], (it) => {
+    // The pods from before are listed, and run no member.
+    for (const old of it.placement.machines.map((machine) => it.list(machine))) {
+      const [fresh] = it.replace([old]);
+      it.until(() => it.costs.isReady(fresh));
+      it.kill([old]);
+    }
+  }),
   row("A rolling deploy", [], rollOut),
   row("Two new replicas elsewhere fail after 20 s", [witness, machines], (it) => {
     const failing = it.add(["v", "w"]);
@@ -152,6 +162,17 @@ export const EVENTS = [
     it.close([it.leader, ...heavier]);
   }),
   row("Scaling down to the leader, without a signal", [followers, witness], (it) => it.terminate(it.followers, GRACE)),
+  row("Scaling down to a follower, without a signal", [followers, discovery], (it) => {
+    it.terminate([it.leader, ...it.followers.slice(0, -1)], GRACE);
+  }),
+  row("All are terminating, and the only new one crashes", [discovery], (it) => {
+    const { pods } = it;
+    const fresh = it.add(["v"]);
+    it.terminate(pods, GRACE, () => {
+      it.run(10 * SECOND);
+      restartAfterCrash(it, fresh);
+    });
+  }),
   row("Scaling down to the leader, which is then lost", [followers, witness, machines], (it) => {
     it.close(it.followers);
     it.run(10 * SECOND);
@@ -185,7 +206,7 @@ export const EVENTS = [
     loseWithMachines(it, it.pods);
   }),
 
-  row("20 % of datagrams are lost for 20 min", [followers, udp, machines], (it) => {
+  row("20 % of datagrams are lost for 20 min", [followers, udp, machines, noZones], (it) => {
     it.setLoss(0.2);
     it.run(20 * MINUTE);
     it.setLoss(0);

@@ -43,6 +43,10 @@ export const PARTS = {
     ...["a", "ab", "aaa", "aab", "abc", "aabb", "abcde"].map((machines) => on(machines, machines, KUBERNETES)),
     on("abcdeabcde", "ten", KUBERNETES),
   ],
+  "Kubernetes with a witness, in zones": ["ab|c", "ab|cd", "ab|cd|e"].map((name) => {
+    const zones = name.split("|");
+    return on(zones.join(""), name, KUBERNETES, { zones });
+  }),
   "Other set-ups": [
     on("aab", "young", KUBERNETES, { isYoung: true }),
     on("aab", "shards", KUBERNETES, { shards: 6 }),

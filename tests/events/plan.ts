@@ -37,9 +37,15 @@ export function planOf(placement, seed) {
     ...usual,
     ...{ interval, timeout, drift, quorum, machines: members, weather: weatherOf(loss), pace: Infinity },
     ...shards > 0 && { elections: Array.from({ length: shards }, (_, index) => `shard ${index}`), shards: "all" },
-    witness: witness && witnessPlanOf(placement, hosts),
+    witness: witness && { ...witnessPlanOf(placement, hosts), zones: zonesOf(placement, hosts, members) },
   };
   return { plan, hosts };
+}
+
+/** Returns the zone of each member by address, if the placement has zones. The free machines are in a zone of their own. */
+function zonesOf({ zones }, hosts, members) {
+  const zoneOf = (machine) => zones.find((zone) => zone.includes(machine)) ?? "spare";
+  return zones && Object.fromEntries(members.map(({ address }, index) => [address, zoneOf(hosts[index])]));
 }
 
 /** A pod has an IP address of its own. Other processes share that of their machine. */

@@ -20,7 +20,7 @@ export class Service {
   readonly #fleet;
   readonly #hosts;
   readonly #used = new Set();
-  /** The address of a replica whose messages lack what wire 2.3 has added. */
+  /** The address of a replica whose messages lack what wire 2.3 and 2.4 have added. */
   #older;
 
   /** No replica runs yet. */
@@ -130,9 +130,11 @@ export class Service {
   }
 
   /** Deletes pods whose members get no signal, and runs until they are killed after `grace`. */
-  terminate(pods, grace) {
+  terminate(pods, grace, meanwhile = () => {}) {
+    const end = this.world.now + grace;
     for (const pod of pods) this.#fleet?.terminate(pod, grace);
-    this.run(grace);
+    meanwhile();
+    this.run(end - this.world.now);
     this.kill(pods);
   }
 
@@ -169,7 +171,8 @@ export class Service {
   }
 
   #carry(packet) {
-    if (packet.source === this.#older && packet.message.witness) packet.message.witness.acceptsFewer = false;
+    const status = packet.source === this.#older ? packet.message.witness : undefined;
+    if (status) status.acceptsFewer = status.followsPlatform = false;
     return packet;
   }
 }

@@ -25,6 +25,7 @@ Each figure is the worst of three seeds, or of two from five replicas on, rounde
 Time in which no replica runs does not count.
 
 Each letter of a column is the machine of one replica: "aab" is three replicas on two machines.
+  ab|c      abc, where discovery tells that a and b are in one zone; free machines are in another
   ten       two replicas on each of five machines
   young     aab in Kubernetes, within half a minute of its start; the other clusters have run for two minutes
   shards    aab in Kubernetes, with six shards

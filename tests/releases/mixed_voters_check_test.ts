@@ -1,6 +1,6 @@
 /**
  * Runs members of releases beside today's in virtual time. On two machines, those of 0.4.0 want three voters. Later ones
- * say with a flag of wire 2.3 that they accept two.
+ * say with a flag of wire 2.3 that they accept two. Those of 0.5.0 know no zones.
  */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
@@ -13,6 +13,7 @@ import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { quiet } from "../support/harness/members.ts";
 import { skipIf } from "../tools.ts";
+import { Registry } from "../witness/fleet.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
 
 const [SHORT, LONG] = [15_000, 120_000];
@@ -27,9 +28,12 @@ class MixedFleet {
   #switchboard = new Switchboard(this.#clock);
   #witness = new MemoryWitness(this.#clock);
   #port = 0;
+  #registry = new Registry();
 
-  constructor(eligible) {
+  /** `zoneOf` returns the zone of a host. With it, the members have a discovery that tells the zones. */
+  constructor(eligible, zoneOf) {
     this.eligible = eligible;
+    this.zoneOf = zoneOf;
   }
 
   start({ Democracy, serve, localPorts }, host) {
@@ -41,7 +45,9 @@ class MixedFleet {
     };
     const shared = { cluster: "shop", witness: this.#witness, adaptiveOutage: true, interval: 330, broadcast: false };
     const own = { source, id: source, weight: this.#port, eligible: this.eligible, logger: quiet };
+    if (this.zoneOf) own.peers = this.#registry;
     this.members.push(new Democracy(onPlatform({ ...shared, ...own }, { clock, scope: "", start })));
+    this.#list(source, true);
     return this.members.at(-1);
   }
 
@@ -64,7 +70,13 @@ class MixedFleet {
 
   async closeOldest() {
     await Promise.all([this.members[0].close(), this.run(5000)]);
-    this.members.shift();
+    this.#list(this.members.shift().source, false);
+  }
+
+  #list(source, isListed) {
+    const zones = this.members.map(({ source }) => [source, this.zoneOf?.(source.split(":")[0])]);
+    this.#registry.set(source, isListed);
+    this.#registry.tell({ zones: Object.fromEntries(zones) });
   }
 
   /** Returns the number of voters and their outage, once the members have settled and ceased to write. */
@@ -113,3 +125,25 @@ Deno.test(
     }
   },
 );
+
+Deno.test(skipIf(await whyNoHistory(), "three members in two zones roll from 0.5.0 and back"), async () => {
+  const old = await loadRelease("2ec2b144", ...MODULES);
+  for (const eligible of [true, false]) {
+    const fleet = new MixedFleet(eligible, (host) => host === "10.0.0.3" ? "south" : "north");
+    for (const host of [1, 2, 3]) fleet.start(old, `10.0.0.${host}`);
+    assertEquals(await fleet.atRest(), [3, LONG]);
+    fleet.vacant = 0;
+    for (const code of [today, today]) await fleet.replace(code);
+    // `atRest` fails if the two versions overwrite each other.
+    assertEquals((await fleet.atRest())[0], 3);
+    await fleet.replace(today);
+    assertEquals((await fleet.atRest())[0], 2);
+    await fleet.replace(old);
+    // Only a leader may go by zones beside an older member.
+    assertEquals((await fleet.atRest())[0], eligible ? 2 : 3);
+    for (const code of [old, old]) await fleet.replace(code);
+    assertEquals((await fleet.atRest())[0], 3);
+    if (eligible) assertLess(fleet.vacant, 100);
+    while (fleet.members.length > 0) await fleet.closeOldest();
+  }
+});

@@ -154,6 +154,7 @@ const witness = fc.record({
   isLeaving: fc.boolean(),
   hasQuorum: fc.boolean(),
   acceptsFewer: fc.boolean(),
+  followsPlatform: fc.boolean(),
 }, { noNullPrototype: true });
 
 const recordedVoters = fc.uniqueArray(fc.tuple(address, boot, bootOrNone), {

@@ -42,6 +42,7 @@ const STATUS = {
   isLeaving: false,
   hasQuorum: true,
   acceptsFewer: false,
+  followsPlatform: false,
 };
 
 const wireOf = (boot, cluster = CLUSTER, secrets = []) => createWire({ cluster, boot, secrets, hasWitness: true });
@@ -117,15 +118,14 @@ Deno.test("version 2.2 adds the machine as a flag and trailing bytes, which vers
   assertEquals(named, `${without.replace(`02${STATUS.lineage}`, `06${STATUS.lineage}`)}a1b2c3d4`);
 });
 
-Deno.test("version 2.3 adds only a flag, which version 2.2 ignores", () => {
+Deno.test("versions 2.3 and 2.4 each add only a flag, which earlier versions ignore", () => {
   const votes = { kind: "votes", answer: { sequence: 1, epoch: 2, votes: [] } };
-  const [without, flagged] = [false, true].map((acceptsFewer) =>
-    Buffer.from(wireOf(ALICE).seal(BOB, { ...votes, witness: { ...STATUS, acceptsFewer } })).subarray(0, -4).toString(
-      "hex",
-    )
-  );
-  assertEquals(flagged, without.replace(`02${STATUS.lineage}`, `0a${STATUS.lineage}`));
-  assertEquals(flagged.slice(4, 8), "0203");
+  const hexOf = (more) =>
+    Buffer.from(wireOf(ALICE).seal(BOB, { ...votes, witness: { ...STATUS, ...more } })).subarray(0, -4).toString("hex");
+  const withFlags = (flags) => hexOf({}).replace(`02${STATUS.lineage}`, `${flags}${STATUS.lineage}`);
+  assertEquals(hexOf({ acceptsFewer: true }), withFlags("0a"));
+  assertEquals(hexOf({ followsPlatform: true }), withFlags("12"));
+  assertEquals(hexOf({}).slice(4, 8), "0204");
 });
 
 Deno.test("the longest metadata of a member with a witness fits the smallest datagram that the options allow", () => {

@@ -9,7 +9,7 @@ export const CLUSTER = "billing";
 const DELAY = 5;
 
 /** A discovery that the test tells what to list. */
-class Registry {
+export class Registry {
   #listed = new Set();
   #details = {};
   #changed = Promise.withResolvers();

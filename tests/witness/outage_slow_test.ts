@@ -280,16 +280,13 @@ Deno.test("brief cuts leave the outage long, and longer ones shorten it only whi
   assertEquals(await cutOff(60 * TIMEOUT), [LONG, SHORT, LONG, SHORT, LONG]);
 });
 
-Deno.test("only a terminating voter shortens the outage, and only until it is gone", async () => {
+Deno.test("terminating members shorten the outage only if some of them must vote", async () => {
   await using scene = await settledOn("abcde", { discovery: true });
-  for (const [votes, outage] of [[false, LONG], [true, SHORT], [true, SHORT]]) {
-    const member = scene.followers().find((each) => each.quorum().voters[0].self === votes);
-    scene.registry.tell({ terminating: [member.source] });
+  const sources = scene.members().map(({ source }) => source);
+  for (const [count, outage] of [[1, LONG], [3, LONG], [5, SHORT], [0, LONG]]) {
+    scene.registry.tell({ terminating: sources.slice(0, count) });
     await scene.run(4 * TIMEOUT);
     assertEquals(await scene.outage(), outage);
-    await scene.close([member]);
-    await scene.run(4 * TIMEOUT);
-    assertEquals(await scene.outage(), LONG);
   }
 });
 

@@ -79,6 +79,7 @@ Deno.test("a rollout of listed members that cannot reach each other finishes, wi
   for (let rollout = 0; rollout < 2; rollout++) {
     const [old, fresh] = [scene.leader(), scene.start()];
     await scene.until(() => fresh.isReady(), 10_000);
+    await scene.until(() => fresh.quorum().witness.waitsFor === "unreachable", 5000);
     await scene.run(1000);
     assertMatch(scene.warnings.at(-1), new RegExp(`cannot reach the voters.*${old.source}`));
     await scene.close([old]);

@@ -153,7 +153,7 @@ Deno.test("a first start names the silent member that it waits for, the wait and
   scene.registry.tell({ names: { "10.0.9.1:7000": "app-x", "10.0.9.2:7000": () => {} } });
   const member = scene.start();
   await scene.run(5000);
-  assertEquals([member.isReady(), scene.warnings.length], [false, 1]);
+  assertEquals([member.isLeader(), scene.warnings.length], [false, 1]);
   assertMatch(
     scene.warnings[0],
     /app-x at 10.0.9.1:7000\. This member waits for .* more.*Start or remove.*PATIENT=false/,

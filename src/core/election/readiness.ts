@@ -46,6 +46,8 @@ function isJoined(self: ElectionState): boolean {
   const hasListened = now - lease.startedAt >= config.timeout;
   // Otherwise the rollout would never end the pod that holds the former lock.
   if (self.witnessNews.lockedOutAt !== undefined && hasListened && !isMisconfigured(self)) return true;
+  // The application can serve without a leader. If its pods stayed unready, it would serve nothing for a whole outage.
+  if (self.witnessNews.isWaiting && !isMisconfigured(self)) return true;
   if (voters.proposal.size === Infinity) return false;
   if (!voters.kind.hasVotes) return true;
   // Members need not reach each other. This one will take over through the witness.

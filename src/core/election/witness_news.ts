@@ -16,6 +16,8 @@ export interface WitnessNews {
   isCutOff: boolean;
   /** When it last asked while an old pod held the former lock, in monotonic ms. */
   lockedOutAt?: number;
+  /** Whether only the passing of an outage keeps it from electing. Not kept up to date once it has joined. */
+  isWaiting: boolean;
   /** When a peer last showed another record, or settings that keep the two apart. */
   mismatchAt: number;
   /** Whether the voters are so few that a newcomer will be added. */
@@ -40,6 +42,11 @@ export function noteLockedOut(self: WitnessNews, sentAt: number): void {
 /** Records whether the voters run beyond this member's reach. */
 export function setCutOff(self: WitnessNews, isCutOff: boolean): void {
   self.isCutOff = isCutOff;
+}
+
+/** Records whether only the passing of an outage keeps this member from electing. */
+export function setWaiting(self: WitnessNews, isWaiting: boolean): void {
+  self.isWaiting = isWaiting;
 }
 
 /** Records that a peer's datagrams arrive, and show a mismatch. */

@@ -50,6 +50,7 @@ export function newRecordStatus(): Mutable<RecordStatus> {
     isLeaving: false,
     hasQuorum: false,
     acceptsFewer: false,
+    followsPlatform: false,
   };
 }
 

@@ -57,8 +57,10 @@ export interface RecordStatus {
   readonly isLeaving: boolean;
   /** Whether it knows a leader or hears a quorum. */
   readonly hasQuorum: boolean;
-  /** Whether it accepts fewer voters than usual, so that no machine holds most of them. */
+  /** Whether it accepts fewer voters than usual, so that no failure domain holds most of them. */
   readonly acceptsFewer: boolean;
+  /** Whether its discovery tells of zones or terminating members, which its choice of voters goes by. */
+  readonly followsPlatform: boolean;
 }
 
 /** The machine of a member that does not know it, or does not say. */

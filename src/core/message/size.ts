@@ -79,6 +79,7 @@ export const RECORD_STATUS_BYTES: number = total(
     isLeaving: 1,
     hasQuorum: 0,
     acceptsFewer: 0,
+    followsPlatform: 0,
   } satisfies Sizes<RecordStatus>,
 );
 

@@ -12,9 +12,10 @@ import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from
 import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
 import { isPeerCutOff } from "./cut_off.ts";
 import { isDamped, prolongDamping } from "./damping.ts";
-import { isLopsided, type Nominee, spreadVoters, trimVoters } from "./machines.ts";
+import { isLopsided, type Nominee, spreadVoters, trimVoters } from "./domains.ts";
 import { chooseOutage, isSettled, type OutageChoice, type OutageReason } from "./outage.ts";
-import { isLeaving, statusOf, uptimeOf, type WitnessState } from "./state.ts";
+import { withoutTerminating, zonesOf } from "./platform.ts";
+import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
 
 /** The number of members from which on a cluster has the most voters. */
 const MANY_MEMBERS = 7;
@@ -107,7 +108,7 @@ export function chooseSet(self: WitnessState): NewSet {
   const { config, election, context: { now, config: { timeout } } } = self;
   const staying = stayingPeers(self);
   const uptimes = uptimesOf(self, staying);
-  const nominees = nomineesAmong(self, staying);
+  const nominees = withoutTerminating(self, staying, nomineesAmong(self, staying, zonesOf(self, staying)));
   const count = uptimes.length >= MANY_MEMBERS ? LIMITS.recordedVoters : LIMITS.fewVoters;
   const probation = (now - self.voterLostAt < PROBATION.memory * timeout ? PROBATION.afterLoss : PROBATION.usual) *
     timeout;
@@ -146,10 +147,10 @@ function outageFor(self: WitnessState, voters: readonly Nominee[], uptimes: read
  * Returns undefined if it comes to another one, or misses a voter that it would need to tell.
  */
 export function explainOutage(self: WitnessState, current: RecordedSet): OutageReason | undefined {
-  const peers = current.voters.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []);
-  const voters = nomineesAmong(self, peers).filter(({ votes }) => votes);
+  const staying = stayingPeers(self);
+  const voters = votersOf(self, current, staying);
   if (voters.length < current.voters.length && self.config.outageFixedBy === undefined) return undefined;
-  const { outage, reason } = outageFor(self, voters, uptimesOf(self, stayingPeers(self)));
+  const { outage, reason } = outageFor(self, voters, uptimesOf(self, staying));
   return outage === current.outage ? reason : undefined;
 }
 
@@ -176,17 +177,23 @@ export function decidesDurations(self: WitnessState): boolean {
 export function lacksVoters(self: WitnessState): boolean {
   const { config, membership, recorded: { record }, context: { voters: { role } } } = self;
   if (record === undefined) return true;
-  const { voters, outage } = currentOf(record);
+  const current = currentOf(record);
+  const { voters, outage } = current;
   if (voters.length >= LIMITS.fewVoters) return false;
   const isEveryMember = role === "current" && membership.byBoot.size < voters.length;
   if (!config.isAdaptive || isEveryMember) return true;
-  const peers = voters.flatMap(({ boot }) => membership.byBoot.get(boot) ?? []);
-  const settled = nomineesAmong(self, peers).filter(({ votes, uptime }) => votes && uptime >= trimsAfter(outage));
+  const settled = votersOf(self, current, stayingPeers(self)).filter(({ uptime }) => uptime >= trimsAfter(outage));
   return settled.length < voters.length || isLopsided(settled);
 }
 
+/** Returns the voters of the current set that could go on voting. */
+function votersOf(self: WitnessState, current: RecordedSet, staying: readonly Peer[]): Nominee[] {
+  const peers = current.voters.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []);
+  return nomineesAmong(self, peers, zonesOf(self, staying)).filter(({ votes }) => votes);
+}
+
 /** Returns the members that could vote, in the order of preference. */
-function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] {
+function nomineesAmong(self: WitnessState, staying: readonly Peer[], zones: Zones | undefined): Nominee[] {
   const { membership, election, machine, recorded: { base, record }, context: { now, config } } = self;
   const current = new Set(record && currentOf(record).voters.map(({ boot }) => boot));
   const able: (Nominee & { readonly since: number })[] = [];
@@ -197,6 +204,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] 
     able.push({
       voter: { address: peer.address, boot: peer.boot },
       machine: status.machine,
+      zone: zones?.[peer.address],
       uptime: uptimeOf(self, peer),
       votes: current.has(peer.boot),
       since: peer.incarnation,
@@ -210,6 +218,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[]): Nominee[] 
     able.push({
       voter: { address: config.address, boot: config.boot },
       machine,
+      zone: zones?.[config.address],
       uptime: now - election.lease.startedAt,
       votes: current.has(config.boot),
       since: membership.incarnation,

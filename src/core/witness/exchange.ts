@@ -15,6 +15,7 @@ import type { Mutable } from "../message/blank.ts";
 import { type Message, NO_COOKIE, type WithRecordStatus } from "../message/message.ts";
 import type { RecordStatus } from "../message/record.ts";
 import { ageOf, isKin, raiseFloor, type SaidOfRecord, sayRecord } from "../voters/mod.ts";
+import { followsPlatform } from "./platform.ts";
 import { periodOf } from "./reads.ts";
 import { isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state.ts";
 
@@ -116,6 +117,7 @@ function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerSta
       isLeaving,
       hasQuorum,
       acceptsFewer,
+      followsPlatform: status.followsPlatform,
       heardAt: now,
       stayedAt: -Infinity,
       told: 0,
@@ -127,6 +129,7 @@ function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerSta
   known.lineage = lineage;
   known.isLeaving = isLeaving;
   known.hasQuorum = hasQuorum;
+  known.followsPlatform = status.followsPlatform;
   known.heardAt = now;
   return known;
 }
@@ -151,6 +154,7 @@ export function sayRecordStatus(self: WitnessState): void {
     isLeaving: status.isLeaving = isLeaving(self),
     hasQuorum: status.hasQuorum = self.hasQuorum,
     acceptsFewer: status.acceptsFewer = self.config.isAdaptive === true,
+    followsPlatform: status.followsPlatform = followsPlatform(self),
   } satisfies Omit<RecordStatus, SaidOfRecord>);
   for (let index = 0; index < effects.length; index++) {
     const effect = effects[index]!;

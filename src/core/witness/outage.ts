@@ -12,7 +12,7 @@
  */
 
 import type { OutageFixedBy, WitnessConfig } from "../input.ts";
-import { hostOf, isLopsided, isOnOneMachine, type Nominee } from "./machines.ts";
+import { hostOf, isInOneDomain, isLopsided, type Nominee } from "./domains.ts";
 
 /** All that the outage of a set depends on. Times are in ms. */
 export interface Circumstances {
@@ -33,14 +33,15 @@ type Risk =
   /** No member stays. Those that still vote are only finishing their work. */
   | "leaving"
   | "one-voter"
-  | "one-machine"
+  /** All voters run in one failure domain. */
+  | "one-domain"
   /** A member reaches the witness but not the voters, so it can take over only after an outage. */
   | "cut-off"
   /** New members are often a release that fails, or that is about to replace all others. */
   | "new-members"
-  /** The voters that are not new run on one machine. */
+  /** The voters that are not new run in one failure domain. */
   | "new-voters"
-  /** One machine holds most voters. */
+  /** One failure domain holds most voters. */
   | "lopsided"
   /** The platform is about to kill a voter. No signal may reach it before that. */
   | "terminating"
@@ -71,7 +72,7 @@ function riskOf({ config, voters, uptimes, terminating, isPeerCutOff, isDamped }
   // Without `adaptiveOutage`, only the addresses tell where members run, and their uptimes do not count.
   if (!config.isAdaptive) return isPeerCutOff && isOnOneHost(voters) ? "cut-off" : undefined;
   if (!isSettled(voters, uptimes, config.outage)) {
-    if (isOnOneMachine(voters)) return "one-machine";
+    if (isInOneDomain(voters)) return "one-domain";
     return areMostNew(uptimes, config.outage) ? "new-members" : "new-voters";
   }
   if (isPeerCutOff) return "cut-off";
@@ -80,9 +81,9 @@ function riskOf({ config, voters, uptimes, terminating, isPeerCutOff, isDamped }
   return isDamped ? "damped" : undefined;
 }
 
-/** Whether most members have run for `age` ms, and such members vote on more than one machine. */
+/** Whether most members have run for `age` ms, and such members vote in more than one failure domain. */
 export function isSettled(voters: readonly Nominee[], uptimes: readonly number[], age: number): boolean {
-  return !areMostNew(uptimes, age) && !isOnOneMachine(voters.filter(({ uptime }) => uptime >= age));
+  return !areMostNew(uptimes, age) && !isInOneDomain(voters.filter(({ uptime }) => uptime >= age));
 }
 
 /** Whether at least half of the members have run for less than `age` ms. */

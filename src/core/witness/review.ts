@@ -7,7 +7,7 @@
 import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
 import { sooner } from "../election/review.ts";
 import { isHolder } from "../election/state.ts";
-import { setCutOff, setLacksVoters } from "../election/witness_news.ts";
+import { setCutOff, setLacksVoters, setWaiting } from "../election/witness_news.ts";
 import type { List } from "../input.ts";
 import { reviewVoters } from "../lease/mod.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
@@ -30,6 +30,7 @@ import { nextSilenceDue } from "./holders.ts";
 import { announcesFrom, listensUntil, owesEnd } from "./policy.ts";
 import { considerAsking } from "./requests.ts";
 import { statusOf, type WitnessState } from "./state.ts";
+import { isOnlyWaiting } from "./status.ts";
 
 /** Intervals in which a closing member hears of others that close at the same moment. */
 const CROSSING = 1 / 8;
@@ -105,7 +106,7 @@ export function noteAsked(self: WitnessState): void {
 }
 
 /** Takes what the platform tells of the members: which it is about to kill, and in which zones they run. */
-export function notePlatform(self: WitnessState, { terminating = [], zones = {} }: List): void {
+export function notePlatform(self: WitnessState, { terminating = [], zones }: List): void {
   self.terminating = terminating;
   self.zones = zones;
 }
@@ -137,6 +138,7 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   if (self.hasQuorum) setCutOff(election.witnessNews, false);
   // Then the voters use this member's store, and the refusal came from a member on a copy.
   if (self.hasQuorum || election.witnessNews.isCutOff) self.isRefused = false;
+  if (!election.joined) setWaiting(election.witnessNews, isOnlyWaiting(self));
   let due = sooner(sooner(Infinity, considerAsking(self), now), listensUntil(self), now);
   if (record !== undefined) { for (const set of record.sets) due = sooner(due, lapsesAt(recorded, set), now); }
   // All members have their heartbeats at the same moments.

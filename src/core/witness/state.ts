@@ -18,6 +18,9 @@ import type { Recorded, Role, VoterSet } from "../voters/mod.ts";
 /** Timeouts without an answer after which the witness is away. */
 const AWAY = 2;
 
+/** The names of the members' zones, by address. */
+export type Zones = Readonly<Record<string, string>>;
+
 /** What one process last said about the record. */
 export interface PeerStatus {
   readonly boot: Boot;
@@ -26,6 +29,7 @@ export interface PeerStatus {
   isLeaving: boolean;
   hasQuorum: boolean;
   readonly acceptsFewer: boolean;
+  followsPlatform: boolean;
   heardAt: number;
   /** When this member sent the latest ping that the process answered while it was not leaving. */
   stayedAt: number;
@@ -98,7 +102,7 @@ export interface WitnessState {
   peerNotices: PeerNotices | undefined;
   /** See `List`. */
   terminating: readonly string[];
-  zones: Readonly<Record<string, string>>;
+  zones: Zones | undefined;
   /** How long the cluster must be calm before it gets the long outage back, in ms, and when that will be over. */
   damping: number;
   dampedUntil: number;
@@ -159,7 +163,7 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     noticeAt: never,
     peerNotices: undefined,
     terminating: [],
-    zones: {},
+    zones: undefined,
     damping: 0,
     voterLostAt: never,
     dampedUntil: never,

@@ -6,16 +6,19 @@
 
 import { reportedAge } from "../election/witness_news.ts";
 import { leaseLength } from "../lease/mod.ts";
-import { currentOf, type RecordedSet } from "../message/record.ts";
+import { currentOf, type RecordedSet, type RecordedVoter } from "../message/record.ts";
 import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.ts";
-import { explainOutage, reaches, reachesAll } from "./choice.ts";
+import { explainOutage, reaches, reachesAll, stayingPeers } from "./choice.ts";
 import type { OutageReason } from "./outage.ts";
+import { zonesOf } from "./platform.ts";
 import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { periodOf } from "./reads.ts";
 import { isSilent, type WitnessState } from "./state.ts";
 
 /** Tries of one write that are not worth a warning. */
 const FEW_FAILURES = 2;
+/** Timeouts within which running peers show that they have another secret, record or store. */
+const MISMATCH_SHOWS = 3;
 
 /** Why nobody can be elected, as far as it is up to the record. */
 export type Wait =
@@ -40,9 +43,15 @@ export type Wait =
   | { readonly reason: "other-record"; readonly isSplit?: true }
   /**
    * A notice stands, because these voters are silent. The likely `cause` is that other processes hold all their
-   * addresses now, or that this member's store is a copy of theirs.
+   * addresses now, or that this member's store is a copy of theirs. `areUnlisted` if discovery lists none of them any
+   * more, and a cluster without a record would be founded at once.
    */
-  | { readonly reason: "notice"; readonly addresses: readonly string[]; readonly cause?: "restart" | "copy" }
+  | {
+    readonly reason: "notice";
+    readonly addresses: readonly string[];
+    readonly cause?: "restart" | "copy";
+    readonly areUnlisted?: boolean;
+  }
   /** There is no record, and these listed members are silent. */
   | { readonly reason: "unheard"; readonly addresses: readonly string[] }
   /** These voters run and tend the record, but this member does not reach them. */
@@ -57,6 +66,8 @@ export interface OutageStatus {
   readonly settlesAfter: number;
   /** Undefined if this member cannot tell. */
   readonly reason: OutageReason | undefined;
+  /** The kind of failure domain that the reason speaks of. */
+  readonly domain: "machine" | "zone";
 }
 
 /** Times are monotonic ms, or infinite if there is none. */
@@ -97,12 +108,24 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
   };
 }
 
+/**
+ * Whether only the passing of an outage keeps this member from electing, and the wait has stood for so long that a wrong
+ * setting would have shown.
+ */
+export function isOnlyWaiting(self: WitnessState): boolean {
+  const { election, recorded: { baseAt }, context: { now, config } } = self;
+  if (election.leader !== undefined || self.isRefused || now - baseAt < MISMATCH_SHOWS * config.timeout) return false;
+  const [wait] = waitOf(self, true);
+  return wait?.reason === "notice" || wait?.reason === "unheard" || wait?.reason === "blank";
+}
+
 function outageStatusOf(self: WitnessState, current: RecordedSet): OutageStatus {
   return {
     length: current.outage,
     outlasts: leaseLength(current.outage, self.context.config.drift) - periodOf(self),
     settlesAfter: self.config.outage,
     reason: explainOutage(self, current),
+    domain: zonesOf(self, stayingPeers(self)) === undefined ? "machine" : "zone",
   };
 }
 
@@ -140,9 +163,12 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   // An end that is proved after the notice was written makes the notice irrelevant.
   const isOutvoted = blocking.every((set) => outvotedAt(recorded, set) <= until);
   if (!record.notice || isOutvoted) return [{ reason: "ended" }, until];
-  const isRestart = silent.every(({ address, boot }) => {
+  const isReplaced = ({ address, boot }: RecordedVoter): boolean => {
     const peer = self.membership.peers.get(address);
     return address === voters.own || (peer?.alive === true && peer.boot !== boot);
-  });
-  return [{ reason: "notice", addresses, cause: self.isRefused ? "copy" : isRestart ? "restart" : undefined }, until];
+  };
+  const cause = self.isRefused ? "copy" : silent.every(isReplaced) ? "restart" : undefined;
+  const areUnlisted = config.founding === "when-heard" &&
+    silent.every((voter) => isReplaced(voter) || !voters.discovered!.has(voter.address));
+  return [{ reason: "notice", addresses, cause, areUnlisted }, until];
 }

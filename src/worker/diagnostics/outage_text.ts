@@ -9,14 +9,15 @@ import type { OutageReason } from "../../core/witness/outage.ts";
 import type { OutageStatus } from "../../core/witness/status.ts";
 
 /** Returns two sentences, without the last full stop. */
-export function outageText({ length, outlasts, settlesAfter, reason }: OutageStatus): string {
+export function outageText({ length, outlasts, settlesAfter, reason, domain }: OutageStatus): string {
   const effect = `Whenever the witness goes away, a leader can stay for at least ${secondsOf(outlasts)}`;
   const setting = `"outage" is ${secondsOf(length)}`;
   if (reason === undefined) return `${effect}. ${setting} in the last record that this member has seen, and may change`;
-  return `${effect}. ${setting}, because ${causeOf(reason, secondsOf(settlesAfter))}`;
+  return `${effect}. ${setting}, because ${causeOf(reason, secondsOf(settlesAfter), domain)}`;
 }
 
-function causeOf(reason: OutageReason, age: string): string {
+function causeOf(reason: OutageReason, age: string, domain: OutageStatus["domain"]): string {
+  const on = domain === "zone" ? "in" : "on";
   switch (reason) {
     case "option":
       return "the option is set";
@@ -28,22 +29,22 @@ function causeOf(reason: OutageReason, age: string): string {
       return "all members are leaving";
     case "one-voter":
       return "there is only one voter";
-    case "one-machine":
-      return "all voters run on one machine";
+    case "one-domain":
+      return `all voters run ${on} one ${domain}`;
     case "cut-off":
       return "a member has lately been unable to reach the voters";
     case "new-members":
       return `half or more of the members have run for less than ${age}`;
     case "new-voters":
-      return `no two voters on different machines have run for ${age}`;
+      return `no two voters ${on} different ${domain}s have run for ${age}`;
     case "lopsided":
-      return "one machine holds most voters";
+      return `one ${domain} holds most voters`;
     case "terminating":
       return "a voter is terminating";
     case "damped":
       return "many members have started again and again";
     case "settled":
-      return `most members have run for ${age}, and vote on several machines`;
+      return `most members have run for ${age}, and vote ${on} several ${domain}s`;
     case "several-voters":
       return 'there are several voters, and "adaptiveOutage" is off';
   }

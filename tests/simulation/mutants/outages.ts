@@ -11,7 +11,7 @@ const byTests = "tests/witness/outage_slow_test.ts";
 export const OUTAGES: readonly Mutant[] = [
   {
     bug: "voters on one machine get the long outage",
-    changes: [{ of: "isOnOneMachine", instead: "() => false" }, { of: "isLopsided", instead: "() => false" }],
+    changes: [{ of: "isInOneDomain", instead: "() => false" }, { of: "isLopsided", instead: "() => false" }],
     byTests,
   },
   { bug: "no set gets the long outage", changes: [{ of: "isSettled", instead: "() => false" }], byTests },
@@ -40,6 +40,26 @@ export const OUTAGES: readonly Mutant[] = [
     bug: "a terminating voter leaves the outage long",
     changes: [{ of: "riskOf", instead: "(real, circumstances) => real({ ...circumstances, terminating: [] })" }],
     byTests,
+  },
+  {
+    bug: "the voters are chosen without regard to their zones",
+    changes: [{ of: "zonesOf", instead: "() => undefined" }],
+    byTests: "tests/witness/platform_test.ts",
+  },
+  {
+    bug: "terminating members stay voters",
+    changes: [{ of: "withoutTerminating", instead: "(real, self, staying, nominees) => nominees" }],
+    byTests: "tests/witness/platform_test.ts",
+  },
+  {
+    bug: "members that know the zones overwrite the choice of those that do not",
+    changes: [{ of: "mayFollowPlatform", instead: "() => true" }],
+    byTests: "tests/witness/platform_test.ts",
+  },
+  {
+    bug: "a member that only waits is not ready",
+    changes: [{ of: "isOnlyWaiting", instead: "() => false" }],
+    byTests: "tests/witness/ready_while_waiting_test.ts",
   },
   {
     bug: "a cut that has healed leaves the outage short",

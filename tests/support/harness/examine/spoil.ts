@@ -36,6 +36,7 @@ const RECORD_STATUS = {
   isLeaving: SPOILT,
   hasQuorum: SPOILT,
   acceptsFewer: SPOILT,
+  followsPlatform: SPOILT,
 };
 const LEAD = { term: NaN, remaining: NaN };
 const LEADER_HINT = { boot: SPOILT, term: NaN, beat: NaN, remaining: NaN };

@@ -86,6 +86,7 @@ function recordStatus(status: RecordStatus | undefined): string | undefined {
     natural(status.machine, "witness.machine") ??
     flag(status.isLeaving, "witness.isLeaving") ?? flag(status.hasQuorum, "witness.hasQuorum") ??
     flag(status.acceptsFewer, "witness.acceptsFewer");
+  flag(status.followsPlatform, "witness.followsPlatform");
 }
 
 function ping({ nonce, hears, status, request, answer, gossip, voters }: Ping): string | undefined {

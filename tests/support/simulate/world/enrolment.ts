@@ -113,6 +113,7 @@ export class Enrolment {
       voters: this.isAll ? undefined : voters,
       clusterSize: voters.length,
       terminating,
+      zones: this.#plan.witness?.zones,
     };
   }
 }

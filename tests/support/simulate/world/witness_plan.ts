@@ -59,6 +59,8 @@ export interface WitnessPlan {
   readonly isOnlyDiscovery?: boolean;
   /** Present if members have `adaptiveOutage`: the host of each machine, by index. Undefined if it is unknown. */
   readonly hosts?: readonly (string | undefined)[];
+  /** Present if discovery tells zones: that of each member, by address. */
+  readonly zones?: Readonly<Record<string, string>>;
   /** Whether members have a secret. Without one they trust only those that discovery lists. */
   readonly sealed: boolean;
   /** The longest time that discovery takes to tell a member of a change. */

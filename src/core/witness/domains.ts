@@ -1,5 +1,6 @@
 /**
- * Spreads the voters over machines, so that the loss of one machine takes as few of them as possible.
+ * Spreads the voters over failure domains, so that the loss of one domain takes as few of them as possible. A failure
+ * domain is a zone if the members run in several zones, and otherwise a machine.
  *
  * @module
  */
@@ -12,13 +13,15 @@ export interface Nominee {
   readonly voter: Process;
   /** See `RecordStatus`. */
   readonly machine: number;
+  /** Its zone, if that is known and the failure domains are zones. */
+  readonly zone?: string;
   /** How long it has run, in ms. */
   readonly uptime: number;
   /** Whether it is in the current set. */
   readonly votes: boolean;
 }
 
-/** The voters of a cluster on two machines. A set outlives the loss of half of its voters, but not of more. */
+/** The voters of a cluster in two domains. A set outlives the loss of half of its voters, but not of more. */
 const TWO_ON_EACH = 4;
 
 /** Returns the host of an `ip:port`. */
@@ -30,6 +33,10 @@ export function hostOf(address: string): string {
 function isSameMachine(one: Nominee, other: Nominee): boolean {
   if (one.machine !== UNKNOWN_MACHINE && other.machine !== UNKNOWN_MACHINE) return one.machine === other.machine;
   return hostOf(one.voter.address) === hostOf(other.voter.address);
+}
+
+function isSameDomain(one: Nominee, other: Nominee): boolean {
+  return one.zone !== undefined && other.zone !== undefined ? one.zone === other.zone : isSameMachine(one, other);
 }
 
 /**
@@ -47,17 +54,17 @@ export function spreadVoters(
   return mayBeEven && isOnTwo ? even : fill(fill([], proven, count), nominees, count);
 }
 
-/** Whether no two of these voters are on different machines. */
-export function isOnOneMachine(voters: readonly Nominee[]): boolean {
-  return voters.every((each) => isSameMachine(voters[0]!, each));
+/** Whether no two of these voters are in different domains. */
+export function isInOneDomain(voters: readonly Nominee[]): boolean {
+  return voters.every((each) => isSameDomain(voters[0]!, each));
 }
 
-/** Whether one machine holds more than half of the voters, so that its loss costs an outage. */
+/** Whether one domain holds more than half of the voters, so that its loss costs an outage. */
 export function isLopsided(voters: readonly Nominee[]): boolean {
   return voters.some((each) => isInMajority(each, voters));
 }
 
-/** Leaves out the last voters of a machine that holds more than half, if that is a remedy. */
+/** Leaves out the last voters of a domain that holds more than half, if that is a remedy. */
 export function trimVoters(voters: readonly Nominee[]): readonly Nominee[] {
   const kept = [...voters];
   while (isLopsided(kept)) kept.splice(kept.findLastIndex((each) => isInMajority(each, kept)), 1);
@@ -68,13 +75,17 @@ function isInMajority(voter: Nominee, voters: readonly Nominee[]): boolean {
   return 2 * neighboursOf(voter, voters) > voters.length;
 }
 
-/** Adds nominees to `chosen` until it has `count`, each from the machine that has the fewest so far. */
+/**
+ * Adds nominees to `chosen` until it has `count`. Each comes from the domain that has the fewest so far, and within it
+ * from the machine that has the fewest.
+ */
 function fill(chosen: Nominee[], nominees: readonly Nominee[], count: number): Nominee[] {
   while (chosen.length < count) {
     let best: Nominee | undefined;
     let fewest = Infinity;
     for (const nominee of nominees) {
-      const neighbours = chosen.includes(nominee) ? Infinity : neighboursOf(nominee, chosen);
+      if (chosen.includes(nominee)) continue;
+      const neighbours = neighboursOf(nominee, chosen) * count + neighboursOf(nominee, chosen, isSameMachine);
       if (neighbours < fewest) [best, fewest] = [nominee, neighbours];
       if (fewest === 0) break;
     }
@@ -84,6 +95,6 @@ function fill(chosen: Nominee[], nominees: readonly Nominee[], count: number): N
   return chosen;
 }
 
-function neighboursOf(nominee: Nominee, chosen: readonly Nominee[]): number {
-  return chosen.reduce((count, each) => count + Number(isSameMachine(each, nominee)), 0);
+function neighboursOf(nominee: Nominee, chosen: readonly Nominee[], isNeighbour = isSameDomain): number {
+  return chosen.reduce((count, each) => count + Number(isNeighbour(each, nominee)), 0);
 }
