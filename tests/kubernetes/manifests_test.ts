@@ -212,6 +212,16 @@ Deno.test("--format kustomize writes a base, and warns that an overlay must not 
   }
 });
 
+Deno.test("the pods prefer other nodes and zones, and keep the scheduler's default constraints", async () => {
+  const { selector, template: { spec } } = workloadOf(await objectsOf()).spec;
+  const terms = listAt(spec, "affinity", "podAntiAffinity", "preferredDuringSchedulingIgnoredDuringExecution");
+  assertEquals(terms.map((term) => at(term, "podAffinityTerm")), [
+    { topologyKey: "kubernetes.io/hostname", labelSelector: selector },
+    { topologyKey: "topology.kubernetes.io/zone", labelSelector: selector },
+  ]);
+  assertEquals(at(spec, "topologySpreadConstraints"), undefined);
+});
+
 Deno.test("an application has an hour to open its port, and the sidecar a minute", async () => {
   for (const [values, seconds] of [[{}, 3600], [{ sidecar: "democracy:1" }, 60]] as const) {
     const { containers, initContainers } = workloadOf(await objectsOf(values)).spec.template.spec;

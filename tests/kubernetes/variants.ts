@@ -20,6 +20,7 @@ const SINGLES: readonly Values[] = [
   { networkPolicy: "default-deny-all" },
   { updateStrategy: "on-delete" },
   { witness: true, replicas: 1, maxReplicas: 12 },
+  { witness: true, service: "members", openshift: true, secretName: "app-secret" },
   { witness: true, exec: true, discovery: "dns" },
 ];
 

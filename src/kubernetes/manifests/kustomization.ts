@@ -17,6 +17,7 @@ const OWN_ROLE = "DemocracyRole";
 const LOCK_ROLE = "DemocracyFormerLockRole";
 
 const SERVICE = { version: "v1", kind: "Service" };
+const ACCOUNT = { version: "v1", kind: "ServiceAccount" };
 const LEASE = { group: "coordination.k8s.io", version: "v1", kind: "Lease" };
 
 /** A variable whose value ends in the name of an object. */
@@ -34,10 +35,10 @@ export function kustomizeBase(
   objects: readonly unknown[],
 ): Readonly<Record<string, readonly unknown[]>> {
   const references = referencesOf(options);
-  const leases = localLeases(options, references);
+  const { jobsLease, namespace } = options;
   const resources = {
     "resources.yaml": objects.map((object) => forBase(object, options, references)),
-    ...(leases.length === 0 ? {} : { "local-leases.yaml": leases }),
+    ...(jobsLease === undefined ? {} : { "jobs-lease.yaml": [localLease(jobsLease, namespace)] }),
   };
   const kustomization = {
     apiVersion: "kustomize.config.k8s.io/v1beta1",
@@ -47,7 +48,7 @@ export function kustomizeBase(
     // A generated name changes with the content, so the pods of each revision keep their own values.
     configMapGenerator: [{
       name: configMapOf(options),
-      namespace: options.namespace,
+      namespace,
       literals: references.map(({ key, name }) => `${key}=${name}`),
     }],
     patches: [{
@@ -63,15 +64,15 @@ function configMapOf({ name }: ManifestOptions): string {
 }
 
 function referencesOf({ name, service, leaderService, lease, jobsLease, witness }: ManifestOptions): Reference[] {
-  // The members derive both from the Service's name, unless that differs.
+  // If the Service has another name, the cluster and the witness follow the account, which always has the application's.
   const cluster = service === name ? undefined : name;
   const names = [
     ["SERVICE", service, SERVICE],
     ["LEADER_SERVICE", leaderService?.name, SERVICE],
     ["LEASE", lease, LEASE],
     ["JOBS_LEASE", jobsLease, LEASE],
-    ["CLUSTER", cluster, LEASE],
-    ["WITNESS", witness === name ? cluster : undefined, LEASE],
+    ["CLUSTER", cluster, ACCOUNT],
+    ["WITNESS", witness === name ? cluster : undefined, ACCOUNT],
   ] as const;
   return names.flatMap(([setting, name, target]) =>
     name === undefined ? [] : [{ variable: `DEMOCRACY_${setting}`, key: `KUSTOMIZED_${setting}`, name, target }]
@@ -79,17 +80,12 @@ function referencesOf({ name, service, leaderService, lease, jobsLease, witness 
 }
 
 /**
- * Returns Leases that kustomize renames, along with the references to them, but does not output. Applying or pruning a
- * real one could erase its record.
+ * Returns the jobs' Lease as an object that kustomize renames, along with the references to it, but does not output.
+ * Applying or pruning a real one could erase the record.
  */
-function localLeases({ namespace, lease }: ManifestOptions, references: readonly Reference[]): readonly object[] {
+function localLease(name: string, namespace: string | undefined): object {
   const annotations = { "config.kubernetes.io/local-config": "true" };
-  const names = references.filter(({ target, name }) => target === LEASE && name !== lease).map(({ name }) => name);
-  return [...new Set(names)].map((name) => ({
-    apiVersion: "coordination.k8s.io/v1",
-    kind: "Lease",
-    metadata: { name, namespace, annotations },
-  }));
+  return { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name, namespace, annotations } };
 }
 
 function nameReferences(references: readonly Reference[]): object {

@@ -73,13 +73,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
         ...(options.openshift ? {} : { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
         seccompProfile: { type: "RuntimeDefault" },
       },
-      // One node failure must not take down the majority.
-      topologySpreadConstraints: [{
-        maxSkew: 1,
-        topologyKey: "kubernetes.io/hostname",
-        whenUnsatisfiable: "ScheduleAnyway",
-        labelSelector: { matchLabels: labels },
-      }],
+      affinity: spreadOf(labels),
       ...(options.workload === "deployment" && options.witness === undefined ? { tolerations: STAY_ON_LOST_NODE } : {}),
       // The pod's own first process then reaps the orphans of the command.
       ...(options.exec ? { shareProcessNamespace: true } : {}),
@@ -87,6 +81,19 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
       ...(options.secretName === undefined ? {} : { volumes: [secretVolume(options)] }),
     },
   };
+}
+
+/**
+ * Keeps the pods apart, so that the loss of one node or zone leaves a majority. `topologySpreadConstraints` cannot do
+ * that: the scheduler ignores a node that lacks one of their keys, and any of them replaces its default constraints,
+ * which spread the new pods of a rollout among themselves.
+ */
+function spreadOf(matchLabels: Record<string, string>): PodSpec["affinity"] {
+  const terms = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"].map((topologyKey) => ({
+    weight: 100,
+    podAffinityTerm: { topologyKey, labelSelector: { matchLabels } },
+  }));
+  return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: terms } };
 }
 
 function graceOf({ timeout = DEFAULTS.timeout }: ManifestOptions): number {

@@ -106,13 +106,14 @@ export class Control {
     await this.#startScheduler();
   }
 
-  /** Ranks nodes by the pods' spread constraints alone, so that three pods always get three nodes. */
+  /** Ranks nodes only by how they spread the pods, so that three pods always get three nodes. */
   async #startScheduler(): Promise<void> {
+    const enabled = [{ name: "InterPodAffinity" }, { name: "PodTopologySpread" }];
     const config = {
       apiVersion: "kubescheduler.config.k8s.io/v1",
       kind: "KubeSchedulerConfiguration",
       clientConnection: { kubeconfig: `${this.#folder}/kube-scheduler.kubeconfig` },
-      profiles: [{ plugins: { score: { disabled: [{ name: "*" }], enabled: [{ name: "PodTopologySpread" }] } } }],
+      profiles: [{ plugins: { score: { disabled: [{ name: "*" }], enabled } } }],
     };
     await Deno.writeTextFile(`${this.#folder}/scheduler.json`, JSON.stringify(config));
     new Daemon(this.#folder, "kube-scheduler", [
