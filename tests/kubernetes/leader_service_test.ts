@@ -213,30 +213,23 @@ Deno.test("the Service follows the lead among fixed voters", async () => {
   assertEquals(api.get(SLICE)!.metadata.annotations[TOKEN], String(follower.token));
 });
 
-Deno.test("the last member leaves the slice as it closes, and a silent server holds up neither lead nor close", async () => {
+Deno.test("the last member leaves the slice as it closes, but waits for no answer", async () => {
   await using api = await apiWithService();
   // After a failure, the log shows when the member has the answer to its write.
   let [failures, isRouted] = [1, false];
   api.fault = ({ path }) => path === SERVICE && failures-- > 0 ? { status: 500 } : undefined;
   const logger = { ...SILENT, info: (_, { event }) => isRouted ||= event === "leader-service-recovered" };
-  await using member = await memberAt(api, { DEMOCRACY_WITNESS: "kubernetes" }, { logger });
+  await using member = await memberAt(api, { DEMOCRACY_WITNESS: "kubernetes" }, { logger, patience: 10_000 });
+  const token = await member.lead(({ token }) => token);
   await api.until(() => isRouted);
-  assertEquals(podsIn(api), ["app-0"]);
-  const stopped = Promise.withResolvers<void>();
+  assertEquals([podsIn(api), member.token], [["app-0"], token]);
+  api.fault = ({ path }) => path === SLICE ? "hang" : undefined;
+  // This work keeps the member open until its last write has arrived.
   const working = Promise.withResolvers<void>();
-  void member.lead(() => (working.resolve(), stopped.promise)).catch(() => {});
+  member.lead(() => (working.resolve(), api.until(() => api.hanging === 1))).catch(() => {});
   await working.promise;
-  const closed = member.close();
-  await api.until(() => podsIn(api).length === 0).finally(stopped.resolve);
-  await closed;
-
-  const asked = api.seen.length;
-  api.fault = ({ path }) => path === SERVICE ? "hang" : undefined;
-  await using next = await memberAt(api, { DEMOCRACY_WITNESS: "kubernetes" });
-  await api.until(() => api.seen.slice(asked).some(({ path }) => path === SERVICE));
-  assert(next.isLeader());
-  assertEquals(api.hanging, 1);
-  await next.close();
+  await member.close();
+  assertEquals(writesTo(api).at(-1)!.body.endpoints, []);
   // The client itself gives up only after 10 s.
   await until("the request is withdrawn", () => api.hanging === 0, 5000);
 });
