@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from "../base/clock.ts";
+import { isLockedOut } from "../ipc/witness_text.ts";
 import { lockTermsOf } from "../options/former_lock.ts";
 import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
@@ -53,6 +54,10 @@ export interface JobHost {
   onAdvance?: () => void;
   /** Returns the Unix ms up to which the pods of a former lock ran the schedules, or undefined while that is unknown. */
   inChargeSince(): number | undefined;
+  /** Returns the Unix ms after which those pods may have run no more firings, if that is known. */
+  gapStart(): number | undefined;
+  /** Whether it waits for a former lock, without which no job runs. */
+  isLockedOut(): boolean;
   isLeaving(): boolean;
   /** Whether the voters run beyond its reach. */
   isCutOff(): boolean;
@@ -105,6 +110,8 @@ export function hostJobs(
     onWork: platformOf(options)?.onWork,
     isUnnamed: cluster === undefined,
     inChargeSince: () => formerLock === undefined ? 0 : formerLock.heldSince(),
+    gapStart: () => formerLock?.gapStart(),
+    isLockedOut: () => formerLock !== undefined && isLockedOut(member.quorum().witness?.error),
     isLeaving: () => member.isLeaving(),
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
     mayBypass: () => hasRecordLeases && fencing === undefined && member.mayLead(),

@@ -8,11 +8,11 @@ import type { Witness } from "../host/witness.ts";
 import type { ConnectionOptions } from "../witness/connection/pooled_calls.ts";
 import { ApiClient } from "./api_client.ts";
 import type { LockChoice } from "./former_lock/choice.ts";
-import { FormerLock } from "./former_lock/former_lock.ts";
+import { FormerLock, type FormerLockOptions } from "./former_lock/former_lock.ts";
 import { LeaseWitness, type LeaseWitnessOptions } from "./lease_witness.ts";
 
 /** Plain data that describes the witness. */
-export interface PodWitnessOptions extends LeaseWitnessOptions {
+export interface PodWitnessOptions extends LeaseWitnessOptions, Pick<FormerLockOptions, "onlyRenews"> {
   readonly formerLock?: LockChoice;
 }
 
@@ -20,10 +20,16 @@ export interface PodWitnessOptions extends LeaseWitnessOptions {
 export function openWitness(
   { formerLock, ...options }: PodWitnessOptions,
   connections: ConnectionOptions,
-): Witness & Partial<Pick<FormerLock, "heldSince">> {
+): Witness & Partial<Pick<FormerLock, "heldSince" | "gapStart">> {
   const client = new ApiClient(options, connections);
   const witness = new LeaseWitness(options, client);
   if (formerLock === undefined) return witness;
   const lock = new FormerLock(witness, client, { formerLock, ...options });
-  return { ...witness, read: lock.read.bind(lock), swap: lock.swap.bind(lock), heldSince: () => lock.heldSince() };
+  return {
+    ...witness,
+    read: lock.read.bind(lock),
+    swap: lock.swap.bind(lock),
+    heldSince: () => lock.heldSince(),
+    gapStart: () => lock.gapStart(),
+  };
 }

@@ -10,7 +10,7 @@ import { booleanIn } from "../base/typed_text.ts";
 import { checkName, durationOf, type Environment, textOf } from "./environment.ts";
 import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";
 import { isObject } from "./json.ts";
-import { formerLockIn, type LockChoice, refuseOwnLease } from "./former_lock/choice.ts";
+import { dangerOfService, formerLockIn, type LockChoice, refuseOwnLease } from "./former_lock/choice.ts";
 import { tokensLeaseOf } from "./lease.ts";
 import type { LeaseWitnessOptions } from "./lease_witness.ts";
 import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
@@ -31,8 +31,8 @@ type Given = {
 const UID = /^[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/u;
 
 /**
- * Returns the options of a member with a witness, or undefined if none is chosen. `lease` is the default Lease. Throws a
- * TypeError or RangeError if a setting is invalid or conflicts with the witness.
+ * Returns the options of a member with a witness, or undefined if none is chosen. `lease` is the default Lease, which has
+ * the Service's name. Throws a TypeError or RangeError if a setting is invalid or conflicts with the witness.
  */
 export function podWitness(
   given: Given,
@@ -62,8 +62,8 @@ export function podWitness(
   const options = { ...lease, name, jobs, formerLock, place: uidOf(variables), machine };
   // The environment cannot always be copied to a thread.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
-  // Both threads accept only a server that the service account's authority has signed. A former lock must first be taken
-  // on the application's thread, because jobs ask that thread how long it has been held.
+  // Both threads accept only a server that the service account's authority has signed. Only the application's thread
+  // takes a former lock, so it must also fetch the first record.
   const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain, { isSameStore: formerLock === undefined });
   const witness = openWitness(options, shareBeside(thread));
   const member = {
@@ -80,7 +80,9 @@ export function podWitness(
   checkLeases(given.fencing);
   return withFormerLock(member, {
     duration: formerLock.duration,
+    danger: dangerOfService(formerLock, lease.name, lease.namespace),
     heldSince: witness.heldSince!,
+    gapStart: witness.gapStart!,
     checkFencing: checkLeases,
   });
 }

@@ -8,4 +8,6 @@ import { serveWitness } from "../host/witness_thread/serve.ts";
 import { shareOfThread } from "../witness/connection/shares.ts";
 import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 
-serveWitness<PodWitnessOptions>(({ store, taken }) => openWitness(store, shareOfThread(taken)));
+serveWitness<PodWitnessOptions>(({ store, taken }) =>
+  openWitness({ ...store, onlyRenews: true }, shareOfThread(taken))
+);

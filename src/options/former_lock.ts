@@ -11,11 +11,15 @@ import { BOUNDS } from "../base/limits.ts";
 export interface LockTerms {
   /** No lease may outlast a call to the witness by more than this many ms. */
   readonly duration: number;
+  /** Why this lock may not keep the old pods out. A member logs that and starts, because its fleet may already run. */
+  readonly danger?: string;
   /**
    * Returns when the members took the lock from the old pods, in Unix ms, or 0 if they created it. Returns undefined
    * unless they held it at this member's last look.
    */
   heldSince(): number | undefined;
+  /** Returns when the old holder last renewed the lock before that takeover, in Unix ms, if that is known. */
+  gapStart(): number | undefined;
   /** Throws if the option `fencing` would write to the lock. */
   checkFencing(fencing: unknown): void;
 }

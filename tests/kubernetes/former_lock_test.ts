@@ -1,12 +1,16 @@
-import { assertEquals, assertGreaterOrEqual, assertRejects, assertThrows } from "@std/assert";
+import { assertEquals, assertGreaterOrEqual, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { startMember } from "../../src/cli/member.ts";
 import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
+import { threadOf } from "../../src/host/seams.ts";
+import { localPorts } from "../../src/ipc/port.ts";
 import { formatFormerLock, formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
 import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";
-import { lockTermsOf } from "../../src/options/former_lock.ts";
+import { lockTermsOf, withFormerLock } from "../../src/options/former_lock.ts";
 import { resolveOptions } from "../../src/options/options.ts";
+import { memoryNetwork } from "../../src/testing/mod.ts";
+import { ThreadKeeper } from "../../src/worker/witness_thread/keeper.ts";
 import { runBlocked } from "../support/harness/blocked.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 
@@ -18,6 +22,7 @@ const POD = {
   KUBERNETES_SERVICE_HOST: "127.0.0.1",
   KUBERNETES_SERVICE_PORT: "1",
 };
+const LOCK = "/apis/coordination.k8s.io/v1/namespaces/shop/leases/old";
 const WITH_LOCK = { ...POD, DEMOCRACY_FORMER_LOCK: "lease/old" };
 const inPod = (formerLock, options) => kubernetes({ environment: POD, witness: true, formerLock, ...options });
 
@@ -74,9 +79,55 @@ Deno.test("--ttl and --election-namespace describe the former lock, and a comman
   await assertRejects(() => startMember(values, POD), RangeError, "former lock's duration, got 1000");
 });
 
+Deno.test("a member whose former lock is its Service's Endpoints logs one error, and starts", async () => {
+  const errorsOf = async (formerLock) => {
+    await using network = memoryNetwork();
+    const errors = [];
+    const logger = { debug() {}, info() {}, warn() {}, error: (text) => errors.push(text) };
+    const { witness } = withFormerLock({ witness: network.witness() }, lockTermsOf(inPod(formerLock)));
+    const member = network.join({ cluster: "shop", source: "10.0.0.1:7000", witness, logger });
+    await network.until(() => member.isLeader(), { within: 60_000 });
+    return errors;
+  };
+  for (const text of ["endpoints/app", "endpoints/shop/app"]) {
+    const [error, ...others] = await errorsOf(text);
+    assertMatch(error, /endpoints\/app .* two leaders\. Keep the Service .* --service NAME/);
+    assertEquals(others, []);
+  }
+  for (const text of ["endpoints/old", "endpoints/default/app"]) assertEquals(await errorsOf(text), []);
+});
+
+Deno.test("the witness's thread neither takes nor creates the former lock", async () => {
+  await using api = await FakeApiServer.start();
+  const { server, serviceAccount } = api.options;
+  let keeper;
+  threadOf(inPod("lease/old", { server, serviceAccount }).witness).locate()({
+    post: ({ recipe }) => keeper = new ThreadKeeper(recipe),
+  });
+  using _ = { [Symbol.dispose]: () => keeper.dismiss(0) };
+  const [near, far] = localPorts();
+  let onAnswer;
+  keeper.serve(0, far);
+  near.receive(({ type, answer, reason }) => type === "joined" || onAnswer(answer ?? { error: reason }));
+  near.post({ type: "join", cluster: "app", timeout: 1000, need: "lasting" });
+  const read = async () => {
+    const { error } = await new Promise((resolve) => (onAnswer = resolve, near.post({ type: "witness", ticket: {} })));
+    return [error, api.get(LOCK)?.spec?.holderIdentity];
+  };
+  const refusal = 'the main thread is blocked, and only it may take the former lock lease/old in namespace "shop"';
+  // An old pod may lead under a lock that is missing, and an ineligible member must leave a released one alone.
+  assertEquals(await read(), [refusal, undefined]);
+  api.put(LOCK, { spec: { holderIdentity: "" } });
+  assertEquals(await read(), [refusal, ""]);
+  api.put(LOCK, { spec: { holderIdentity: "democracy/shop/app" } });
+  assertEquals(await read(), [undefined, "democracy/shop/app"]);
+  api.delete(LOCK);
+  assertEquals(await read(), [refusal, undefined]);
+});
+
 Deno.test("the witness's thread renews the former lock for a blocked leader", async () => {
   await using api = await FakeApiServer.start();
-  api.put("/apis/coordination.k8s.io/v1/namespaces/shop/leases/old", { spec: {} });
+  api.put(LOCK, { spec: {} });
   assertEquals(await runBlocked([api.options.server, api.options.serviceAccount], WITH_LOCK), "kept\n");
   const count = (kind, name) => api.requests(kind).filter(({ path }) => path.endsWith(name)).length;
   assertGreaterOrEqual(count("write", "/old"), count("get", "/app") - 2);

@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { fence } from "../../src/fence/mod.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
+import { lockTermsOf } from "../../src/options/former_lock.ts";
 import { leads, openDatabase } from "../fence/support.ts";
 import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
 import { skipIf } from "../tools.ts";
@@ -32,6 +33,19 @@ Deno.test(skipIf(why, "0.5.0 and today renew each other's hold of the former loc
     holds.push([holderIdentity, acquireTime, leaseTransitions]);
   }
   assertEquals(holds, [1, 2, 3].map((renewals) => ["democracy/shop/app", holds[0][1], renewals]));
+});
+
+Deno.test(skipIf(why, "a renewal by 0.5.0 keeps the gap of today's takeover"), async () => {
+  const release = await loadRelease(RELEASE, "kubernetes/mod");
+  await using api = await FakeApiServer.start();
+  const renewTime = "2020-01-01T03:00:00.000000Z";
+  api.put(LOCK, { spec: { holderIdentity: "", renewTime } });
+  const { server, serviceAccount } = api.options;
+  const witnesses = [kubernetes, release.kubernetes, kubernetes].map((setUp) =>
+    setUp({ server, serviceAccount, environment: POD, witness: true, formerLock: "lease/old" }).witness
+  );
+  for (const witness of witnesses) await witness.read("app", new AbortController().signal);
+  assertEquals(lockTermsOf(witnesses[2]).gapStart(), Date.parse(renewTime));
 });
 
 Deno.test(

@@ -111,8 +111,15 @@ Deno.test("a lock that does not exist is created only once no listed pod is sile
   await scene.run(30_000);
   assertEquals([member.isReady(), scene.server.object], [false, undefined]);
   assertStringIncludes(member.quorum().why, "the silent pod at 10.0.9.1:7000");
+  const creations = () => scene.warnings.filter((text) => text.includes("so the members create it"));
+  assertEquals(creations(), []);
   scene.registry.set("10.0.9.1:7000", false);
   await scene.until(scene.leader, 5000);
+  assertMatch(creations()[0], /lease\/old in namespace "shop".*correct the name/);
+  scene.warnings.length = 0;
+  scene.join();
+  await scene.run(5000);
+  assertEquals(creations(), []);
 });
 
 Deno.test("members that call at once share one renewal, and a lone renewal is one request", async () => {

@@ -1,10 +1,10 @@
 /** Members beside old pods that follow client-go's rules, in virtual time. */
 
-import { jobHostOf } from "../../src/host/job_host.ts";
 import { ApiError } from "../../src/kubernetes/api_error.ts";
 import { formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
 import { FormerLock } from "../../src/kubernetes/former_lock/former_lock.ts";
 import { withFormerLock } from "../../src/options/former_lock.ts";
+import { VIRTUAL_EPOCH } from "../../src/testing/virtual_clock.ts";
 import { fleet } from "./fleet.ts";
 
 const ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
@@ -27,9 +27,9 @@ class Server {
   }
 
   set record(spec) {
-    this.store(
-      this.kind === "lease" ? { spec } : { metadata: { annotations: { [ANNOTATION]: JSON.stringify(spec) } } },
-    );
+    const annotations = { ...this.object?.metadata.annotations };
+    if (this.kind !== "lease") annotations[ANNOTATION] = JSON.stringify(spec);
+    this.store({ metadata: { annotations }, ...this.kind === "lease" && { spec } });
   }
 
   store(object) {
@@ -67,7 +67,8 @@ function oldPod(scene, name, seconds) {
     const text = [holder, server.kind === "lease" ? leaseTransitions : leaderTransitions, count].join();
     if (text !== seen) [seen, seenAt] = [text, network.now];
     if (!holder || holder === name || network.now - seenAt >= seconds * 1000) {
-      server.record = { holderIdentity: name, leaseDurationSeconds: seconds, renewals: ++renewals };
+      const renewTime = new Date(VIRTUAL_EPOCH + network.now).toISOString();
+      server.record = { holderIdentity: name, leaseDurationSeconds: seconds, renewals: ++renewals, renewTime };
     }
     network.sleep(500).then(turn, () => {});
   };
@@ -85,7 +86,7 @@ export function moving(kind = "lease") {
   const send = (request) => network.sleep(server.delay()).then(() => server.serve(request));
   const clock = {
     now: () => network.now,
-    wall: () => jobHostOf(scene.members()[0])?.clock.wall() ?? 0,
+    wall: () => VIRTUAL_EPOCH + Math.floor(network.now),
     after: (ms, act) => (network.sleep(ms).then(act, () => {}), () => {}),
   };
   const lock = (via = (send) => send()) =>
@@ -96,7 +97,12 @@ export function moving(kind = "lease") {
     }, clock);
   const join = ({ via, ...options } = {}) => {
     const witness = Object.assign(lock(via), { jobs: scene.witness });
-    const terms = { ...formerLock, heldSince: () => witness.heldSince(), checkFencing() {} };
+    const terms = {
+      ...formerLock,
+      heldSince: () => witness.heldSince(),
+      gapStart: () => witness.gapStart(),
+      checkFencing() {},
+    };
     return scene.start({ ...withFormerLock({ witness }, terms), ...options });
   };
   const old = (name = "old-0", seconds = formerLock.duration / 1000) => oldPod(scene, name, seconds);

@@ -111,6 +111,8 @@ export interface JobRecord extends StoredFiring {
   readonly givenUp?: readonly StoredEnd[];
   /** Set while missed firings are made up, once that has been reported. */
   readonly isCatchingUp?: true;
+  /** How many runs of a `runOnce` were cut off because their member closed. It only serves a warning. */
+  readonly shutdowns?: number;
   /** When the job was last removed. Members forget what they remember from before. */
   readonly removedAt?: number;
   /** After a removal, until the next run: the last token. */
@@ -213,6 +215,7 @@ const JOB_CHECKS: Record<keyof JobRecord, Check> = {
   outages: optional(isWhole),
   givenUp: optional(listOf((end) => Array.isArray(end) && isTime(end[0]) && isWhole(end[1]) && isTime(end[2]))),
   isCatchingUp: optional(isTrue),
+  shutdowns: optional(isWhole),
 };
 
 /** Throws a JobError unless the text is a job's record. */

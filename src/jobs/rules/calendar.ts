@@ -4,11 +4,14 @@
  * @module
  */
 
-import type { Control } from "../records/commands.ts";
+import type { Control, Span } from "../records/commands.ts";
 import { type JobRecord, MISSED_AFTER, type Plan, unlessRemoved } from "../records/record.ts";
 import { Firings } from "./firings.ts";
 import { outsidePauses, pastPauses } from "./pauses.ts";
 import type { Starts } from "./starts.ts";
+
+/** A schedule that is declared more than this many ms after a takeover counts as one that the old pods never had. */
+const DECLARED_WITH_TAKEOVER = 600_000;
 
 /** A schedule, as one member has declared it. */
 export interface Timetable {
@@ -28,6 +31,8 @@ export interface Calendar {
   readonly backlogSince: number;
   /** Earlier firings belonged to the pods of a former lock. Undefined until this member knows when that was taken. */
   readonly inChargeSince: number | undefined;
+  /** When those pods last renewed their lock, if that is known. */
+  readonly gapStart?: number;
   /** Returns the ms by which this member delays the claim of a firing. It may look at every job. */
   stagger(): number;
 }
@@ -42,6 +47,14 @@ export function owedSince(
   const removedAt = record?.isRemoved ? record.removedAt ?? 0 : 0;
   const since = Math.max(removedAt, floor, begunUntil(timetable, unlessRemoved(record)?.plan));
   return pastPauses(timetable.starts.firings, control, since);
+}
+
+/** Returns the time in which neither the pods of a former lock nor the members ran a job, unless its record is past that. */
+export function takeoverGap(calendar: Calendar, record: JobRecord | undefined): Span | undefined {
+  const { timetable: { declaredAt }, gapStart, inChargeSince = 0, since } = calendar;
+  if (gapStart === undefined || declaredAt > inChargeSince + DECLARED_WITH_TAKEOVER) return undefined;
+  const recorded = record?.plan?.since ?? 0;
+  return recorded < inChargeSince ? [Math.max(gapStart, recorded), since] : undefined;
 }
 
 /** Returns the plan that says that the firings up to `since` have begun or are skipped. */

@@ -17,6 +17,7 @@ import {
   overdueFor,
   planOf,
   skippedUntil,
+  takeoverGap,
 } from "./calendar.ts";
 import { endRun, endWaiting, makeRoom } from "./endings.ts";
 import type { Draft, Due, Report, RunStep, Situation, Step, Wait } from "./step.ts";
@@ -28,6 +29,14 @@ const FORMER_LOCK_LOOK = 1000;
  * Returns a job's next step. It takes a run in the record for lost, so the caller must wait until it may take that over.
  */
 export function nextStep(situation: Situation): Step {
+  const step = chooseStep(situation);
+  if (step.kind === "wait" || situation.calendar === undefined) return step;
+  // Every write moves the plan past the gap, so only the first one reports it.
+  const span = takeoverGap(situation.calendar, situation.record);
+  return span === undefined ? step : { ...step, reports: [...step.reports, { kind: "takeover gap", span }] };
+}
+
+function chooseStep(situation: Situation): Step {
   const { record: stored = NO_RUN, calendar } = situation;
   if (calendar !== undefined) {
     if (calendar.inChargeSince === undefined) return waitFor("former lock", FORMER_LOCK_LOOK);

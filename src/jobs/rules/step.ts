@@ -32,7 +32,7 @@ export interface Situation {
 export type Report =
   | { readonly kind: "given up"; readonly firing: Firing; readonly by: GivenUpBy }
   | { readonly kind: "second loss" | "cancelled"; readonly firing: Firing }
-  | { readonly kind: "skipped" | "catching up"; readonly span: Span };
+  | { readonly kind: "skipped" | "catching up" | "takeover gap"; readonly span: Span };
 
 /** What has ended a firing's attempts. */
 export type GivenUpBy = "limit" | "firing" | "trigger";

@@ -18,6 +18,7 @@ import { StoreCalls } from "../records/calls.ts";
 import { CommandStore, type Control } from "../records/commands.ts";
 import { isRunning, isSameRun, type JobRecord, MISSED_AFTER, type RunInfo, unlessRemoved } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
+import { warnOfShutdowns } from "./run_log.ts";
 import { takeoverAfter } from "./takeover.ts";
 import { type Agenda, Turns } from "./turns.ts";
 
@@ -27,6 +28,8 @@ const LONG_WAIT = 60_000;
 const RECOVERY_WAIT = DEFAULTS.shortOutage + 5000;
 /** The commands get the time of this many answers of a slow store. */
 const ANSWERS_FOR_COMMANDS = 4;
+/** A deploy can cut off a run or two. This many suggest that every run will be. */
+const SUSPICIOUS_SHUTDOWNS = 3;
 
 /** One call of `runOnce` on one member. */
 export class Once implements Agenda {
@@ -38,10 +41,11 @@ export class Once implements Agenda {
   readonly #work: (context: JobContext) => unknown;
   /** The last run of a failure from before this call, which does not count against it. */
   #earlier: RunInfo | null = null;
-  /** When the call began, or was last held by a pause, in monotonic ms. */
+  /** When the call began, or was last held by a pause or a former lock, in monotonic ms. */
   #waitsSince: number;
   #cause: unknown;
   #hasWarned = false;
+  #hasWarnedOfLock = false;
   #control: Control = {};
   /** The read of the commands in progress, and the record that was known when it began. */
   #reading: { readonly after: Version; readonly done: Promise<void> } | undefined;
@@ -68,6 +72,7 @@ export class Once implements Agenda {
     if (this.#isExhausted(version.record)) this.#earlier = version.record!.last;
     if (!isKnownAsDone && this.#hasSucceeded(version.record)) job.shared.skipLog.add(job.name, job.calls.latency.read);
     while (!this.#hasSucceeded(version.record)) {
+      this.#reviewLock();
       this.#reviewWait(version);
       await turns.take(version);
       // A runner that closes knows the outcome, but can no longer read.
@@ -139,8 +144,9 @@ export class Once implements Agenda {
     return step.kind === "run" ? step.dueFor : Infinity;
   }
 
-  onBegin(): void {
+  onBegin({ record: { last, shutdowns = 0 } }: RunStep): void {
     this.#cause = undefined;
+    if (shutdowns >= SUSPICIOUS_SHUTDOWNS && last?.outcome === "lost") warnOfShutdowns(this.#job, shutdowns);
   }
 
   work(context: JobContext): unknown {
@@ -160,6 +166,20 @@ export class Once implements Agenda {
   #isExhausted(record: JobRecord | undefined): boolean {
     const outcome = record?.last?.outcome;
     return (outcome === "failed" || outcome === "lost") && !hasAttemptLeft(lastFiring(record)!, this.rules);
+  }
+
+  /** Warns once if a former lock holds this call up. The old pods may keep that lock until this pod is ready. */
+  #reviewLock(): void {
+    const job = this.#job;
+    if (job.isEnding() || !job.host.isLockedOut()) return;
+    this.#waitsSince = job.host.clock.now();
+    if (this.#hasWarnedOfLock) return;
+    this.#hasWarnedOfLock = true;
+    job.warn(
+      "job-waiting",
+      "waits for the former lock, because no job runs before the members hold that. If this pod is not ready until the " +
+        "job has run, that can block the rollout, since the old pods then keep the lock. Leave the job for a later rollout",
+    );
   }
 
   /** Warns once if this call has waited for long, for a run or for a member that begins one. */

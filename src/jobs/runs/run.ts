@@ -144,7 +144,15 @@ class Run {
   #amended(): JobRecord {
     const firing = lastFiring(this.#claim)!;
     const amended: Firing = this.#isCancelled ? asCancelled(firing) : { ...firing, tally: this.#task.attempt.tally };
-    return withFiring(this.#claim!, amended);
+    return withFiring({ ...this.#claim!, shutdowns: this.#shutdownsAfter("lost") }, amended);
+  }
+
+  /** Returns the record's `shutdowns` if this run ends in that way. */
+  #shutdownsAfter(outcome: RunInfo["outcome"]): number | undefined {
+    const { plan, shutdowns } = this.#claim!;
+    if (plan !== null || outcome === "succeeded") return undefined;
+    const isCutOff = outcome === "lost" && !this.#isCancelled && this.#job.host.isLeaving();
+    return isCutOff ? (shutdowns ?? 0) + 1 : shutdowns;
   }
 
   /** Claims the job and does the work. Returns the record with the outcome, unless the claim has failed. */
@@ -182,7 +190,7 @@ class Run {
     });
     const firing = this.#firingAfter(last);
     const failures = firing.state === "succeeded" ? 0 : claim.failures + (firing.state === "cancelled" ? 0 : 1);
-    return withOutcome({ ...claim, failures }, firing, rules);
+    return withOutcome({ ...claim, failures, shutdowns: this.#shutdownsAfter(last.outcome) }, firing, rules);
   }
 
   /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */

@@ -50,10 +50,24 @@ export function logCancel(job: Job, run: RunInfo): void {
 }
 
 /** Explains the wait that follows a second lost run. */
-export function warnOfSecondLoss(job: Job, { duration, error }: RunInfo): void {
-  const cause = duration === null ? ". If it died, the job may be the cause, as when it runs out of memory" : "";
+export function warnOfSecondLoss(job: Job, { at, duration, error }: RunInfo): void {
+  const probe = at === null ? " or outlasts a startup probe" : "";
+  const cause = duration === null
+    ? `. If it died, the job may be the cause, as when it runs out of memory${probe}`
+    : "";
   const wait = `waits ${LOSS_WAIT / 1000} s before its last attempt`;
   job.warn("job-waiting", `${wait}, because a second run was lost: ${error}${cause}`);
+}
+
+/** Explains why a `runOnce` begins again and again. Runs that a shutdown cuts off use up no attempt. */
+export function warnOfShutdowns(job: Job, count: number): void {
+  job.warn(
+    "run-repeated",
+    `begins again after signals or other shutdowns have cut it off ${count} times, and may repeat for ever. The likely ` +
+      "cause is a startup or liveness probe that gives up before the job ends. Give that probe more time than the job " +
+      "takes (in Kubernetes, raise its failureThreshold), or open the port before you await the job",
+    { count, ...job.current?.fields },
+  );
 }
 
 function forFiring({ at }: RunInfo): string {

@@ -6,6 +6,7 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
+import { describe } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { type Firings, LONGEST_SLEEP } from "../rules/firings.ts";
 import type { Job } from "../runs/job.ts";
@@ -33,11 +34,21 @@ export interface Skip {
 
 /** Warns of the firings in a span that were due in no pause, if there are any, and counts them. */
 export function reportSkip(job: Job, span: Span, skip: Skip): void {
-  for (const part of outsidePauses(skip.terms.starts.firings, skip.control, span)) reportSpan(job, part, skip);
+  const { starts: { firings }, catchUp } = skip.terms;
+  for (const part of outsidePauses(firings, skip.control, span)) {
+    reportSpan(job, part, firings, `${causeOf(job, firings.after(part[0]), skip)}. ${CATCH_UP_RULES[catchUp]}`);
+  }
 }
 
-function reportSpan(job: Job, [since, until]: Span, skip: Skip): void {
-  const { starts: { firings }, catchUp } = skip.terms;
+/** As {@linkcode reportSkip}, for the time between the old pods' last renewal of a former lock and its takeover. */
+export function reportGap(job: Job, span: Span, firings: Firings, control: Control): void {
+  const why =
+    "the members were still taking over from the pods of the former lock. Unless an old pod has done that work, " +
+    `make it up with: democracy jobs trigger ${describe(job.name)}`;
+  for (const part of outsidePauses(firings, control, span)) reportSpan(job, part, firings, why);
+}
+
+function reportSpan(job: Job, [since, until]: Span, firings: Firings, why: string): void {
   const first = firings.after(since);
   const found = countIn(firings, [since, until]);
   const count = Math.min(found, LIMITS.missedFirings);
@@ -46,10 +57,7 @@ function reportSpan(job: Job, [since, until]: Span, skip: Skip): void {
   const which = count === 1
     ? `its firing of ${timeText(first)}`
     : `${found > count ? "more than " : ""}${count} firings, ${span}`;
-  job.warn("firing-skipped", `has skipped ${which}, because ${causeOf(job, first, skip)}. ${CATCH_UP_RULES[catchUp]}`, {
-    at: timeText(first),
-    count,
-  });
+  job.warn("firing-skipped", `has skipped ${which}, because ${why}`, { at: timeText(first), count });
 }
 
 /** Warns that the firings in a span are made up. A job that comes back under an old name would repeat them. */

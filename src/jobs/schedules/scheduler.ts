@@ -23,7 +23,7 @@ import type { Job } from "../runs/job.ts";
 import { logCancel } from "../runs/run_log.ts";
 import { type Agenda, Turns } from "../runs/turns.ts";
 import type { JobStatus } from "../status.ts";
-import { reportCatchUp, reportGivenUp, reportSkip, watchOverrun } from "./missed.ts";
+import { reportCatchUp, reportGap, reportGivenUp, reportSkip, watchOverrun } from "./missed.ts";
 import { Rotation } from "./rotation.ts";
 import { staggerOf } from "./stagger.ts";
 
@@ -134,7 +134,8 @@ export class Scheduler implements Agenda {
     const [job, timetable, control, since] = [this.#job, this.#terms, this.#control, this.#sinceIn(record)];
     const [backlogSince, inChargeSince] = [this.#backlogAfter(since, now), job.host.inChargeSince()];
     const stagger = (): number => job.enter().token === null ? 0 : staggerOf(job);
-    return { control, calendar: { timetable, control, now, since, backlogSince, inChargeSince, stagger } };
+    const gapStart = job.host.gapStart();
+    return { control, calendar: { timetable, control, now, since, backlogSince, inChargeSince, gapStart, stagger } };
   }
 
   review(step: Step, { record, control: { isPaused, trigger }, calendar, isLeader, now }: Situation): void {
@@ -170,6 +171,7 @@ export class Scheduler implements Agenda {
       reportGivenUp(this.#job, report.firing, report.by, this.rules);
     }
     if (report.kind === "catching up") reportCatchUp(this.#job, report.span, this.#terms.starts.firings, control);
+    if (report.kind === "takeover gap") reportGap(this.#job, report.span, this.#terms.starts.firings, control);
     if (report.kind === "skipped") {
       reportSkip(this.#job, report.span, { terms: this.#terms, control, last: record!.last });
     }

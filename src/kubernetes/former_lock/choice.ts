@@ -47,6 +47,15 @@ export function formatFormerLock({ kind, namespace, name, duration }: LockChoice
   return `${kind}/${namespace === undefined ? "" : `${namespace}/`}${name}:${duration / 1000}s`;
 }
 
+/** Returns the danger and its cure if the lock is the Endpoints of the members' Service, which is in `namespace`. */
+export function dangerOfService(lock: LockChoice, service: string, namespace: string): string | undefined {
+  if (lock.kind !== "endpoints" || lock.name !== service || (lock.namespace ?? namespace) !== namespace) return;
+  return `The former lock endpoints/${service} has the name of the members' Service, and Kubernetes deletes it with that ` +
+    "Service. A rollback that removes the Service therefore frees the lock under a running leader, and gives two leaders. " +
+    "Keep the Service until the last member has ended, and remove the former lock once you need no rollback. Before a " +
+    'first rollout, give the Service another name instead, as with "democracy manifests --service NAME"';
+}
+
 /** The names of the Leases that members use for themselves. */
 export interface OwnLeases {
   readonly witness?: string;

@@ -15,15 +15,19 @@ import { endsWithin } from "../../base/waits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { LOCKED_OUT_REASON } from "../../ipc/witness_text.ts";
 import type { ApiClient } from "../api_client.ts";
-import { textAt } from "../json.ts";
 import type { LockChoice } from "./choice.ts";
-import { type Lock, LockObject } from "./lock_object.ts";
+import { gapStartIn, type Lock, LockObject, timeIn } from "./lock_object.ts";
 
 /** The witness's Lease, and the lock that guards it. */
 export interface FormerLockOptions {
   readonly name: string;
   readonly namespace: string;
   readonly formerLock: LockChoice;
+  /**
+   * Set on the witness's thread, which must never take the lock. It knows neither whether its member is eligible, nor which
+   * pods are silent, nor which old pod the application's thread has seen in the lock.
+   */
+  readonly onlyRenews?: boolean;
 }
 
 /** What a member has seen of an old pod's hold. */
@@ -33,6 +37,8 @@ interface OldHold {
   /** The lock's latest fields, and when they were first seen, in monotonic ms. */
   readonly text: string;
   readonly since: number;
+  /** Its latest `renewTime`, in Unix ms by the old pod's clock. */
+  readonly renewedAt: number | undefined;
 }
 
 const RENEWAL_ATTEMPTS = 4;
@@ -51,6 +57,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   readonly #lock: LockObject;
   readonly #witnessLease: LockObject;
   readonly #duration: number;
+  readonly #onlyRenews: boolean;
   /** The holder that stands for all members. */
   readonly #members: string;
   /** The result of the latest renewal, unless that has failed. It saves the next one a read. */
@@ -65,7 +72,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   constructor(
     witness: Witness,
     client: Pick<ApiClient, "request">,
-    { name, namespace, formerLock }: FormerLockOptions,
+    { name, namespace, formerLock, onlyRenews = false }: FormerLockOptions,
     clock: Clock = SYSTEM_CLOCK,
   ) {
     this.#witness = witness;
@@ -73,6 +80,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     this.#lock = new LockObject(client, formerLock.kind, formerLock.namespace ?? namespace, formerLock.name);
     this.#witnessLease = new LockObject(client, "lease", namespace, name);
     this.#duration = formerLock.duration;
+    this.#onlyRenews = onlyRenews;
     this.#members = `democracy/${namespace}/${name}`;
   }
 
@@ -88,7 +96,12 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
 
   /** See `LockTerms`. */
   heldSince(): number | undefined {
-    return this.#held && (Date.parse(textAt(this.#held.record, "acquireTime") ?? "") || 0);
+    return this.#held && (timeIn(this.#held, "acquireTime") ?? 0);
+  }
+
+  /** See `LockTerms`. */
+  gapStart(): number | undefined {
+    return this.#held && gapStartIn(this.#held);
   }
 
   /** Renewals would conflict with each other, so the calls that come during one share the next. */
@@ -134,7 +147,8 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     const shown = before.holder === this.#members ? before.seconds ?? 0 : 0;
     const seconds = Math.max(shown, Math.ceil(this.#duration / 1000));
     const isTakeover = before.holder !== this.#members && (before.record ?? this.#old) !== undefined;
-    const renewal = { holder: this.#members, seconds, at: this.#clock.wall(), isTakeover };
+    const oldRenewal = isTakeover ? timeIn(before, "renewTime") ?? this.#old?.renewedAt : undefined;
+    const renewal = { holder: this.#members, seconds, at: this.#clock.wall(), isTakeover, oldRenewal };
     const lock = await this.#lock.renew(before, renewal, signal);
     if (lock !== undefined) this.#noteHeld(lock);
     return lock !== undefined;
@@ -151,10 +165,20 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     await this.#checkRights(key, signal);
     const [{ title }, user] = [this.#lock, termsOf(signal)?.user];
     if (old !== undefined) this.#checkEnded(old, lock);
-    else if (lock.record === undefined && this.#held === undefined) this.#checkUnused(user?.silentPeers?.());
+    if (this.#onlyRenews) throw new Error(`the main thread is blocked, and only it may take the former lock ${title}`);
+    const isNew = old === undefined && lock.record === undefined && this.#held === undefined;
+    if (isNew) this.#checkUnused(user?.silentPeers?.());
     // A release whose check fails must leave the lock to the old pods.
     if (user?.mayLead?.() === false) {
       throw new Error(`${LOCKED_OUT_REASON} ${title}, which only an eligible member takes`);
+    }
+    // This comes before the write, which may be stored without an answer.
+    if (isNew) {
+      user?.warn(
+        `There is no former lock at ${title}, so the members create it. If old pods run, they hold another lock and have ` +
+          "a leader of their own: correct the name, or write KIND/NAMESPACE/NAME if it is in another namespace. If none " +
+          "runs, and no rollback will start one, remove the setting",
+      );
     }
   }
 
@@ -190,7 +214,8 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     const { holder, seconds = this.#duration / 1000 } = lock.holder === "" ? this.#old ?? lock : lock;
     if (holder === "") return undefined;
     const text = fieldsOf(lock);
-    if (text !== this.#old?.text) this.#old = { holder, seconds, text, since: this.#clock.now() };
+    const renewedAt = timeIn(lock, "renewTime") ?? this.#old?.renewedAt;
+    if (text !== this.#old?.text) this.#old = { holder, seconds, text, since: this.#clock.now(), renewedAt };
     return this.#old;
   }
 

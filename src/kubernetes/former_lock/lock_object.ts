@@ -31,15 +31,31 @@ export interface Renewal {
   readonly at: number;
   /** Whether it follows an old pod, so that `at` is also the `acquireTime`. */
   readonly isTakeover: boolean;
+  /** In a takeover, when the old pod last renewed the lock, if that is known. */
+  readonly oldRenewal?: number;
 }
 
 const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
+/** Holds the last takeover's gap as `START/END`. The member that takes the lock need not be the one that runs a job. */
+const GAP_ANNOTATION = "democracy.polis/takeover-gap";
 const LOCK_KINDS = {
   lease: { kind: "Lease", root: "apis", apiVersion: "coordination.k8s.io/v1", resource: "leases" },
   endpoints: { kind: "Endpoints", root: "api", apiVersion: "v1", resource: "endpoints" },
 } as const;
 /** No object has this resource version. Without one, a PUT would overwrite Endpoints that were created meanwhile. */
 const NO_VERSION = "1";
+
+/** Returns one of a lock's times in Unix ms, if it has a valid one. */
+export function timeIn({ record }: Lock, field: "acquireTime" | "renewTime"): number | undefined {
+  return Date.parse(textAt(record, field) ?? "") || undefined;
+}
+
+/** Returns the old holder's last renewal before the lock's `acquireTime`, in Unix ms, if the takeover has noted it. */
+export function gapStartIn(lock: Lock): number | undefined {
+  const [start, end] = textAt(lock.object, "metadata", "annotations", GAP_ANNOTATION)?.split("/").map(Date.parse) ?? [];
+  // Old pods and members of 0.5.0 leave the note of an earlier takeover in place.
+  return end === timeIn(lock, "acquireTime") ? start || undefined : undefined;
+}
 
 /** One lock on the API server. */
 export class LockObject {
@@ -71,7 +87,7 @@ export class LockObject {
   /** Writes the lock. Returns the result, or undefined if the object is no longer `before`. */
   async renew(
     before: Lock,
-    { holder, seconds, at, isTakeover }: Renewal,
+    { holder, seconds, at, isTakeover, oldRenewal }: Renewal,
     signal: AbortSignal,
   ): Promise<Lock | undefined> {
     const isLease = this.#kind === "lease";
@@ -88,8 +104,13 @@ export class LockObject {
     };
     const object = before.object ?? this.#newObject();
     const metadata = objectAt(object, "metadata");
-    const annotations = { ...objectAt(metadata, "annotations"), [LEADER_ANNOTATION]: JSON.stringify(record) };
-    const body = isLease ? { ...object, spec: record } : { ...object, metadata: { ...metadata, annotations } };
+    const gap = oldRenewal && [oldRenewal, at].map((time) => new Date(time).toISOString()).join("/");
+    const annotations = {
+      ...objectAt(metadata, "annotations"),
+      ...gap && { [GAP_ANNOTATION]: gap },
+      ...!isLease && { [LEADER_ANNOTATION]: JSON.stringify(record) },
+    };
+    const body = { ...object, metadata: { ...metadata, annotations }, ...isLease && { spec: record } };
     const written = await this.#put({ body, signal });
     return written && this.#lockIn(written);
   }

@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { PermissionError } from "../../../src/base/errors.ts";
 import { ApiClient } from "../../../src/kubernetes/api_client.ts";
-import { LockObject } from "../../../src/kubernetes/former_lock/lock_object.ts";
+import { gapStartIn, LockObject } from "../../../src/kubernetes/former_lock/lock_object.ts";
 import { makePodAccess, planeTest } from "./plane.ts";
 
 const { signal } = new AbortController();
@@ -26,6 +26,8 @@ planeTest(
         assertEquals(await lock.renew(missing, by("b"), signal), undefined);
         assertEquals((await lock.renew(first, by("a"), signal)).holder, "a");
         assertEquals(await lock.renew(first, by("b"), signal), undefined);
+        await lock.renew(await lock.read(signal), { ...by("b"), at: 9876, isTakeover: true, oldRenewal: 1234 }, signal);
+        assertEquals(gapStartIn(await lock.read(signal)), 1234);
         await assertRejects(
           () => new LockObject(client, kind, "former", "missing").checkRights(signal),
           PermissionError,
