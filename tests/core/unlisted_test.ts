@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
-import { Pods, TIMEOUT } from "./pods.ts";
+import { OUTAGE, Pods, TIMEOUT } from "./pods.ts";
 
 const SHARDS = ["s0", "s1", "s2", "s3"];
 const ALL = [DEFAULT_ELECTION, "job:mail", ...SHARDS];
@@ -98,10 +98,11 @@ Deno.test("a member that is listed late gets its share of the shards", () => {
 });
 
 Deno.test("a listed member that reaches no quorum is offered the lead ever more rarely", () => {
-  const pods = ledByUnlisted({ sealed: true }, 3);
-  const leader = pods.leaderOf(DEFAULT_ELECTION);
-  const listed = pods.all[3];
-  for (const pod of pods.all.slice(0, 3).filter((pod) => pod !== leader)) {
+  const pods = ledByUnlisted({ sealed: true });
+  const [copy, listed, ...voters] = pods.all.slice(0, 4);
+  for (const pod of voters) pods.start(pod, [], { eligible: false });
+  pods.run(3 * TIMEOUT);
+  for (const pod of voters) {
     pods.world.network.cut(pod.index, listed.index);
     pods.world.network.cut(listed.index, pod.index);
   }
@@ -111,6 +112,20 @@ Deno.test("a listed member that reaches no quorum is offered the lead ever more 
   pods.start(listed, []);
   pods.run(40 * TIMEOUT);
   assertEquals(pods.run(30 * TIMEOUT, ALL), 0);
+  assertEquals(pods.leadsOf(copy, ALL), ALL);
+});
+
+Deno.test("a listed member goes first after both have waited for lost voters", () => {
+  const pods = new Pods({ sealed: true });
+  const [copy, listed, lost] = pods.all;
+  pods.list([lost]);
+  pods.start(lost);
+  pods.run(3 * TIMEOUT);
+  pods.world.crash(lost);
+  pods.list([listed]);
+  for (const pod of [copy, listed]) pods.start(pod);
+  pods.run(2 * OUTAGE);
+  assertEquals([pods.winsOf(copy), pods.winsOf(listed)], [0, 1]);
 });
 
 Deno.test("two members whose lists name only each other settle on a leader", () => {

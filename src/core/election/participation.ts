@@ -32,9 +32,8 @@ export interface Participation {
   retiredUntil: number;
   /** Whether the application wants it to lead only while no other member can. */
   isLastResort: boolean;
-  /** Whether it leaves the election to a listed member, and from when it may begin to. See `unlisted.ts`. */
+  /** Whether it leaves the election to a listed member. See `unlisted.ts`. */
   yields: boolean;
-  yieldsFrom: number;
   /** How often it has won although it yields, since a listed member last led, and when it last did. */
   winsWhileYielding: number;
   wonWhileYieldingAt: number;
@@ -77,7 +76,6 @@ export function newParticipation(election: ElectionName, lot: number): Participa
     retiredUntil: -Infinity,
     isLastResort: false,
     yields: false,
-    yieldsFrom: -Infinity,
     winsWhileYielding: 0,
     wonWhileYieldingAt: -Infinity,
     failures: 0,

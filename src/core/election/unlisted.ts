@@ -8,7 +8,6 @@
 
 import type { Peer } from "../membership/peer.ts";
 import { DEFAULT_ELECTION } from "../message/message.ts";
-import { nextRandom } from "../util/random.ts";
 import { applyLastResort } from "./candidacy.ts";
 import { isInTouch } from "./named/reach.ts";
 import type { Participation } from "./participation.ts";
@@ -36,7 +35,7 @@ export function listedPeers(self: ElectionState): Peer[] {
 }
 
 function reviewOne(self: ElectionState, participation: Participation, peers: readonly Peer[]): void {
-  const { named: { lists, leads }, context: { now, config, random } } = self;
+  const { lists, leads } = self.named;
   const { election } = participation;
   const isDefault = election === DEFAULT_ELECTION;
   const leader = isDefault ? self.leader : leads.get(election);
@@ -46,9 +45,7 @@ function reviewOne(self: ElectionState, participation: Participation, peers: rea
     const list = lists.get(boot);
     return list?.entries.get(election)?.stands === true && (eligible || list.isAside);
   });
-  if (yields === participation.yields || (yields && now < participation.yieldsFrom)) return;
-  // Two members whose lists name only each other would otherwise yield and return in step for ever.
-  if (!yields) participation.yieldsFrom = now + config.timeout * nextRandom(random);
+  if (yields === participation.yields) return;
   participation.yields = yields;
   applyLastResort(self, participation);
 }
