@@ -63,7 +63,7 @@ export interface Options {
    */
   outage?: number;
   /**
-   * With `witness`: whether the voters are spread over machines, and get the longer default `outage` only on several of
+   * With `witness`: whether the voters are spread over machines or zones, and get the longer default `outage` only on several of
    * them, once most members have run for that long. Redis never gets it. With `false`, any two voters do.
    *
    * @default `true` for this package's stores, and `false` for other witnesses
