@@ -21,6 +21,9 @@ async function applyAll(kubectl: string, plane: ControlPlane, t: Deno.TestContex
   ];
   try {
     await makeNamespace(plane, "shop");
+    // kubectl then prints a warning for a workload whose pods are not restricted.
+    const labels = { "pod-security.kubernetes.io/warn": "restricted" };
+    await plane.admin.call("PATCH", "/api/v1/namespaces/shop", { metadata: { labels } });
     for (const values of manifestVariants("shop")) {
       await t.step(JSON.stringify(values), async () => {
         const options = manifestOptions(values);
