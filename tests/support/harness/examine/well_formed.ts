@@ -85,8 +85,7 @@ function recordStatus(status: RecordStatus | undefined): string | undefined {
     natural(status.highestTerm, "witness.highestTerm") ?? hash(status.place, "witness.place") ??
     natural(status.machine, "witness.machine") ??
     flag(status.isLeaving, "witness.isLeaving") ?? flag(status.hasQuorum, "witness.hasQuorum") ??
-    flag(status.acceptsFewer, "witness.acceptsFewer");
-  flag(status.followsPlatform, "witness.followsPlatform");
+    flag(status.acceptsFewer, "witness.acceptsFewer") ?? flag(status.followsPlatform, "witness.followsPlatform");
 }
 
 function ping({ nonce, hears, status, request, answer, gossip, voters }: Ping): string | undefined {
