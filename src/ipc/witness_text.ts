@@ -71,7 +71,7 @@ export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number
       }
       return `Nobody can be elected here yet: ${silenceText(wait)}. ${outage}; to avoid that, let SIGTERM reach the ` +
         `members, or restart them on the same machine with the same "directory".${
-          wait.areUnlisted ? END_THE_WAIT : ""
+          wait.seemGone ? END_THE_WAIT : ""
         }${cause}`;
     case "ended":
       return `Nobody can be elected yet: the voters have ended, and their last votes run out. The cluster ${waits}.${cause}`;

@@ -45,18 +45,27 @@ export class LeaseObject {
    */
   async replace(
     before: JsonObject | undefined,
-    { annotations, spec }: LeaseChange,
+    change: LeaseChange,
     signal: AbortSignal,
   ): Promise<JsonObject> {
+    // PUT also creates a missing Lease. Unlike POST, it has the name in its path, so a Role can restrict it by name.
+    return await this.#client.request({ method: "PUT", path: this.#path, body: this.#changed(before, change), signal });
+  }
+
+  /** Throws the error that creating the Lease would meet, if any. The server stores nothing. */
+  async rehearseCreation(signal: AbortSignal): Promise<void> {
+    const body = this.#changed(undefined, { annotations: {} });
+    await this.#client.request({ method: "PUT", path: this.#path, query: { dryRun: "All" }, body, signal });
+  }
+
+  #changed(before: JsonObject | undefined, { annotations, spec }: LeaseChange): JsonObject {
     const metadata = { name: this.#name, ...objectAt(before, "metadata") };
-    const body = {
+    return {
       apiVersion: "coordination.k8s.io/v1",
       kind: "Lease",
       metadata: { ...metadata, annotations: { ...objectAt(metadata, "annotations"), ...annotations } },
       spec: { ...objectAt(before, "spec"), ...spec },
     };
-    // PUT also creates a missing Lease. Unlike POST, it has the name in its path, so a Role can restrict it by name.
-    return await this.#client.request({ method: "PUT", path: this.#path, body, signal });
   }
 }
 

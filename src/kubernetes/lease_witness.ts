@@ -37,6 +37,8 @@ export class LeaseWitness implements Witness {
   readonly #lease: RecordLease;
   /** The Lease as last seen. It saves a swap its read, which matters to a leader whose lease is running out. */
   #seen: JsonObject | undefined;
+  /** Whether the Lease has existed, or the right to create it has been checked. */
+  #isVetted = false;
 
   constructor(options: LeaseWitnessOptions, client: ApiClient = new ApiClient(options)) {
     const { name, jobs, namespace, place, machine } = options;
@@ -47,7 +49,11 @@ export class LeaseWitness implements Witness {
   }
 
   async read(key: string, signal: AbortSignal): Promise<string | undefined> {
-    return textIn(await this.#read(signal), key);
+    const lease = await this.#read(signal);
+    // A new pod may be ready long before its first write. A missing right must show first, and so stop the rollout.
+    if (lease === undefined && !this.#isVetted) await this.#lease.checkCreation(signal);
+    this.#isVetted = true;
+    return textIn(lease, key);
   }
 
   async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {

@@ -73,6 +73,13 @@ export class RecordLease {
     }
   }
 
+  /** Throws a PermissionError if the API server would forbid creating the Lease. Other failures show nothing. */
+  async checkCreation(signal: AbortSignal): Promise<void> {
+    await this.#lease.rehearseCreation(signal).catch((error) => {
+      if (hasStatus(error, 403)) throw this.#forbidden("create", error);
+    });
+  }
+
   #forbidden(tried: string, cause: ApiError): PermissionError {
     // A PUT that creates needs "update" too, and a read that is held back gets the error of the write before it.
     const verb = /cannot (create|update)/u.exec(cause.message)?.[1] ?? tried;

@@ -28,7 +28,7 @@ Deno.test("the Lease keeps the contract of a witness, and no read may come from 
   await checkWitness(witnessAt(api));
   assertEquals(
     new Set(api.seen.map(({ method, path, query }) => `${method} ${path}${query}`)),
-    new Set([`GET ${LEASE}`, `PUT ${LEASE}`]),
+    new Set([`GET ${LEASE}`, `PUT ${LEASE}dryRun=All`, `PUT ${LEASE}`]),
   );
 });
 
@@ -106,6 +106,20 @@ Deno.test("only the API server's own 404 means that there is no record, and a 40
   await assertRejects(() => witnessAt(api).read("key", signal), Error, "HTTP 404");
   api.fault = () => ({ status: 403, body: statusOf(403, "Forbidden") });
   await assertRejects(() => witnessAt(api).read("key", signal), PermissionError, 'forbids "get" on the Lease "app"');
+});
+
+Deno.test("a read fails while the Lease is missing and may not be created, and otherwise checks that once", async () => {
+  await using api = await FakeApiServer.start();
+  const refuseWrites = (status) => api.fault = ({ method }) => method === "GET" ? undefined : { status };
+  refuseWrites(403);
+  await assertRejects(() => witnessAt(api).read("key", signal), PermissionError, 'forbids "create" on the Lease "app"');
+  // A webhook that cannot take a dry run answers 400.
+  for (const prepare of [() => refuseWrites(400), () => api.fault = () => undefined]) {
+    const [witness, before] = [witnessAt(api), api.requests("write").length];
+    prepare();
+    for (let read = 0; read < 2; read++) assertEquals(await witness.read("key", signal), undefined);
+    assertEquals([api.requests("write").length - before, api.get(LEASE)], [1, undefined]);
+  }
 });
 
 Deno.test("DEMOCRACY_WITNESS takes what people type, and an option overrides it", async () => {

@@ -283,7 +283,7 @@ Deno.test("brief cuts leave the outage long, and longer ones shorten it only whi
 Deno.test("terminating members shorten the outage only if some of them must vote", async () => {
   await using scene = await settledOn("abcde", { discovery: true });
   const sources = scene.members().map(({ source }) => source);
-  for (const [count, outage] of [[1, LONG], [3, LONG], [5, SHORT], [0, LONG]]) {
+  for (const [count, outage] of [[1, LONG], [2, LONG], [3, SHORT], [5, SHORT], [0, LONG]]) {
     scene.registry.tell({ terminating: sources.slice(0, count) });
     await scene.run(4 * TIMEOUT);
     assertEquals(await scene.outage(), outage);

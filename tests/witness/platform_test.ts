@@ -1,7 +1,7 @@
 /** How the voters follow what discovery tells: the members' zones, and which members are terminating. */
 
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import { fleet, TIMEOUT } from "./fleet.ts";
+import { fleet, Registry, TIMEOUT } from "./fleet.ts";
 
 /** Fewer heartbeats make the minutes of virtual time cheaper. */
 const PACE = { interval: 330 };
@@ -12,7 +12,8 @@ async function inZones(places, options) {
   const scene = fleet({ adaptiveOutage: true, ...PACE, ...options });
   const placeOf = new Map(places.map((place, index) => [`10.0.0.${index + 1}:7000`, place]));
   const known = [...placeOf].filter(([, [zone]]) => zone !== "-");
-  scene.registry.tell({ zones: Object.fromEntries(known.map(([address, [zone]]) => [address, zone])) });
+  const zones = Object.fromEntries(known.map(([address, [zone]]) => [address, zone]));
+  scene.registry.tell({ zones });
   for (const [source, machine] of placeOf) {
     scene.start({ source, witness: { ...scene.through(() => true), machine } });
     await scene.run(TIMEOUT);
@@ -20,6 +21,7 @@ async function inZones(places, options) {
   await scene.run(SETTLING);
   scene.vacancy();
   return Object.assign(scene, {
+    zones,
     voting: async () => (await scene.record()).sets.at(-1).voters.map(({ address }) => placeOf.get(address)).sort(),
     inZone: (zone) => scene.members().filter(({ source }) => placeOf.get(source)[0] === zone),
   });
@@ -49,6 +51,30 @@ for (
   });
 }
 
+Deno.test("a new member in another zone leaves a settled cluster its long outage", async () => {
+  await using scene = await inZones(["a1", "a2", "a3"]);
+  const source = "10.0.0.4:7000";
+  scene.registry.tell({ zones: { ...scene.zones, [source]: "b" } });
+  scene.start({ source });
+  await scene.run(30 * TIMEOUT);
+  assertEquals([await scene.sizes(), (await scene.record()).sets[0].outage], [[3], 120_000]);
+});
+
+Deno.test("members without a leader do not overwrite each other if one has an outdated list", async () => {
+  await using scene = fleet({ eligible: false });
+  const sources = [1, 2, 3, 4].map((host) => `10.0.0.${host}:7000`);
+  const zones = Object.fromEntries(sources.map((source) => [source, "a"]));
+  const outdated = new Registry();
+  for (const source of sources) outdated.set(source, true);
+  outdated.tell({ zones, terminating: [sources[3]] });
+  scene.registry.tell({ zones, terminating: [sources[2]] });
+  for (const source of sources) scene.start({ source, ...source === sources[1] && { peers: outdated } });
+  await scene.run(10 * TIMEOUT);
+  const { writes } = scene.witness;
+  await scene.run(20 * TIMEOUT);
+  assertEquals([await scene.sizes(), scene.witness.writes], [[3], writes]);
+});
+
 Deno.test("members without a leader do not overwrite each other if only some of them know the zones", async () => {
   await using scene = await inZones(["a1", "a2", "b3"], { eligible: false });
   assertEquals(await scene.voting(), ["a1", "b3"]);
@@ -75,7 +101,7 @@ async function terminating(size, count) {
   return Object.assign(scene, { going, voters });
 }
 
-for (const [size, count, voters] of [[5, 2, [3, 0]], [5, 3, [2, 0]], [3, 2, [1, 1]]]) {
+for (const [size, count, voters] of [[5, 2, [3, 0]], [5, 3, [2, 1]], [3, 2, [1, 1]]]) {
   Deno.test(`if ${count} of ${size} members are terminating, their kill costs the leader nothing`, async () => {
     await using scene = await terminating(size, count);
     assertEquals(scene.voters, voters);

@@ -37,6 +37,15 @@ for (const [wait, when, prepare] of WAITS) {
   });
 }
 
+Deno.test("so is a member that starts beside others that wait", async () => {
+  await using scene = await afterLoss();
+  scene.witness.set({ delay: 50 });
+  for (let count = 0; count < 3; count++) {
+    const member = scene.start();
+    await scene.until(() => member.isReady(), SOON);
+  }
+});
+
 Deno.test("a member that cannot read the witness, or cannot write its notice, is not ready", async () => {
   await using scene = await afterLoss();
   const members = [() => false, (call) => call === "read"].map((passes) =>
@@ -79,5 +88,13 @@ Deno.test("no warning suggests deleting the record while a silent voter is liste
   await scene.kill(scene.members().slice(1), { staysListed: true });
   await scene.run(SOON);
   assertMatch(scene.warnings.at(-1), /do not answer, have not closed, and may still lead/);
+  assertEquals(scene.warnings.filter((text) => /delete/.test(text)), []);
+});
+
+Deno.test("nor while unlisted voters show that they run with another secret", async () => {
+  await using scene = await settled(2);
+  scene.start({ peers: ["10.0.0.3:7000"], secret: "sixteen bytes or more" });
+  await scene.run(30_000);
+  assert(scene.warnings.some((text) => /may still lead/.test(text)));
   assertEquals(scene.warnings.filter((text) => /delete/.test(text)), []);
 });

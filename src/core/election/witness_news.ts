@@ -54,6 +54,11 @@ export function noteMismatch(self: WitnessNews, now: number): void {
   self.mismatchAt = now;
 }
 
+/** Records that what looked like a mismatch was none. A true one shows again with the peer's next datagram. */
+export function forgetMismatch(self: WitnessNews): void {
+  self.mismatchAt = -Infinity;
+}
+
 /** Records whether a newcomer will be added to the voters. */
 export function setLacksVoters(self: WitnessNews, lacksVoters: boolean): void {
   self.lacksVoters = lacksVoters;

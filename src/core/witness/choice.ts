@@ -4,7 +4,7 @@
  * @module
  */
 
-import { DEFAULTS, LIMITS } from "../../base/limits.ts";
+import { LIMITS } from "../../base/limits.ts";
 import { holdsLease, isHolder, leadIn } from "../election/state.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
@@ -12,7 +12,7 @@ import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from
 import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
 import { isPeerCutOff } from "./cut_off.ts";
 import { isDamped, prolongDamping } from "./damping.ts";
-import { isLopsided, type Nominee, spreadVoters, trimVoters } from "./domains.ts";
+import { isLopsided, type Nominee, spreadVoters, trimsAfter, trimVoters } from "./domains.ts";
 import { chooseOutage, isSettled, type OutageChoice, type OutageReason } from "./outage.ts";
 import { withoutTerminating, zonesOf } from "./platform.ts";
 import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
@@ -161,11 +161,6 @@ function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: r
     voters.length === self.context.voters.set.current.size && voters.every(({ votes }) => votes);
   const kept = decidesDurations(self) ? undefined : [usual, trimmed].find(isCurrent);
   return kept ?? (isSettled(trimmed, uptimes, trimsAfter(self.config.outage)) ? trimmed : usual);
-}
-
-/** Returns the uptime from which voters are trimmed. A longer outage must not put that off, since it raises the stakes. */
-function trimsAfter(outage: number): number {
-  return Math.min(outage, DEFAULTS.outage);
 }
 
 /** Only one member's durations count, or members with different options would overwrite each other forever. */

@@ -1,10 +1,11 @@
 /**
  * Spreads the voters over failure domains, so that the loss of one domain takes as few of them as possible. A failure
- * domain is a zone if the members run in several zones, and otherwise a machine.
+ * domain is a zone if the members have settled in several zones, and otherwise a machine.
  *
  * @module
  */
 
+import { DEFAULTS } from "../../base/limits.ts";
 import { UNKNOWN_MACHINE } from "../message/record.ts";
 import type { Process } from "../voters/mod.ts";
 
@@ -69,6 +70,11 @@ export function trimVoters(voters: readonly Nominee[]): readonly Nominee[] {
   const kept = [...voters];
   while (isLopsided(kept)) kept.splice(kept.findLastIndex((each) => isInMajority(each, kept)), 1);
   return kept.length > 0 ? kept : voters;
+}
+
+/** Returns the uptime from which voters are trimmed. A longer outage must not put that off, since it raises the stakes. */
+export function trimsAfter(outage: number): number {
+  return Math.min(outage, DEFAULTS.outage);
 }
 
 function isInMajority(voter: Nominee, voters: readonly Nominee[]): boolean {

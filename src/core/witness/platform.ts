@@ -5,10 +5,11 @@
  * @module
  */
 
+import { LIMITS } from "../../base/limits.ts";
 import { leadIn } from "../election/state.ts";
 import type { Peer } from "../membership/peer.ts";
-import type { Nominee } from "./domains.ts";
-import { isLeaving, statusOf, type WitnessState, type Zones } from "./state.ts";
+import { type Nominee, trimsAfter } from "./domains.ts";
+import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
 
 /** Whether this member's discovery tells of zones or of terminating members. */
 export function followsPlatform({ zones, terminating }: WitnessState): boolean {
@@ -25,29 +26,34 @@ function mayFollowPlatform(self: WitnessState, staying: readonly Peer[]): boolea
     staying.every((peer) => statusOf(self, peer)?.followsPlatform !== false);
 }
 
-/** Returns the members' zones if those are the failure domains, as when this member and the `staying` peers span several. */
+/**
+ * Returns the members' zones if those are the failure domains. They are once this member and the `staying` peers have
+ * been settled in several zones. A new member does not count, or one that comes and goes would unsettle the cluster.
+ */
 export function zonesOf(self: WitnessState, staying: readonly Peer[]): Zones | undefined {
-  const { zones, terminating, context: { config } } = self;
+  const { zones, election, context: { now, config } } = self;
   if (zones === undefined || !mayFollowPlatform(self, staying)) return undefined;
-  const addresses = staying.map(({ address }) => address);
-  if (!isLeaving(self)) addresses.push(config.address);
-  const spanned = addresses.flatMap((address) => terminating.includes(address) ? [] : zones[address] ?? []);
+  const age = trimsAfter(self.config.outage);
+  const settled = staying.filter((peer) => uptimeOf(self, peer) >= age).map(({ address }) => address);
+  if (!isLeaving(self) && now - election.lease.startedAt >= age) settled.push(config.address);
+  const spanned = settled.flatMap((address) => zones[address] ?? []);
   return spanned.some((zone) => zone !== spanned[0]) ? zones : undefined;
 }
 
 /**
  * Leaves out the nominees that are terminating, unless all are. A kill without a signal would otherwise take most voters
- * by surprise. If only one nominee stays, a terminating one votes beside it: a pair outlives the loss of either voter, so
- * a new member that crashes does not cost the old one its lead.
+ * by surprise. Where fewer than three stay, one terminating member fills a vacancy: the set outlives its kill, and until
+ * then it helps to outlive a crash.
  */
 export function withoutTerminating(
   self: WitnessState,
   staying: readonly Peer[],
   nominees: readonly Nominee[],
 ): readonly Nominee[] {
-  const isTerminating = ({ voter }: Nominee): boolean => self.terminating.includes(voter.address);
+  const terminating = new Set(self.terminating);
+  const isTerminating = ({ voter }: Nominee): boolean => terminating.has(voter.address);
   const lasting = nominees.filter((nominee) => !isTerminating(nominee));
   if (lasting.length === 0 || !mayFollowPlatform(self, staying)) return nominees;
-  const partner = lasting.length === 1 ? nominees.find(isTerminating) : undefined;
-  return partner === undefined ? lasting : [...lasting, partner];
+  const filler = lasting.length < LIMITS.fewVoters ? nominees.find(isTerminating) : undefined;
+  return filler === undefined ? lasting : [...lasting, filler];
 }

@@ -23,6 +23,7 @@ import {
 } from "../voters/mod.ts";
 import { chooseSet, decidesDurations, isGoing, isSameChoice, reaches, reachesAll, reachesPeer } from "./choice.ts";
 import { isLosingQuorum, isOutstayingVoters } from "./holders.ts";
+import { followsPlatform } from "./platform.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
@@ -190,7 +191,10 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
   if (now >= self.choosesAt) {
     self.choosesAt = now + timeout / 2;
     const choice = chooseSet(self);
-    const isBetter = !isSameChoice(decidesDurations(self) ? choice : { ...current, voters: choice.voters }, current);
+    // Members can get different lists from the platform, so only one of them improves the voters by its own.
+    const isBetter = decidesDurations(self)
+      ? !isSameChoice(choice, current)
+      : !followsPlatform(self) && !isSameChoice({ ...current, voters: choice.voters }, current);
     self.betterSince = isBetter && !defersToPeers(self, current) ? self.betterSince ?? now : undefined;
     const future = self.betterSince === undefined ? [] : choice.voters;
     prepareVoters(self.election, future.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []));

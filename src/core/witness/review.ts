@@ -7,7 +7,7 @@
 import { forgetClaims, reviewAllOwed } from "../election/claims.ts";
 import { sooner } from "../election/review.ts";
 import { isHolder } from "../election/state.ts";
-import { setCutOff, setLacksVoters, setWaiting } from "../election/witness_news.ts";
+import { forgetMismatch, setCutOff, setLacksVoters, setWaiting } from "../election/witness_news.ts";
 import type { List } from "../input.ts";
 import { reviewVoters } from "../lease/mod.ts";
 import { followVoters } from "../membership/recorded_voters.ts";
@@ -53,7 +53,10 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     if (isDisplaced(recorded, voter)) oweEnd(self, voter.boot);
   }
   // The peer was only ahead, as a founder is.
-  if (record.lineage === self.otherLineage) self.otherRecordUntil = -Infinity;
+  if (record.lineage === self.otherLineage) {
+    self.otherRecordUntil = -Infinity;
+    if (self.applied === undefined) forgetMismatch(election.witnessNews);
+  }
   if (record.notice) {
     self.noticeAt = now;
     notePeerNotice(self, [...membership.peers.values()].filter((peer) => !reachesPeer(self, peer)));

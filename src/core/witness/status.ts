@@ -43,14 +43,14 @@ export type Wait =
   | { readonly reason: "other-record"; readonly isSplit?: true }
   /**
    * A notice stands, because these voters are silent. The likely `cause` is that other processes hold all their
-   * addresses now, or that this member's store is a copy of theirs. `areUnlisted` if discovery lists none of them any
-   * more, and a cluster without a record would be founded at once.
+   * addresses now, or that this member's store is a copy of theirs. `seemGone` if discovery lists none of them any
+   * more, nothing has shown that they run, and a cluster without a record would be founded at once.
    */
   | {
     readonly reason: "notice";
     readonly addresses: readonly string[];
     readonly cause?: "restart" | "copy";
-    readonly areUnlisted?: boolean;
+    readonly seemGone?: boolean;
   }
   /** There is no record, and these listed members are silent. */
   | { readonly reason: "unheard"; readonly addresses: readonly string[] }
@@ -168,7 +168,8 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
     return address === voters.own || (peer?.alive === true && peer.boot !== boot);
   };
   const cause = self.isRefused ? "copy" : silent.every(isReplaced) ? "restart" : undefined;
-  const areUnlisted = config.founding === "when-heard" &&
+  const { isCutOff, mismatchAt } = self.election.witnessNews;
+  const seemGone = config.founding === "when-heard" && !isCutOff && mismatchAt === -Infinity &&
     silent.every((voter) => isReplaced(voter) || !voters.discovered!.has(voter.address));
-  return [{ reason: "notice", addresses, cause, areUnlisted }, until];
+  return [{ reason: "notice", addresses, cause, seemGone }, until];
 }

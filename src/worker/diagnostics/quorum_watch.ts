@@ -63,5 +63,6 @@ function topicOf(report: QuorumReport): string {
   const { wait } = report;
   if (report.isLate) return "late";
   if (wait === undefined) return listsTooFew(report) ? "too few" : "";
-  return wait.reason === "notice" && wait.cause === "copy" ? wait.cause : wait.reason;
+  if (wait.reason !== "notice") return wait.reason;
+  return wait.cause === "copy" ? "copy" : wait.seemGone ? "gone" : "notice";
 }

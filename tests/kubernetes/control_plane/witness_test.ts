@@ -32,6 +32,10 @@ planeTest("the witness in a Lease", async (plane, t) => {
         assertEquals(await witness.swap("key", text, "next", signal), false);
       }
     });
+    await t.step("is not created by a read", async () => {
+      assertEquals(await (await witnessIn("read")).read("key", signal), undefined);
+      await assertRejects(() => plane.admin.call("GET", pathIn("read")), Error, "404");
+    });
     await t.step("leaves client-go's Lease alone", async () => {
       const witness = await witnessIn("taken");
       const spec = { holderIdentity: "controller-1", leaseDurationSeconds: 15 };
@@ -42,6 +46,7 @@ planeTest("the witness in a Lease", async (plane, t) => {
     for (const verb of LEASES.verbs) {
       await t.step(`says that "${verb}" is missing`, async () => {
         const witness = await witnessIn(`no-${verb}`, LEASES.verbs.filter((each) => each !== verb));
+        await assertRejects(() => witness.read("key", signal), PermissionError, `forbids "${verb}"`);
         await assertRejects(() => witness.swap("key", undefined, "text", signal), PermissionError, `forbids "${verb}"`);
       });
     }

@@ -227,7 +227,7 @@ export class FakeApiServer {
   }
 
   /** Serves a POST, a PUT, or a PATCH that creates. A PUT can create a Lease or Endpoints, but no EndpointSlice. */
-  #write({ method, path, body = {} }: Seen, response: ServerResponse): void {
+  #write({ method, path, query, body = {} }: Seen, response: ServerResponse): void {
     const metadata = body.metadata as Json;
     const target = method === "POST" ? `${path}/${metadata.name}` : path;
     const stored = this.#objects.get(target)?.metadata as Json | undefined;
@@ -235,7 +235,7 @@ export class FakeApiServer {
       this.#answer(response, code, statusOf(code, reason, message));
     if (method === "PUT" && stored === undefined && path.includes("/endpointslices/")) return refuse(404, "NotFound");
     if (metadata.uid !== undefined && metadata.uid !== stored?.uid) return refuse(409, "Conflict");
-    if (stored === undefined) return this.#answer(response, 201, this.put(target, body));
+    if (stored === undefined) return this.#answer(response, 201, query.has("dryRun") ? body : this.put(target, body));
     if (method === "POST") return refuse(409, "AlreadyExists");
     if (metadata.resourceVersion === undefined) {
       return refuse(422, "Invalid", "metadata.resourceVersion: Invalid value: 0: must be specified for an update");

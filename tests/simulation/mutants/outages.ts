@@ -57,6 +57,16 @@ export const OUTAGES: readonly Mutant[] = [
     byTests: "tests/witness/platform_test.ts",
   },
   {
+    bug: "members with different lists overwrite each other",
+    changes: [{ of: "isAppendDue", swap: ["followsPlatform", "(() => false)"] }],
+    byTests: "tests/witness/platform_test.ts",
+  },
+  {
+    bug: "a peer that is only ahead counts as a mismatch",
+    changes: [{ of: "forgetMismatch", instead: "() => {}" }],
+    byTests: "tests/witness/ready_while_waiting_test.ts",
+  },
+  {
     bug: "a member that only waits is not ready",
     changes: [{ of: "isOnlyWaiting", instead: "() => false" }],
     byTests: "tests/witness/ready_while_waiting_test.ts",
