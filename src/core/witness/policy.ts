@@ -9,6 +9,7 @@ import { LIMITS } from "../../base/limits.ts";
 import { haveCaughtUp, prepareVoters } from "../election/claims.ts";
 import { holdsLease, leadIn } from "../election/state.ts";
 import { isMeshed } from "../membership/state.ts";
+import { UNKNOWN_BOOT } from "../message/message.ts";
 import { currentOf, lists, type RecordedSet, type WitnessRecord } from "../message/record.ts";
 import { hashOf } from "../util/hash.ts";
 import {
@@ -55,13 +56,17 @@ function hearsRival(self: WitnessState): boolean {
   return hearsOtherKind(self) || self.context.now < self.otherRecordUntil;
 }
 
-/** Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. */
+/**
+ * Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. A Job's pod
+ * counts only once it has shown that it runs a member.
+ */
 export function unheard(self: WitnessState): string[] {
   const { membership, context: { voters: { discovered = new Set<string>() } } } = self;
   // No member had a lease just before the record was found missing, so the silent ones are old pods.
   if (self.recorded.baseAt - (self.election.witnessNews.lockedOutAt ?? -Infinity) < self.config.outage) return [];
   return [...discovered].filter((address) => {
     const peer = membership.peers.get(address)!;
+    if (peer.boot === UNKNOWN_BOOT && membership.listing.jobPods.has(address)) return false;
     // Gossip does not say whether a member has a record. In a large cluster those that met it would have that record.
     return !peer.alive || (isMeshed(membership) && statusOf(self, peer) === undefined);
   });
