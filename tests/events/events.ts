@@ -127,6 +127,10 @@ export const EVENTS = [
     it.list("v");
     it.add(it.placement.machines);
   }),
+  install("A first install beside the pod of a Job", [discovery], (it) => {
+    it.listJob("v");
+    it.add(it.placement.machines);
+  }),
   install("A first install without UDP", [followers, witness, machines], (it) => {
     it.setLoss(1);
     it.add(it.placement.machines);
@@ -146,6 +150,13 @@ export const EVENTS = [
     it.kill(failing);
   }),
   row("Recreate", [], (it) => replaceAfterClose(it, it.pods)),
+  row("Recreate, beside a pod that was never listed", [discovery], (it) => {
+    const { pods } = it;
+    const stray = it.addUnlisted("v");
+    it.run(10 * SECOND);
+    replaceAfterClose(it, pods);
+    it.until(() => ![undefined, stray].includes(it.leader));
+  }),
   row("Recreate, without a signal", [discovery], (it) => {
     const { pods } = it;
     it.terminate(pods, GRACE);

@@ -70,9 +70,21 @@ export class Service {
 
   /** Lists a new replica on a machine, without starting it. */
   list(machine) {
-    const pod = this.world.machines.find((each) => this.machineOf(each) === machine && !this.#used.has(each));
-    this.#used.add(pod);
+    const pod = this.#take(machine);
     this.#fleet?.list(pod);
+    return pod;
+  }
+
+  /** Lists the pod of a Job, which runs no member. */
+  listJob(machine) {
+    this.world.enrolment.change({ jobPods: [this.list(machine).plan.address] });
+  }
+
+  /** Starts a replica that discovery never lists, such as a debugging copy. */
+  addUnlisted(machine) {
+    const pod = this.#take(machine);
+    this.world.enrolment.change({ unlisted: [pod.plan.address] });
+    this.restart([pod]);
     return pod;
   }
 
@@ -168,6 +180,12 @@ export class Service {
     this.world.register?.heal();
     this.costs.impaired.clear();
     for (const pod of this.pods) this.#fleet?.inform(pod);
+  }
+
+  #take(machine) {
+    const pod = this.world.machines.find((each) => this.machineOf(each) === machine && !this.#used.has(each));
+    this.#used.add(pod);
+    return pod;
   }
 
   #carry(packet) {

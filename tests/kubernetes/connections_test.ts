@@ -76,7 +76,8 @@ for (const status of [429, 503]) {
     using pod = podAt(api);
     api.fault = () => api.seen.length === 1 ? { status, body: "Later", retryAfter: 3600 } : undefined;
     for (const key of ["one", "other"]) await assertRejects(() => pod.jobs.read(key), ApiError, "Later");
-    assertEquals([await pod.voters.read(), api.seen.length, api.handshakes], [undefined, 2, 1]);
+    // The third request checks the right to create the missing Lease.
+    assertEquals([await pod.voters.read(), api.seen.length, api.handshakes], [undefined, 3, 1]);
   });
 }
 

@@ -106,13 +106,15 @@ export class Enrolment {
     const { namesSelf = true } = this.#plan.lists ?? {};
     const addresses = [...this.#list.named, ...own].filter((each) => namesSelf || each !== address);
     const voters = [...this.#list.voters, ...own];
-    const { terminating } = this.#list;
+    const { terminating, jobPods, unlisted } = this.#list;
     return {
       kind: "peers",
       addresses,
       voters: this.isAll ? undefined : voters,
       clusterSize: voters.length,
       terminating,
+      jobPods,
+      unlisted: addresses.length > 0 && unlisted?.includes(address),
       zones: this.#plan.witness?.zones,
     };
   }
