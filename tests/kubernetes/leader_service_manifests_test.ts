@@ -25,6 +25,13 @@ Deno.test("--leader-service adds a Service without a selector, and grants only t
   assertEquals(binding?.subjects, [{ kind: "ServiceAccount", name: "app" }]);
 });
 
+Deno.test("on OpenShift, the leader may also put a pod's address into that slice", async () => {
+  const objects = await listOf({ ...LEADER, openshift: true });
+  const { rules } = objects.find(({ kind, metadata }) => kind === "Role" && metadata.name === "app.leader-service");
+  const { resources, resourceNames, verbs } = rules.at(-1);
+  assertEquals([resources, resourceNames, verbs], [["endpointslices/restricted"], ["primary"], ["create"]]);
+});
+
 Deno.test("every kind of member gets the leader's Service, its pod's UID and a token", async () => {
   for (const values of [{ discovery: "dns" }, { sidecar: "democracy:1" }, { witness: true, exec: true }]) {
     const objects = await objectsOf({ ...LEADER, ...values });

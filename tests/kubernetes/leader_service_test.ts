@@ -250,6 +250,11 @@ Deno.test("--leader-service reaches the member, in a pod and for the default ele
   const environment = { ...POD, KUBERNETES_SERVICE_HOST: "127.0.0.1", KUBERNETES_SERVICE_PORT: "1" };
   const values = { service: "app", witness: true, leaderService: "leader" };
   assert(observeLeadOf((await readClusterOptions(values, environment)).options));
+  const inherited = { ...environment, DEMOCRACY_LEADER_SERVICE: "leader" };
+  assertEquals(
+    observeLeadOf((await readClusterOptions({ ...values, leaderService: "" }, inherited)).options),
+    undefined,
+  );
   await assertRejects(() => readClusterOptions({ leaderService: "leader" }, environment), UsageError, "needs a pod");
   const refusal = Deno.build.os === "windows" ? "Windows" : "with --election";
   await assertRejects(() => exec(["true"], { leaderService: "leader", election: "db" }, {}), UsageError, refusal);

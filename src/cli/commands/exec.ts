@@ -44,7 +44,7 @@ export async function exec(command: readonly string[], values: Values, environme
       "Cannot run a command with preempt: the lead would be handed over while the command still runs",
     );
   }
-  if (values.leaderService !== undefined && values.election !== undefined && values.job === undefined) {
+  if (values.leaderService && values.election !== undefined && values.job === undefined) {
     throw new UsageError(
       "Cannot use --leader-service with --election: the Service follows the default election, so it would reach a " +
         "pod that may not run the command; use --cluster instead",

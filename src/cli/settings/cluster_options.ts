@@ -29,7 +29,7 @@ export async function readClusterOptions(
   if (values.formerLock !== undefined && (!witness || isStore(witness))) {
     throw new UsageError("--former-lock needs --witness kubernetes or --witness kubernetes:NAME");
   }
-  if (values.leaderService !== undefined && values.service === undefined) {
+  if (values.leaderService && values.service === undefined) {
     throw new UsageError("--leader-service needs a pod, and --service with the headless Service that selects the pods");
   }
   const hasTable = [witness, values.store].some((choice) =>

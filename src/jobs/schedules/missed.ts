@@ -43,8 +43,8 @@ export function reportSkip(job: Job, span: Span, skip: Skip): void {
 /** As {@linkcode reportSkip}, for the time between the old pods' last renewal of a former lock and its takeover. */
 export function reportGap(job: Job, span: Span, firings: Firings, control: Control): void {
   const why =
-    "the members were still taking over from the pods of the former lock. Unless an old pod has done that work, " +
-    `make it up with: democracy jobs trigger ${describe(job.name)}`;
+    "the members were still taking over from the pods of the former lock, or had not declared the schedule yet. " +
+    `Unless an old pod has done that work, make it up with: democracy jobs trigger ${describe(job.name)}`;
   for (const part of outsidePauses(firings, control, span)) reportSpan(job, part, firings, why);
 }
 

@@ -196,7 +196,7 @@ export class LeaderRoute implements LeadObserver {
     if (hasStatus(err, 403)) {
       return this.#fail(
         'the API server forbids it; grant "get" on that Service, and "get", "create", "patch" and "update" on the ' +
-          "EndpointSlice of the same name",
+          'EndpointSlice of the same name; OpenShift also needs "create" on "endpointslices/restricted"',
         { err },
       );
     }

@@ -40,6 +40,8 @@ const API_RESOURCES = {
   lease: { apiGroups: ["coordination.k8s.io"], resources: ["leases"] },
   endpoints: { apiGroups: [""], resources: ["endpoints"] },
   slice: { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"] },
+  /** OpenShift asks for this right before it lets a slice hold an address of the pods' network. */
+  podAddresses: { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices/restricted"] },
   service: { apiGroups: [""], resources: ["services"] },
 };
 const READ_AND_WRITE = ["get", "create", "update"];
@@ -166,6 +168,7 @@ function leaderServiceAndRights(options: ManifestOptions): readonly Manifest[] {
   const rules = [
     { ...API_RESOURCES.slice, resourceNames: [name], verbs: ["get", "create", "patch", "update"] },
     { ...API_RESOURCES.service, resourceNames: [name], verbs: ["get"] },
+    ...options.openshift ? [{ ...API_RESOURCES.podAddresses, resourceNames: [name], verbs: ["create"] }] : [],
   ];
   return [
     new Service({
