@@ -3,6 +3,7 @@ import { parseAllDocuments, stringify } from "yaml";
 import { printManifests } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { at, listAt, textAt } from "../../src/kubernetes/json.ts";
+import { docBlock } from "../doc_pages.ts";
 import { capture } from "../support/harness/process.ts";
 import { type Tool, toolTest } from "../tools.ts";
 import { type AnyObject, FINE } from "./manifest_objects.ts";
@@ -135,9 +136,8 @@ await toolTest(KUBECTL, "the former lock keeps its name in the pods and in its R
 });
 
 await toolTest(KUBECTL, "the manual's transformer returns the lock's Role to the lock's namespace", async () => {
-  const manual = await Deno.readTextFile(new URL("../../docs/kubernetes-operations.md", import.meta.url));
   const values = { witness: true, namespace: "shop", formerLock: "lease/locks/old" };
-  const [overlay] = parseAllDocuments(/```yaml\n(namespace: [^`]*)```/u.exec(manual)?.[1] ?? "");
+  const [overlay] = parseAllDocuments(await docBlock("yaml", "namespace: shop"));
   const objects = await build(values, { ...overlay?.toJS(), namePrefix: "eu-" });
   const [role, binding] = ["Role", "RoleBinding"].map((kind) => find(objects, kind, "eu-app.shop.former-lock"));
   assertEquals([role?.metadata.namespace, binding?.metadata.namespace], ["locks", "locks"]);
