@@ -13,18 +13,26 @@ import type { Found } from "./endpoints.ts";
 const RANDOM_SUFFIX = /-[bcdfghjklmnpqrstvwxz24-9]{5}$/u;
 /** The end of the name of a Deployment's ReplicaSet: a number, with one of these characters for each digit. */
 const TEMPLATE_HASH = /-[4-9bcdf]{4,10}$/u;
+/** The number by which a DeploymentConfig counts its rollouts. A CronJob's time has more digits. */
+const REVISION = /-\d{1,4}$/u;
 /** Kubernetes cuts the owner's name to keep a pod's this short, so the hash may be missing. */
 const LONGEST_NAME = 63;
 
 /** Returns the peers that lack the election's port while others have it, and are named like the pods of a Job. */
 export function jobPodsAmong(peers: readonly string[], { withPort, names }: Found): readonly string[] {
-  // A DaemonSet's pods are named like a Job's, and its rollout may add the port.
-  const owners = new Set(peers.filter((peer) => withPort.has(peer)).map((peer) => ownerOf(names.get(peer))));
-  if (owners.size === 0) return [];
+  // The pods of a DaemonSet or of OpenShift's DeploymentConfig are named like a Job's, and a rollout may add the port.
+  const workloadOf = (peer: string): string | undefined => ownerOf(names.get(peer))?.replace(REVISION, "");
+  const workloads = new Set(peers.filter((peer) => withPort.has(peer)).map(workloadOf));
+  if (workloads.size === 0) return [];
   return peers.filter((peer) => {
-    const owner = ownerOf(names.get(peer));
-    return owner !== undefined && !owners.has(owner) && !TEMPLATE_HASH.test(owner);
+    const workload = workloadOf(peer);
+    return workload !== undefined && !workloads.has(workload) && !isOfDeployment(names.get(peer));
   });
+}
+
+/** Whether a pod is named like a Deployment's. */
+export function isOfDeployment(pod: string | undefined): boolean {
+  return TEMPLATE_HASH.test(ownerOf(pod) ?? "");
 }
 
 /** Returns the name from which a pod's was generated, or undefined if that is unknown. */

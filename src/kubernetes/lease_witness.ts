@@ -51,8 +51,7 @@ export class LeaseWitness implements Witness {
   async read(key: string, signal: AbortSignal): Promise<string | undefined> {
     const lease = await this.#read(signal);
     // A new pod may be ready long before its first write. A missing right must show first, and so stop the rollout.
-    if (lease === undefined && !this.#isVetted) await this.#lease.checkCreation(signal);
-    this.#isVetted = true;
+    this.#isVetted ||= lease !== undefined || await this.#lease.checkCreation(signal);
     return textIn(lease, key);
   }
 

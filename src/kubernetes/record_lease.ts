@@ -73,11 +73,18 @@ export class RecordLease {
     }
   }
 
-  /** Throws a PermissionError if the API server would forbid creating the Lease. Other failures show nothing. */
-  async checkCreation(signal: AbortSignal): Promise<void> {
-    await this.#lease.rehearseCreation(signal).catch((error) => {
+  /**
+   * Throws a PermissionError if the API server would forbid creating the Lease. Otherwise returns whether the answer is
+   * final. A webhook that cannot take a dry run answers 400, and will do so again.
+   */
+  async checkCreation(signal: AbortSignal): Promise<boolean> {
+    try {
+      await this.#lease.rehearseCreation(signal);
+      return true;
+    } catch (error) {
       if (hasStatus(error, 403)) throw this.#forbidden("create", error);
-    });
+      return hasStatus(error, 400);
+    }
   }
 
   #forbidden(tried: string, cause: ApiError): PermissionError {

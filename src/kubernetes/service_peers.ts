@@ -8,9 +8,10 @@ import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../discovery/
 import { describe, DiscoveryError } from "../base/errors.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { type EndpointRules, type Found, type Including, readEndpoints, readSlices } from "./endpoints.ts";
-import { checkName, checkPort, ordinalOf } from "./environment.ts";
+import { checkName, checkPort, environment, ordinalOf, textOf } from "./environment.ts";
 import { jobPodsAmong } from "./job_pods.ts";
 import { listWatch, type ListWatchOptions } from "./list_watch.ts";
+import { OwnListing } from "./own_listing.ts";
 import { MISCONFIGURED, RECOVERED } from "../discovery/discovery_logger.ts";
 
 /** Options for {@linkcode kubernetesPeers} and {@linkcode endpointsPeers}. */
@@ -163,10 +164,13 @@ class ServicePeers implements Discovery {
     const what = `${this.#kind.what} of Service "${this.#options.service}" in namespace "${namespace}"`;
     let before: string | undefined;
     let isEmptied = false;
+    const listing = new OwnListing(context.source, textOf(this.#options.environment ?? environment(), "POD_NAME"));
     for await (const objects of listWatch(this.#listWatchOptions(context, namespace, what))) {
       if (signal.aborted) return;
       const found = this.#kind.read(objects.values(), this.#rules);
       const peers = choose(found, context, what);
+      // A list that is filtered by health says nothing about a pod that it lacks.
+      const unlisted = this.#rules.including === "running" && listing.isUnlistedIn(peers, performance.now());
       if (peers.length === 0 && before !== undefined && before !== "") {
         if (!isEmptied) {
           logger.warn(`The ${what} list no pods, although this pod is running: keeping the peers known so far`);
@@ -176,8 +180,6 @@ class ServicePeers implements Discovery {
       }
       if (isEmptied) logger.info(`The ${what} list pods again`, RECOVERED);
       isEmptied = false;
-      // A list that is filtered by health says nothing about a pod that it lacks.
-      const unlisted = this.#rules.including === "running" && lacksPod(peers, context.source);
       const update = { ...updateOf(peers, found, this.#options.voters), ...unlisted && { unlisted } };
       const after = peers.length === 0 ? "" : JSON.stringify(update);
       if (after === before) continue;
@@ -224,12 +226,6 @@ function updateOf(peers: readonly string[], found: Found, voters: number | undef
     ...names && { names },
     ...zones && { zones },
   };
-}
-
-/** Whether the Service lists pods, and none with the IP address of `source`. */
-function lacksPod(peers: readonly string[], source: string): boolean {
-  const host = source.slice(0, source.lastIndexOf(":") + 1);
-  return peers.length > 0 && !peers.some((peer) => peer.startsWith(host));
 }
 
 /** Returns the pods with the lowest ordinals. */

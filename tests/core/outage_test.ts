@@ -64,7 +64,10 @@ for (const [voters, others, more, outage, reason, text] of TABLE) {
   Deno.test(`voters ${voters} beside ${others || "nobody"} get ${outage} ms as ${reason}: ${JSON.stringify(more)}`, () => {
     assertEquals(chooseOutage(circumstancesOf(voters, others, more)), { outage, reason });
     if (text) {
-      assertMatch(outageText({ length: outage, outlasts: 0, settlesAfter: LONG, reason, domain: "machine" }), text);
+      assertMatch(
+        outageText({ length: outage, outlasts: 0, settlesAfter: LONG, cause: { reason, domain: "machine" } }),
+        text,
+      );
     }
   });
 }

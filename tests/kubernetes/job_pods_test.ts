@@ -36,6 +36,7 @@ Deno.test("only a pod that lacks the port of the others, and is named like a Job
     ["a Deployment gains the port", [[ELECTION, MEMBER], [null, "app-79b8d5f9c-q5n2m"]], []],
     ["a StatefulSet gains the port", [[ELECTION, "app-2"], [null, "app-0"]], []],
     ["a DaemonSet gains the port", [[ELECTION, "app-x2x4z"], [null, "app-q5n2m"]], []],
+    ["a DeploymentConfig gains the port", [[ELECTION, "app-2-x2x4z"], [null, "app-1-q5n2m"]], []],
     ["a second Deployment", [[ELECTION, MEMBER], [null, "worker-79b8d5f9c-q5n2m"]], []],
     ["a name that was cut", [[ELECTION, MEMBER], [null, `${"a".repeat(57)}-q5n2m`]], []],
     ["an address without a pod", [[ELECTION, MEMBER], [null, undefined]], []],

@@ -125,6 +125,27 @@ await toolTest(KUBECTL, "an overlay can patch the pods' variables, their annotat
   assertEquals(grantsOf(objects, "eu-app"), ["eu-app", "eu-app.jobs", "eu-flags"]);
 });
 
+await toolTest(
+  KUBECTL,
+  "every object has the application's label, and keeps its name when a flag is added",
+  async () => {
+    const before = await build({ witness: true });
+    const after = await build({ witness: true, leaderService: "primary", leaderPort: 80 });
+    for (const { kind, metadata } of before) {
+      assertEquals(find(after, kind, metadata.name).metadata.labels?.["app.kubernetes.io/name"], "app", kind);
+    }
+  },
+);
+
+await toolTest(KUBECTL, "the tokens' Lease stays granted if a patch renames only the Service", async () => {
+  const patch = JSON.stringify([{ op: "replace", path: "/metadata/name", value: "peers" }]);
+  const objects = await build({ witness: true, lease: true }, { patches: [{ target: { kind: "Service" }, patch }] });
+  assertEquals([variablesOf(objects, "app").DEMOCRACY_LEASE, grantsOf(objects, "app")], ["peers", [
+    "peers",
+    "app.jobs",
+  ]]);
+});
+
 await toolTest(KUBECTL, "the former lock keeps its name in the pods and in its Role", async () => {
   const objects = await build({ witness: { name: "voters" }, formerLock: "lease/app" }, {
     namePrefix: "eu-",

@@ -233,3 +233,13 @@ Deno.test("kubernetesPeers calls a member unlisted only if a list of all running
   assertEquals(await isUnlisted("10.0.0.11:7"), false);
   assertEquals(await isUnlisted("10.0.0.11:8"), false, "a second member in a listed pod");
 });
+
+Deno.test("under Flagger, kubernetesPeers does not call a primary pod unlisted once a canary starts", async () => {
+  await using api = await FakeApiServer.start();
+  const environment = { POD_NAME: "app-primary-6d4cf56db6-x2x4z" };
+  const context = { signal: new AbortController().signal, source: "10.0.0.1:7", logger: quiet };
+  for await (const update of kubernetesPeers({ service: "app", port: 7, ...api.options, environment }).watch(context)) {
+    if (update.peers.length > 0) return assertEquals(update.unlisted, undefined);
+    void watched(api).then(() => put(api, "app-x", "10.0.0.11"));
+  }
+});

@@ -113,6 +113,11 @@ Deno.test("a read fails while the Lease is missing and may not be created, and o
   const refuseWrites = (status) => api.fault = ({ method }) => method === "GET" ? undefined : { status };
   refuseWrites(403);
   await assertRejects(() => witnessAt(api).read("key", signal), PermissionError, 'forbids "create" on the Lease "app"');
+  const unsure = witnessAt(api);
+  refuseWrites(500);
+  assertEquals(await unsure.read("key", signal), undefined);
+  refuseWrites(403);
+  await assertRejects(() => unsure.read("key", signal), PermissionError);
   // A webhook that cannot take a dry run answers 400.
   for (const prepare of [() => refuseWrites(400), () => api.fault = () => undefined]) {
     const [witness, before] = [witnessAt(api), api.requests("write").length];

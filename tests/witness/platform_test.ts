@@ -51,13 +51,36 @@ for (
   });
 }
 
-Deno.test("a new member in another zone leaves a settled cluster its long outage", async () => {
+Deno.test("a member in a crash loop brings no new zone, and one that stays shortens the wait for the old zone", async () => {
   await using scene = await inZones(["a1", "a2", "a3"]);
   const source = "10.0.0.4:7000";
   scene.registry.tell({ zones: { ...scene.zones, [source]: "b" } });
-  scene.start({ source });
-  await scene.run(30 * TIMEOUT);
-  assertEquals([await scene.sizes(), (await scene.record()).sets[0].outage], [[3], 120_000]);
+  const { writes } = scene.witness;
+  for (let start = 0; start < 2; start++) {
+    const member = scene.start({ source });
+    await scene.run(8 * TIMEOUT);
+    await scene.kill([member], { staysListed: true });
+  }
+  assertEquals(scene.witness.writes, writes);
+  const member = scene.start({ source });
+  await scene.run(20 * TIMEOUT);
+  await scene.kill(scene.members().filter((each) => each !== member), { staysListed: true });
+  await scene.until(scene.leader, 20 * TIMEOUT);
+});
+
+Deno.test("members without a leader replace a dead voter although the first in turn has lost the witness", async () => {
+  await using scene = fleet({ eligible: false });
+  scene.registry.tell({ zones: { "10.0.0.1:7000": "a" } });
+  let passes = true;
+  scene.start({ witness: scene.through(() => passes) });
+  scene.add(3);
+  await scene.run(5 * TIMEOUT);
+  passes = false;
+  const dead = scene.members().findLast((member) => member.quorum().voters.some(({ self }) => self));
+  await scene.kill([dead], { staysListed: true });
+  await scene.run(10 * TIMEOUT);
+  const voting = (await scene.record()).sets.at(-1).voters.map(({ address }) => address);
+  assertEquals(voting.sort(), scene.members().map(({ source }) => source));
 });
 
 Deno.test("members without a leader do not overwrite each other if one has an outdated list", async () => {

@@ -75,7 +75,8 @@ export function obstacleTo(self: ElectionState, election: ElectionName, to: stri
   if (isNamedParticipation(participation)) {
     return "it is not a candidate in that election, has just resigned, or is not ready to lead";
   }
-  if (!peer.eligible) return "it is not eligible";
+  const isUnlisted = voters.discovered?.size !== 0 && voters.discovered?.has(peer.address) === false;
+  if (!peer.eligible) return isUnlisted ? "it is not eligible, or discovery does not list it" : "it is not eligible";
   if (!isTrusted(membership, peer) || isDelisted(voters, peer.address)) return "it is not in the list of members";
   return rivals(self).includes(peer) ? "it has just started, and does not vote yet" : "it is suspected to have failed";
 }

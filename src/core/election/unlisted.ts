@@ -28,10 +28,16 @@ export function reviewYielding(self: ElectionState): void {
   for (const participation of named.participations.values()) reviewOne(self, participation, peers);
 }
 
-/** Returns the healthy peers that discovery lists and that hear this member. */
+/**
+ * Returns the healthy peers that discovery lists and that hear this member. With `preempt`, the application has said that
+ * the heavier member should lead, so lighter peers are left out.
+ */
 export function listedPeers(self: ElectionState): Peer[] {
-  const { discovered } = self.context.voters;
-  return healthyPeers(self).filter((peer) => discovered?.has(peer.address) && isInTouch(self, peer));
+  const { config, voters: { discovered } } = self.context;
+  const least = config.preemptAfter === undefined ? -Infinity : config.weight;
+  return healthyPeers(self).filter((peer) =>
+    discovered?.has(peer.address) && isInTouch(self, peer) && peer.weight >= least
+  );
 }
 
 function reviewOne(self: ElectionState, participation: Participation, peers: readonly Peer[]): void {

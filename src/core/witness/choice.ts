@@ -4,7 +4,7 @@
  * @module
  */
 
-import { LIMITS } from "../../base/limits.ts";
+import { DEFAULTS, LIMITS } from "../../base/limits.ts";
 import { holdsLease, isHolder, leadIn } from "../election/state.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isMeshed, isTrusted, isVoter } from "../membership/state.ts";
@@ -12,7 +12,7 @@ import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from
 import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
 import { isPeerCutOff } from "./cut_off.ts";
 import { isDamped, prolongDamping } from "./damping.ts";
-import { isLopsided, type Nominee, spreadVoters, trimsAfter, trimVoters } from "./domains.ts";
+import { inDomains, isLopsided, type Nominee, spreadVoters, trimVoters } from "./domains.ts";
 import { chooseOutage, isSettled, type OutageChoice, type OutageReason } from "./outage.ts";
 import { withoutTerminating, zonesOf } from "./platform.ts";
 import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
@@ -108,10 +108,11 @@ export function chooseSet(self: WitnessState): NewSet {
   const { config, election, context: { now, config: { timeout } } } = self;
   const staying = stayingPeers(self);
   const uptimes = uptimesOf(self, staying);
-  const nominees = withoutTerminating(self, staying, nomineesAmong(self, staying, zonesOf(self, staying)));
   const count = uptimes.length >= MANY_MEMBERS ? LIMITS.recordedVoters : LIMITS.fewVoters;
   const probation = (now - self.voterLostAt < PROBATION.memory * timeout ? PROBATION.afterLoss : PROBATION.usual) *
     timeout;
+  const able = nomineesAmong(self, staying, zonesOf(self, staying));
+  const nominees = inDomains(withoutTerminating(self, staying, able), probation);
   // Any other member would wait for the usual number of voters, or write it back.
   const mayTrim = config.isAdaptive === true && staying.every((peer) => statusOf(self, peer)?.acceptsFewer !== false);
   // Without a leader every member tends the set, and one that names no machine may want no even one.
@@ -142,16 +143,23 @@ function outageFor(self: WitnessState, voters: readonly Nominee[], uptimes: read
   });
 }
 
+/** Why a set has its outage, and which kind of failure domain that reason speaks of. */
+export interface OutageCause {
+  readonly reason: OutageReason;
+  readonly domain: "machine" | "zone";
+}
+
 /**
  * Returns why the current set has its outage. The record holds no reason, so this member chooses the outage again.
  * Returns undefined if it comes to another one, or misses a voter that it would need to tell.
  */
-export function explainOutage(self: WitnessState, current: RecordedSet): OutageReason | undefined {
+export function explainOutage(self: WitnessState, current: RecordedSet): OutageCause | undefined {
   const staying = stayingPeers(self);
   const voters = votersOf(self, current, staying);
   if (voters.length < current.voters.length && self.config.outageFixedBy === undefined) return undefined;
   const { outage, reason } = outageFor(self, voters, uptimesOf(self, staying));
-  return outage === current.outage ? reason : undefined;
+  const domain = voters.some(({ zone }) => zone !== undefined) ? "zone" : "machine";
+  return outage === current.outage ? { reason, domain } : undefined;
 }
 
 /** Fewer voters need the witness to outlive a crash, so only a settled cluster pays that price. */
@@ -161,6 +169,11 @@ function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: r
     voters.length === self.context.voters.set.current.size && voters.every(({ votes }) => votes);
   const kept = decidesDurations(self) ? undefined : [usual, trimmed].find(isCurrent);
   return kept ?? (isSettled(trimmed, uptimes, trimsAfter(self.config.outage)) ? trimmed : usual);
+}
+
+/** Returns the uptime from which voters are trimmed. A longer outage must not put that off, since it raises the stakes. */
+function trimsAfter(outage: number): number {
+  return Math.min(outage, DEFAULTS.outage);
 }
 
 /** Only one member's durations count, or members with different options would overwrite each other forever. */
@@ -182,9 +195,9 @@ export function lacksVoters(self: WitnessState): boolean {
 }
 
 /** Returns the voters of the current set that could go on voting. */
-function votersOf(self: WitnessState, current: RecordedSet, staying: readonly Peer[]): Nominee[] {
+function votersOf(self: WitnessState, current: RecordedSet, staying: readonly Peer[]): readonly Nominee[] {
   const peers = current.voters.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []);
-  return nomineesAmong(self, peers, zonesOf(self, staying)).filter(({ votes }) => votes);
+  return inDomains(nomineesAmong(self, peers, zonesOf(self, staying)).filter(({ votes }) => votes), 0);
 }
 
 /** Returns the members that could vote, in the order of preference. */

@@ -1,11 +1,10 @@
 /**
  * Spreads the voters over failure domains, so that the loss of one domain takes as few of them as possible. A failure
- * domain is a zone if the members have settled in several zones, and otherwise a machine.
+ * domain is a zone if the members run in several zones, and otherwise a machine.
  *
  * @module
  */
 
-import { DEFAULTS } from "../../base/limits.ts";
 import { UNKNOWN_MACHINE } from "../message/record.ts";
 import type { Process } from "../voters/mod.ts";
 
@@ -14,7 +13,7 @@ export interface Nominee {
   readonly voter: Process;
   /** See `RecordStatus`. */
   readonly machine: number;
-  /** Its zone, if that is known and the failure domains are zones. */
+  /** Its zone, if that is known. See {@linkcode inDomains}. */
   readonly zone?: string;
   /** How long it has run, in ms. */
   readonly uptime: number;
@@ -41,6 +40,21 @@ function isSameDomain(one: Nominee, other: Nominee): boolean {
 }
 
 /**
+ * Returns the nominees with their zones if those are the failure domains, and otherwise without. A nominee in its
+ * `probation` brings no new zone, or one in a crash loop would change the domains at each start.
+ */
+export function inDomains(nominees: readonly Nominee[], probation: number): readonly Nominee[] {
+  const zones = new Set(provenAmong(nominees, probation).flatMap(({ zone }) => zone ?? []));
+  return zones.size > 1
+    ? nominees
+    : nominees.map((each) => each.zone === undefined ? each : { ...each, zone: undefined });
+}
+
+function provenAmong(nominees: readonly Nominee[], probation: number): Nominee[] {
+  return nominees.filter(({ votes, uptime }) => votes || uptime >= probation);
+}
+
+/**
  * Picks `count` of the nominees, which come in the order of preference. One that has run for less than `probation` ms
  * only fills a vacancy, or a member in a crash loop would displace a voter at each start.
  */
@@ -49,7 +63,7 @@ export function spreadVoters(
   count: number,
   { probation, mayBeEven }: { readonly probation: number; readonly mayBeEven: boolean },
 ): Nominee[] {
-  const proven = nominees.filter(({ votes, uptime }) => votes || uptime >= probation);
+  const proven = provenAmong(nominees, probation);
   const even = fill([], proven, TWO_ON_EACH);
   const isOnTwo = even.length === TWO_ON_EACH && even.every((each) => neighboursOf(each, even) === TWO_ON_EACH / 2);
   return mayBeEven && isOnTwo ? even : fill(fill([], proven, count), nominees, count);
@@ -70,11 +84,6 @@ export function trimVoters(voters: readonly Nominee[]): readonly Nominee[] {
   const kept = [...voters];
   while (isLopsided(kept)) kept.splice(kept.findLastIndex((each) => isInMajority(each, kept)), 1);
   return kept.length > 0 ? kept : voters;
-}
-
-/** Returns the uptime from which voters are trimmed. A longer outage must not put that off, since it raises the stakes. */
-export function trimsAfter(outage: number): number {
-  return Math.min(outage, DEFAULTS.outage);
 }
 
 function isInMajority(voter: Nominee, voters: readonly Nominee[]): boolean {

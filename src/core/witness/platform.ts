@@ -8,8 +8,8 @@
 import { LIMITS } from "../../base/limits.ts";
 import { leadIn } from "../election/state.ts";
 import type { Peer } from "../membership/peer.ts";
-import { type Nominee, trimsAfter } from "./domains.ts";
-import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
+import type { Nominee } from "./domains.ts";
+import { statusOf, type WitnessState, type Zones } from "./state.ts";
 
 /** Whether this member's discovery tells of zones or of terminating members. */
 export function followsPlatform({ zones, terminating }: WitnessState): boolean {
@@ -26,18 +26,9 @@ function mayFollowPlatform(self: WitnessState, staying: readonly Peer[]): boolea
     staying.every((peer) => statusOf(self, peer)?.followsPlatform !== false);
 }
 
-/**
- * Returns the members' zones if those are the failure domains. They are once this member and the `staying` peers have
- * been settled in several zones. A new member does not count, or one that comes and goes would unsettle the cluster.
- */
+/** Returns the members' zones, if this member's choice may go by them. */
 export function zonesOf(self: WitnessState, staying: readonly Peer[]): Zones | undefined {
-  const { zones, election, context: { now, config } } = self;
-  if (zones === undefined || !mayFollowPlatform(self, staying)) return undefined;
-  const age = trimsAfter(self.config.outage);
-  const settled = staying.filter((peer) => uptimeOf(self, peer) >= age).map(({ address }) => address);
-  if (!isLeaving(self) && now - election.lease.startedAt >= age) settled.push(config.address);
-  const spanned = settled.flatMap((address) => zones[address] ?? []);
-  return spanned.some((zone) => zone !== spanned[0]) ? zones : undefined;
+  return mayFollowPlatform(self, staying) ? self.zones : undefined;
 }
 
 /**

@@ -196,16 +196,23 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
   if (now >= self.choosesAt) {
     self.choosesAt = now + timeout / 2;
     const choice = chooseSet(self);
-    // Members can get different lists from the platform, so only one of them improves the voters by its own.
     const isBetter = decidesDurations(self)
       ? !isSameChoice(choice, current)
-      : !followsPlatform(self) && !isSameChoice({ ...current, voters: choice.voters }, current);
+      : mayImprove(self, current) && !isSameChoice({ ...current, voters: choice.voters }, current);
     self.betterSince = isBetter && !defersToPeers(self, current) ? self.betterSince ?? now : undefined;
     const future = self.betterSince === undefined ? [] : choice.voters;
     prepareVoters(self.election, future.flatMap(({ boot }) => self.membership.byBoot.get(boot) ?? []));
   }
   const timeouts = haveCaughtUp(self.election) ? 1 : LONGEST_CATCH_UP;
   return record.sets.length === 1 && now - (self.betterSince ?? now) >= timeouts * timeout;
+}
+
+/**
+ * Whether a member that is not first in turn may append better voters. Members can get different lists from the platform,
+ * and would overwrite each other. So it then only mends what all agree on, in case the first one has lost the witness.
+ */
+function mayImprove(self: WitnessState, { voters }: RecordedSet): boolean {
+  return !followsPlatform(self) || voters.length === 1 || voters.some((voter) => !reaches(self, voter));
 }
 
 /**

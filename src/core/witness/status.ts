@@ -8,9 +8,7 @@ import { reportedAge } from "../election/witness_news.ts";
 import { leaseLength } from "../lease/mod.ts";
 import { currentOf, type RecordedSet, type RecordedVoter } from "../message/record.ts";
 import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.ts";
-import { explainOutage, reaches, reachesAll, stayingPeers } from "./choice.ts";
-import type { OutageReason } from "./outage.ts";
-import { zonesOf } from "./platform.ts";
+import { explainOutage, type OutageCause, reaches, reachesAll } from "./choice.ts";
 import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { periodOf } from "./reads.ts";
 import { isSilent, type WitnessState } from "./state.ts";
@@ -65,9 +63,7 @@ export interface OutageStatus {
   /** How long a member counts as new. */
   readonly settlesAfter: number;
   /** Undefined if this member cannot tell. */
-  readonly reason: OutageReason | undefined;
-  /** The kind of failure domain that the reason speaks of. */
-  readonly domain: "machine" | "zone";
+  readonly cause: OutageCause | undefined;
 }
 
 /** Times are monotonic ms, or infinite if there is none. */
@@ -124,8 +120,7 @@ function outageStatusOf(self: WitnessState, current: RecordedSet): OutageStatus 
     length: current.outage,
     outlasts: leaseLength(current.outage, self.context.config.drift) - periodOf(self),
     settlesAfter: self.config.outage,
-    reason: explainOutage(self, current),
-    domain: zonesOf(self, stayingPeers(self)) === undefined ? "machine" : "zone",
+    cause: explainOutage(self, current),
   };
 }
 

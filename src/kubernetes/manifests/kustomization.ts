@@ -9,7 +9,7 @@
  */
 
 import { at, listAt } from "../json.ts";
-import { formerLockRoleOf, kindOf, type ManifestOptions } from "./manifest_options.ts";
+import { formerLockRoleOf, kindOf, labelsOf, type ManifestOptions } from "./manifest_options.ts";
 
 /** The original kind of the Roles whose grants follow an overlay. */
 const OWN_ROLE = "DemocracyRole";
@@ -37,7 +37,10 @@ export function kustomizeBase(
   const references = referencesOf(options);
   const { jobsLease, namespace } = options;
   const resources = {
-    "resources.yaml": objects.map((object) => forBase(object, options, references)),
+    "resources.yaml": [
+      configMap(options, references),
+      ...objects.map((object) => forBase(object, options, references)),
+    ],
     ...(jobsLease === undefined ? {} : { "jobs-lease.yaml": [localLease(jobsLease, namespace)] }),
   };
   const kustomization = {
@@ -45,18 +48,22 @@ export function kustomizeBase(
     kind: "Kustomization",
     resources: Object.keys(resources),
     configurations: ["references.yaml"],
-    // A generated name changes with the content, so the pods of each revision keep their own values.
-    configMapGenerator: [{
-      name: configMapOf(options),
-      namespace,
-      literals: references.map(({ key, name }) => `${key}=${name}`),
-    }],
     patches: [{
       target: { kind: `(${OWN_ROLE}|${LOCK_ROLE})` },
       patch: JSON.stringify([{ op: "replace", path: "/kind", value: "Role" }]),
     }],
   };
   return { "kustomization.yaml": [kustomization], "references.yaml": [nameReferences(references)], ...resources };
+}
+
+/** It has a fixed name and the common labels, so that `kubectl apply` with a selector neither skips nor prunes it. */
+function configMap(options: ManifestOptions, references: readonly Reference[]): object {
+  return {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: configMapOf(options), namespace: options.namespace, labels: labelsOf(options) },
+    data: Object.fromEntries(references.map(({ key, name }) => [key, name])),
+  };
 }
 
 function configMapOf({ name }: ManifestOptions): string {
@@ -69,7 +76,8 @@ function referencesOf({ name, service, leaderService, lease, jobsLease, witness 
   const names = [
     ["SERVICE", service, SERVICE],
     ["LEADER_SERVICE", leaderService?.name, SERVICE],
-    ["LEASE", lease, LEASE],
+    // In the Role, kustomize takes such a name for the Service's.
+    ["LEASE", lease, lease === service ? SERVICE : LEASE],
     ["JOBS_LEASE", jobsLease, LEASE],
     ["CLUSTER", cluster, ACCOUNT],
     ["WITNESS", witness === name ? cluster : undefined, ACCOUNT],

@@ -95,3 +95,8 @@ export function formerLockRoleOf(options: ManifestOptions): string | undefined {
 export function usesApi({ discovery, lease, jobsLease, leaderService }: ManifestOptions): boolean {
   return discovery !== "dns" || (lease ?? jobsLease ?? leaderService) !== undefined;
 }
+
+/** Returns the labels of every object. */
+export function labelsOf({ name }: ManifestOptions): Record<string, string> {
+  return { "app.kubernetes.io/name": name };
+}

@@ -17,7 +17,7 @@ import { RoleBinding } from "kubernetes-models/rbac.authorization.k8s.io/v1/Role
 import { Service } from "kubernetes-models/v1/Service";
 import { ServiceAccount } from "kubernetes-models/v1/ServiceAccount";
 import { CLUSTER_SIZE } from "../labels.ts";
-import { formerLockRoleOf, kindOf, type ManifestOptions, usesApi } from "./manifest_options.ts";
+import { formerLockRoleOf, kindOf, labelsOf, type ManifestOptions, usesApi } from "./manifest_options.ts";
 import { isToldByService, podTemplate } from "./pod_template.ts";
 
 /** A Kubernetes object that can validate itself. */
@@ -68,10 +68,6 @@ export function manifests(options: ManifestOptions): readonly Manifest[] {
   ];
   for (const object of objects) object.validate();
   return objects;
-}
-
-function labelsOf({ name }: ManifestOptions): Record<string, string> {
-  return { "app.kubernetes.io/name": name };
 }
 
 function selectorOf(options: ManifestOptions): { matchLabels: Record<string, string> } {

@@ -5,18 +5,18 @@
  */
 
 import { secondsOf } from "../../base/log/events.ts";
-import type { OutageReason } from "../../core/witness/outage.ts";
+import type { OutageCause } from "../../core/witness/choice.ts";
 import type { OutageStatus } from "../../core/witness/status.ts";
 
 /** Returns two sentences, without the last full stop. */
-export function outageText({ length, outlasts, settlesAfter, reason, domain }: OutageStatus): string {
+export function outageText({ length, outlasts, settlesAfter, cause }: OutageStatus): string {
   const effect = `Whenever the witness goes away, a leader can stay for at least ${secondsOf(outlasts)}`;
   const setting = `"outage" is ${secondsOf(length)}`;
-  if (reason === undefined) return `${effect}. ${setting} in the last record that this member has seen, and may change`;
-  return `${effect}. ${setting}, because ${causeOf(reason, secondsOf(settlesAfter), domain)}`;
+  if (cause === undefined) return `${effect}. ${setting} in the last record that this member has seen, and may change`;
+  return `${effect}. ${setting}, because ${causeText(cause, secondsOf(settlesAfter))}`;
 }
 
-function causeOf(reason: OutageReason, age: string, domain: OutageStatus["domain"]): string {
+function causeText({ reason, domain }: OutageCause, age: string): string {
   const on = domain === "zone" ? "in" : "on";
   switch (reason) {
     case "option":

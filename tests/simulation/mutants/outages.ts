@@ -58,7 +58,7 @@ export const OUTAGES: readonly Mutant[] = [
   },
   {
     bug: "members with different lists overwrite each other",
-    changes: [{ of: "isAppendDue", swap: ["followsPlatform", "(() => false)"] }],
+    changes: [{ of: "mayImprove", instead: "() => true" }],
     byTests: "tests/witness/platform_test.ts",
   },
   {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { isTrusted } from "../../membership/state.ts";
 import { nextRandom } from "../../util/random.ts";
 import { noteReleased } from "../announce/lists.ts";
 import type { ElectionState } from "../state.ts";
@@ -39,7 +40,8 @@ function reviewStaleLeads(self: ElectionState): NamedParticipation[] {
   const stale: NamedParticipation[] = [];
   for (const { boot, entries } of lists.values()) {
     const peer = membership.byBoot.get(boot);
-    if (peer === undefined || isInTouch(self, peer)) continue;
+    // The list of a peer that is no longer trusted is ignored, so it is as stale as one that does not arrive.
+    if (peer === undefined || (isInTouch(self, peer) && isTrusted(membership, peer))) continue;
     for (const { election, term } of entries.values()) {
       const lead = leads.get(election);
       if (term === 0 || lead === undefined) continue;
