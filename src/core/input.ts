@@ -157,7 +157,7 @@ export type InputEvent =
 /** An event and its time. */
 export type Input = Instant & InputEvent;
 
-/** What leaves a member only one outage: the option, a store that can lose its record, or the former lock's duration. */
+/** A setting that leaves a member no choice between two outages: the option, a store that can lose its record, or the former lock's duration. */
 export type OutageFixedBy = "option" | "store" | "former-lock";
 
 /** How a member uses its witness. */

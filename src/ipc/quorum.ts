@@ -57,7 +57,7 @@ export interface WitnessInfo {
   readonly version: number | null;
   /** The `outage` that the record gives the current voters, in ms. Absent while this member has no record. */
   readonly outage?: number;
-  /** Says how long the leader would outlast the witness, and why the outage is that long. Absent with `outage`. */
+  /** Says how long the leader would outlast the witness, and why the outage is that long. Absent when `outage` is. */
   readonly outageReason?: string;
   /**
    * What the record keeps the default election waiting for, or `null`. `why` explains it.

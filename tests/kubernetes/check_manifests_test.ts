@@ -32,3 +32,16 @@ Deno.test("a command as --check causes a warning only with the sidecar, whose im
     assertEquals([code, stderr.includes("needs a shell")], [0, warns]);
   }
 });
+
+Deno.test("--service warns that the option witness would choose another Lease", async () => {
+  for (const [service, warns] of [["peers", true], ["app", false]]) {
+    const { code, stderr } = await runCli([
+      "manifests",
+      "--name=app",
+      "--image=a",
+      "--witness",
+      `--service=${service}`,
+    ]);
+    assertEquals([code, stderr.includes('Do not pass "witness: true"')], [0, warns]);
+  }
+});

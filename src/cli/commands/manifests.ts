@@ -106,6 +106,12 @@ function adviceOn(options: ManifestOptions, isBase: boolean): readonly string[] 
         "Dockerfile has none, so no pod would lead: give a URL instead",
     );
   }
+  if (options.service !== options.name && witness !== undefined && witness !== options.service) {
+    advice.push(
+      `The pods get their Lease "${witness}" from DEMOCRACY_WITNESS. Do not pass "witness: true" to kubernetes(), or ` +
+        `--witness without a name to a member: they would ask for the Lease "${options.service}", and stay unready`,
+    );
+  }
   if (isBase && formerLock?.namespace !== undefined) {
     advice.push(
       `The former lock's Role and RoleBinding must stay in the namespace ${formerLock.namespace}: ` +
