@@ -74,8 +74,8 @@ export class RecordLease {
   }
 
   /**
-   * Throws a PermissionError if the API server would forbid creating the Lease. Otherwise returns whether the answer is
-   * final. A webhook that cannot take a dry run answers 400, and will do so again.
+   * Throws a PermissionError if the API server would forbid creating the Lease. Otherwise returns false if the server
+   * is too busy to tell. Any other failure may concern only dry runs, as with some webhooks, so asking again is no use.
    */
   async checkCreation(signal: AbortSignal): Promise<boolean> {
     try {
@@ -83,7 +83,7 @@ export class RecordLease {
       return true;
     } catch (error) {
       if (hasStatus(error, 403)) throw this.#forbidden("create", error);
-      return hasStatus(error, 400);
+      return !hasStatus(error, 429, 503);
     }
   }
 

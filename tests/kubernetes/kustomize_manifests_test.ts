@@ -1,4 +1,4 @@
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { parseAllDocuments, stringify } from "yaml";
 import { printManifests } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
@@ -125,17 +125,13 @@ await toolTest(KUBECTL, "an overlay can patch the pods' variables, their annotat
   assertEquals(grantsOf(objects, "eu-app"), ["eu-app", "eu-app.jobs", "eu-flags"]);
 });
 
-await toolTest(
-  KUBECTL,
-  "every object has the application's label, and keeps its name when a flag is added",
-  async () => {
-    const before = await build({ witness: true });
-    const after = await build({ witness: true, leaderService: "primary", leaderPort: 80 });
-    for (const { kind, metadata } of before) {
-      assertEquals(find(after, kind, metadata.name).metadata.labels?.["app.kubernetes.io/name"], "app", kind);
-    }
-  },
-);
+await toolTest(KUBECTL, "every object has the application's label, and a new name rolls the pods", async () => {
+  const [before, after] = await Promise.all(
+    ["one", "other"].map((leaderService) => build({ witness: true, leaderService, leaderPort: 80 })),
+  );
+  for (const { kind, metadata } of before) assertEquals(metadata.labels?.["app.kubernetes.io/name"], "app", kind);
+  assertNotEquals(find(before, "Deployment", "app").spec, find(after, "Deployment", "app").spec);
+});
 
 await toolTest(KUBECTL, "the tokens' Lease stays granted if a patch renames only the Service", async () => {
   const patch = JSON.stringify([{ op: "replace", path: "/metadata/name", value: "peers" }]);

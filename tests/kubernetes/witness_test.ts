@@ -114,7 +114,7 @@ Deno.test("a read fails while the Lease is missing and may not be created, and o
   refuseWrites(403);
   await assertRejects(() => witnessAt(api).read("key", signal), PermissionError, 'forbids "create" on the Lease "app"');
   const unsure = witnessAt(api);
-  refuseWrites(500);
+  refuseWrites(429);
   assertEquals(await unsure.read("key", signal), undefined);
   refuseWrites(403);
   await assertRejects(() => unsure.read("key", signal), PermissionError);

@@ -51,20 +51,26 @@ for (
   });
 }
 
-Deno.test("a member in a crash loop brings no new zone, and one that stays shortens the wait for the old zone", async () => {
+Deno.test("a first member in another zone leaves a settled cluster its long outage, and votes once it is settled", async () => {
   await using scene = await inZones(["a1", "a2", "a3"]);
   const source = "10.0.0.4:7000";
   scene.registry.tell({ zones: { ...scene.zones, [source]: "b" } });
   const { writes } = scene.witness;
-  for (let start = 0; start < 2; start++) {
-    const member = scene.start({ source });
-    await scene.run(8 * TIMEOUT);
-    await scene.kill([member], { staysListed: true });
-  }
-  assertEquals(scene.witness.writes, writes);
   const member = scene.start({ source });
-  await scene.run(20 * TIMEOUT);
+  await scene.run(100_000);
+  assertEquals(scene.witness.writes, writes);
+  await scene.run(25_000);
   await scene.kill(scene.members().filter((each) => each !== member), { staysListed: true });
+  await scene.until(scene.leader, 2 * TIMEOUT);
+});
+
+Deno.test("while the only member of a zone is new, the loss of the other zone costs only the short outage", async () => {
+  await using scene = await inZones(["a1", "a2", "b3"]);
+  const [old] = scene.inZone("b");
+  await scene.close([old]);
+  scene.start({ source: old.source });
+  await scene.run(6 * TIMEOUT);
+  await scene.kill(scene.inZone("a"), { staysListed: true });
   await scene.until(scene.leader, 20 * TIMEOUT);
 });
 

@@ -55,6 +55,15 @@ Deno.test("a member that cannot read the witness, or cannot write its notice, is
   assertEquals(members.map((member) => member.isReady()), [false, false]);
 });
 
+Deno.test("nor is one whose witness begins to refuse it after the first read", async () => {
+  await using scene = besideSilentPod();
+  let reads = 0;
+  const read = (...args) => ++reads === 1 ? scene.witness.read(...args) : Promise.reject(new Error("forbidden"));
+  const member = scene.start({ witness: { ...scene.through(() => true), read } });
+  await scene.run(30_000);
+  assertEquals(member.isReady(), false);
+});
+
 Deno.test("a member on a copy of the store is not ready while it waits", async () => {
   await using scene = await settled(2, { discovery: false });
   const copy = scene.network.witness();

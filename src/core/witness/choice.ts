@@ -112,7 +112,7 @@ export function chooseSet(self: WitnessState): NewSet {
   const probation = (now - self.voterLostAt < PROBATION.memory * timeout ? PROBATION.afterLoss : PROBATION.usual) *
     timeout;
   const able = nomineesAmong(self, staying, zonesOf(self, staying));
-  const nominees = inDomains(withoutTerminating(self, staying, able), probation);
+  const nominees = inDomains(withoutTerminating(self, staying, able), zoneProbation(self, probation));
   // Any other member would wait for the usual number of voters, or write it back.
   const mayTrim = config.isAdaptive === true && staying.every((peer) => statusOf(self, peer)?.acceptsFewer !== false);
   // Without a leader every member tends the set, and one that names no machine may want no even one.
@@ -122,6 +122,15 @@ export function chooseSet(self: WitnessState): NewSet {
   const chosen = mayTrim ? trimIfSettled(self, usual, uptimes) : usual;
   prolongDamping(self, uptimes);
   return { voters: chosen.map(({ voter }) => voter), timeout, outage: outageFor(self, chosen, uptimes).outage };
+}
+
+/**
+ * Returns the ms for which a member must have run before it brings a new zone. Until it is settled, that zone would give
+ * the set the short outage. So a set that has the long one waits until then.
+ */
+function zoneProbation({ config, recorded: { record } }: WitnessState, probation: number): number {
+  const isLong = record !== undefined && currentOf(record).outage > config.shortOutage;
+  return isLong ? Math.max(probation, trimsAfter(config.outage)) : probation;
 }
 
 /** Returns how long these peers have run, and this member unless it is leaving. */

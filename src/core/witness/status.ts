@@ -106,11 +106,12 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
 
 /**
  * Whether only the passing of an outage keeps this member from electing, and the wait has stood for so long that a wrong
- * setting would have shown.
+ * setting would have shown. The witness must have answered the latest request, because a refusal can come late.
  */
 export function isOnlyWaiting(self: WitnessState): boolean {
   const { election, recorded: { baseAt }, context: { now, config } } = self;
   if (election.leader !== undefined || self.isRefused || now - baseAt < MISMATCH_SHOWS * config.timeout) return false;
+  if (self.failedAt > self.answeredAt) return false;
   const [wait] = waitOf(self, true);
   return wait?.reason === "notice" || wait?.reason === "unheard" || wait?.reason === "blank";
 }

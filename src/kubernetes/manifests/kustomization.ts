@@ -37,10 +37,7 @@ export function kustomizeBase(
   const references = referencesOf(options);
   const { jobsLease, namespace } = options;
   const resources = {
-    "resources.yaml": [
-      configMap(options, references),
-      ...objects.map((object) => forBase(object, options, references)),
-    ],
+    "resources.yaml": objects.map((object) => forBase(object, options, references)),
     ...(jobsLease === undefined ? {} : { "jobs-lease.yaml": [localLease(jobsLease, namespace)] }),
   };
   const kustomization = {
@@ -48,22 +45,19 @@ export function kustomizeBase(
     kind: "Kustomization",
     resources: Object.keys(resources),
     configurations: ["references.yaml"],
+    // A generated name changes with the content, so the pods of each revision keep their own values.
+    configMapGenerator: [{
+      name: configMapOf(options),
+      namespace,
+      literals: references.map(({ key, name }) => `${key}=${name}`),
+      options: { labels: labelsOf(options) },
+    }],
     patches: [{
       target: { kind: `(${OWN_ROLE}|${LOCK_ROLE})` },
       patch: JSON.stringify([{ op: "replace", path: "/kind", value: "Role" }]),
     }],
   };
   return { "kustomization.yaml": [kustomization], "references.yaml": [nameReferences(references)], ...resources };
-}
-
-/** It has a fixed name and the common labels, so that `kubectl apply` with a selector neither skips nor prunes it. */
-function configMap(options: ManifestOptions, references: readonly Reference[]): object {
-  return {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: configMapOf(options), namespace: options.namespace, labels: labelsOf(options) },
-    data: Object.fromEntries(references.map(({ key, name }) => [key, name])),
-  };
 }
 
 function configMapOf({ name }: ManifestOptions): string {
