@@ -96,6 +96,7 @@ class Process {
     // It renews nothing on its own.
     waits: { upkeep: (ms: number) => this.#mayWrite ? ms : Infinity },
     hasRecordLeases: true,
+    isLeaving: () => false,
   };
   readonly #job: Job;
 
