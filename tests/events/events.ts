@@ -16,8 +16,6 @@ const witness = ({ settings }) => settings.witness !== undefined;
 const discovery = ({ settings }) => settings.witness?.isOnlyDiscovery === false;
 const machines = ({ isOneMachine }) => !isOneMachine;
 const twoMachines = ({ machines }) => new Set(machines).size > 1;
-/** Leaves out the columns with zones, to save time in a long event that zones do not bear on. */
-const noZones = ({ zones }) => zones === undefined;
 const udp = ({ loss }) => loss !== 1;
 
 function restartAfterCrash(it, pods) {
@@ -217,7 +215,7 @@ export const EVENTS = [
     loseWithMachines(it, it.pods);
   }),
 
-  row("20 % of datagrams are lost for 20 min", [followers, udp, machines, noZones], (it) => {
+  row("20 % of datagrams are lost for 20 min", [followers, udp, machines], (it) => {
     it.setLoss(0.2);
     it.run(20 * MINUTE);
     it.setLoss(0);
@@ -271,7 +269,21 @@ export const EVENTS = [
   }),
 ];
 
+/** Zones change only who votes. So their columns play just the events whose cost depends on that, which saves time. */
+const IN_ZONES = new Set([
+  "The leader crashes",
+  "A rolling deploy",
+  "Scaling down to the leader, without a signal",
+  "Machine a is lost",
+  "The zone of machines a and b is lost",
+  "The leader and a voter elsewhere are lost",
+  "The store is away for 60 s",
+  "The same, and a follower restarts",
+  "The same, and the leader crashes",
+]);
+
 /** Returns the events that apply to a placement. */
 export function eventsFor(placement) {
-  return EVENTS.filter(({ needs }) => needs.every((need) => need(placement)));
+  const events = placement.zones === undefined ? EVENTS : EVENTS.filter(({ name }) => IN_ZONES.has(name));
+  return events.filter(({ needs }) => needs.every((need) => need(placement)));
 }

@@ -60,7 +60,7 @@ export function figuresOf(cell) {
 export function formatTable(cells) {
   const parts = Object.entries(PARTS).map(([title, placements]) => {
     const lineOf = ({ name }) => [name, ...placements.map((each) => cells.get(`${name}, ${each.name}`) ?? "-")];
-    const lines = EVENTS.map(lineOf);
+    const lines = EVENTS.map(lineOf).filter(([, ...row]) => row.some((cell) => cell !== "-"));
     const head = [title, ...placements.map(({ name }) => name)];
     return table(head, lines.map((line) => line.map((cell) => cell.padEnd(CELL_WIDTH)))).join("\n");
   });
