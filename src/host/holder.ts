@@ -53,6 +53,8 @@ export interface Holder {
   /** Orders a member's runs that share a token. It is 0 for all work under one leadership. */
   readonly claim: number;
   readonly firing?: Firing;
+  /** The job's other firings that may run again: those that `retry` offers, and one that waits for another attempt. */
+  readonly resumable?: readonly Firing[];
   /** When a `runOnce` was last removed. */
   readonly removedAt?: number;
   /** Of its last fenced transaction. `since` is on the machine's monotonic clock. */

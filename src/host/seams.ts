@@ -113,11 +113,5 @@ export function platformOf(options: object): Platform | undefined {
   return Reflect.get(options, PLATFORM);
 }
 
-/** A store has this property if it belongs to one service, whatever the name of the cluster. */
-export const OF_ONE_SERVICE: unique symbol = Symbol.for("@polis/democracy/of-one-service");
-
-/** A store has this property if all its keys share one object, with room only for the jobs of one list of names. */
-export const LIMITED_ROOM: unique symbol = Symbol.for("@polis/democracy/job-room");
-
 /** Sets the elections of jobs apart from the application's own. */
 export const JOB_PREFIX = "job:";

@@ -14,13 +14,22 @@ import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { WitnessError } from "../base/errors.ts";
 import { shareTerms } from "../base/store_calls.ts";
 import { sleep } from "../base/waits.ts";
-import { LIMITED_ROOM, OF_ONE_SERVICE } from "../host/seams.ts";
+import { LIMITS } from "../base/limits.ts";
+import { type StoreTraits, withTraits } from "../host/store_traits.ts";
 import type { Witness } from "../host/witness.ts";
 import type { ApiClient } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
 import { LeaseDraft } from "./lease_draft.ts";
 import { STORE_LIMITS } from "./limits.ts";
 import { RecordLease, textIn } from "./record_lease.ts";
+
+/** All records share the annotations of one Lease, which belongs to one Service. */
+export const LEASE_TRAITS: StoreTraits = {
+  maxJobs: LIMITS.jobs,
+  maxRetriable: 4,
+  writesConflict: true,
+  isOfOneService: true,
+};
 
 /** A read, or a swap if it has `next`. */
 interface Call {
@@ -44,8 +53,7 @@ export class LeaseStore implements Witness {
 
   constructor(client: ApiClient, namespace: string, name: string, clock: Clock = SYSTEM_CLOCK) {
     this.#clock = clock;
-    Object.defineProperty(this, OF_ONE_SERVICE, { value: true });
-    Object.defineProperty(this, LIMITED_ROOM, { value: true });
+    withTraits(this, LEASE_TRAITS);
     this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
   }
 

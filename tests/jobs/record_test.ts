@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { readdirSync } from "node:fs";
-import { LIMITED_ROOM } from "../../src/host/seams.ts";
+import { withTraits } from "../../src/host/store_traits.ts";
+import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { readJobs } from "../../src/jobs/listing.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { lastFiring, withFiring } from "../../src/jobs/records/firing.ts";
@@ -70,7 +71,7 @@ Deno.test("a record that cannot be read, or is of the other kind, is left as it 
 Deno.test("a store with little room refuses a new name, keeps every success, and has room after a removal", async () => {
   for (const [pad, room] of [[0, 200], [60, 129]]) {
     await using fake = new FakeDemocracy();
-    const store = Object.assign(storeWith({}), { [LIMITED_ROOM]: true });
+    const store = withTraits(storeWith({}), LEASE_TRAITS);
     const names = Array.from({ length: room }, (_, index) => String(index).padEnd(pad, "x"));
     await Promise.all(names.map((name) => runOnce(fake, name, () => {}, { store })));
     await assertRejects(() => runOnce(fake, "y".repeat(60), never, { store }), JobError, "has room for 200 jobs");

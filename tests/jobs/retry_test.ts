@@ -2,7 +2,8 @@
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { holderOf } from "../../src/host/holder.ts";
-import { LIMITED_ROOM } from "../../src/host/seams.ts";
+import { withTraits } from "../../src/host/store_traits.ts";
+import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { lastFiring } from "../../src/jobs/records/firing.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
@@ -99,10 +100,10 @@ Deno.test("a postponed firing cannot be cancelled beside a run, which would brin
 });
 
 Deno.test("a record keeps 16 firings for a retry, and 4 in a Lease", async () => {
-  for (const [marks, room] of [[{}, 16], [{ [LIMITED_ROOM]: true }, 4]]) {
+  for (const [traits, room] of [[{}, 16], [LEASE_TRAITS, 4]]) {
     const texts = {};
     const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
-    await using job = minutely({ store: { read: (key) => Promise.resolve(texts[key]), swap, ...marks } });
+    await using job = minutely({ store: withTraits({ read: (key) => Promise.resolve(texts[key]), swap }, traits) });
     await job.ranIn(20 * MINUTE);
     job.fails = () => false;
     await job.ranIn(MINUTE);

@@ -8,7 +8,8 @@ import type { Witness } from "../../src/host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { addName } from "../../src/jobs/records/names.ts";
-import { LIMITED_ROOM } from "../../src/host/seams.ts";
+import { withTraits } from "../../src/host/store_traits.ts";
+import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { lastFiring, roomForRetries, withFiring, withPostponed } from "../../src/jobs/records/firing.ts";
 import { formatJob, recordedError } from "../../src/jobs/records/record.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
@@ -104,7 +105,7 @@ Deno.test("a pod's record with two long errors, one of a postponed retry, fits i
     error,
   } as const;
   const plan = { pattern: "0 */5 8-18 * * MON-FRI", timezone: "America/Los_Angeles", since: at, jitter: 60_000 };
-  const givenUp = Array(roomForRetries({ [LIMITED_ROOM]: true }) + 1).fill([at, 3, at]);
+  const givenUp = Array(roomForRetries(withTraits({}, LEASE_TRAITS)) + 1).fill([at, 3, at]);
   const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1, givenUp };
   const text = formatJob(withFiring(withPostponed(record, lastFiring(record)), lastFiring(record)));
   assertLess(new TextEncoder().encode(text).length, largestRecord("").length);

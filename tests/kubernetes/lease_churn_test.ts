@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { LIMITED_ROOM } from "../../src/host/seams.ts";
+import { withTraits } from "../../src/host/store_traits.ts";
+import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, runOnce } from "../../src/jobs/mod.ts";
 import { LeaseDraft } from "../../src/kubernetes/lease_draft.ts";
 import { annotationOf } from "../../src/kubernetes/record_lease.ts";
@@ -20,7 +21,7 @@ Deno.test("removed jobs give way in a Lease, and a finished one does not", async
     }
     return Promise.resolve(true);
   };
-  const store = { read, swap, [LIMITED_ROOM]: true };
+  const store = withTraits({ read, swap }, LEASE_TRAITS);
   await runOnce(fake, "kept", () => {}, { store });
   for (let round = 0; round < 250; round++) {
     const name = String(round).padStart(60, "0");

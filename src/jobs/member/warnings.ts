@@ -6,7 +6,7 @@
 
 import { DEFAULTS } from "../../base/limits.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import { OF_ONE_SERVICE } from "../../host/seams.ts";
+import { traitsOf } from "../../host/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { jobKey } from "../records/record.ts";
 import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../../witness/pm2.ts";
@@ -19,7 +19,7 @@ const SHARED_KEYS =
 
 /** Warns once for each member. Other keys would be no remedy: an upgrade would then run finished jobs again. */
 export function warnOfSharedKeys({ host, warnedOf }: MemberJobs, store: Witness): void {
-  if (!host.isUnnamed || OF_ONE_SERVICE in Object(store) || warnedOf.has("shared keys")) return;
+  if (!host.isUnnamed || traitsOf(store).isOfOneService || warnedOf.has("shared keys")) return;
   warnedOf.add("shared keys");
   host.log("warn", "configuration", SHARED_KEYS);
 }

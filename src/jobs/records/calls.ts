@@ -15,7 +15,7 @@ import {
   type Priority,
   type StoreUser,
 } from "../../base/store_calls.ts";
-import { LIMITED_ROOM } from "../../host/seams.ts";
+import { type StoreTraits, traitsOf } from "../../host/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { sleep } from "../../base/waits.ts";
 import type { Access, StoreLog, WaitingJob } from "./store_log.ts";
@@ -79,9 +79,8 @@ export class StoreCalls {
     this.#listener = listener;
   }
 
-  /** Whether all keys share one object, as in a Lease. Calls at one time then share a request, and members conflict. */
-  get isOneObject(): boolean {
-    return LIMITED_ROOM in this.witness;
+  get traits(): StoreTraits {
+    return traitsOf(this.witness);
   }
 
   /** Reads once. */

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { LIMITED_ROOM } from "../../host/seams.ts";
+import { traitsOf } from "../../host/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { errorWithin, isSameRun, type JobRecord, type RunInfo, type StoredEnd, type StoredFiring } from "./record.ts";
 
@@ -77,6 +77,12 @@ export function retriableIn(record: JobRecord | undefined): Retriable[] {
     .sort((one, other) => other.at - one.at);
 }
 
+/** Returns the firings that wait for another attempt, or that an operator can retry. */
+export function resumableIn(record: JobRecord): Pick<Retriable, "at" | "isTriggered">[] {
+  const waiting = waitingIn(record).flatMap(({ run: { at }, isTriggered }) => at === null ? [] : { at, isTriggered });
+  return [...waiting, ...retriableIn(record)];
+}
+
 /** Whether the id of a {@linkcode Retriable} is that of a firing of this time. */
 export function isIdAt(id: string, at: number | null): boolean {
   return id.startsWith(`${at}-`);
@@ -84,7 +90,7 @@ export function isIdAt(id: string, at: number | null): boolean {
 
 /** Returns how many firings of a job can be retried. The fence keeps the progress of 16, and a Lease has little room. */
 export function roomForRetries(store: Witness): number {
-  return LIMITED_ROOM in store ? 4 : 16;
+  return traitsOf(store).maxRetriable ?? 16;
 }
 
 /** Returns the record in which some firings can no longer be retried. */

@@ -10,7 +10,6 @@ import { describe, JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
 import type { Priority } from "../../base/store_calls.ts";
 import { textBytes } from "../../core/message/size.ts";
-import { LIMITED_ROOM } from "../../host/seams.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { StoreCalls } from "./calls.ts";
 import { queueWrite, updateShared } from "./contention.ts";
@@ -54,9 +53,10 @@ export function addName(
   const add = async (): Promise<void> => {
     if (waiting.has(call)) await fill(calls, listKey(cluster, 1), waiting, signal, priority);
     if (!waiting.has(call)) return;
-    if (LIMITED_ROOM in calls.witness) {
+    const { maxJobs } = calls.traits;
+    if (maxJobs !== undefined) {
       throw new JobError(
-        `Cannot record the job ${describe(name)}: its store has room for ${LIMITS.jobs} jobs whose names take ` +
+        `Cannot record the job ${describe(name)}: its store has room for ${maxJobs} jobs whose names take ` +
           `${LIMITS.recordBytes} bytes in all. Remove jobs that are over with "democracy jobs remove", or give new ` +
           'jobs another "store"',
       );

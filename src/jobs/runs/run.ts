@@ -162,7 +162,7 @@ class Run {
     const { before, cause, attempt, rules } = this.#task;
     const claim = this.#claim = this.#claimAfter(before);
     // There the history shares the claim's request. Until then, readers find the last run in the record.
-    if (this.#job.calls.isOneObject && !isRunning(base.record)) this.#job.history.add(before.last);
+    if (this.#job.calls.traits.writesConflict && !isRunning(base.record)) this.#job.history.add(before.last);
     if (!await runLease.claim(base, claim)) return undefined;
     this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.shared.claims);
     setHolder(runLease.signal, this.#holder);
@@ -214,7 +214,7 @@ class Run {
     if (isStored) {
       this.#job.onStored?.();
       // No later run will replace the success of a `runOnce` in its record.
-      if (!isFinished(record) && !calls.isOneObject) this.#job.history.add(record.last);
+      if (!isFinished(record) && !calls.traits.writesConflict) this.#job.history.add(record.last);
       return record;
     }
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);

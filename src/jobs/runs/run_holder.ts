@@ -7,7 +7,7 @@
 import { errorsIn } from "../../base/error_code.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { Firing, Holder, Identity } from "../../host/holder.ts";
-import { lastFiring } from "../records/firing.ts";
+import { lastFiring, resumableIn } from "../records/firing.ts";
 import type { JobRecord } from "../records/record.ts";
 import type { RunLease } from "./run_lease.ts";
 
@@ -21,6 +21,7 @@ export class RunHolder implements Holder {
   readonly token: number;
   readonly claim: number;
   readonly firing?: Firing;
+  readonly resumable: readonly Firing[];
   readonly removedAt?: number;
   /** Whether it was ever refused, or kept from its row. */
   wasHindered = false;
@@ -42,6 +43,7 @@ export class RunHolder implements Holder {
     this.election = handle.election;
     this.token = token;
     this.claim = claim;
+    this.resumable = resumableIn(record);
     if (at === null) this.removedAt = record.removedAt;
     else this.firing = { at, isTriggered };
   }

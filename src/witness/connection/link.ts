@@ -8,6 +8,7 @@ import type { Socket } from "node:net";
 import { clearTimeout, setTimeout } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
+import { withKind } from "../../base/failure_kind.ts";
 import { endsWithin, runningTime } from "../../base/waits.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { TableOptions } from "./table_options.ts";
@@ -67,6 +68,7 @@ export interface Emitter {
 export class LockedError extends Error {
   constructor(options?: ErrorOptions) {
     super("another transaction has locked the record or its table; commit it, or roll it back", options);
+    withKind(this, "locked");
   }
 }
 
