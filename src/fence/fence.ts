@@ -73,8 +73,9 @@ export interface Fence<Progress = unknown> {
  * The work's signal only ends a wait, and the call then rejects with its reason. If the row is free, work that was
  * cancelled or is being handed over can still commit, unless it checks its signal.
  *
- * A schedule keeps the progress of 16 scheduled and 16 triggered firings, and a firing that is no later than one that was
- * dropped is refused. Rows are never deleted. You may delete that of a job or an election that no process will use again.
+ * A schedule keeps the progress of each firing that waits for another attempt or can be retried, and of the latest 16
+ * scheduled and 16 triggered firings that have saved any. Any other firing is refused if it is no later than one that was
+ * dropped. Rows are never deleted. You may delete that of a job or an election that no process will use again.
  *
  * If Postgres lacks the table, the first call creates it in its transaction. Until that ends, other calls wait, and so
  * does a witness that has no table yet.

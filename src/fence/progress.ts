@@ -12,12 +12,19 @@ import { FENCE, SAVE } from "./errors.ts";
 const FENCE_FIELD = "democracy-fence";
 const FENCE_FORMAT = 1;
 const PROGRESS_BYTES = 4096;
-const KEPT_FIRINGS = 16;
+/** How many of the latest firings of each kind keep their progress, even if the job is done with them. */
+const LATEST_FIRINGS = 16;
 
-/** The progress of the latest firings of one kind. */
+/** A firing's time, and the value that it saved last. An entry without a value says that the firing has saved nothing. */
+type Entry = readonly [at: number, value?: unknown];
+
+/**
+ * The progress of the firings of one kind. A firing that has saved a value either has its entry, or is no later than
+ * `evicted`. Every release relies on that, so that no firing takes its committed work for undone.
+ */
 interface Firings {
-  readonly kept: readonly (readonly [at: number, value: unknown])[];
-  /** The highest `at` whose progress was dropped. */
+  readonly kept: readonly Entry[];
+  /** The highest `at` whose entry was dropped. A firing up to this time is refused unless it has an entry. */
   readonly evicted?: number;
 }
 
@@ -58,17 +65,27 @@ export function progressIn(saved: Saved, { firing }: Holder): { readonly value: 
   return found === undefined && firing.at <= evicted ? undefined : { value: found?.[1] };
 }
 
-/** Replaces a holder's progress. */
-export function withProgress(saved: Saved, { firing }: Holder, value: unknown): Saved {
+/** Replaces a holder's progress. Evicts that of old firings of the same kind, unless they may run again. */
+export function withProgress(saved: Saved, { firing, resumable = [] }: Holder, value: unknown): Saved {
   if (firing === undefined) return { ...saved, value };
-  const { kept = [], evicted } = saved[kindOf(firing)] ?? {};
-  const others = kept.filter(([at]) => at !== firing.at).sort(([one], [other]) => other - one);
-  const [dropped] = others[KEPT_FIRINGS - 1] ?? [];
-  const firings: Firings = {
-    kept: [[firing.at, value], ...others.slice(0, KEPT_FIRINGS - 1)],
-    evicted: dropped === undefined ? evicted : Math.max(dropped, evicted ?? dropped),
-  };
-  return { ...saved, [kindOf(firing)]: firings };
+  const kind = kindOf(firing);
+  const { kept = [], evicted } = saved[kind] ?? {};
+  const entries: Entry[] = [[firing.at, value], ...kept.filter(([at]) => at !== firing.at)];
+  const needed = new Set([firing, ...resumable].filter((each) => kindOf(each) === kind).map(({ at }) => at));
+  return { ...saved, [kind]: evictOld({ kept: entries, evicted }, needed) };
+}
+
+/** Drops the entries that are neither among the latest, nor of the `needed` times. It refuses no needed firing anew. */
+function evictOld(firings: Firings, needed: ReadonlySet<number>): Firings {
+  const { kept, evicted: before = -Infinity } = firings;
+  const dropped = kept.map(([at]) => at).sort((one, other) => other - one).slice(LATEST_FIRINGS)
+    .filter((at) => !needed.has(at));
+  if (dropped.length === 0) return firings;
+  const evicted = Math.max(before, ...dropped);
+  // A firing that has saved nothing has no entry, and would be refused once `evicted` passes it, so it gets an empty
+  // one. A firing that `evicted` had passed before gets none: its progress may be lost, and it would repeat its writes.
+  const unsaved = [...needed].filter((at) => before < at && at <= evicted && !kept.some(([other]) => other === at));
+  return { kept: [...kept.filter(([at]) => !dropped.includes(at)), ...unsaved.map((at): Entry => [at])], evicted };
 }
 
 function kindOf({ isTriggered }: Firing): "scheduled" | "triggered" {

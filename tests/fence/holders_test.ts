@@ -110,6 +110,28 @@ const SCENES = {
     assertStringIncludes(warnings[0], "for good");
   },
 
+  async "a retry finishes its firing after many later ones have committed, whatever it had saved"(db) {
+    const { democracy, runs, end } = await heldSchedule();
+    const admin = jobAdmin(democracy);
+    const giveUp = () => end(new Error("down"), MINUTE);
+    await giveUp();
+    await db.commit(runs.at(-1));
+    await giveUp();
+    await db.commit(runs.at(-1), "half");
+    await giveUp();
+    for (let count = 0; count < 20; count++) {
+      await db.commit(runs.at(-1), "done");
+      await end(undefined, MINUTE);
+    }
+    const found = [];
+    for (const { at } of runs.slice(0, 3).reverse()) {
+      await admin.retry("report", { at });
+      const retried = await end(undefined, 1000);
+      found.push([retried.at - runs[0].at, await db.commit(retried, "done")]);
+    }
+    assertEquals(found, [[2 * MINUTE, "half"], [MINUTE, undefined], [0, undefined]]);
+  },
+
   async "a flush neither restarts a runOnce, nor brings back what a removal has ended"(db) {
     await using democracy = new FakeDemocracy();
     const found = [];
