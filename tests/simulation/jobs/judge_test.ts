@@ -224,6 +224,28 @@ testCheck("liveness", "nobody claims a firing", ["running", "succeeded"], (scrip
   checkNoWait(script, script.history, [script.a]);
 });
 
+testCheck("liveness", "nobody claims a firing once writes no longer hang", [4 * SECOND, 3 * SECOND], (script, to) => {
+  script.history.hangsOfAllWrites.push({ from: 0, to });
+  script.now = 20 * SECOND;
+  checkNoWait(script, script.history, [script.a]);
+});
+
+for (
+  const [fault, good, bad] of [
+    ["one crash", { attempt: 2 }, { attempt: 1 }],
+    ["the wait after a second crash", { now: 134 * SECOND }, { now: 135 * SECOND }],
+    ["a wait that began before the faults ended", { lostAt: -10 * SECOND }, { lostAt: -15 * SECOND }],
+  ]
+) {
+  testCheck("liveness", `the recovery takes longer than ${fault} explains`, [good, bad], (script, how) => {
+    const { attempt = 2, lostAt = 10 * SECOND, now = 120 * SECOND } = how;
+    script.now = lostAt;
+    script.write({ at: EPOCH, outcome: "lost", duration: null, attempt });
+    script.now = now;
+    hasRecovered(script, script.history, [script.a]);
+  });
+}
+
 testCheck("liveness", "a slow store stops the schedule", [25 * SECOND, 30 * SECOND], (script, now) => {
   script.plan.slowness = SECOND;
   script.now = now;

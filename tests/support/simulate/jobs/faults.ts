@@ -200,8 +200,13 @@ export class Faults {
     const text = `${kind}${by} for ${100 * fault.share} % of the ${fault.calls} of ${victim?.name ?? "all"}`;
     scene.count(`store ${kind}`);
     scene.line("store", `is ${text}`);
+    const span = { from: scene.now, to: Infinity };
+    if (kind === "hanging" && victim === undefined && fault.calls !== "reads") {
+      this.#history.hangsOfAllWrites.push(span);
+    }
     this.#store.faults.add(fault);
     await this.#wait(ms);
+    span.to = scene.now;
     this.#store.faults.delete(fault);
     scene.line("store", `is no longer ${text}`);
   }

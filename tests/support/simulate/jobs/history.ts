@@ -73,6 +73,8 @@ export class History {
   readonly warnings: string[] = [];
   /** From the call of `pause` until a `resume` has resolved. */
   readonly pauses: { readonly from: number; to: number }[] = [];
+  /** When the store let the writes of all members hang. */
+  readonly hangsOfAllWrites: { readonly from: number; to: number }[] = [];
   /** When each `trigger` that has resolved was called. */
   readonly triggers: number[] = [];
   readonly cancels: (Command & { readonly claim: Claim })[] = [];

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { MISSED_AFTER } from "../../../../src/jobs/records/record.ts";
+import { type JobRecord, MISSED_AFTER } from "../../../../src/jobs/records/record.ts";
 import { Firings } from "../../../../src/jobs/rules/firings.ts";
 import { Starts } from "../../../../src/jobs/rules/starts.ts";
 import { describeRun, type History, isActive, type Run } from "./history.ts";
@@ -32,18 +32,29 @@ export function clocksAgree({ spread }: JobPlan): boolean {
 /** Fails if the schedule waits for an election. Only a run in the record, or `fencing`, is a reason for that. */
 export function checkNoWait(scene: Scene, history: History, up: readonly Life[]): void {
   const { now, plan: { hasFencing, period, jitter, spread, slowness } } = scene;
-  // No member is better off than the leader then, though one that has not written seems so.
-  if (slowness > 0) return;
   const since = now - (period + jitter + spread + UNCLAIMED);
+  // No member is better off than the leader then, though one that has not written seems so.
+  if (slowness > 0 || history.hangsOfAllWrites.some(({ to }) => to > since)) return;
   if (history.pauses.some(({ to }) => to + COMMAND_DELAY > since)) return;
   const { time = 0, record } = history.swapsOf("tick").findLast((swap) => swap.record !== undefined) ?? {};
   if (hasFencing || scene.isFlushed || time > since || record?.last?.outcome === "running") return;
-  const hasCrashedTwice = record?.last?.duration === null &&
-    (record.used ?? record.last.attempt) - (record.thrown ?? 0) === 2;
-  if (hasCrashedTwice && time + AFTER_TWO_CRASHES > since) return;
+  if (waitsAfterTwoCrashes(record) && time + AFTER_TWO_CRASHES > since) return;
   if (history.runsOf("tick").some((run) => Math.min(run.to, run.life.crashedAt) > since)) return;
   const able = up.find(({ startedAt, troubledAt }) => startedAt < since && troubledAt < since - AFTERMATH);
   if (able !== undefined) scene.fail("liveness", `${able.name} has claimed no firing since ${seconds(since)}`);
+}
+
+/** Whether the record's firing has lost two runs with their runners, so that its last attempt waits. */
+function waitsAfterTwoCrashes(record: JobRecord | undefined): boolean {
+  const { last, used, thrown = 0 } = record ?? {};
+  return last?.outcome === "lost" && last.duration === null && (used ?? last.attempt) - thrown === 2;
+}
+
+/** Returns the ms after the faults that the schedule has to spend in the wait after a second crash. */
+function waitAfterFaults({ faultsEnd }: JobPlan, history: History): number {
+  const swaps = history.swapsOf("tick").filter(({ record }) => waitsAfterTwoCrashes(record));
+  const left = (swaps.at(-1)?.time ?? -Infinity) + AFTER_TWO_CRASHES - faultsEnd;
+  return Math.max(0, Math.min(left, AFTER_TWO_CRASHES));
 }
 
 /** Fails if a store that is merely slow stops the schedule. */
@@ -65,7 +76,8 @@ export function hasRecovered(scene: Scene, history: History, up: readonly Life[]
   const writes =
     history.swapsOf("tick").filter(({ time }) => time > runs[0]?.from! && time <= runs.at(-1)!.from).length;
   if (reason === undefined && (writes === 2 * firings || !clocksAgree(plan))) return true;
-  if (now < plan.faultsEnd + RECOVERY + plan.spread + firings * plan.period) return false;
+  const allowed = RECOVERY + waitAfterFaults(plan, history) + plan.spread + firings * plan.period;
+  if (now < plan.faultsEnd + allowed) return false;
   if (reason === undefined) scene.fail("cost", `${firings} steady runs cost ${writes} writes`);
   else scene.fail("liveness", `${seconds(now - plan.faultsEnd)} after the faults, ${reason}`);
   return false;
