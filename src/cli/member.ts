@@ -11,7 +11,7 @@ import { warnOfProcessOne } from "../host/process/process_one.ts";
 import type { Options } from "../options/options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
-import { withThread } from "../host/seams.ts";
+import { withTraits } from "../options/store_traits.ts";
 import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
@@ -105,7 +105,7 @@ export async function startMember(values: Values, environment: Environment, onLe
         "configuration; in Kubernetes, --service is enough; --witness local:NAME or the URL of a store needs none",
     );
   }
-  if (options.witness !== undefined) withThread(options.witness, "needless");
+  if (options.witness !== undefined) withTraits(options.witness, { thread: "needless" });
   const joining = withLeaveListener(options, onLeave);
   const check = readCheck(values, environment);
   const democracy = check === undefined ? new Democracy(joining) : new CheckedDemocracy(joining, check, complain);

@@ -21,7 +21,8 @@ import { Backlog } from "../ipc/backlog.ts";
 import { drawEntropy } from "../ipc/entropy.ts";
 import { startLocal, workerEntry } from "../worker/entry.ts";
 import { Latch } from "../ipc/latch.ts";
-import { type Attach, attachOf, type Platform } from "./seams.ts";
+import type { Attach, Platform } from "./seams.ts";
+import { traitsOf } from "../options/store_traits.ts";
 import { flagsForThread, spawn, type Thread } from "../ipc/port.ts";
 import type { LeaveListener } from "../ipc/prepared_leave.ts";
 import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
@@ -142,7 +143,7 @@ export class Host {
     this.#thread.receive((report) => this.#receive(report));
     this.#threadPlan = watched && witness ? planThread(witness, settings, start.log) : undefined;
     if (watched) this.#stamps = this.#stamp(Math.min(settings.stallTimeout / 10, STAMP_PERIOD));
-    const attach = witness && platform === undefined ? attachOf(witness) : undefined;
+    const attach = witness && platform === undefined ? traitsOf(witness).attach : undefined;
     if (search === undefined && attach === undefined) this.#start(this.#settings, fenced);
     else {this.#prepare(settings, start, attach).then((whole) =>
         this.#start(whole, fenced), (error) =>

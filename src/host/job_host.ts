@@ -6,7 +6,7 @@
 
 import type { Clock } from "../base/clock.ts";
 import { isLockedOut } from "../ipc/witness_text.ts";
-import { lockTermsOf } from "../options/former_lock.ts";
+import { traitsOf } from "../options/store_traits.ts";
 import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
 import { decodeValue, encodeValue } from "../wire/value.ts";
@@ -93,7 +93,7 @@ export function hostJobs(
 ): void {
   const { witness, fencing, cluster } = options;
   const { settings, waits, over, host, named, roster } = member;
-  const formerLock = lockTermsOf(witness);
+  const { formerLock } = traitsOf(witness);
   const hasRecordLeases = formerLock === undefined;
   const value: JobHost = {
     settings,

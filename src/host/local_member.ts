@@ -31,7 +31,7 @@ import { adviceOn, adviceOnElections } from "../options/advice.ts";
 import { JOIN } from "../base/checks.ts";
 import type { Waits } from "../options/election_options.ts";
 import { type LeadObserver, type ObservedMember, observeLeadOf } from "../options/lead_observer.ts";
-import { lockTermsOf } from "../options/former_lock.ts";
+import { traitsOf } from "../options/store_traits.ts";
 import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
 import { closeWithProcess } from "./process/departure.ts";
@@ -107,7 +107,7 @@ export class LocalMember {
     this.#hasLogger = logger !== undefined;
     this.#takesCtrlC = resolved.signals.includes("SIGINT");
     for (const advice of adviceOn({ ...settings, maxPacketSize: options.maxPacketSize })) this.advise(advice);
-    const danger = lockTermsOf(witness)?.danger;
+    const danger = traitsOf(witness).formerLock?.danger;
     if (danger !== undefined) log("error", "configuration", danger);
     for (const channel of settings.channels) noteSubscription(listener.target, channel);
     const { id, advertise: source, weight, eligible } = settings;

@@ -1,6 +1,7 @@
 /**
  * The hooks by which this package's other entry points reach a member: its witnesses, the stores of its jobs, and
- * `@polis/democracy/testing`. What jobs need of a member is in `job_host.ts`.
+ * `@polis/democracy/testing`. A store offers its hooks as `StoreTraits`. What jobs need of a member is in
+ * `job_host.ts`.
  *
  * The symbols come from the global registry, because the npm package has a copy of this module in each entry point.
  *
@@ -8,7 +9,6 @@
  */
 
 import type { Ends } from "../core/input.ts";
-import type { Witness } from "./witness.ts";
 import type { Clock } from "../base/clock.ts";
 import type { StoreUser } from "../base/store_calls.ts";
 import type { Thread } from "../ipc/port.ts";
@@ -30,18 +30,6 @@ export interface Attachment extends StoreUser {
 /** The member neither votes nor reads before this resolves. If it rejects, so does `ready`. */
 export type Attach = (attachment: Attachment) => Promise<void>;
 
-const ATTACH = Symbol.for("@polis/democracy/attach");
-
-/** Returns a witness that calls `attach` for each member that uses it. */
-export function withAttach(witness: Witness, attach: Attach): Witness {
-  return Object.assign(witness, { [ATTACH]: attach });
-}
-
-/** Returns what {@linkcode withAttach} gave the witness, if anything. */
-export function attachOf(witness: Witness): Attach | undefined {
-  return Reflect.get(witness, ATTACH);
-}
-
 /** The worker of a member that may use its witness's thread. */
 export type ThreadUser = Pick<Thread<LoopCommand, LoopReport>, "post">;
 
@@ -50,19 +38,6 @@ export type ShareThread = (user: ThreadUser) => () => void;
 
 /** A `WitnessThread`. It is `"needless"` where no application can block the main thread. */
 export type ThreadOffer = { locate(): ShareThread } | "needless";
-
-const WITNESS_THREAD = Symbol.for("@polis/democracy/witness-thread");
-
-/** Returns a witness whose present calls can also be made by `thread`. */
-export function withThread(witness: Witness, thread: ThreadOffer): Witness {
-  return Object.assign(witness, { [WITNESS_THREAD]: { thread, read: witness.read, swap: witness.swap } });
-}
-
-/** Returns what {@linkcode withThread} gave the witness, unless the application has replaced a call. */
-export function threadOf(witness: Witness): ThreadOffer | undefined {
-  const { thread, read, swap } = Reflect.get(witness, WITNESS_THREAD) ?? {};
-  return read === witness.read && swap === witness.swap ? thread : undefined;
-}
 
 const SPLIT = Symbol.for("@polis/democracy/split");
 

@@ -15,7 +15,7 @@ import { WitnessError } from "../base/errors.ts";
 import { shareTerms } from "../base/store_calls.ts";
 import { sleep } from "../base/waits.ts";
 import { LIMITS } from "../base/limits.ts";
-import { type StoreTraits, withTraits } from "../host/store_traits.ts";
+import { type StoreTraits, withTraits } from "../options/store_traits.ts";
 import type { Witness } from "../host/witness.ts";
 import type { ApiClient } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
@@ -51,9 +51,13 @@ export class LeaseStore implements Witness {
   readonly #calls = new Set<Call>();
   #isServing = false;
 
+  // The traits lie on the prototype with the calls. A spread copies neither, and its own calls may lead anywhere.
+  static {
+    withTraits(this.prototype, LEASE_TRAITS);
+  }
+
   constructor(client: ApiClient, namespace: string, name: string, clock: Clock = SYSTEM_CLOCK) {
     this.#clock = clock;
-    withTraits(this, LEASE_TRAITS);
     this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
   }
 

@@ -4,8 +4,16 @@
  * @module
  */
 
+import type { WitnessConfig } from "../core/input.ts";
 import type { Secrets } from "../wire/wire.ts";
-import type { WitnessSettings } from "./witness_options.ts";
+
+/** What the worker needs to know about the witness. */
+export interface WitnessSettings extends WitnessConfig {
+  /** Whether the members find each other only through the record, and so must show that they use the same store. */
+  readonly isOnlyDiscovery: boolean;
+  /** Whether the member chooses its own address, and so takes a free port if the usual one is in use. */
+  readonly choosesSource: boolean;
+}
 
 /** Validated, complete options as plain data that can be posted to the worker. */
 export interface Settings {

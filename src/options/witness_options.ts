@@ -10,14 +10,7 @@ import { StaticPeers } from "../discovery/static_peers.ts";
 import type { Witness } from "../host/witness.ts";
 import { JOIN } from "../base/checks.ts";
 import { checkFormerLock, outageCapOf } from "./former_lock.ts";
-
-/** What the worker needs to know about the witness. */
-export interface WitnessSettings extends WitnessConfig {
-  /** Whether the members find each other only through the record, and so must show that they use the same store. */
-  readonly isOnlyDiscovery: boolean;
-  /** Whether the member chooses its own address, and so takes a free port if the usual one is in use. */
-  readonly choosesSource: boolean;
-}
+import type { WitnessSettings } from "./settings.ts";
 
 type Given = Readonly<Record<string, unknown>>;
 

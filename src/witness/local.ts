@@ -5,7 +5,7 @@
  */
 
 import { BOUNDS } from "../base/limits.ts";
-import { withAttach, withThread } from "../host/seams.ts";
+import { withTraits } from "../options/store_traits.ts";
 import type { Witness } from "../host/witness.ts";
 import { JOIN } from "../base/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";
@@ -69,19 +69,21 @@ export function localWitness(
   const directory = checkDirectory(options.directory);
   const store = { directory };
   const thread = new WitnessThread<ThreadStore>(threadEntry, store, { isSameStore: true });
-  const witness = withThread(folderWitness(directory), thread);
-  return withAttach(witness, (attachment) => {
-    if (directory === undefined && isInContainer()) {
-      attachment.warn(
-        "local() runs in a container, so only the processes of this container take part, and every other container " +
-          "elects its own leader. Use a database or a Kubernetes Lease across containers, or set " +
-          `${directoryLabel} if this is what you want`,
-      );
-    }
-    return explained(() => {
-      // The witness's thread gets its copy after this. It might find another home directory by itself.
-      store.directory = absoluteDirectory(directory);
-      return inFewTurns(() => attach(folderOf(store.directory, attachment.key), attachment, options.isOutlived));
-    });
+  return withTraits(folderWitness(directory), {
+    thread,
+    attach: (attachment) => {
+      if (directory === undefined && isInContainer()) {
+        attachment.warn(
+          "local() runs in a container, so only the processes of this container take part, and every other container " +
+            "elects its own leader. Use a database or a Kubernetes Lease across containers, or set " +
+            `${directoryLabel} if this is what you want`,
+        );
+      }
+      return explained(() => {
+        // The witness's thread gets its copy after this. It might find another home directory by itself.
+        store.directory = absoluteDirectory(directory);
+        return inFewTurns(() => attach(folderOf(store.directory, attachment.key), attachment, options.isOutlived));
+      });
+    },
   });
 }

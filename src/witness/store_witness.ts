@@ -15,7 +15,7 @@ import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 import { shareBeside } from "./connection/shares.ts";
-import { withThread } from "../host/seams.ts";
+import { withTraits } from "../options/store_traits.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import type { ThreadStore } from "./thread_main.ts";
@@ -78,5 +78,5 @@ function urlWitness(
   const connection = new StoreConnection(url, load, shareBeside(thread));
   const witness = withProofs(connection, options, false);
   // An imported package cannot pass to another thread.
-  return connect === undefined ? withThread(witness, thread) : witness;
+  return connect === undefined ? withTraits(witness, { thread }) : witness;
 }

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { withThread } from "../../src/host/seams.ts";
+import { withTraits } from "../../src/options/store_traits.ts";
 import { WitnessThread } from "../../src/host/witness_thread/thread.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { ApiClient } from "../../src/kubernetes/api_client.ts";
@@ -87,7 +87,7 @@ Deno.test("where no thread can confirm the record, a block ends the lead and is 
   await using scene = stage();
   const inner = scene.witness();
   const other = `${scene.directory}/other`;
-  const threaded = (entry) => withThread(scene.witness(), new WitnessThread(entry, { directory: other }));
+  const threaded = (entry) => withTraits(scene.witness(), { thread: new WitnessThread(entry, { directory: other }) });
   const wrapped = scene.join("wrapped", { ...inner, read: (key, signal) => inner.read(key, signal) });
   const dead = scene.join("dead", threaded(() => "data:text/javascript,throw new Error('no driver')"));
   const astray = scene.join("astray", threaded(threadEntry));
@@ -116,7 +116,7 @@ Deno.test("where no thread can confirm the record, a block ends the lead and is 
 Deno.test("a member with default times starts no thread while its modules load, and a short outage alone is worth no warning", async () => {
   await using scene = stage();
   const thread = new WitnessThread(threadEntry, { directory: scene.directory });
-  const witness = withThread(scene.witness(), thread);
+  const witness = withTraits(scene.witness(), { thread });
   const usual = scene.join("usual", witness, {});
   await usual.ready;
   block(1500);

@@ -4,7 +4,7 @@ import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { capture, NPM_IMPORTS, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
-import { withAttach } from "../../src/host/seams.ts";
+import { withTraits } from "../../src/options/store_traits.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
@@ -28,7 +28,12 @@ Deno.test("a member waits for its witness to attach it, and only a word before i
     let text;
     const store = { read: () => text, swap: (_, expected, next) => text === expected && (text = next) === next };
     const timing = { timeout: 600_000, interval: 100, broadcast: false };
-    return new Democracy({ cluster: "billing", source: "127.0.0.1:0", witness: withAttach(store, attach), ...timing });
+    return new Democracy({
+      cluster: "billing",
+      source: "127.0.0.1:0",
+      witness: withTraits(store, { attach }),
+      ...timing,
+    });
   };
   const alone = { ended: [], gone: [], isAlone: true };
   let attachment;

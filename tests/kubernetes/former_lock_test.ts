@@ -3,11 +3,11 @@ import { Democracy } from "../../mod.ts";
 import { startMember } from "../../src/cli/member.ts";
 import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
-import { threadOf } from "../../src/host/seams.ts";
+import { traitsOf } from "../../src/options/store_traits.ts";
 import { localPorts } from "../../src/ipc/port.ts";
 import { formatFormerLock, formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
 import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";
-import { lockTermsOf, withFormerLock } from "../../src/options/former_lock.ts";
+import { withFormerLock } from "../../src/options/former_lock.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { ThreadKeeper } from "../../src/worker/witness_thread/keeper.ts";
@@ -65,12 +65,16 @@ Deno.test("a former lock needs the witness, and a name that the members do not u
   assertThrows(() => inPod("lease/old", { lease: "old" }), TypeError, "--lease NAME");
   const fencing = kubernetesLease({ name: "old", environment: POD });
   assertThrows(() => new Democracy({ ...inPod("lease/old"), fencing }), TypeError, "--lease NAME");
-  assertEquals(["endpoints/app", "lease/other/app"].map((text) => lockTermsOf(inPod(text)).duration), [10_000, 15_000]);
+  assertEquals(["endpoints/app", "lease/other/app"].map((text) => traitsOf(inPod(text).witness).formerLock.duration), [
+    10_000,
+    15_000,
+  ]);
 });
 
 Deno.test("--ttl and --election-namespace describe the former lock, and a command that does not join leaves it alone", async () => {
   const durationOf = async (values) =>
-    lockTermsOf((await readClusterOptions({ service: "app", witness: true, ...values }, WITH_LOCK)).options)?.duration;
+    traitsOf((await readClusterOptions({ service: "app", witness: true, ...values }, WITH_LOCK)).options.witness)
+      .formerLock?.duration;
   assertEquals(await durationOf({ formerLock: "lease/app", ttl: 6000, electionNamespace: "default" }), 6000);
   assertEquals(await durationOf({}), undefined);
   const witness = { kind: "local", name: "app" };
@@ -84,7 +88,7 @@ Deno.test("a member whose former lock is its Service's Endpoints logs one error,
     await using network = memoryNetwork();
     const errors = [];
     const logger = { debug() {}, info() {}, warn() {}, error: (text) => errors.push(text) };
-    const { witness } = withFormerLock({ witness: network.witness() }, lockTermsOf(inPod(formerLock)));
+    const { witness } = withFormerLock({ witness: network.witness() }, traitsOf(inPod(formerLock).witness).formerLock);
     const member = network.join({ cluster: "shop", source: "10.0.0.1:7000", witness, logger });
     await network.until(() => member.isLeader(), { within: 60_000 });
     return errors;
@@ -101,7 +105,7 @@ Deno.test("the witness's thread neither takes nor creates the former lock", asyn
   await using api = await FakeApiServer.start();
   const { server, serviceAccount } = api.options;
   let keeper;
-  threadOf(inPod("lease/old", { server, serviceAccount }).witness).locate()({
+  traitsOf(inPod("lease/old", { server, serviceAccount }).witness).thread.locate()({
     post: ({ recipe }) => keeper = new ThreadKeeper(recipe),
   });
   using _ = { [Symbol.dispose]: () => keeper.dismiss(0) };

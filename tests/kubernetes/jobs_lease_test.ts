@@ -8,7 +8,7 @@ import type { Witness } from "../../src/host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { addName } from "../../src/jobs/records/names.ts";
-import { withTraits } from "../../src/host/store_traits.ts";
+import { withTraits } from "../../src/options/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { lastFiring, roomForRetries, withFiring, withPostponed } from "../../src/jobs/records/firing.ts";
 import { formatJob, recordedError } from "../../src/jobs/records/record.ts";

@@ -6,7 +6,7 @@ import { existsSync, readdirSync } from "node:fs";
 import type { Socket } from "node:net";
 import { sleep, until } from "../support/harness/waiting.ts";
 import type { Ends } from "../../src/core/input.ts";
-import { attachOf } from "../../src/host/seams.ts";
+import { traitsOf } from "../../src/options/store_traits.ts";
 import { localWitness } from "../../src/witness/local.ts";
 import { entryName, listEntries, type Member, socketName } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
@@ -40,7 +40,7 @@ class Cluster {
   async join({ isOutlived = false, timeout = 600_000 } = {}): Promise<Joined> {
     const [stop, place, ends] = [new AbortController(), randomBytes(8).toString("hex"), [] as Ends[]];
     this.#ends.push(() => stop.abort());
-    const attach = attachOf(localWitness({ directory: this.#directory, isOutlived }))!;
+    const attach = traitsOf(localWitness({ directory: this.#directory, isOutlived })).attach!;
     await attach({
       key: "test",
       id: place,

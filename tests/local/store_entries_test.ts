@@ -7,7 +7,8 @@ import { dirname } from "node:path";
 import { mustRun } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import type { Ends } from "../../src/core/input.ts";
-import { type Attachment, attachOf } from "../../src/host/seams.ts";
+import type { Attachment } from "../../src/host/seams.ts";
+import { traitsOf } from "../../src/options/store_traits.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { formatRecord } from "../../src/wire/record_text.ts";
 import { localWitness } from "../../src/witness/local.ts";
@@ -117,13 +118,13 @@ machineTest("a store's member learns of earlier and later ends, and is never alo
 machineTest("a store's member does not count for local() of the same name", async (machine) => {
   await machine.join();
   const member = machine.attachment();
-  await attachOf(localWitness({ directory: machine.directory, isOutlived: false }))!(member);
+  await traitsOf(localWitness({ directory: machine.directory, isOutlived: false })).attach!(member);
   assertEquals(member.ends, [{ ...NOTHING, isAlone: true }]);
 });
 
 machineTest("a copied directory proves nothing, also in the original's place and for local()", async (machine) => {
   const { directory } = machine;
-  const attachLocally = attachOf(localWitness({ directory, isOutlived: false }))!;
+  const attachLocally = traitsOf(localWitness({ directory, isOutlived: false })).attach!;
   await attachLocally(machine.attachment());
   await machine.join();
   (await machine.join()).end();
@@ -175,7 +176,7 @@ machineTest("a directory that others can write to, or that is a file, costs only
   for (const directory of [machine.directory, "/dev/null/state", `${machine.folder.path}/${entry!.name}`]) {
     const member = machine.attachment();
     const store = withProofs({ read: () => Promise.reject(), swap: () => Promise.reject() }, { directory }, false);
-    assertEquals([await attachOf(store)!(member), member.ends], [undefined, []]);
+    assertEquals([await traitsOf(store).attach!(member), member.ends], [undefined, []]);
   }
 });
 
@@ -223,7 +224,7 @@ machineTest("a member takes the record from its own calls, and adds none", async
     swap: (key) => (calls.push(key), Promise.resolve(true)),
   };
   const isMarked = (lineage: string): boolean => existsSync(`${machine.folder.path}/${member.id}.lineage.${lineage}`);
-  await attachOf(withProofs(store, { directory: machine.directory }, false))!(member);
+  await traitsOf(withProofs(store, { directory: machine.directory }, false)).attach!(member);
   await store.read("test", member.signal);
   await until("it is marked", () => isMarked(PRODUCTION));
   await store.swap("test", undefined, recordOf(STAGING, member.id), member.signal);

@@ -3,7 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { fence } from "../../src/fence/mod.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
-import { lockTermsOf } from "../../src/options/former_lock.ts";
+import { outageCapOf } from "../../src/options/former_lock.ts";
+import { traitsOf, withTraits } from "../../src/options/store_traits.ts";
 import { leads, openDatabase } from "../fence/support.ts";
 import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
 import { skipIf } from "../tools.ts";
@@ -45,8 +46,25 @@ Deno.test(skipIf(why, "a renewal by 0.5.0 keeps the gap of today's takeover"), a
     setUp({ server, serviceAccount, environment: POD, witness: true, formerLock: "lease/old" }).witness
   );
   for (const witness of witnesses) await witness.read("app", new AbortController().signal);
-  assertEquals(lockTermsOf(witnesses[2]).gapStart(), Date.parse(renewTime));
+  assertEquals(traitsOf(witnesses[2]).formerLock.gapStart(), Date.parse(renewTime));
 });
+
+Deno.test(
+  skipIf(why, "a member and a witness from different releases still share the former lock and the attachment"),
+  async () => {
+    const [release, seams, locks] = await Promise.all(
+      ["kubernetes/mod", "host/seams", "options/former_lock"].map((name) => loadRelease(RELEASE, name)),
+    );
+    const options = { server: "https://127.0.0.1:1", environment: POD, witness: true, formerLock: "lease/old" };
+    assertEquals(outageCapOf(release.kubernetes(options).witness, 1000), 15_000);
+    assertEquals(locks.outageCapOf(kubernetes(options).witness, 1000), 15_000);
+    const attach = () => Promise.resolve();
+    assertEquals([traitsOf(seams.withAttach({}, attach)).attach, seams.attachOf(withTraits({}, { attach }))], [
+      attach,
+      attach,
+    ]);
+  },
+);
 
 Deno.test(
   skipIf(why ?? await whyNo("postgres"), "the fence takes the advisory locks that 0.5.0 looks for"),

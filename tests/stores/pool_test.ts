@@ -4,7 +4,7 @@ import { assert, assertEquals, assertLessOrEqual, assertMatch } from "@std/asser
 import { callStore } from "../../src/base/store_calls.ts";
 import { sleep } from "../../src/base/waits.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
-import { attachOf } from "../../src/host/seams.ts";
+import { traitsOf } from "../../src/options/store_traits.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
@@ -48,7 +48,7 @@ class Scene {
 
   static async joined(clock?) {
     const scene = new Scene(clock);
-    await attachOf(scene.store)({
+    await traitsOf(scene.store).attach({
       key: "voters",
       timeout: 1000,
       signal: scene.stop.signal,

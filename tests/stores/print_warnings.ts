@@ -4,7 +4,7 @@
  * @module
  */
 
-import { attachOf } from "../../src/host/seams.ts";
+import { traitsOf } from "../../src/options/store_traits.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { redis } from "../../src/witness/redis.ts";
 
@@ -13,5 +13,5 @@ const pool = { query: refuse, connect: refuse, totalCount: 0 };
 for (const witness of [postgres(pool), redis({ isOpen: false, eval: refuse })]) {
   const { signal } = new AbortController();
   const warn = (message: string): unknown => message.includes("PM2") && console.log(message);
-  await attachOf(witness)!({ key: "k", id: "", timeout: 1000, signal, warn, onEnds() {} });
+  await traitsOf(witness).attach!({ key: "k", id: "", timeout: 1000, signal, warn, onEnds() {} });
 }

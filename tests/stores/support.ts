@@ -6,7 +6,7 @@
 
 import { missingServer, type SERVER_TOOLS } from "../support/harness/servers.ts";
 import { sleep } from "../support/harness/waiting.ts";
-import { attachOf } from "../../src/host/seams.ts";
+import { traitsOf } from "../../src/options/store_traits.ts";
 import type { Witness } from "../../src/host/witness.ts";
 
 /** A signal that never aborts. */
@@ -29,7 +29,7 @@ export async function serverTest(
 export async function attach(witness: Witness, key = "billing"): Promise<string[]> {
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
-  await attachOf(witness)!({ key, id: "0123456789abcdef", timeout: 1000, signal: NEVER, warn, onEnds() {} });
+  await traitsOf(witness).attach!({ key, id: "0123456789abcdef", timeout: 1000, signal: NEVER, warn, onEnds() {} });
   return warnings;
 }
 

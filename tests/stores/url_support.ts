@@ -4,7 +4,7 @@
  * @module
  */
 
-import { attachOf } from "../../src/host/seams.ts";
+import { traitsOf } from "../../src/options/store_traits.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
 import { NEVER } from "./support.ts";
@@ -22,7 +22,14 @@ export async function join(witness: Witness, key = "billing"): Promise<Member> {
   const warnings: string[] = [];
   const stop = new AbortController();
   const warn = (message: string): void => void warnings.push(message);
-  await attachOf(witness)!({ key, id: "0123456789abcdef", timeout: 1000, signal: stop.signal, warn, onEnds() {} });
+  await traitsOf(witness).attach!({
+    key,
+    id: "0123456789abcdef",
+    timeout: 1000,
+    signal: stop.signal,
+    warn,
+    onEnds() {},
+  });
   return { warnings, [Symbol.dispose]: () => stop.abort() };
 }
 

@@ -8,7 +8,8 @@ import { DEFAULTS, LIMITS } from "../../base/limits.ts";
 import type { Log } from "../../base/log/events.ts";
 import { describeFailure } from "../../base/store_calls.ts";
 import type { Settings } from "../../options/settings.ts";
-import { type ShareThread, threadOf } from "../seams.ts";
+import type { ShareThread } from "../seams.ts";
+import { traitsOf } from "../../options/store_traits.ts";
 import type { Witness } from "../witness.ts";
 
 /** How a member gets its thread. */
@@ -22,7 +23,7 @@ export interface ThreadPlan {
 export function planThread(witness: Witness, settings: Settings, log: Log): ThreadPlan | undefined {
   const { stallTimeout, drift } = settings;
   const longestBlock = Math.floor(settings.witness!.shortOutage * (1 - drift - 1 / LIMITS.readsPerOutage));
-  const [thread, isLasting] = [threadOf(witness), stallTimeout > longestBlock];
+  const [thread, isLasting] = [traitsOf(witness).thread, stallTimeout > longestBlock];
   if (thread === "needless") return undefined;
   let why =
     'Its witness can be called only on that thread, so give it a URL instead of a client or a "driver", or raise "outage"';

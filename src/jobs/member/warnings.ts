@@ -6,7 +6,7 @@
 
 import { DEFAULTS } from "../../base/limits.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import { traitsOf } from "../../host/store_traits.ts";
+import { traitsOf } from "../../options/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { jobKey } from "../records/record.ts";
 import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../../witness/pm2.ts";

@@ -15,7 +15,7 @@ import {
   type Priority,
   type StoreUser,
 } from "../../base/store_calls.ts";
-import { type StoreTraits, traitsOf } from "../../host/store_traits.ts";
+import { type StoreTraits, traitsOf } from "../../options/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { sleep } from "../../base/waits.ts";
 import type { Access, StoreLog, WaitingJob } from "./store_log.ts";

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { traitsOf } from "../../host/store_traits.ts";
+import { traitsOf } from "../../options/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { errorWithin, isSameRun, type JobRecord, type RunInfo, type StoredEnd, type StoredFiring } from "./record.ts";
 

@@ -94,12 +94,12 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     return await this.#witness.swap(key, expected, next, signal);
   }
 
-  /** See `LockTerms`. */
+  /** See `FormerLockTraits`. */
   heldSince(): number | undefined {
     return this.#held && (timeIn(this.#held, "acquireTime") ?? 0);
   }
 
-  /** See `LockTerms`. */
+  /** See `FormerLockTraits`. */
   gapStart(): number | undefined {
     return this.#held && gapStartIn(this.#held);
   }

@@ -5,7 +5,7 @@
  */
 
 import { sleep } from "../../base/waits.ts";
-import { withAttach } from "../../host/seams.ts";
+import { withTraits } from "../../options/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { warnOfKillTimeout } from "../pm2.ts";
 import { isDeniedBy, storeFailure, withoutLogin } from "./failures.ts";
@@ -32,9 +32,12 @@ export class StoreConnection implements Witness {
       explain: (error) => "host" in store ? storeFailure(store, error) : withoutLogin(error),
       priority: "job",
     }, options);
-    withAttach(this, async (member) => {
-      await this.#calls.join(member);
-      warnOfKillTimeout(member);
+    withTraits(this, {
+      hasOwnDeadline: true,
+      attach: async (member) => {
+        await this.#calls.join(member);
+        warnOfKillTimeout(member);
+      },
     });
   }
 

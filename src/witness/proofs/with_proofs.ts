@@ -7,7 +7,7 @@
 import { onAbort } from "../../base/abort.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { endsWithin } from "../../base/waits.ts";
-import { attachOf, withAttach } from "../../host/seams.ts";
+import { traitsOf, withTraits } from "../../options/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { attachNearby, type Presence } from "./store_attach.ts";
 import type { StoreOptions } from "./store_options.ts";
@@ -25,6 +25,8 @@ interface Follower {
 /** Changes and returns `witness`. The options are validated. `isOutlived` says that a lease may outlast its member. */
 export function withProofs(witness: Witness, { proofs, directory }: StoreOptions, isOutlived: boolean): Witness {
   if (proofs === false) return witness;
+  // Read before the calls are replaced. The new calls only listen, so the store still ends each one.
+  const { attach, hasOwnDeadline } = traitsOf(witness);
   const followers = new Set<Follower>();
   followTexts(witness, (key, text) => {
     for (const follower of followers) {
@@ -33,14 +35,16 @@ export function withProofs(witness: Witness, { proofs, directory }: StoreOptions
       void follower.presence.then((presence) => presence?.onRecord(text));
     }
   });
-  const attach = attachOf(witness);
-  return withAttach(witness, async (attachment) => {
-    await attach?.(attachment);
-    const presence = attachNearby(attachment, { directory, isOutlived }).catch(() => undefined);
-    const follower: Follower = { key: attachment.key, presence };
-    followers.add(follower);
-    onAbort(attachment.signal, () => followers.delete(follower));
-    await endsWithin(presence, DIRECTORY_WAIT, SYSTEM_CLOCK);
+  return withTraits(witness, {
+    hasOwnDeadline,
+    attach: async (attachment) => {
+      await attach?.(attachment);
+      const presence = attachNearby(attachment, { directory, isOutlived }).catch(() => undefined);
+      const follower: Follower = { key: attachment.key, presence };
+      followers.add(follower);
+      onAbort(attachment.signal, () => followers.delete(follower));
+      await endsWithin(presence, DIRECTORY_WAIT, SYSTEM_CLOCK);
+    },
   });
 }
 

@@ -1,7 +1,7 @@
 /** The sampled pods must run with the options of `kubernetes()`, or the scenes would judge another product. */
 
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
-import { threadOf } from "../../../src/host/seams.ts";
+import { traitsOf } from "../../../src/options/store_traits.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
 import { resolveOptions } from "../../../src/options/options.ts";
 import { secretSourceOf } from "../../../src/options/secret_source.ts";
@@ -22,7 +22,7 @@ Deno.test("a sampled pod keeps its witness, with the adaptive outage, the machin
   const { witness, settings } = resolveOptions(observed(options));
   assertStrictEquals(witness, options.witness);
   assertEquals([settings.witness.isAdaptive, settings.witness.machine], [true, "node1"]);
-  assert(threadOf(witness) !== undefined, "the witness should have its thread");
+  assert(traitsOf(witness).thread !== undefined, "the witness should have its thread");
 });
 
 Deno.test("a sampled pod keeps its fencing, with the time limit", () => {

@@ -9,7 +9,7 @@ const WORK = 600_000;
 const FAULTS = {
   "the long outage is kept"(optionsOf) {
     const options = optionsOf();
-    options.witness[Symbol.for("@polis/democracy/former-lock")].duration = Infinity;
+    options.witness[Symbol.for("@polis/democracy/store-traits")].traits.formerLock.duration = Infinity;
     return options;
   },
 

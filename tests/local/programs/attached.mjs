@@ -26,7 +26,7 @@ if (settings.thread !== undefined && isMain) {
     type: "module",
   });
 } else {
-  await (await witnessOptions()).witness[Symbol.for("@polis/democracy/attach")]?.({
+  await (await witnessOptions()).witness[Symbol.for("@polis/democracy/store-traits")]?.traits.attach?.({
     key: "test",
     id: settings.name,
     timeout: 600_000,

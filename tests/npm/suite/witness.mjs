@@ -51,7 +51,7 @@ test("local: needs no driver", async () => {
 
 test("local: a member registers in a few turns of a thread that works in chunks", async () => {
   const directory = mkdtempSync(join(tmpdir(), "democracy_local_"));
-  const attach = local("billing", { directory }).witness[Symbol.for("@polis/democracy/attach")];
+  const attach = local("billing", { directory }).witness[Symbol.for("@polis/democracy/store-traits")].traits.attach;
   const register = async (id, onEnds) => {
     const closing = new AbortController();
     await attach({ key: "billing", id: id.repeat(16), timeout: 1000, signal: closing.signal, warn() {}, onEnds });

@@ -6,7 +6,7 @@
 
 import { SYSTEM_CLOCK } from "../../../src/base/clock.ts";
 import { callStore } from "../../../src/base/store_calls.ts";
-import { withAttach } from "../../../src/host/seams.ts";
+import { withTraits } from "../../../src/options/store_traits.ts";
 import type { Witness } from "../../../src/host/witness.ts";
 import { LeaseWitness } from "../../../src/kubernetes/lease_witness.ts";
 import { FakeApiServer, type Fault as Answer, statusOf } from "../../kubernetes/fake/api_server.ts";
@@ -23,9 +23,11 @@ function open({ name, port }: Seat, { primary }: Servers): Opened {
   };
   return {
     // A Lease learns of a member from its first call.
-    witness: withAttach(witness, async (user) => {
-      const limits = { ...user, user, clock: SYSTEM_CLOCK, priority: "voters" } as const;
-      await callStore(voters, limits, (store) => store.read(name)).catch(() => {});
+    witness: withTraits(witness, {
+      attach: async (user) => {
+        const limits = { ...user, user, clock: SYSTEM_CLOCK, priority: "voters" } as const;
+        await callStore(voters, limits, (store) => store.read(name)).catch(() => {});
+      },
     }),
   };
 }
