@@ -104,8 +104,14 @@ Deno.test("a pod's record with two long errors, one of a postponed retry, fits i
     outcome: "failed",
     error,
   } as const;
-  const plan = { pattern: "0 */5 8-18 * * MON-FRI", timezone: "America/Los_Angeles", since: at, jitter: 60_000 };
-  const givenUp = Array(roomForRetries(withTraits({}, LEASE_TRAITS)) + 1).fill([at, 3, at]);
+  const plan = {
+    pattern: "0 */5 8-18 * * MON-FRI",
+    timezone: "America/Los_Angeles",
+    since: at,
+    jitter: 60_000,
+    catchUp: "all",
+  } as const;
+  const givenUp = Array(roomForRetries(withTraits({}, LEASE_TRAITS)) + 1).fill([at, 3, at, 0, 1]);
   const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1, givenUp };
   const text = formatJob(withFiring(withPostponed(record, lastFiring(record)), lastFiring(record)));
   assertLess(new TextEncoder().encode(text).length, largestRecord("").length);

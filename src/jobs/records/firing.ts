@@ -13,7 +13,7 @@ import { errorWithin, isSameRun, type JobRecord, type RunInfo, type StoredEnd, t
 /** The lost runs after which every release gives a firing up. */
 export const MOST_LOSSES = 3;
 /** The most bytes of each error in a record with several firings. A Lease has no room for two whole ones of each job. */
-const SHORT_ERROR_BYTES = { postponed: 60, last: 150 } as const;
+const SHORT_ERROR_BYTES = { postponed: 60, last: 120 } as const;
 
 /** Where a firing stands. */
 export type FiringState =
@@ -57,6 +57,10 @@ export interface Retriable {
   readonly isTriggered: boolean;
   /** The number of its last run. */
   readonly attempt: number;
+  /** When that run began, in ms since the Unix epoch. */
+  readonly startedAt: number;
+  /** False also if a release up to 0.5.0 has recorded the cancel. */
+  readonly isCancelled: boolean;
 }
 
 /** Returns the firing of a record's last run. */
@@ -73,7 +77,17 @@ export function waitingIn(record: JobRecord | undefined): Firing[] {
 /** Returns the firings that an operator can retry, the latest first. */
 export function retriableIn(record: JobRecord | undefined): Retriable[] {
   return (record?.givenUp ?? [])
-    .map((end) => ({ id: end.join("-"), at: end[0], attempt: end[1], isTriggered: end[3] === true }))
+    .map((end): Retriable => {
+      const [at, attempt, startedAt, triggered, cancelled] = end;
+      return {
+        id: end.join("-"),
+        at,
+        attempt,
+        startedAt,
+        isTriggered: triggered === true,
+        isCancelled: cancelled === 1,
+      };
+    })
     .sort((one, other) => other.at - one.at);
 }
 
@@ -105,7 +119,8 @@ export function withEnded(record: JobRecord, firing: Firing): JobRecord {
   const isLast = isSameRun(run, record.last) && isTriggered === lastFiring(record)!.isTriggered;
   const ended = isLast ? withFiring(record, firing) : withPostponed(record, undefined);
   if (at === null) return ended;
-  const end: StoredEnd = isTriggered ? [at, attempt, startedAt, true] : [at, attempt, startedAt];
+  let end: StoredEnd = isTriggered ? [at, attempt, startedAt, true] : [at, attempt, startedAt];
+  if (firing.state === "cancelled") end = [at, attempt, startedAt, isTriggered || 0, 1];
   return { ...ended, givenUp: [...record.givenUp ?? [], end] };
 }
 

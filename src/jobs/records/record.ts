@@ -62,6 +62,8 @@ export interface Plan {
   readonly timezone: string;
   readonly since: number;
   readonly jitter?: number;
+  /** Tells a listing without a member that every firing matters. No member decides anything by it. */
+  readonly catchUp?: "all";
 }
 
 /** A run's lease in its record. Its times are in ms, and count from when a member first sees the text. */
@@ -88,7 +90,13 @@ export interface StoredFiring {
 }
 
 /** The last run of a firing that was given up or cancelled. It is short, because 200 records share a Lease. */
-export type StoredEnd = readonly [at: number, attempt: number, startedAt: number, isTriggered?: true];
+export type StoredEnd = readonly [
+  at: number,
+  attempt: number,
+  startedAt: number,
+  isTriggered?: true | 0,
+  isCancelled?: 1,
+];
 
 /** One job's record. Earlier versions drop the fields that they do not know when they write. */
 export interface JobRecord extends StoredFiring {

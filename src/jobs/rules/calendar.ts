@@ -58,11 +58,17 @@ export function takeoverGap(calendar: Calendar, record: JobRecord | undefined): 
 }
 
 /** Returns the plan that says that the firings up to `since` have begun or are skipped. */
-export function planOf({ starts: { firings: { pattern, timezone }, jitter } }: Timetable, since: number): Plan {
-  return { pattern, timezone, since, jitter: jitter || undefined };
+export function planOf(
+  { starts: { firings: { pattern, timezone }, jitter }, catchUp }: Timetable,
+  since: number,
+): Plan {
+  return { pattern, timezone, since, jitter: jitter || undefined, catchUp: catchUp === "all" ? catchUp : undefined };
 }
 
-/** Whether a recorded plan has this member's pattern and jitter. */
+/**
+ * Whether a recorded plan has this member's pattern and jitter. Its `catchUp` is not compared: releases up to 0.5.0 drop
+ * that field, and a leader would then rewrite the record after each of their writes.
+ */
 export function isPlanOf({ starts: { firings, jitter } }: Timetable, plan: Plan): boolean {
   return firings.isOf(plan) && (plan.jitter ?? 0) === jitter;
 }
