@@ -11,7 +11,7 @@ import { firstAttempt } from "../../src/jobs/rules/attempts.ts";
 import { JobStore } from "../../src/jobs/records/store.ts";
 import type { Job } from "../../src/jobs/runs/job.ts";
 import { run } from "../../src/jobs/runs/run.ts";
-import { takeoverAfter } from "../../src/jobs/runs/takeover.ts";
+import { takeoverAfter } from "../../src/jobs/rules/takeover.ts";
 import { turn } from "../../src/testing/turn.ts";
 import type { Tagged, Trace } from "./trace.ts";
 

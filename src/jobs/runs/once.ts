@@ -19,7 +19,7 @@ import { CommandStore, type Control } from "../records/commands.ts";
 import { isRunning, isSameRun, type JobRecord, MISSED_AFTER, type RunInfo, unlessRemoved } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
 import { warnOfShutdowns } from "./run_log.ts";
-import { takeoverAfter } from "./takeover.ts";
+import { takeoverAfter } from "../rules/takeover.ts";
 import { type Agenda, Turns } from "./turns.ts";
 
 /** A wait that is worth a warning, in ms. */

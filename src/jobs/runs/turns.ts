@@ -1,5 +1,5 @@
 /**
- * The loop of a job on one member: it follows the record, and does what `nextStep` says once it is this member's turn.
+ * The loop of a job on one member: it follows the record, and does what `nextStep` says when `nextTurn` allows it.
  *
  * Any member can claim a job, because the swap decides. The election spares the others from trying, and lets the winner
  * take over from a dead runner at once.
@@ -10,28 +10,20 @@
 import type { Job } from "./job.ts";
 import { sleep } from "../../base/waits.ts";
 import { LONGEST_SLEEP } from "../rules/firings.ts";
-import { formatJob, isRunning, type JobRecord } from "../records/record.ts";
+import { formatJob, type JobRecord } from "../records/record.ts";
 import type { JobContext } from "../context.ts";
 import { lastFiring } from "../records/firing.ts";
 import type { AttemptRules } from "../rules/attempts.ts";
 import { reportsOf } from "../rules/endings.ts";
 import { nextStep } from "../rules/next_step.ts";
+import { nextTurn, type TurnFacts, type WaitStarts } from "../rules/next_turn.ts";
 import type { Report, RunStep, Situation, Step, WriteStep } from "../rules/step.ts";
 import { run } from "./run.ts";
 import { logCancel, warnOfSecondLoss } from "./run_log.ts";
 import type { Version } from "../records/store.ts";
-import { takeoverAfter } from "./takeover.ts";
 
-/** How long a member waits for a leader of the job before it goes on without one, in ms. */
-const TIME_TO_ELECT = 2000;
-/** How long a leader can leave a run unclaimed before any other member claims it, in ms. */
-const TIME_TO_CLAIM = 4000;
 /** A follower wakes this many ms after a step is due, which leaves a burst to the leaders. A change of leader wakes it. */
 const LEADERS_HEAD_START = 1500;
-/** How many ms longer an unlisted member waits before it goes on without the lead. It exceeds the head start. */
-const LISTED_GO_FIRST = 3000;
-/** The time that a live member gets to withdraw a claim or record an outcome, in ms. It exceeds its longest retry. */
-const TIME_TO_RECORD = 5000;
 /** A run that is taken over within this many ms of an outage of the store was lost to that outage. */
 const AFTER_OUTAGE = 30_000;
 
@@ -74,10 +66,8 @@ export class Turns {
   #plannedFor: Version | undefined;
   /** When this member's last run ended, in monotonic ms. */
   #ranAt = -Infinity;
-  /** The version whose runner was given time after a failure of the store, and since when. */
-  #waited: { readonly base: Version; readonly since: number } | undefined;
-  /** The version whose next step was left to the listed members, and since when. */
-  #yielded: { readonly base: Version; readonly since: number } | undefined;
+  /** What `nextTurn` has to remember. */
+  #waitStarts: WaitStarts = {};
   /** A change whose write has failed, and may be stored all the same. */
   #unanswered: { readonly text: string; onStored(): void } | undefined;
 
@@ -115,16 +105,19 @@ export class Turns {
     const step = nextStep(situation);
     this.#agenda.review(step, situation);
     const token = handle.work.opensIn() === 0 ? handle.token : null;
-    let wait = step.kind === "wait"
-      ? step.ms - (clock.wall() - situation.now)
-      : this.#untilTurn(base, step, situation, token !== null);
-    if (step.kind !== "wait") {
-      if (wait <= 0) return await this.#perform(base, step, situation, token);
+    let wait: number;
+    if (step.kind === "wait") {
+      wait = step.ms - (clock.wall() - situation.now) + (job.isFollower() ? LEADERS_HEAD_START : 0);
+    } else {
+      const turn = nextTurn(this.#turnFacts(base, step, situation, token !== null), this.#waitStarts);
+      if (turn === "now") return await this.#perform(base, step, situation, token);
+      this.#waitStarts = turn.starts;
+      wait = turn.ms;
       // No event says that `settle` has passed, that a hand-over was called off, or that a lease came back in time.
       if (token === null && handle.known?.id === job.host.settings.id) wait = Math.min(wait, interval);
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
-    } else if (job.isFollower()) wait += LEADERS_HEAD_START;
+    }
     await untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
   }
 
@@ -142,63 +135,35 @@ export class Turns {
     };
   }
 
-  /** Returns the ms until this member may take a step that is due. */
-  #untilTurn(base: Version, step: RunStep | WriteStep, situation: Situation, isLeader: boolean): number {
-    const untilLeaseEnds = takeoverAfter(base.record, isLeader) - situation.age;
-    const wait = Math.max(
-      untilLeaseEnds > 0 ? untilLeaseEnds : this.#untilRunnerHadTime(base),
-      this.#untilOthersHadTime(Math.min(situation.age, step.kind === "run" ? step.lateBy : Infinity)),
-      isLeader ? 0 : this.#untilLeaderHadTime(base, this.#agenda.dueFor(step, situation)),
-    );
-    return wait > 0 || isLeader ? wait : this.#untilListedHadTime(base);
+  #turnFacts(base: Version, step: RunStep | WriteStep, situation: Situation, isLeader: boolean): TurnFacts {
+    const [job, agenda] = [this.#job, this.#agenda];
+    const { clock, roster, settings: { id }, waits } = job.host;
+    const runner = base.record?.last?.runner;
+    return {
+      id,
+      now: clock.now(),
+      base,
+      age: situation.age,
+      lateBy: step.kind === "run" ? step.lateBy : Infinity,
+      rerun: agenda.rules.rerun,
+      isRunnerAlive: runner !== undefined && roster.has(runner),
+      storeFailedAt: job.calls.trouble?.at,
+      yieldTime: job.hasObstacle ? waits.respite(agenda.deference) : undefined,
+      role: isLeader ? "leader" : this.#roleWithoutLead(step, situation),
+    };
   }
 
-  /** An unlisted member lets the listed ones go first, unless they have left the last run to it. They may lack the job. */
-  #untilListedHadTime(base: Version): number {
-    const { clock, settings: { id }, isBesideListed } = this.#job.host;
-    if (!isBesideListed() || base.record?.last?.runner === id) return 0;
-    if (this.#yielded === undefined || this.#yielded.base.text !== base.text) {
-      this.#yielded = { base, since: clock.now() };
-    }
-    return this.#yielded.since + LISTED_GO_FIRST - clock.now();
-  }
-
-  /** A hindered member lets the others go first. A leader does too, because those beyond its reach may be better off. */
-  #untilOthersHadTime(lateBy: number): number {
-    return this.#job.hasObstacle ? this.#job.host.waits.respite(this.#agenda.deference) - lateBy : 0;
-  }
-
-  /**
-   * A live member may have lost the lead only because the store was away, and have begun no work or finished it. It may
-   * also remember a later run than the member that has restored the record.
-   */
-  #untilRunnerHadTime(base: Version): number {
-    const { calls: { trouble }, host: { clock, roster, settings: { id } } } = this.#job;
-    const [{ record, seenAt }, now] = [base, clock.now()];
-    if (
-      isRunning(record) && trouble !== undefined && now - trouble.at < TIME_TO_RECORD && this.#waited?.base !== base
-    ) {
-      // It counts from the store's return, and only once, or a store that keeps failing would prevent a takeover.
-      this.#waited = { base, since: now };
-    }
-    if (this.#waited?.base === base) return this.#waited.since + TIME_TO_RECORD - now;
-    const mayKnowMore = record?.isRestored
-      ? record.last?.runner !== id
-      : isRunning(record) && !this.#agenda.rules.rerun && roster.has(record!.last!.runner);
-    return mayKnowMore ? seenAt + TIME_TO_RECORD - now : 0;
-  }
-
-  /** Returns the ms until this member may act without the lead. */
-  #untilLeaderHadTime({ record, seenAt, readAt }: Version, dueFor: number | undefined): number {
-    const job = this.#job;
-    const { clock, settle, mayBypass } = job.host;
-    if (!mayBypass()) return Infinity;
-    // Only a read shows that the leader has left the run unclaimed, and not if the store may have lost its claim.
-    const isUnclear = dueFor === undefined || record === undefined || record.isRestored;
-    const unclaimedFor = isUnclear ? 0 : readAt - Math.max(seenAt, clock.now() - dueFor);
-    const grace = this.#agenda.leaderGrace ?? 0;
-    const untilLeaderless = TIME_TO_ELECT + grace - (job.vacancy() ?? -Infinity);
-    return unclaimedFor >= TIME_TO_CLAIM + settle + grace ? 0 : untilLeaderless;
+  #roleWithoutLead(step: RunStep | WriteStep, situation: Situation): TurnFacts["role"] {
+    const [job, agenda] = [this.#job, this.#agenda];
+    const dueFor = agenda.dueFor(step, situation);
+    if (!job.host.mayBypass()) return "needs lead";
+    return {
+      dueFor,
+      vacantFor: job.vacancy(),
+      settle: job.host.settle,
+      leaderGrace: agenda.leaderGrace ?? 0,
+      isBesideListed: job.host.isBesideListed(),
+    };
   }
 
   async #perform(base: Version, step: RunStep | WriteStep, situation: Situation, token: number | null): Promise<void> {

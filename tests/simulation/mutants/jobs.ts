@@ -34,7 +34,7 @@ export const JOBS: readonly Mutant[] = [
   },
   {
     bug: "a member that is ineligible or has fencing claims a job without the lead",
-    changes: [{ of: "Turns.#untilLeaderHadTime", without: ["mayBypass", "Infinity"] }],
+    changes: [{ of: "Turns.#roleWithoutLead", without: ["mayBypass"] }],
     byTests: "tests/jobs/obstacles_slow_test.ts",
   },
   {

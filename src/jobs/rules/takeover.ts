@@ -1,5 +1,6 @@
 /**
- * When a member may replace a record that shows another's run. With the rules in `run_lease.ts`, this keeps runs apart.
+ * When a member may replace a record that shows another's run. With the rules in `runs/run_lease.ts`, this keeps runs
+ * apart.
  *
  * @module
  */
