@@ -8,7 +8,7 @@ import { escapeUnprintable } from "../base/printable.ts";
 import type { RunInfo } from "../jobs/records/record.ts";
 import type { JobStatus } from "../jobs/status.ts";
 import { formatDuration } from "../ui/page/layout.ts";
-import { isFailing, isHeldUp, isRetry, shownOutcome, UNDECLARED_HINT } from "../ui/page/overview.ts";
+import { isFailing, isHeldUp, isRetry, owedFirings, shownOutcome, UNDECLARED_HINT } from "../ui/page/overview.ts";
 
 /** How many of a job's firings one line names. */
 const FIRINGS_NAMED = 3;
@@ -28,8 +28,13 @@ export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
     ...[...job.last?.error ? [`error: ${job.last.error}`] : [], ...firingNotes(job)]
       .map((note) => `  ${"".padEnd(width)}  ${note}`),
   ]);
-  const summary = `jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`;
-  return [paused === 0 ? summary : `${summary}, paused: ${paused}`, ...lines.map(escapeUnprintable), ...hintsFor(jobs)];
+  const undone = jobs.reduce((sum, job) => sum + owedFirings(job), 0);
+  const summary = [
+    `jobs: ${jobs.length}, overdue: ${overdue}, failing: ${failing}`,
+    ...(paused === 0 ? [] : [`paused: ${paused}`]),
+    ...(undone === 0 ? [] : [`undone firings: ${undone}`]),
+  ];
+  return [summary.join(", "), ...lines.map(escapeUnprintable), ...hintsFor(jobs)];
 }
 
 /** Returns one line of advice if any job is overdue for no visible reason. */

@@ -7,12 +7,14 @@
 import type { Witness } from "../host/witness.ts";
 import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
 import { CommandStore, type Control, pendingRetries, pendingTrigger, runIdOf } from "./records/commands.ts";
+import type { Timetable } from "./rules/calendar.ts";
 import { Firings } from "./rules/firings.ts";
 import { readNames } from "./records/names.ts";
 import { retriableIn, waitingIn } from "./records/firing.ts";
 import { isFinished, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
 import { pastPauses } from "./rules/pauses.ts";
 import { Starts } from "./rules/starts.ts";
+import { countUndone } from "./rules/undone.ts";
 import type { JobStatus } from "./status.ts";
 
 /** The records that are read at once. */
@@ -43,16 +45,31 @@ export function statusFrom(name: string, record: JobRecord | undefined, control:
   };
 }
 
-/** Returns the status at `now` of a schedule whose firings after `since` have not begun. */
+/** What a status needs of a schedule, as a member has declared it or as its record has it. */
+interface ListedSchedule {
+  readonly starts: Starts;
+  readonly catchUp: Timetable["catchUp"] | undefined;
+  /** The firings after this time have not begun. */
+  readonly since: number;
+}
+
+/** Returns a schedule's status at `now`. */
 export function scheduleStatus(
-  recorded: JobStatus,
-  starts: Starts,
+  name: string,
+  record: JobRecord | undefined,
   control: Control,
-  since: number,
+  { starts, catchUp, since }: ListedSchedule,
   now: number,
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
-  const status = { ...recorded, pattern, timezone };
+  const undone = countUndone(record, control, { firings, needsEachFiring: catchUp === "all" }, now);
+  const status: JobStatus = {
+    ...statusFrom(name, record, control),
+    pattern,
+    timezone,
+    ...undone > 0 && { undone },
+    ...catchUp === "all" && { catchUp },
+  };
   if (control.isPaused) return status;
   const [oldest, next] = [firings.after(pastPauses(firings, control, since)), firings.after(Math.max(since, now))];
   const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
@@ -80,12 +97,11 @@ export async function listJobs(
     const record = await readRecord(calls, cluster, name, signal);
     if (record?.isRemoved) return undefined;
     const control = isFinished(record) ? {} : await commands.controlOf(name, latest, signal);
-    const status = statusFrom(name, record, control);
-    if (!record?.plan) return status;
-    const { pattern, timezone, since, jitter = 0 } = record.plan;
+    if (!record?.plan) return statusFrom(name, record, control);
+    const { pattern, timezone, since, jitter = 0, catchUp } = record.plan;
     const firings = Firings.of(record.plan);
-    if (firings === undefined) return { ...status, pattern, timezone };
-    return scheduleStatus(status, new Starts(firings, name, jitter), control, since, now);
+    if (firings === undefined) return { ...statusFrom(name, record, control), pattern, timezone };
+    return scheduleStatus(name, record, control, { starts: new Starts(firings, name, jitter), catchUp, since }, now);
   };
   const jobs: JobStatus[] = [];
   for (let from = 0; from < names.length; from += LISTING_READS) {

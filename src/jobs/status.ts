@@ -38,6 +38,13 @@ export interface JobStatus {
   readonly waiting?: RunInfo;
   /** The firings that `retry` can run again, the latest first, if there are any. */
   readonly givenUp?: readonly GivenUpFiring[];
+  /**
+   * How many of those are undone, if any: given up within the last week, and neither cancelled nor retried. Unless
+   * `catchUp` is `"all"`, a firing counts only until the second firing after its last attempt is due.
+   */
+  readonly undone?: number;
+  /** Set if the schedule has this option. Runs on members of 0.5.0 or earlier do not record it for `list()`. */
+  readonly catchUp?: "all";
 }
 
 /** A firing that has used up its attempts, was ended by a later one, or was cancelled. */

@@ -169,6 +169,13 @@ export const JOB_NUMBERS: readonly NumberMetric[] = [
     read: byJob(({ failures }) => failures),
   },
   {
+    name: "democracy.job.undone",
+    kind: "gauge",
+    unit: "{firing}",
+    description: "Firings of that job that were given up lately and have not been retried, not counting cancels",
+    read: byJob(({ undone = 0 }) => undone),
+  },
+  {
     name: "democracy.job.duration",
     kind: "gauge",
     unit: "s",

@@ -16,7 +16,7 @@ import { parseRecord } from "../wire/record_text.ts";
 import { JobNotes } from "./job_notes.ts";
 import { judge, type Judged } from "./job_states.ts";
 import { BOARD_LIMITS } from "./limits.ts";
-import { FAULTS, type JobDeed, type JobReport, JOBS_SHOWN, type Overview } from "./page/overview.ts";
+import { FAULTS, type JobDeed, type JobReport, JOBS_SHOWN, type Overview, owedFirings } from "./page/overview.ts";
 import { SharedReading } from "./readings.ts";
 
 /** A cluster that is seen through its store alone. */
@@ -71,6 +71,7 @@ export class Board {
       const names = all.filter(({ state }) => state === fault).map(({ job }) => job.name);
       return { fault, count: names.length, names: names.slice(0, BOARD_LIMITS.names) };
     });
+    const owing = all.map(({ job }) => job).filter((job) => owedFirings(job) > 0);
     return {
       cluster: isMember(source) ? jobHostOf(source)!.settings.cluster : source.cluster,
       now: jobHostOf(source)?.clock.wall() ?? Date.now(),
@@ -79,6 +80,11 @@ export class Board {
       total: all.length,
       paused: all.filter(({ state }) => state === "paused").length,
       faults: faults.filter(({ count }) => count > 0),
+      undone: {
+        firings: owing.reduce((sum, job) => sum + owedFirings(job), 0),
+        count: owing.length,
+        names: owing.slice(0, BOARD_LIMITS.names).map(({ name }) => name),
+      },
       absent: isMember(source) ? absentVoters(source) : [],
       voters: voters === undefined ? null : voters.value ?? [],
       found: found.length,

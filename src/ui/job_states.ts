@@ -5,7 +5,7 @@
  */
 
 import type { JobStatus } from "../jobs/status.ts";
-import { FAULTS, isFailing, isHeldUp, isRetry, type JobState, shownOutcome } from "./page/overview.ts";
+import { FAULTS, isFailing, isHeldUp, isRetry, type JobState, owedFirings, shownOutcome } from "./page/overview.ts";
 
 /** A job and its state. */
 export interface Judged {
@@ -22,6 +22,7 @@ export function jobStateOf(job: JobStatus): JobState {
   if (overdueSince !== null) return isRunning ? "hung" : isHeldUp(job) ? "failing" : "overdue";
   if (isRetry(last)) return "retrying";
   if (isFailing(job)) return "failing";
+  if (owedFirings(job) > 0) return "undone";
   if (isRunning) return "running";
   if (last === null || waiting) return "waiting";
   if (shownOutcome(last) === "cancelled") return "cancelled";
@@ -30,7 +31,7 @@ export function jobStateOf(job: JobStatus): JobState {
 
 /** Healthy schedules share one rank, so that a row does not move whenever its job runs. */
 function rankOf(state: JobState): number {
-  const first: readonly JobState[] = [...FAULTS, "retrying", "paused", "cancelled"];
+  const first: readonly JobState[] = [...FAULTS, "undone", "retrying", "paused", "cancelled"];
   return first.includes(state) ? first.indexOf(state) : first.length + Number(state === "done");
 }
 

@@ -260,3 +260,21 @@ tests:
           - exp_labels: { severity: warning, democracy_cluster: shop, democracy_job: report }
             exp_annotations: { summary: "shop: the job report has failed 3 times in a row" }
       - { eval_time: 8m, alertname: DemocracyJobFailing }
+
+  - name: a firing is given up, its member restarts, and an operator retries it. Another job fails once
+    interval: 1m
+    input_series:
+      - series: 'democracy_job_undone{democracy_cluster="shop", democracy_job="interest", instance="a"}'
+        values: "1x4 stale _ 0 1x12 0x3"
+      - series: 'democracy_job_undone{democracy_cluster="shop", democracy_job="interest", instance="b"}'
+        values: "0 1x19 0x3"
+      - series: 'democracy_job_undone{democracy_cluster="shop", democracy_job="every-5-minutes", instance="b"}'
+        values: "0x7 1x9 0x6"
+    alert_rule_test:
+      - { eval_time: 14m, alertname: DemocracyFiringGivenUp }
+      - eval_time: 17m
+        alertname: DemocracyFiringGivenUp
+        exp_alerts:
+          - exp_labels: { severity: warning, democracy_cluster: shop, democracy_job: interest }
+            exp_annotations: { summary: "shop: the job interest has given up 1 of its firings" }
+      - { eval_time: 22m, alertname: DemocracyFiringGivenUp }

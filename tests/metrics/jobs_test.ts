@@ -67,7 +67,7 @@ Deno.test("cancelled runs raise no metric that an alert could read", async () =>
   }
   await fake.advance(30_000);
   const values = new PrometheusText(fake).render().match(/(?<=^democracy_job_(?!duration)\S+ ).*/gmu);
-  assertEquals(values, Array(5).fill("0"));
+  assertEquals(values, Array(6).fill("0"));
 });
 
 Deno.test("importing the metrics, the sidecar or the page does not load the parser of patterns", async () => {

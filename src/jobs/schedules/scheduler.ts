@@ -9,7 +9,7 @@ import { LIMITS } from "../../base/limits.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 import { sleep } from "../../base/waits.ts";
 import type { JobContext } from "../context.ts";
-import { scheduleStatus, statusFrom } from "../listing.ts";
+import { scheduleStatus } from "../listing.ts";
 import type { CommandWatch } from "../member/command_watch.ts";
 import { MOST_AHEAD } from "../member/peer_clocks.ts";
 import type { Control } from "../records/commands.ts";
@@ -72,8 +72,8 @@ export class Scheduler implements Agenda {
 
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
-    const recorded = statusFrom(name, known?.record, this.#control);
-    return scheduleStatus(recorded, this.#terms.starts, this.#control, this.#sinceIn(known?.record), clock.wall());
+    const [{ starts, catchUp }, record] = [this.#terms, known?.record];
+    return scheduleStatus(name, record, this.#control, { starts, catchUp, since: this.#sinceIn(record) }, clock.wall());
   }
 
   async #repeat(): Promise<void> {

@@ -11,6 +11,7 @@ const STATE_LABELS: Readonly<Record<JobState, string>> = {
   hung: "Hung",
   overdue: "Overdue",
   failing: "Failing",
+  undone: "Undone",
   paused: "Paused",
   cancelled: "Cancelled",
   retrying: "Retrying",

@@ -21,7 +21,7 @@ export const DEED_TIMES: Readonly<Partial<Record<JobDeed, { readonly field: stri
 export const FAULTS = ["hung", "overdue", "failing"] as const;
 
 export type Fault = typeof FAULTS[number];
-export type JobState = Fault | "paused" | "cancelled" | "retrying" | "running" | "ok" | "waiting" | "done";
+export type JobState = Fault | "undone" | "paused" | "cancelled" | "retrying" | "running" | "ok" | "waiting" | "done";
 
 /** How many jobs are shown at once. Only their histories are read. */
 export const JOBS_SHOWN = 20;
@@ -79,6 +79,8 @@ export interface Overview {
   readonly paused: number;
   /** The number of jobs with each fault, and the first few names. */
   readonly faults: readonly { readonly fault: Fault; readonly count: number; readonly names: readonly string[] }[];
+  /** The undone firings of all jobs with `catchUp: "all"`, the number of those jobs, and the first few names. */
+  readonly undone: { readonly firings: number; readonly count: number; readonly names: readonly string[] };
   /** The voters that the member does not hear. */
   readonly absent: readonly string[];
   /** The addresses of the recorded voters, or null if a member serves the page. */
@@ -111,6 +113,11 @@ export function isFailing({ failures, last }: JobHealth): boolean {
 /** Whether a failed firing waits for another attempt, which explains why later ones are overdue. */
 export function isHeldUp(job: JobHealth): boolean {
   return job.waiting !== undefined && isFailing(job);
+}
+
+/** Returns the undone firings that a summary counts. Unless `catchUp` is "all", a later firing takes their place. */
+export function owedFirings({ catchUp, undone = 0 }: { readonly catchUp?: "all"; readonly undone?: number }): number {
+  return catchUp === "all" ? undone : 0;
 }
 
 /** The advice for jobs that are overdue and not running. A store does not record who declares a job. */

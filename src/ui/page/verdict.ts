@@ -41,6 +41,11 @@ function amount(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
+/** Lists the first few of `count` jobs. */
+function namesOf({ count, names }: { readonly count: number; readonly names: readonly string[] }): string {
+  return `${names.join(", ")}${count > names.length ? ` and ${count - names.length} more` : ""}`;
+}
+
 function clusterProblems({ scene, isWitnessAway }: Findings): Problem[] {
   const problems: Problem[] = [];
   const leaders = scene?.leaders.length ?? 1;
@@ -49,18 +54,23 @@ function clusterProblems({ scene, isWitnessAway }: Findings): Problem[] {
   return problems;
 }
 
-function overviewProblems({ error, faults, absent }: Overview): Problem[] {
+function overviewProblems({ error, faults, undone, absent }: Overview): Problem[] {
   const are = (count: number, noun: string): string => `${amount(count, noun)} ${count === 1 ? "is" : "are"}`;
   const problems: Problem[] = error === null ? [] : [{ brief: "the store cannot be read", detail: error }];
   if (absent.length > 0) {
     problems.push({ brief: `${are(absent.length, "voter")} away`, detail: `Not voting: ${absent.join(", ")}` });
   }
   for (const { fault, count, names } of faults) {
-    const more = count > names.length ? ` and ${count - names.length} more` : "";
     const hint = fault === "overdue" ? `\n${UNDECLARED_HINT}` : "";
     problems.push({
       brief: `${are(count, "job")} ${fault}`,
-      detail: `${FAULT_LABELS[fault]}: ${names.join(", ")}${more}${hint}`,
+      detail: `${FAULT_LABELS[fault]}: ${namesOf({ count, names })}${hint}`,
+    });
+  }
+  if (undone.firings > 0) {
+    problems.push({
+      brief: `${are(undone.firings, "firing")} undone`,
+      detail: `Given up, and not retried: ${namesOf(undone)}`,
     });
   }
   return problems;

@@ -1,0 +1,84 @@
+/** Who tells of a firing that was given up, and for how long. */
+
+import { assertEquals } from "@std/assert";
+import { jobLines } from "../../src/cli/job_lines.ts";
+import { jobHostOf } from "../../src/host/job_host.ts";
+import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
+import { Firings } from "../../src/jobs/rules/firings.ts";
+import { countUndone } from "../../src/jobs/rules/undone.ts";
+import { PrometheusText } from "../../src/metrics/mod.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { Board } from "../../src/ui/board.ts";
+import { verdictOf } from "../../src/ui/page/verdict.ts";
+import { quiet } from "../support/harness/members.ts";
+
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+
+/** A job of each minute, whose first two firings throw until `isBroken` is cleared. It has run five times. */
+async function minutely(options) {
+  const fake = new FakeDemocracy({ now: 0, logger: quiet });
+  const work = ({ at }) => job.isBroken && at <= 2 * MINUTE ? Promise.reject(new Error("broken")) : undefined;
+  const job = {
+    ...jobAdmin(fake),
+    fake,
+    isBroken: true,
+    declare: () => job.handle = schedule(fake, "a", "* * * * *", work, options),
+    gauge: () => Number(/^democracy_job_undone\S* (.*)$/mu.exec(new PrometheusText(fake).render())[1]),
+    async page() {
+      const overview = await new Board(fake).overview("", 0);
+      const { title, details } = verdictOf({ overview, isLost: false });
+      return [title, ...details, overview.jobs[0].state];
+    },
+    [Symbol.asyncDispose]: () => fake.close(),
+  };
+  job.declare();
+  await fake.advance(5.5 * MINUTE);
+  return job;
+}
+
+Deno.test("all: the gauge and the page count firings that were given up, until a retry succeeds", async () => {
+  await using job = await minutely({ catchUp: "all" });
+  assertEquals(await job.page(), ["2 firings are undone", "Given up, and not retried: a", "undone"]);
+  await job.handle.stop();
+  // No member declares the job now, so the listing has only the record.
+  const [summary] = jobLines(await job.list(), jobHostOf(job.fake).clock.wall());
+  assertEquals(summary, "jobs: 1, overdue: 0, failing: 0, undone firings: 2");
+  job.declare();
+  const counts = [];
+  for (const act of ["nothing", "failed retry", "retry", "retry"]) {
+    job.isBroken = act !== "retry";
+    if (act !== "nothing") await job.retry("a");
+    await job.fake.advance(5000);
+    counts.push(job.gauge());
+  }
+  assertEquals([counts, await job.page()], [[2, 2, 1, 0], ["All is well", "ok"]]);
+});
+
+Deno.test("all: a pause hides no undone firing, and a retry that waits for its end counts as given", async () => {
+  await using job = await minutely({ catchUp: "all" });
+  await job.pause("a");
+  await job.retry("a");
+  assertEquals([job.gauge(), (await job.page())[0]], [1, "1 firing is undone"]);
+});
+
+Deno.test("last: later firings take the place of those that were given up", async () => {
+  await using job = await minutely({});
+  assertEquals([job.gauge(), (await job.list())[0].givenUp.length], [0, 2]);
+  await job.retry("a");
+  await job.fake.advance(MINUTE);
+  assertEquals([job.gauge(), await job.page()], [1, ["All is well", "ok"]]);
+});
+
+Deno.test("a firing counts for a week, or without all until the second firing after its last attempt", () => {
+  const record = { givenUp: [[3 * HOUR, 2, 4 * HOUR]] };
+  for (
+    const [pattern, needsEachFiring, endsAt] of [
+      ["0 3 * * *", true, 7 * DAY + 4 * HOUR],
+      ["0 3 * * *", false, 2 * DAY + 3 * HOUR],
+      ["0 3 1 * *", false, 7 * DAY + 4 * HOUR],
+    ]
+  ) {
+    const countAt = (now) => countUndone(record, {}, { firings: new Firings(pattern), needsEachFiring }, now);
+    assertEquals([pattern, countAt(endsAt - 1), countAt(endsAt)], [pattern, 1, 0]);
+  }
+});
