@@ -16,10 +16,78 @@ import {
   withoutRetriable,
   withPostponed,
 } from "../records/firing.ts";
-import { isRunning, type JobRecord, withoutRun } from "../records/record.ts";
-import { type AttemptRules, hasAttemptLeft, waitsAfterLoss } from "./attempts.ts";
+import { isRunning, type JobRecord, type RunInfo, withoutRun } from "../records/record.ts";
+import { type Attempt, type AttemptRules, hasAttemptLeft, waitsAfterLoss } from "./attempts.ts";
 import { hasFiredSince } from "./calendar.ts";
 import type { Draft, Due, GivenUpBy, Report, Situation } from "./step.ts";
+
+/** How a run's work has ended. `error` is the text for the record. */
+export type Ending =
+  | { readonly kind: "succeeded" }
+  /** The work has thrown, or was aborted at its time limit or by a cancel. */
+  | { readonly kind: "failed"; readonly error: string; readonly thrown: unknown }
+  /** Without `wasAborted`, the work has ended by itself, with an error of the fence. */
+  | { readonly kind: Loss; readonly error: string; readonly wasAborted?: true };
+
+/** Why a run was lost while its runner lived. */
+export type Loss =
+  /** Its lease or its patience has ended, or the application has aborted it. */
+  | "aborted"
+  /** Its lease has ended because the store was away. */
+  | "store away"
+  /** It was aborted after the fence had refused it or kept it waiting, so the next run may fare no better. */
+  | "hindered"
+  /** The fence has dropped the firing's progress, and would refuse every later attempt too. */
+  | "refused for good"
+  /** Another transaction has kept it from the fence's row. */
+  | "blocked"
+  /** Its `fence` has timed out while another transaction created the fence's table. */
+  | "awaited table";
+
+/** What has asked a run to end early. A cancel replaces a hand-over. */
+export type Interruption = "hand-over" | "cancel";
+
+/** All that a runner knows when its work has ended. */
+export interface EndedRun {
+  /** The run as it was claimed, with its duration. */
+  readonly run: RunInfo;
+  readonly attempt: Attempt;
+  readonly ending: Ending;
+  readonly interruption: Interruption | undefined;
+  /** In ms since the Unix epoch. */
+  readonly now: number;
+}
+
+/** Returns the firing after a run on this member. `tests/jobs/endings_test.ts` has a row for each rule. */
+export function judgeRun({ run: claimed, attempt, ending, interruption, now }: EndedRun): Firing {
+  const { isTriggered, tally } = attempt;
+  // The claim has counted the run as lost, because a runner that crashes records nothing.
+  const counted = { ...tally, losses: tally.losses + 1 };
+  if (ending.kind === "succeeded") {
+    return { state: "succeeded", run: { ...claimed, outcome: "succeeded" }, isTriggered, tally: counted };
+  }
+  const run: RunInfo = { ...claimed, outcome: ending.kind === "failed" ? "failed" : "lost", error: ending.error };
+  const firing: Firing = { state: "waiting", run, isTriggered, tally: counted };
+  if (interruption === "cancel") return asCancelled(firing);
+  // A run that is lost during a hand-over is not the work's fault, so it uses up no attempt.
+  const lost = interruption === "hand-over" ? { ...firing, tally } : firing;
+  const lostAt = Math.floor(now);
+  switch (ending.kind) {
+    case "failed":
+      return { ...firing, tally: { ...tally, failures: tally.failures + 1 } };
+    case "store away":
+      return { ...firing, tally: { ...tally, outages: tally.outages + 1 } };
+    case "aborted":
+      return lost;
+    case "hindered":
+    case "blocked":
+      return { ...lost, lostAt };
+    case "refused for good":
+      return { ...lost, lostAt, state: "given up" };
+    case "awaited table":
+      return { ...firing, lostAt, tally };
+  }
+}
 
 /**
  * Returns the record with the firing whose run has just ended. One that has no attempt left is given up. One that comes as

@@ -1,6 +1,9 @@
 /**
  * One run of a job: a write that claims it, the work, and a write of its outcome.
  *
+ * A run is first claiming, then working, and then recording. A hand-over or a cancel can interrupt it at any of these
+ * stages. This file only observes how the work ends. `judgeRun` decides what that means for the firing.
+ *
  * @module
  */
 
@@ -11,7 +14,7 @@ import type { ElectionHandle } from "../../host/election_handle.ts";
 import { explainFailure, setHolder } from "../../host/holder.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { type AttemptRules, describeAttempt } from "../rules/attempts.ts";
-import { withOutcome } from "../rules/endings.ts";
+import { type Ending, type Interruption, judgeRun, withOutcome } from "../rules/endings.ts";
 import type { Due } from "../rules/step.ts";
 import { asCancelled, type Firing, lastFiring, withFiring } from "../records/firing.ts";
 import { CancelledRun, type JobContext, StoppedRun } from "../context.ts";
@@ -28,9 +31,6 @@ import type { Fields } from "../../base/log/events.ts";
 
 /** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
 const OUTCOME_WAIT = 60_000;
-
-/** `err` is what a failed run has thrown. */
-type Ending = Pick<RunInfo, "outcome" | "error"> & { readonly err?: unknown; readonly isReported?: boolean };
 
 /** What to run. */
 export interface Task extends Pick<Due, "cause" | "attempt"> {
@@ -90,15 +90,12 @@ class Run {
   readonly #job: Job;
   readonly #handle: ElectionHandle;
   readonly #task: Task;
-  #isCancelled = false;
-  /** Ends the wait for the work. */
-  #interrupt: (() => void) | undefined;
+  #interruption: Interruption | undefined;
+  /** Ends the wait for the work at a cancel. */
+  #stopWaiting: (() => void) | undefined;
   /** Set once it is sent, because a cancel can overtake the store's answer. */
   #claim: JobRecord | undefined;
-  /** Whether a hand-over waits for it. A loss is then not the work's fault, and uses up no attempt. */
-  #isHandedOver = false;
-  /** Whether it was lost for that reason. */
-  #wasStoreAway = false;
+  /** Set once the claim is stored. */
   #holder: RunHolder | undefined;
   #outcome: JobRecord | undefined;
 
@@ -113,21 +110,25 @@ class Run {
     return this.#claim && runFields(this.#claim.last!);
   }
 
+  get #isCancelled(): boolean {
+    return this.#interruption === "cancel";
+  }
+
   isLive(): boolean {
     return !this.runLease.signal.aborted || this.#cutShort !== undefined;
   }
 
   onHandOver(): void {
-    if (this.#isHandedOver) return;
-    this.#isHandedOver = true;
+    if (this.#interruption !== undefined) return;
+    this.#interruption = "hand-over";
     this.#amendClaim();
   }
 
   cancel(id: string): void {
     if (this.#isCancelled || this.#claim === undefined || id !== runIdOf(this.#claim.last!)) return;
-    this.#isCancelled = true;
+    this.#interruption = "cancel";
     this.#amendClaim();
-    this.#interrupt?.();
+    this.#stopWaiting?.();
   }
 
   lastWrite(): LastWrite | undefined {
@@ -137,7 +138,7 @@ class Run {
 
   /** The record says at once what follows a loss, because the process may be killed before the work ends. */
   #amendClaim(): void {
-    if (this.#holder === undefined || !(this.#isCancelled || this.#isHandedOver)) return;
+    if (this.#holder === undefined || this.#interruption === undefined) return;
     this.runLease.change(this.#amended());
   }
 
@@ -178,17 +179,20 @@ class Run {
     } else if (!attempt.isTriggered) this.#job.log("debug", "run-started", "begins a run", this.fields);
     else this.#job.log("info", "run-started", "begins a run, because it was triggered", this.fields);
     const startedAt = clock.now();
-    const { last } = await inRunSpan(this.#job, claim.last!, async (onLost) => {
+    const { firing, last } = await inRunSpan(this.#job, claim.last!, async (onLost) => {
       const { signal } = runLease;
       const callOff = onLost && onAbort(signal, () => this.#cutShort ?? onLost(recordedError(signal.reason)));
-      const { err, isReported = false, ...ending } = await this.#work(claim.last!);
+      const ending = await this.#work(claim.last!);
       callOff?.();
-      const last = { ...claim.last!, ...ending, duration: Math.round(clock.now() - startedAt) };
-      const attemptText = rules.retries > 0 || last.at === null ? describeAttempt(attempt, rules) : undefined;
-      logOutcome(this.#job, last, { attemptText, err, isReported });
-      return { last, err };
+      const err = ending.kind === "failed" ? ending.thrown : undefined;
+      // The cause of an abort has had its own warning.
+      const isReported = ending.kind === "failed" ? this.#task.onError(err) : "wasAborted" in ending;
+      const run = { ...claim.last!, duration: Math.round(clock.now() - startedAt) };
+      const firing = judgeRun({ run, attempt, ending, interruption: this.#interruption, now: clock.wall() });
+      const attemptText = rules.retries > 0 || run.at === null ? describeAttempt(attempt, rules) : undefined;
+      logOutcome(this.#job, firing.run, { attemptText, err, isReported });
+      return { firing, last: firing.run, err };
     });
-    const firing = this.#firingAfter(last);
     const failures = firing.state === "succeeded" ? 0 : claim.failures + (firing.state === "cancelled" ? 0 : 1);
     return withOutcome({ ...claim, failures, shutdowns: this.#shutdownsAfter(last.outcome) }, firing, rules);
   }
@@ -233,21 +237,9 @@ class Run {
     });
   }
 
-  #firingAfter(run: RunInfo): Firing {
-    const { tally } = this.#task.attempt;
-    const { wasHindered, isRefusedForGood, hasAwaitedTable } = this.#holder!;
-    const firing = { ...lastFiring(this.#claim)!, run };
-    if (run.outcome === "succeeded") return { ...firing, state: "succeeded" };
-    if (this.#isCancelled) return asCancelled(firing);
-    const state = isRefusedForGood ? "given up" : "waiting";
-    if (run.outcome === "failed") return { ...firing, state, tally: { ...tally, failures: tally.failures + 1 } };
-    if (this.#wasStoreAway) return { ...firing, state, tally: { ...tally, outages: tally.outages + 1 } };
-    const lostAt = wasHindered ? Math.floor(this.#job.host.clock.wall()) : undefined;
-    return { ...firing, state, tally: this.#isHandedOver || hasAwaitedTable ? tally : firing.tally, lostAt };
-  }
-
   async #work({ token, attempt, runner }: RunInfo): Promise<Ending> {
     const { runLease, runLease: { signal } } = this;
+    const holder = this.#holder!;
     let thrown: { readonly error: unknown } | undefined;
     try {
       const context = { token, signal, attempt, remaining: () => runLease.promise() };
@@ -259,23 +251,16 @@ class Run {
     if (this.#cutShort !== undefined) thrown = { error: this.#cutShort };
     // Work that was told to stop may have returned early.
     else if (signal.aborted || thrown?.error instanceof StoppedRun) {
-      this.#wasStoreAway = signal.aborted ? runLease.wasStoreAway : runLease.isStoreAway();
+      const wasStoreAway = signal.aborted ? runLease.wasStoreAway : runLease.isStoreAway();
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
-      return {
-        outcome: "lost",
-        error: recordedError(`it was aborted on ${describe(runner)}. ${cause}`),
-        isReported: true,
-      };
+      const error = recordedError(`it was aborted on ${describe(runner)}. ${cause}`);
+      return { kind: wasStoreAway ? "store away" : holder.lossAtAbort, error, wasAborted: true };
     }
-    const conflict = this.#holder!.conflictBehind(thrown);
-    if (conflict !== undefined) {
-      const error = recordedError(`another transaction was in the way of its fence: ${recordedError(conflict)}`);
-      return { outcome: "lost", error };
-    }
-    if (thrown === undefined) return { outcome: "succeeded", error: null };
-    explainFailure(this.#holder!, thrown.error);
-    const isReported = this.#task.onError(thrown.error);
-    return { outcome: "failed", error: recordedError(thrown.error), err: thrown.error, isReported };
+    const block = holder.blockBehind(thrown);
+    if (block !== undefined) return block;
+    if (thrown === undefined) return { kind: "succeeded" };
+    explainFailure(holder, thrown.error);
+    return { kind: "failed", error: recordedError(thrown.error), thrown: thrown.error };
   }
 
   /** Calls the work. Aborts it at the time limit or at a cancel, and stops waiting for it one `patience` later. */
@@ -286,7 +271,7 @@ class Run {
     const worked = this.#job.watch(runLease.signal, work, () => this.#cutShort === undefined ? timeout : patience);
     this.#job.host.onWork?.(worked, runLease.signal);
     const ended = new Promise<void>((resolve) => {
-      this.#interrupt = resolve;
+      this.#stopWaiting = resolve;
       worked.then(resolve, resolve);
       if (this.#isCancelled) resolve();
     });

@@ -8,7 +8,8 @@ import { errorsIn } from "../../base/error_code.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { Firing, Holder, Identity } from "../../host/holder.ts";
 import { lastFiring, resumableIn } from "../records/firing.ts";
-import type { JobRecord } from "../records/record.ts";
+import { type JobRecord, recordedError } from "../records/record.ts";
+import type { Ending, Loss } from "../rules/endings.ts";
 import type { RunLease } from "./run_lease.ts";
 
 /** The errors of `fence` that another transaction has caused. */
@@ -23,15 +24,11 @@ export class RunHolder implements Holder {
   readonly firing?: Firing;
   readonly resumable: readonly Firing[];
   readonly removedAt?: number;
-  /** Whether it was ever refused, or kept from its row. */
-  wasHindered = false;
-  /** Whether another attempt would be refused too. */
-  isRefusedForGood = false;
-  /** Whether its last `fence` timed out while another transaction created the table. That uses up no attempt. */
-  hasAwaitedTable = false;
+  /** What the fence has done to the run, which decides how an abort counts. */
+  lossAtAbort: Exclude<Loss, "store away" | "blocked"> = "aborted";
   readonly #handle: ElectionHandle;
   readonly #runLease: RunLease;
-  /** The error of its last `fence`. */
+  /** The error of the run's last `fence`, if another transaction has caused it. */
   #conflict: unknown;
 
   /** `record` is the one that has claimed the run. */
@@ -57,22 +54,23 @@ export class RunHolder implements Holder {
     if (runLease.promise() <= 0 || runLease.signal.aborted) return;
     // The abort comes first, because a run that is handed over uses up no attempt, and would repeat without end.
     runLease.abort(error);
-    this.wasHindered = true;
-    if (remedy === undefined) this.isRefusedForGood = true;
-    else this.#handle.resignRefused(error, remedy);
+    this.lossAtAbort = remedy === undefined ? "refused for good" : "hindered";
+    if (remedy !== undefined) this.#handle.resignRefused(error, remedy);
   }
 
   setConflict(error?: unknown, awaitsTable: boolean = false): void {
-    this.hasAwaitedTable = awaitsTable;
     this.#conflict = error;
-    if (error === undefined) return;
-    this.wasHindered = true;
-    FENCE_CONFLICTS.add(Object(error));
+    if (error !== undefined) FENCE_CONFLICTS.add(Object(error));
+    if (this.lossAtAbort === "refused for good") return;
+    if (awaitsTable) this.lossAtAbort = "awaited table";
+    else if (error !== undefined || this.lossAtAbort === "awaited table") this.lossAtAbort = "hindered";
   }
 
-  /** Returns the conflict that the work has thrown, or that it has caught without fencing again. */
-  conflictBehind(thrown: { readonly error: unknown } | undefined): unknown {
-    if (thrown === undefined) return this.#conflict;
-    return errorsIn(thrown.error).find((error) => FENCE_CONFLICTS.has(error));
+  /** Returns the run's ending if the work has thrown a conflict of the fence, or has caught one without fencing again. */
+  blockBehind(thrown: { readonly error: unknown } | undefined): Ending | undefined {
+    const conflict = thrown ? errorsIn(thrown.error).find((error) => FENCE_CONFLICTS.has(error)) : this.#conflict;
+    if (conflict === undefined) return undefined;
+    const error = recordedError(`another transaction was in the way of its fence: ${recordedError(conflict)}`);
+    return { kind: this.lossAtAbort === "awaited table" ? "awaited table" : "blocked", error };
   }
 }
