@@ -5,7 +5,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
-import type { Clock } from "../base/clock.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { closestTo } from "../base/closest.ts";
 import { describe, JobError } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
@@ -27,8 +27,7 @@ import type { JobAdminOptions, JobOperations } from "./controls.ts";
 import { asCancelled, type Firing, type Retriable, roomForRetries, withEnded } from "./records/firing.ts";
 import { AdminError, firingToCancel, firingToRetry, replacedRun, timeIn } from "./refusals.ts";
 import { Checks } from "../base/checks.ts";
-import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
-import { queueWrite } from "./records/contention.ts";
+import { type Caller, StoreClient } from "./records/client.ts";
 import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./records/names.ts";
@@ -96,12 +95,12 @@ export function recentCommands(source: Democracy | JobAdminOptions): Promise<Log
 
 /** A job, and the store that has it. A job that a member has only just declared has no record. */
 interface Found {
-  readonly calls: StoreCalls;
+  readonly client: StoreClient;
   readonly record: JobRecord | undefined;
 }
 
 /** Each call has a deadline of its own, and a closed member can still read and command. */
-const UNENDING = new AbortController().signal;
+const OPERATOR: Caller = { signal: new AbortController().signal, isOperator: true };
 
 class Admin {
   readonly #host: JobHost | undefined;
@@ -125,8 +124,8 @@ class Admin {
   list(): Promise<JobStatus[]> {
     return explained("list the jobs", async () => {
       const jobs = new Map([...this.#declared()].map(([name, job]) => [name, job.status()]));
-      for (const calls of this.#stores()) {
-        for (const job of await listJobs(calls, this.#cluster, () => this.#now(), UNENDING)) {
+      for (const client of this.#stores()) {
+        for (const job of await listJobs(client, this.#cluster, () => this.#now(), OPERATOR)) {
           // A name is listed before its record is written.
           if (job.pattern !== null || job.last !== null || !jobs.has(job.name)) jobs.set(job.name, job);
         }
@@ -137,13 +136,15 @@ class Admin {
 
   history(name: string): Promise<RunInfo[]> {
     return explained(`read the history of the job ${describe(name)}`, async () => {
-      const { calls, record } = await this.#find(name);
-      return await readHistory(calls, this.#cluster, name, record?.last ?? null, UNENDING);
+      const { client, record } = await this.#find(name);
+      return await readHistory(client, this.#cluster, name, record?.last ?? null, OPERATOR);
     });
   }
 
   async log(): Promise<LoggedCommand[]> {
-    const all = await Promise.all(this.#stores().map((calls) => new CommandStore(calls, this.#cluster).read(UNENDING)));
+    const all = await Promise.all(
+      this.#stores().map((client) => new CommandStore(client, this.#cluster).read(OPERATOR)),
+    );
     return all.flatMap(({ log = [] }) => log);
   }
 
@@ -152,26 +153,26 @@ class Admin {
       if (meant !== undefined && !Number.isFinite(meant?.startedAt)) {
         throw new AdminError("refused", `the run must be an object with "startedAt" in ms, got ${describe(meant)}`);
       }
-      const [{ calls }, key] = [await this.#find(name), jobKey(this.#cluster, name)];
+      const [{ client }, key] = [await this.#find(name), jobKey(this.#cluster, name)];
       let firing: Firing | undefined;
       // The next attempt may begin before any member reads a command, so a firing that waits is ended in its record.
-      await calls.update(key, (text) => {
+      await client.update(key, (text) => {
         const record = text === undefined ? undefined : parseJob(text, key);
         firing = firingToCancel(record, meant, firing);
         if (firing.state !== "waiting") return undefined;
         return formatJob(withEnded(record!, asCancelled(firing)));
-      }, UNENDING);
+      }, OPERATOR);
       const { run } = firing!;
       if (run.outcome !== "running") {
         // This only logs the command, and makes the members read the record sooner.
-        await this.#change(calls, "cancel", name, (control) => control).catch(() => {});
+        await this.#change(client, "cancel", name, (control) => control).catch(() => {});
         return asCancelled(firing!).run;
       }
       const cancelled = runIdOf(run);
-      await this.#change(calls, "cancel", name, async (control) => {
+      await this.#change(client, "cancel", name, async (control) => {
         if (control.cancelled === cancelled) return undefined;
         // A slow command must not replace the one that cancels a later run.
-        if (!isSameRun(run, (await readRecord(calls, this.#cluster, name, UNENDING))?.last ?? null)) {
+        if (!isSameRun(run, (await readRecord(client, this.#cluster, name, OPERATOR))?.last ?? null)) {
           throw replacedRun();
         }
         return { ...control, cancelled };
@@ -183,12 +184,12 @@ class Admin {
   async retry(name: string, options: unknown = {}): Promise<GivenUpFiring> {
     const at = await explained(`retry the job ${describe(name)}`, () => Promise.resolve(timeIn(options)));
     let firing: Retriable | undefined;
-    await this.command("retry", name, async (control, _, { calls }) => {
-      const record = await readRecord(calls, this.#cluster, name, UNENDING);
+    await this.command("retry", name, async (control, _, { client }) => {
+      const record = await readRecord(client, this.#cluster, name, OPERATOR);
       // It is chosen once, because a swap whose answer was lost may have been stored, and even carried out.
       const { id } = firing ??= firingToRetry(record, at, control);
       const others = retriesToKeep(control, record).filter((other) => other !== id);
-      if (others.length >= roomForRetries(calls.witness)) {
+      if (others.length >= roomForRetries(client.witness)) {
         throw new AdminError("refused", `${others.length} retries have yet to run`);
       }
       return { ...control, retries: [...others, id] };
@@ -198,10 +199,10 @@ class Admin {
 
   trigger(name: string): Promise<void> {
     let trigger: number | undefined;
-    return this.command("trigger", name, async (control, now, { calls }) => {
+    return this.command("trigger", name, async (control, now, { client }) => {
       const latest = Math.max(
         control.trigger ?? control.lastTrigger ?? 0,
-        (await readRecord(calls, this.#cluster, name, UNENDING))?.trigger ?? 0,
+        (await readRecord(client, this.#cluster, name, OPERATOR))?.trigger ?? 0,
       );
       trigger ??= Math.max(now, latest + 1);
       // A swap whose answer was lost may have been stored, and even carried out.
@@ -217,7 +218,7 @@ class Admin {
     change: (control: Control, now: number, found: Found) => Control | Promise<Control | undefined>,
   ): Promise<void> {
     return explained(`${verb} the job ${describe(name)}`, async () => {
-      const { calls, record } = await this.#find(name);
+      const { client, record } = await this.#find(name);
       const isSchedule = record === undefined ? this.#declared().get(name)?.status().pattern : record.plan;
       const suitsOnce = verb === "resume" || (verb === "pause" && !isFinished(record));
       if (!isSchedule && !suitsOnce) {
@@ -231,17 +232,17 @@ class Admin {
         );
       }
       // A pause keeps a `runOnce` from recording itself, and others need its name to resume it.
-      if (!isSchedule && record === undefined) await addName(calls, this.#cluster, name, UNENDING);
-      await this.#change(calls, verb, name, (control) => change(control, this.#now(), { calls, record }));
+      if (!isSchedule && record === undefined) await addName(client, this.#cluster, name, OPERATOR);
+      await this.#change(client, verb, name, (control) => change(control, this.#now(), { client, record }));
     });
   }
 
   remove(name: string, force: boolean): Promise<void> {
     const cluster = this.#cluster;
     return explained(`remove the job ${describe(name)}`, async () => {
-      const { calls } = await this.#find(name);
+      const { client } = await this.#find(name);
       const key = jobKey(cluster, name);
-      await calls.update(key, (text) => {
+      await client.update(key, (text) => {
         const record = text === undefined ? undefined : parseJob(text, key);
         if (isRunning(record) && !force) {
           const runner = describe(record!.last!.runner);
@@ -251,41 +252,41 @@ class Admin {
           );
         }
         return record && formatJob(tombstoneOf(record, this.#now()));
-      }, UNENDING);
-      await clearHistory(calls, cluster, name, UNENDING);
-      await this.#change(calls, "remove", name, () => ({}));
+      }, OPERATOR);
+      await clearHistory(client, cluster, name, OPERATOR);
+      await this.#change(client, "remove", name, () => ({}));
       // The name goes last, so that a removal that has failed can be repeated.
-      await queueWrite(calls.witness, () => dropName(calls, this.#clock, cluster, name, UNENDING));
+      await client.sharedWrites.run(() => dropName(client, cluster, name, OPERATOR));
       const declared = this.#host && MemberJobs.of(this.#host).declared;
       if (declared?.get(name)?.isActive() === false) declared.delete(name);
       // A member that still declares the job may have recorded it again, and found its name listed.
-      if (unlessRemoved(await readRecord(calls, cluster, name, UNENDING))) {
-        await addName(calls, cluster, name, UNENDING);
+      if (unlessRemoved(await readRecord(client, cluster, name, OPERATOR))) {
+        await addName(client, cluster, name, OPERATOR);
       }
     });
   }
 
-  async #change(calls: StoreCalls, verb: string, name: string, next: ControlChange): Promise<void> {
+  async #change(client: StoreClient, verb: string, name: string, next: ControlChange): Promise<void> {
     const command = { name, verb, at: this.#now() };
     const change: ControlChange = async (before) => {
       const control = await next(before);
       return control && { ...control, command };
     };
     const news = this.#host && MemberJobs.of(this.#host).news;
-    const watch = news?.watchOf(calls.witness);
-    const commands = new CommandStore(calls, this.#cluster);
+    const watch = news?.watchOf(client.witness);
+    const commands = new CommandStore(client, this.#cluster);
     const version = watch === undefined
-      ? versionOf(await queueWrite(calls.witness, () => commands.change(name, this.#clock, change, UNENDING)))
-      : await watch.change(calls, name, change, UNENDING);
+      ? versionOf(await client.sharedWrites.run(() => commands.change(name, change, OPERATOR)))
+      : await watch.change(name, change, OPERATOR);
     news?.announce(version);
     // A schedule that was declared meanwhile may have read too early.
-    if (watch === undefined) await news?.watchOf(calls.witness)?.reread();
+    if (watch === undefined) await news?.watchOf(client.witness)?.reread();
   }
 
   async #find(name: string): Promise<Found> {
     if (typeof name !== "string") throw new TypeError(`The name of a job must be a string, got ${describe(name)}`);
     const declared = this.#declared().get(name);
-    const stores = declared === undefined ? this.#stores() : [this.#callsTo(declared.store)];
+    const stores = declared === undefined ? this.#stores() : [this.#clientOf(declared.store)];
     if (stores.length === 0) {
       throw new AdminError(
         "unknown",
@@ -293,14 +294,14 @@ class Admin {
       );
     }
     const mayExist = isPrintable(name) && textBytes(name) <= BOUNDS.maxJobBytes;
-    for (const calls of mayExist ? stores : []) {
-      const record = unlessRemoved(await readRecord(calls, this.#cluster, name, UNENDING));
-      if (record !== undefined || declared !== undefined) return { calls, record };
+    for (const client of mayExist ? stores : []) {
+      const record = unlessRemoved(await readRecord(client, this.#cluster, name, OPERATOR));
+      if (record !== undefined || declared !== undefined) return { client, record };
     }
     const names = [...this.#declared().keys()];
-    for (const calls of stores) {
-      const listed = await readNames(calls, this.#cluster, UNENDING);
-      if (listed.includes(name)) return { calls, record: undefined };
+    for (const client of stores) {
+      const listed = await readNames(client, this.#cluster, OPERATOR);
+      if (listed.includes(name)) return { client, record: undefined };
       for (const each of listed) names.push(each);
     }
     const closest = closestTo(name, names);
@@ -316,22 +317,18 @@ class Admin {
     return new Map(jobs.filter(([, job]) => job.isActive()));
   }
 
-  #stores(): StoreCalls[] {
+  #stores(): StoreClient[] {
     const declared = this.#host === undefined ? [] : [...declaredBy(this.#host).values()];
     const stores = new Set([this.#store, ...declared.map(({ store }) => store)]);
-    return [...stores].filter((store) => store !== undefined).map((store) => this.#callsTo(store));
+    return [...stores].filter((store) => store !== undefined).map((store) => this.#clientOf(store));
   }
 
-  #callsTo(store: Witness): StoreCalls {
-    return new StoreCalls(this.#host ?? NO_MEMBER, store);
-  }
-
-  get #clock(): Clock {
-    return (this.#host ?? NO_MEMBER).clock;
+  #clientOf(store: Witness): StoreClient {
+    return this.#host === undefined ? StoreClient.withoutMember(store) : MemberJobs.of(this.#host).clientOf(store);
   }
 
   #now(): number {
-    return Math.floor(this.#clock.wall());
+    return Math.floor((this.#host?.clock ?? SYSTEM_CLOCK).wall());
   }
 }
 

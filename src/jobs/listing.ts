@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../host/witness.ts";
-import { NO_MEMBER, StoreCalls } from "./records/calls.ts";
+import { type Caller, StoreClient } from "./records/client.ts";
 import { CommandStore, type Control, pendingRetries, pendingTrigger, runIdOf } from "./records/commands.ts";
 import type { Timetable } from "./rules/calendar.ts";
 import { Firings } from "./rules/firings.ts";
@@ -78,25 +78,25 @@ export function scheduleStatus(
 
 /** Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable. */
 export function readJobs(witness: Witness, cluster: string, signal: AbortSignal): Promise<JobStatus[]> {
-  return listJobs(new StoreCalls(NO_MEMBER, witness.jobs ?? witness), cluster, Date.now, signal);
+  return listJobs(StoreClient.withoutMember(witness.jobs ?? witness), cluster, Date.now, { signal, isOperator: true });
 }
 
 /** As `readJobs`. `wall` reads the clock. */
 export async function listJobs(
-  calls: StoreCalls,
+  client: StoreClient,
   cluster: string,
   wall: () => number,
-  signal: AbortSignal,
+  caller: Caller,
 ): Promise<JobStatus[]> {
-  const names = await readNames(calls, cluster, signal);
+  const names = await readNames(client, cluster, caller);
   if (names.length === 0) return [];
-  const commands = new CommandStore(calls, cluster);
-  const latest = await commands.read(signal);
+  const commands = new CommandStore(client, cluster);
+  const latest = await commands.read(caller);
   const statusOf = async (name: string): Promise<JobStatus | undefined> => {
     const now = wall();
-    const record = await readRecord(calls, cluster, name, signal);
+    const record = await readRecord(client, cluster, name, caller);
     if (record?.isRemoved) return undefined;
-    const control = isFinished(record) ? {} : await commands.controlOf(name, latest, signal);
+    const control = isFinished(record) ? {} : await commands.controlOf(name, latest, caller);
     if (!record?.plan) return statusFrom(name, record, control);
     const { pattern, timezone, since, jitter = 0, catchUp } = record.plan;
     const firings = Firings.of(record.plan);
@@ -113,12 +113,12 @@ export async function listJobs(
 
 /** Reads one job's record, if it has one. */
 export async function readRecord(
-  calls: StoreCalls,
+  client: StoreClient,
   cluster: string,
   name: string,
-  signal: AbortSignal,
+  caller: Caller,
 ): Promise<JobRecord | undefined> {
   const key = jobKey(cluster, name);
-  const text = await calls.get(key, signal);
+  const text = await client.get(key, caller);
   return text === undefined ? undefined : parseJob(text, key);
 }

@@ -10,7 +10,7 @@ import { sleep } from "../base/waits.ts";
 import type { ApiClient } from "./api_client.ts";
 import { type ApiError, errorOfStatus, hasStatus, retryAfterOf } from "./api_error.ts";
 import { Backoff } from "../base/backoff.ts";
-import { LONGEST_PAUSE } from "../witness/connection/restraint.ts";
+import { LONGEST_PAUSE } from "../witness/connection/server_pauses.ts";
 import { API_LIMITS } from "./limits.ts";
 import { at, isObject, type JsonObject, listAt, textAt } from "./json.ts";
 import { RECOVERED } from "../discovery/discovery_logger.ts";

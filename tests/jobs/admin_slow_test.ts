@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertLess, assertRejects, assertThrows } from "@std/assert";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { StoreCalls } from "../../src/jobs/records/calls.ts";
+import { StoreClient } from "../../src/jobs/records/client.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "./scene.ts";
@@ -316,7 +316,7 @@ Deno.test("a name is listed although an earlier attempt to list it has failed", 
   let failures = 1;
   const store = through(scene, (_, [key]) => key === "billing/jobs" && failures-- > 0 ? refusal() : undefined);
   const calls = [1, 2].map(() =>
-    addName(new StoreCalls(jobHostOf(scene.leader()), store), "billing", "a", AbortSignal.any([]))
+    addName(new StoreClient(jobHostOf(scene.leader()), store), "billing", "a", { signal: AbortSignal.any([]) })
   );
   assertEquals((await Promise.allSettled(calls)).map(({ status }) => status), ["rejected", "fulfilled"]);
   assert((await scene.jobs.read("billing/jobs")).includes('"a"'));

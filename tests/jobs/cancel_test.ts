@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { StoreCalls } from "../../src/jobs/records/calls.ts";
+import { StoreClient } from "../../src/jobs/records/client.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
 import { cluster, logged, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
 
@@ -79,8 +79,8 @@ for (const kind of ["schedule", "once"]) {
     await using scene = await running(kind, { size: 1 });
     await scene.outside.cancel("a");
     const host = jobHostOf(scene.leader());
-    const commands = new CommandStore(new StoreCalls(host, scene.jobs), "billing");
-    for (let job = 0; job < 100; job++) await commands.change(`${job}`.padEnd(60), host.clock, () => ({}), host.over);
+    const commands = new CommandStore(new StoreClient(host, scene.jobs), "billing");
+    for (let job = 0; job < 100; job++) await commands.change(`${job}`.padEnd(60), () => ({}), { signal: host.over });
     assert(await scene.jobs.read("billing/jobs-commands/a"));
     await scene.until(() => scene.runs[0].signal.aborted, 25 * SECOND);
   });

@@ -6,7 +6,7 @@ import { formatNames } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
-import { StoreCalls } from "../../src/jobs/records/calls.ts";
+import { StoreClient } from "../../src/jobs/records/client.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { schedule } from "../../src/jobs/schedule.ts";
 import { quiet } from "../support/harness/members.ts";
@@ -65,8 +65,8 @@ Deno.test("a member's commands queue", async () => {
 Deno.test("processes that share no queue back off", async () => {
   const cost = await costOfPauses((member, store) => (name) => {
     const host = jobHostOf(member);
-    const commands = new CommandStore(new StoreCalls(host, store), "c");
-    return commands.change(name, host.clock, () => ({ isPaused: true }), host.over);
+    const commands = new CommandStore(new StoreClient(host, store), "c");
+    return commands.change(name, () => ({ isPaused: true }), { signal: host.over });
   });
   assertLess(cost, 20);
 });

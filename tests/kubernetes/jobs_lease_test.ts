@@ -5,7 +5,7 @@ import { until } from "../support/harness/waiting.ts";
 import { JobError, PermissionError, WitnessError } from "../../src/base/errors.ts";
 import { LIMITS } from "../../src/base/limits.ts";
 import type { Witness } from "../../src/host/witness.ts";
-import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
+import { StoreClient } from "../../src/jobs/records/client.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { withTraits } from "../../src/options/store_traits.ts";
@@ -239,7 +239,7 @@ Deno.test("only the largest histories give way, and none for a text that cannot 
 
 Deno.test("the jobs' Lease refuses a 201st name", async () => {
   await using api = await FakeApiServer.start();
-  const calls = new StoreCalls(NO_MEMBER, storeAt(api));
-  await Promise.all(Array.from({ length: 200 }, (_, index) => addName(calls, "app", `job-${index}`, signal)));
-  await assertRejects(() => addName(calls, "app", "more", signal), JobError, "room for 200 jobs");
+  const calls = StoreClient.withoutMember(storeAt(api));
+  await Promise.all(Array.from({ length: 200 }, (_, index) => addName(calls, "app", `job-${index}`, { signal })));
+  await assertRejects(() => addName(calls, "app", "more", { signal }), JobError, "room for 200 jobs");
 });

@@ -4,7 +4,7 @@ import { assertEquals, assertLessOrEqual } from "@std/assert";
 import { sleep } from "../../src/base/waits.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
-import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
+import { StoreClient } from "../../src/jobs/records/client.ts";
 import { readHistory } from "../../src/jobs/records/history.ts";
 import { ApiError } from "../../src/kubernetes/api_error.ts";
 import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
@@ -44,7 +44,7 @@ for (const size of [1, 3, 10]) {
     await network.advance(60_000);
     assertEquals(firings, 10);
     assertLessOrEqual(requests, 60);
-    const earlier = readHistory(new StoreCalls(NO_MEMBER, newStore()), "shop", "job-0", null, over);
+    const earlier = readHistory(StoreClient.withoutMember(newStore()), "shop", "job-0", null, { signal: over });
     await network.advance(100);
     assertEquals((await earlier).map(({ outcome }) => outcome), ["succeeded"]);
     await Promise.all([...members.map((member) => member.close()), network.advance(20_000)]);
@@ -63,7 +63,7 @@ Deno.test("a claim that is refused at first leaves no gap in the history", async
   await network.advance(90_000 - clock.wall() % 60_000);
   refusals = 1;
   await network.advance(60_000);
-  const earlier = readHistory(new StoreCalls(NO_MEMBER, store), "shop", "job", null, over);
+  const earlier = readHistory(StoreClient.withoutMember(store), "shop", "job", null, { signal: over });
   await network.advance(100);
   assertEquals([firings, (await earlier).length], [2, 1]);
   await Promise.all([member.close(), network.advance(20_000)]);

@@ -105,9 +105,9 @@ class Process {
     this.step = step;
     this.#texts = texts;
     this.#host.settings.id = String(id);
-    const calls = {
-      latency: { read: 0, swap: 0 },
-      noteChange() {},
+    const health = { latency: { read: 0, swap: 0 }, noteChange() {} };
+    const client = {
+      traits: {},
       persist: (_: unknown, act: () => unknown) => act(),
       get: () => texts.get(nameOf(this.step.world.store)),
       put: (_: string, base: string, text: string) => {
@@ -120,8 +120,9 @@ class Process {
     Object.defineProperty(handle, "token", { get: () => this.#token() });
     this.#job = {
       host: this.#host,
-      calls,
-      store: new JobStore(this.#host as never, calls as never, "job"),
+      client,
+      health,
+      store: new JobStore(this.#host as never, client as never, health as never, "job"),
       shared: { news: { watch() {}, unwatch() {} } },
       terms: {},
       history: { add() {} },
@@ -196,7 +197,7 @@ class Process {
   /** Sets what `RunLease` chooses a lease by, for one write. It asks for four times the store's latency. */
   #under({ isLow, time }: Need, write: () => void): void {
     const host = this.#host;
-    this.#job.calls.latency.swap = time * TICK / 4;
+    this.#job.health.latency.swap = time * TICK / 4;
     [this.#mayWrite, host.settings.interval] = [true, isLow ? -Infinity : 0];
     write();
     [this.#mayWrite, host.settings.interval] = [false, 0];

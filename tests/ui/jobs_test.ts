@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { NO_MEMBER, StoreCalls } from "../../src/jobs/records/calls.ts";
+import { StoreClient } from "../../src/jobs/records/client.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
@@ -21,7 +21,7 @@ async function tenants(count: number): Promise<LoggedStore> {
   const store = new LoggedStore();
   const names = Array.from({ length: count }, (_, index) => `tenant-${index}`);
   for (const name of names) {
-    await addName(new StoreCalls(NO_MEMBER, store), "shop", name, new AbortController().signal);
+    await addName(StoreClient.withoutMember(store), "shop", name, { signal: new AbortController().signal });
     const plan = { pattern: "0 3 * * *", timezone: "UTC", since: name === "tenant-800" ? 1000 : Date.now() };
     const failures = Number(name === "tenant-700");
     const last = { ...RUN, outcome: failures > 0 ? "failed" : "succeeded" } as const;

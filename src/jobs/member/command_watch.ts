@@ -8,8 +8,7 @@
 import { JobError } from "../../base/errors.ts";
 import type { Log } from "../../base/log/events.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import type { Witness } from "../../host/witness.ts";
-import { STORE_RETRY, StoreCalls } from "../records/calls.ts";
+import { type Caller, STORE_RETRY, type StoreClient } from "../records/client.ts";
 import {
   type Commands,
   CommandStore,
@@ -20,7 +19,7 @@ import {
   pendingTrigger,
   versionOf,
 } from "../records/commands.ts";
-import { queueWrite } from "../records/contention.ts";
+import type { StoreHealth } from "../records/health.ts";
 import type { JobStore } from "../records/store.ts";
 import { sleep } from "../../base/waits.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
@@ -45,7 +44,8 @@ export interface CommandNews {
 export interface WatchedJob {
   readonly name: string;
   readonly signal: AbortSignal;
-  readonly calls: StoreCalls;
+  readonly client: StoreClient;
+  readonly health: StoreHealth;
   readonly store: JobStore;
   readonly current: { cancel(id: string): void } | undefined;
   readonly log: Log;
@@ -77,7 +77,8 @@ interface ReadStart {
 /** One member's view of the commands in one store. */
 export class CommandWatch {
   readonly #host: JobHost;
-  readonly #witness: Witness;
+  readonly #client: StoreClient;
+  readonly #store: CommandStore;
   readonly #tell: (news: CommandNews) => void;
   readonly #jobs = new Map<string, Watched>();
   /** Kept, so that declaring thousands of jobs takes linear time. */
@@ -96,9 +97,10 @@ export class CommandWatch {
   #timer: { readonly at: number; readonly isPoll: boolean; cancel(): void } | undefined;
   readonly #trouble = new TroubleLog((...line) => this.#host.log(...line), "commands");
 
-  constructor(host: JobHost, witness: Witness, tell: (news: CommandNews) => void) {
+  constructor(host: JobHost, client: StoreClient, tell: (news: CommandNews) => void) {
     this.#host = host;
-    this.#witness = witness;
+    this.#client = client;
+    this.#store = new CommandStore(client, host.settings.cluster);
     this.#tell = tell;
   }
 
@@ -139,10 +141,10 @@ export class CommandWatch {
     const own = this.#jobs.get(job.name)!;
     try {
       await this.#learn(own, readSince);
-      job.calls.noteAnswer("commands");
+      job.health.noteAnswer("commands");
     } catch (error) {
       if (job.signal.aborted || error instanceof JobError) throw error;
-      job.calls.noteFailure("commands", clock.now(), error);
+      job.health.noteFailure("commands", clock.now(), error);
       job.store.doubt();
       await sleep(timeout, job.signal, clock);
     }
@@ -150,7 +152,7 @@ export class CommandWatch {
 
   async #learn(own: Watched, readSince: number): Promise<void> {
     const { clock, waits } = this.#host;
-    const { calls, signal, store } = own.job;
+    const { health, signal, store } = own.job;
     // Later messages must not keep a job from ever deciding.
     const [notices, freshSince] = [this.#notices, clock.now() - waits.upkeep(COMMANDS_STALE)];
     for (;;) {
@@ -161,8 +163,8 @@ export class CommandWatch {
         pendingRetries(own.control, record).length > 0;
       const sentAt = Math.max(readSince, isAsked ? seenAt : -Infinity);
       if (latest === undefined || !this.#hasReadSince({ sentAt, notices }) || this.#confirmedAt < freshSince) {
-        await this.#refresh(-Infinity, calls);
-      } else if (own.isUnknown) await this.#lookUp(own, calls);
+        await this.#refresh(-Infinity, health);
+      } else if (own.isUnknown) await this.#lookUp(own, health);
       else return;
     }
   }
@@ -175,12 +177,12 @@ export class CommandWatch {
    * Stores a change of a job's control, and returns the new version. This member's schedules know of it by then, unless
    * the store has failed.
    */
-  change(calls: StoreCalls, name: string, change: ControlChange, signal: AbortSignal): Promise<number> {
-    return queueWrite(this, async () => {
+  change(name: string, change: ControlChange, caller: Caller): Promise<number> {
+    return this.#client.sharedWrites.run(async () => {
       const { clock } = this.#host;
       const [before, start] = [this.#latest, { sentAt: clock.now(), notices: this.#notices }];
       const lastRead = this.#lastRead;
-      const latest = await this.#storeOn(calls).change(name, clock, change, signal, before);
+      const latest = await this.#store.change(name, change, caller, before);
       // A read that overlapped the change may be the earlier or the later of the two.
       if (this.#reading !== undefined || this.#lastRead !== lastRead) await this.reread();
       else this.#noteRead(latest, start);
@@ -195,14 +197,14 @@ export class CommandWatch {
   }
 
   /** Resolves once a read has been answered that was sent at the monotonic time `since` or later. */
-  async #refresh(since: number, calls: StoreCalls = new StoreCalls(this.#host, this.#witness)): Promise<void> {
+  async #refresh(since: number, health?: StoreHealth): Promise<void> {
     while (this.#reading !== undefined) {
       const { sentAt, done } = this.#reading;
       if (sentAt > since) return await done;
       await done.catch(() => {});
     }
     const sentAt = this.#host.clock.now();
-    const done = this.#read(calls, sentAt).finally(() => this.#reading = undefined);
+    const done = this.#read(sentAt, health).finally(() => this.#reading = undefined);
     this.#reading = { sentAt, done };
     await done;
   }
@@ -213,7 +215,7 @@ export class CommandWatch {
     this.#confirming.add(name);
     const without = (control: Control): Control | undefined =>
       control.trigger === trigger ? { ...control, trigger: undefined } : undefined;
-    this.change(new StoreCalls(this.#host, this.#witness), name, without, this.#host.over)
+    this.change(name, without, { signal: this.#host.over })
       // The job's leader tries again as long as the trigger is there.
       .catch(() => {})
       .finally(() => this.#confirming.delete(name));
@@ -222,7 +224,9 @@ export class CommandWatch {
   /** Takes what the member `from` tells. */
   hear({ version, store }: CommandNews, from: string): void {
     const { clock } = this.#host;
-    const isOurs = store === "" ? this.#witness === this.#host.store : store === undefined || this.#jobs.has(store);
+    const isOurs = store === ""
+      ? this.#client.witness === this.#host.store
+      : store === undefined || this.#jobs.has(store);
     if (!isOurs) return;
     if (version !== this.#version) {
       this.#notices += 1;
@@ -252,13 +256,13 @@ export class CommandWatch {
   }
 
   #tellOfPoll(): void {
-    const store = this.#witness === this.#host.store ? "" : this.#jobs.keys().next().value;
+    const store = this.#client.witness === this.#host.store ? "" : this.#jobs.keys().next().value;
     if (store !== undefined) this.#tell({ version: this.#version, store });
   }
 
-  async #read(calls: StoreCalls, sentAt: number): Promise<void> {
+  async #read(sentAt: number, health: StoreHealth | undefined): Promise<void> {
     const [before, notices] = [this.#latest, this.#notices];
-    const latest = await this.#storeOn(calls).read(this.#host.over, before).then((latest) => {
+    const latest = await this.#store.read({ signal: this.#host.over, health }, before).then((latest) => {
       this.#trouble.recover(this.#host.clock.now(), "Jobs take commands again");
       return latest;
     }, (error) => {
@@ -281,12 +285,12 @@ export class CommandWatch {
 
   /** A job does not call `prepare` while it runs, and the command that cancels it may have moved to its own key. */
   #lookUpDuringRun(own: Watched): void {
-    this.#lookUp(own, new StoreCalls(this.#host, this.#witness)).catch(() => this.#plan(STORE_RETRY.longest, false));
+    this.#lookUp(own).catch(() => this.#plan(STORE_RETRY.longest, false));
   }
 
-  async #lookUp(own: Watched, calls: StoreCalls): Promise<void> {
+  async #lookUp(own: Watched, health?: StoreHealth): Promise<void> {
     const latest = this.#latest!;
-    const control = await this.#storeOn(calls).controlOf(own.job.name, latest, own.job.signal);
+    const control = await this.#store.controlOf(own.job.name, latest, { signal: own.job.signal, health });
     if (latest === this.#latest) this.#obey(own, control);
   }
 
@@ -326,9 +330,5 @@ export class CommandWatch {
     }
     Object.assign(own, { control, isUnknown: false, stored });
     if (stored.cancelled !== undefined) own.job.current?.cancel(stored.cancelled);
-  }
-
-  #storeOn(calls: StoreCalls): CommandStore {
-    return new CommandStore(calls, this.#host.settings.cluster);
   }
 }

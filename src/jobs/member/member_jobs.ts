@@ -6,7 +6,7 @@
 
 import type { JobHost } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
-import { StoreLog } from "../records/store_log.ts";
+import { StoreClient } from "../records/client.ts";
 import { Throttle } from "../records/throttle.ts";
 import type { Declared, JobList } from "../status.ts";
 import { News } from "./news.ts";
@@ -23,7 +23,7 @@ export class MemberJobs implements JobList {
   readonly warnedOf = new Set<"shared keys" | "time zone">();
   /** The number of runs that the member has claimed. */
   claims = 0;
-  readonly #logs = new WeakMap<Witness, StoreLog>();
+  readonly #clients = new WeakMap<Witness, StoreClient>();
   #news: News | undefined;
 
   static of(host: JobHost): MemberJobs {
@@ -41,8 +41,9 @@ export class MemberJobs implements JobList {
     return this.#news ??= new News(this.host);
   }
 
-  logOf(store: Witness): StoreLog {
-    if (!this.#logs.has(store)) this.#logs.set(store, new StoreLog(this.host));
-    return this.#logs.get(store)!;
+  /** Returns the member's one client for a store. */
+  clientOf(store: Witness): StoreClient {
+    if (!this.#clients.has(store)) this.#clients.set(store, new StoreClient(this.host, store));
+    return this.#clients.get(store)!;
   }
 }

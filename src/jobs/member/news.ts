@@ -70,15 +70,16 @@ export class News {
 
   /** Follows the commands to a job until `unwatch`. */
   watch(job: WatchedJob, poll: number): CommandWatch {
-    const [host, store] = [this.#host, job.calls.witness];
-    const watch = this.#watches.get(store) ?? new CommandWatch(host, store, (commands) => host.publish({ commands }));
+    const [host, store] = [this.#host, job.client.witness];
+    const watch = this.#watches.get(store) ??
+      new CommandWatch(host, job.client, (commands) => host.publish({ commands }));
     this.#watches.set(store, watch);
     watch.add(job, poll);
     return watch;
   }
 
   unwatch(job: WatchedJob): void {
-    const store = job.calls.witness;
+    const store = job.client.witness;
     if (!this.#watches.get(store)?.delete(job)) this.#watches.delete(store);
   }
 
@@ -89,7 +90,9 @@ export class News {
 
   /** Returns the known leaders of the schedules in a store. */
   leadersIn(store: Witness): string[] {
-    return [...this.#jobs.values()].filter(({ calls }) => calls.witness === store).flatMap((job) => job.leader() ?? []);
+    return [...this.#jobs.values()].filter(({ client }) => client.witness === store).flatMap((job) =>
+      job.leader() ?? []
+    );
   }
 
   /** Tells the peers of a command. */

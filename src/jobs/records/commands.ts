@@ -5,12 +5,10 @@
  * @module
  */
 
-import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { textBytes } from "../../core/message/size.ts";
 import { hashOf } from "../../core/util/hash.ts";
-import type { StoreCalls } from "./calls.ts";
-import { updateShared } from "./contention.ts";
+import type { Caller, StoreClient } from "./client.ts";
 import { isText, isTime, isTrue, isWhole, listOf, optional, parseIfKind, parseStored, shaped } from "./format.ts";
 import { isIdAt, type Retriable, retriableIn } from "./firing.ts";
 import { isRunning, jobKey, type JobRecord, type RunInfo } from "./record.ts";
@@ -107,43 +105,42 @@ export function versionOf({ entries, moved }: Commands): number {
 
 /** The commands of one cluster in one store. Each method rejects if a call fails, or with a JobError. */
 export class CommandStore {
-  readonly #calls: StoreCalls;
+  readonly #client: StoreClient;
   readonly #key: string;
 
-  constructor(calls: StoreCalls, cluster: string) {
-    this.#calls = calls;
+  constructor(client: StoreClient, cluster: string) {
+    this.#client = client;
     this.#key = `${jobKey(cluster)}-commands`;
   }
 
   /** Reads the latest commands. Writes back those of the `remembered` entries that the store has lost. */
-  async read(signal: AbortSignal, remembered?: Commands): Promise<Commands> {
-    const restore = this.#rewriter((commands) => commands, signal, remembered);
-    return parseCommands(await this.#calls.update(this.#key, restore, signal), this.#key);
+  async read(caller: Caller, remembered?: Commands): Promise<Commands> {
+    const restore = this.#rewriter((commands) => commands, caller, remembered);
+    return parseCommands(await this.#client.update(this.#key, restore, caller), this.#key);
   }
 
   /** Returns a job's control as of `latest` or later. That takes a read if its entry may have moved. */
-  async controlOf(name: string, latest: Commands, signal: AbortSignal): Promise<Control> {
+  async controlOf(name: string, latest: Commands, caller: Caller): Promise<Control> {
     const entry = latest.entries.find((each) => each.name === name);
     if (entry !== undefined || latest.moved === 0) return entry ?? {};
     const key = `${this.#key}/${name}`;
-    return parseCommands(await this.#calls.get(key, signal), key).entries[0] ?? {};
+    return parseCommands(await this.#client.get(key, caller), key).entries[0] ?? {};
   }
 
   /** Stores what `change` makes of a job's control, unless it returns undefined. Otherwise like `read`. */
   async change(
     name: string,
-    clock: Clock,
     change: ControlChange,
-    signal: AbortSignal,
+    caller: Caller,
     remembered?: Commands,
   ): Promise<Commands> {
     const withChange = async (before: Commands): Promise<Commands> => {
-      const control = await change(await this.controlOf(name, before, signal));
+      const control = await change(await this.controlOf(name, before, caller));
       if (control === undefined) return before;
       const { isPaused, resumedAt, trigger, exempt, cancelled, command } = control;
       const entry = {
         name,
-        serial: Math.max(serialOf(before) + 1, Math.floor(clock.wall())),
+        serial: Math.max(serialOf(before) + 1, Math.floor(this.#client.clock.wall())),
         isPaused,
         pausedAt: control.pausedAt,
         earlierPauses: control.earlierPauses,
@@ -154,54 +151,54 @@ export class CommandStore {
         lastTrigger: control.lastTrigger,
         retries: control.retries,
       };
-      return await this.#with(command ? withLogged(before, command) : before, [entry], signal);
+      return await this.#with(command ? withLogged(before, command) : before, [entry], caller);
     };
-    const rewrite = this.#rewriter(withChange, signal, remembered);
-    return parseCommands(await updateShared(this.#calls, clock, this.#key, rewrite, signal), this.#key);
+    const rewrite = this.#rewriter(withChange, caller, remembered);
+    return parseCommands(await this.#client.updateShared(this.#key, rewrite, caller), this.#key);
   }
 
   /** Returns a change of the text. It leaves that alone if no remembered entry is lost, and `change` returns its argument. */
   #rewriter(
     change: (commands: Commands) => Commands | Promise<Commands>,
-    signal: AbortSignal,
+    caller: Caller,
     remembered: Commands | undefined,
   ): (text: string | undefined) => Promise<string | undefined> {
     return async (text) => {
       const stored = parseCommands(text, this.#key);
-      const next = await change(remembered === undefined ? stored : await this.#restored(stored, remembered, signal));
+      const next = await change(remembered === undefined ? stored : await this.#restored(stored, remembered, caller));
       return next === stored ? undefined : formatCommands(next);
     };
   }
 
-  async #restored(stored: Commands, remembered: Commands, signal: AbortSignal): Promise<Commands> {
+  async #restored(stored: Commands, remembered: Commands, caller: Caller): Promise<Commands> {
     const { entries, moved } = stored;
     const isStored = ({ name, serial }: Entry): boolean =>
       serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
     const lost = remembered.entries.filter((entry) => !isStored(entry));
     if (lost.length === 0) return stored;
-    return await this.#with({ ...stored, moved: Math.max(moved, remembered.moved) }, lost, signal);
+    return await this.#with({ ...stored, moved: Math.max(moved, remembered.moved) }, lost, caller);
   }
 
   /** Adds entries, which replace their jobs' earlier ones. Moves the oldest until the text fits. */
-  async #with(before: Commands, added: readonly Entry[], signal: AbortSignal): Promise<Commands> {
+  async #with(before: Commands, added: readonly Entry[], caller: Caller): Promise<Commands> {
     const kept = before.entries.filter(({ name }) => !added.some((each) => each.name === name));
     const entries = [...kept, ...added].sort((one, other) => one.serial - other.serial);
     const { log } = before;
     let { moved } = before;
     while (textBytes(formatCommands({ entries, moved, log })) > LIMITS.recordBytes) {
-      moved = Math.max(moved, await this.#move(entries.shift()!, signal));
+      moved = Math.max(moved, await this.#move(entries.shift()!, caller));
     }
     return { entries, moved, log };
   }
 
   /** Copies an entry to its job's key, unless that has a later one. Returns its serial. */
-  async #move(entry: Entry, signal: AbortSignal): Promise<number> {
+  async #move(entry: Entry, caller: Caller): Promise<number> {
     const key = `${this.#key}/${entry.name}`;
     const replace = (text: string | undefined): string | undefined =>
       serialOf(parseCommands(text, key)) < entry.serial
         ? formatCommands({ entries: [entry], moved: entry.serial })
         : undefined;
-    await this.#calls.updateFrom(key, undefined, replace, signal);
+    await this.#client.updateFrom(key, undefined, replace, caller);
     return entry.serial;
   }
 }

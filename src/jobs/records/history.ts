@@ -6,7 +6,7 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { textBytes } from "../../core/message/size.ts";
-import type { StoreCalls } from "./calls.ts";
+import type { Caller, StoreClient } from "./client.ts";
 import { isOfKind, listOf, parseStored } from "./format.ts";
 import { isRun, isSameRun, jobKey, type RunInfo } from "./record.ts";
 import type { Throttle } from "./throttle.ts";
@@ -18,21 +18,21 @@ const HISTORY_RUNS = 20;
 
 /** Adds runs to one job's history. No run waits for that, and a failure only leaves them for the next write. */
 export class History {
-  readonly #calls: StoreCalls;
+  readonly #client: StoreClient;
   readonly #throttle: Throttle;
   readonly #key: string;
-  readonly #signal: AbortSignal;
+  readonly #caller: Caller;
   /** What is believed to be stored, which spares a read before each write. */
   #text: string | undefined;
   #latest: RunInfo | null = null;
   #waiting: RunInfo[] = [];
   #isWriting = false;
 
-  constructor(calls: StoreCalls, throttle: Throttle, cluster: string, name: string, signal: AbortSignal) {
-    this.#calls = calls;
+  constructor(client: StoreClient, throttle: Throttle, cluster: string, name: string, signal: AbortSignal) {
+    this.#client = client;
     this.#throttle = throttle;
     this.#key = historyKey(cluster, name);
-    this.#signal = signal;
+    this.#caller = { signal, priority: "history" };
   }
 
   /** Adds a run that has ended, unless the history has it. Also repeats a write that has failed. */
@@ -53,7 +53,7 @@ export class History {
         const runs = this.#waiting;
         const withRuns = (text: string | undefined): string =>
           formatHistory(merged(runs, parseHistory(text, this.#key)));
-        this.#text = await this.#calls.updateFrom(this.#key, this.#text, withRuns, this.#signal, "history");
+        this.#text = await this.#client.updateFrom(this.#key, this.#text, withRuns, this.#caller);
         this.#waiting = this.#waiting.filter((run) => !runs.includes(run));
       }
     } catch {
@@ -66,25 +66,25 @@ export class History {
 
 /** Returns a job's runs, the newest first. `last` is the one in its record. */
 export async function readHistory(
-  calls: StoreCalls,
+  client: StoreClient,
   cluster: string,
   name: string,
   last: RunInfo | null,
-  signal: AbortSignal,
+  caller: Caller,
 ): Promise<RunInfo[]> {
   const key = historyKey(cluster, name);
-  return merged(last === null ? [] : [last], parseHistory(await calls.get(key, signal), key));
+  return merged(last === null ? [] : [last], parseHistory(await client.get(key, caller), key));
 }
 
 /** Forgets a job's runs. */
 export async function clearHistory(
-  calls: StoreCalls,
+  client: StoreClient,
   cluster: string,
   name: string,
-  signal: AbortSignal,
+  caller: Caller,
 ): Promise<void> {
   const key = historyKey(cluster, name);
-  await calls.update(key, (text) => text && formatHistory([]), signal);
+  await client.update(key, (text) => text && formatHistory([]), caller);
 }
 
 /** Whether a stored text is a job's history. */

@@ -5,17 +5,15 @@
  * @module
  */
 
-import type { Clock } from "../../base/clock.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
-import type { Priority } from "../../base/store_calls.ts";
 import { textBytes } from "../../core/message/size.ts";
 import type { Witness } from "../../host/witness.ts";
-import type { StoreCalls } from "./calls.ts";
-import { queueWrite, updateShared } from "./contention.ts";
+import type { Caller, StoreClient } from "./client.ts";
 import { isText, listOf, parseStored } from "./format.ts";
 import { unlessAborted } from "../../base/waits.ts";
 import { jobKey } from "./record.ts";
+import { WriteQueue } from "./write_queue.ts";
 
 const NAMES_FIELD = "democracy-jobs";
 const NAMES_FORMAT = 1;
@@ -24,7 +22,7 @@ const NAMES_FORMAT = 1;
 type Additions = Set<{ readonly name: string }>;
 
 /** The names that a process is about to add, with a member or without, by store and cluster. One write takes many. */
-const additions = new WeakMap<Witness, Map<string, Additions>>();
+const additions = new WeakMap<Witness, Map<string, { waiting: Additions; queue: WriteQueue }>>();
 
 export function formatNames(names: readonly string[]): string {
   return JSON.stringify({ [NAMES_FIELD]: NAMES_FORMAT, names });
@@ -39,21 +37,22 @@ export function parseNames(text: string | undefined, key: string): readonly stri
 
 /** Lists a name. Rejects if a call fails, and with a JobError if there is no room. */
 export function addName(
-  calls: StoreCalls,
+  client: StoreClient,
   cluster: string,
   name: string,
-  signal: AbortSignal,
-  priority?: Priority,
+  caller: Caller,
 ): Promise<void> {
-  const clusters = additions.get(calls.witness) ?? new Map<string, Additions>();
-  const waiting = clusters.get(cluster) ?? new Set();
-  additions.set(calls.witness, clusters.set(cluster, waiting));
+  const clusters = additions.get(client.witness) ?? new Map();
+  if (!clusters.has(cluster)) {
+    additions.set(client.witness, clusters.set(cluster, { waiting: new Set(), queue: new WriteQueue() }));
+  }
+  const { waiting, queue } = additions.get(client.witness)!.get(cluster)!;
   const call = { name };
   waiting.add(call);
   const add = async (): Promise<void> => {
-    if (waiting.has(call)) await fill(calls, listKey(cluster, 1), waiting, signal, priority);
+    if (waiting.has(call)) await fill(client, listKey(cluster, 1), waiting, caller);
     if (!waiting.has(call)) return;
-    const { maxJobs } = calls.traits;
+    const { maxJobs } = client.traits;
     if (maxJobs !== undefined) {
       throw new JobError(
         `Cannot record the job ${describe(name)}: its store has room for ${maxJobs} jobs whose names take ` +
@@ -61,22 +60,22 @@ export function addName(
           'jobs another "store"',
       );
     }
-    const last = await lastList(calls, cluster, signal, priority);
+    const last = await lastList(client, cluster, caller);
     for (let list = Math.max(2, last); waiting.has(call); list++) {
-      await fill(calls, listKey(cluster, list), waiting, signal, priority);
+      await fill(client, listKey(cluster, list), waiting, caller);
     }
   };
   // The queue hears of no failure, which may be the end of this job alone. A name that failed must not take another's room.
   const added = new Promise<void>((resolve, reject) => {
-    void queueWrite(waiting, () => add().finally(() => waiting.delete(call)).then(resolve, reject));
+    void queue.run(() => add().finally(() => waiting.delete(call)).then(resolve, reject));
   });
-  return unlessAborted(added, signal);
+  return unlessAborted(added, caller.signal);
 }
 
 /** Returns all names, sorted. */
-export async function readNames(calls: StoreCalls, cluster: string, signal: AbortSignal): Promise<string[]> {
+export async function readNames(client: StoreClient, cluster: string, caller: Caller): Promise<string[]> {
   const names = new Set<string>();
-  for await (const { key, text } of lists(calls, cluster, signal)) {
+  for await (const { key, text } of lists(client, cluster, caller)) {
     for (const name of parseNames(text, key)) names.add(name);
   }
   return [...names].sort();
@@ -84,18 +83,17 @@ export async function readNames(calls: StoreCalls, cluster: string, signal: Abor
 
 /** Takes a name off every list. */
 export async function dropName(
-  calls: StoreCalls,
-  clock: Clock,
+  client: StoreClient,
   cluster: string,
   name: string,
-  signal: AbortSignal,
+  caller: Caller,
 ): Promise<void> {
-  for await (const { key, text } of lists(calls, cluster, signal)) {
+  for await (const { key, text } of lists(client, cluster, caller)) {
     if (!parseNames(text, key).includes(name)) continue;
-    await updateShared(calls, clock, key, (stored) => {
+    await client.updateShared(key, (stored) => {
       const names = parseNames(stored, key);
       return names.includes(name) ? formatNames(names.filter((each) => each !== name)) : undefined;
-    }, signal);
+    }, caller);
   }
 }
 
@@ -104,24 +102,24 @@ function listKey(cluster: string, list: number): string {
 }
 
 async function* lists(
-  calls: StoreCalls,
+  client: StoreClient,
   cluster: string,
-  signal: AbortSignal,
+  caller: Caller,
 ): AsyncGenerator<{ readonly key: string; readonly text: string }> {
   for (let list = 1;; list++) {
     const key = listKey(cluster, list);
-    const text = await calls.get(key, signal);
+    const text = await client.get(key, caller);
     if (text === undefined) return;
     yield { key, text };
   }
 }
 
 /** Returns the number of the last list. It bisects, because finished migrations may have filled thousands. */
-async function lastList(calls: StoreCalls, cluster: string, signal: AbortSignal, priority?: Priority): Promise<number> {
+async function lastList(client: StoreClient, cluster: string, caller: Caller): Promise<number> {
   let [present, missing] = [1, Infinity];
   while (missing - present > 1) {
     const list = missing === Infinity ? 2 * present : Math.floor((present + missing) / 2);
-    if (await calls.get(listKey(cluster, list), signal, priority) === undefined) missing = list;
+    if (await client.get(listKey(cluster, list), caller) === undefined) missing = list;
     else present = list;
   }
   return present;
@@ -129,13 +127,12 @@ async function lastList(calls: StoreCalls, cluster: string, signal: AbortSignal,
 
 /** Moves as many of the waiting names to one list as fit. */
 async function fill(
-  calls: StoreCalls,
+  client: StoreClient,
   key: string,
   waiting: Additions,
-  signal: AbortSignal,
-  priority?: Priority,
+  caller: Caller,
 ): Promise<void> {
-  const text = await calls.update(
+  const text = await client.update(
     key,
     (stored) => {
       const names = new Set(parseNames(stored, key));
@@ -150,8 +147,7 @@ async function fill(
       }
       return names.size === before ? undefined : formatNames([...names]);
     },
-    signal,
-    priority,
+    caller,
   );
   const listed = new Set(parseNames(text, key));
   for (const call of waiting) if (listed.has(call.name)) waiting.delete(call);

@@ -8,8 +8,9 @@ import { describe, JobError } from "../../base/errors.ts";
 import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
-import type { StoreCalls } from "./calls.ts";
+import type { StoreClient } from "./client.ts";
 import { lastFiring, retriableIn } from "./firing.ts";
+import type { StoreHealth } from "./health.ts";
 import { addName } from "./names.ts";
 import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, NO_RUN, parseJob } from "./record.ts";
 
@@ -34,7 +35,8 @@ export class JobStore {
   known: Version | undefined;
   #isDoubtful = true;
   readonly #host: JobHost;
-  readonly #calls: StoreCalls;
+  readonly #client: StoreClient;
+  readonly #health: StoreHealth;
   readonly #name: string;
   readonly #key: string;
   /** The texts of claims under which no work has begun, each with the record that it replaces if it is stored. */
@@ -45,9 +47,10 @@ export class JobStore {
   /** The text of the last write, while its outcome is unknown. */
   #unanswered: string | undefined;
 
-  constructor(host: JobHost, calls: StoreCalls, name: string) {
+  constructor(host: JobHost, client: StoreClient, health: StoreHealth, name: string) {
     this.#host = host;
-    this.#calls = calls;
+    this.#client = client;
+    this.#health = health;
     this.#name = name;
     this.#key = jobKey(host.settings.cluster, name);
   }
@@ -65,9 +68,9 @@ export class JobStore {
   /** Reads until the store answers, and repairs the record if need be. */
   read(signal: AbortSignal): Promise<Version> {
     this.#isDoubtful = true;
-    return this.#calls.persist(signal, async () => {
+    return this.#client.persist(signal, async () => {
       const sentAt = this.#host.clock.now();
-      let version = this.#note(await this.#calls.get(this.#key, signal));
+      let version = this.#note(await this.#client.get(this.#key, { signal, health: this.#health }));
       version.readAt = Math.max(version.readAt, sentAt);
       for (let repair; (repair = this.#repairOf(version)) !== undefined;) {
         const isLoss = !this.#unused.has(version.text!);
@@ -146,10 +149,11 @@ export class JobStore {
   }
 
   async #put(base: Version, next: string, signal: AbortSignal, priority?: Priority): Promise<Version> {
-    const list = (): Promise<void> => addName(this.#calls, this.#host.settings.cluster, this.#name, signal, priority);
+    const caller = { signal, priority, health: this.#health };
+    const list = (): Promise<void> => addName(this.#client, this.#host.settings.cluster, this.#name, caller);
     if (base.text === undefined || base.record!.isRemoved) await list();
     this.#unanswered = next;
-    const version = this.#note(await this.#calls.put(this.#key, base.text, next, signal, priority));
+    const version = this.#note(await this.#client.put(this.#key, base.text, next, caller));
     this.#unanswered = undefined;
     // The removal may have dropped the name only after the first call.
     if (base.record?.isRemoved) list().catch(() => {});
@@ -158,7 +162,7 @@ export class JobStore {
 
   #note(text: string | undefined): Version {
     if (this.known !== undefined && this.known.text === text) return this.known;
-    this.#calls.noteChange();
+    this.#health.noteChange();
     const record = text === undefined ? undefined : parseJob(text, this.#key);
     const now = this.#host.clock.now();
     const version = this.known = { text, record, seenAt: now, readAt: now };

@@ -12,7 +12,8 @@ import type { NamedHandle } from "../../host/named_handles.ts";
 import { JOB_PREFIX } from "../../host/seams.ts";
 import { watchForStuck } from "../../host/work/stuck_work.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
-import { StoreCalls } from "../records/calls.ts";
+import type { StoreClient } from "../records/client.ts";
+import type { StoreHealth } from "../records/health.ts";
 import { History } from "../records/history.ts";
 import { warnOfKilledJob, warnOfSharedKeys } from "../member/warnings.ts";
 import type { JobTerms } from "../options.ts";
@@ -22,7 +23,6 @@ import { JobStore } from "../records/store.ts";
 import { MemberJobs } from "../member/member_jobs.ts";
 import type { RunLease } from "./run_lease.ts";
 import type { Fields, Line, LogEvent } from "../../base/log/events.ts";
-import type { StoreLog } from "../records/store_log.ts";
 
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
@@ -44,10 +44,10 @@ export class Job {
   readonly terms: JobTerms;
   readonly host: JobHost;
   readonly name: string;
-  readonly calls: StoreCalls;
+  readonly client: StoreClient;
+  readonly health: StoreHealth;
   readonly store: JobStore;
   readonly shared: MemberJobs;
-  readonly storeLog: StoreLog;
   readonly counts: Counts = { skipped: 0, givenUp: 0, overruns: 0 };
   current: CurrentRun | undefined;
   /** Called when this member has stored a text that its peers may want to know. */
@@ -77,9 +77,9 @@ export class Job {
     warnOfKilledJob(host, patience);
     this.host = host;
     this.name = name;
-    this.storeLog = this.shared.logOf(store);
-    this.calls = new StoreCalls(host, store, this);
-    this.store = new JobStore(host, this.calls, name);
+    this.client = this.shared.clientOf(store);
+    this.health = this.client.healthFor(this);
+    this.store = new JobStore(host, this.client, this.health, name);
     this.#callOff = onAbort(host.over, () => this.#end(host.over.reason));
   }
 
@@ -90,9 +90,9 @@ export class Job {
 
   /** Only a member that runs the job needs this. */
   get history(): History {
-    const { host, name, store } = this.terms;
+    const { host, name } = this.terms;
     return this.#history ??= new History(
-      new StoreCalls(host, store),
+      this.client,
       this.shared.throttle,
       host.settings.cluster,
       name,
@@ -204,7 +204,7 @@ export class Job {
   whileUnrecorded(listener: (error: unknown) => void): void {
     this.onFailure = (error) => {
       // A record that was readable once may be so again, as when it has a newer member's lease.
-      const hasWorked = error instanceof JobError ? this.store.known?.record?.plan : this.calls.hasWritten;
+      const hasWorked = error instanceof JobError ? this.store.known?.record?.plan : this.health.hasWritten;
       if (!hasWorked) listener(error);
     };
   }

@@ -14,7 +14,6 @@ import type { JobContext } from "../context.ts";
 import { statusFrom } from "../listing.ts";
 import type { JobStatus } from "../status.ts";
 import type { Job } from "./job.ts";
-import { StoreCalls } from "../records/calls.ts";
 import { CommandStore, type Control } from "../records/commands.ts";
 import { isRunning, isSameRun, type JobRecord, MISSED_AFTER, type RunInfo, unlessRemoved } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
@@ -70,7 +69,7 @@ export class Once implements Agenda {
     const turns = new Turns(job, this);
     let version = await turns.look();
     if (this.#isExhausted(version.record)) this.#earlier = version.record!.last;
-    if (!isKnownAsDone && this.#hasSucceeded(version.record)) job.shared.skipLog.add(job.name, job.calls.latency.read);
+    if (!isKnownAsDone && this.#hasSucceeded(version.record)) job.shared.skipLog.add(job.name, job.health.latency.read);
     while (!this.#hasSucceeded(version.record)) {
       this.#reviewLock();
       this.#reviewWait(version);
@@ -90,7 +89,7 @@ export class Once implements Agenda {
 
   /** Looks for a pause, and for a cancel that the last runner did not learn of. */
   async prepare(): Promise<void> {
-    const { host, calls, store } = this.#job;
+    const { host, health, store } = this.#job;
     const version = store.known!;
     const { record } = version;
     if (record?.last?.outcome === "succeeded") return;
@@ -98,26 +97,25 @@ export class Once implements Agenda {
     const { after, done } = this.#reading ??= { after: version, done: this.#readCommands().catch(() => {}) };
     const isAnswered = await endsWithin(
       done,
-      host.settings.timeout + ANSWERS_FOR_COMMANDS * calls.latency.read,
+      host.settings.timeout + ANSWERS_FOR_COMMANDS * health.latency.read,
       host.clock,
     );
     if (isAnswered) {
       this.#reading = undefined;
-      calls.noteAnswer("commands");
+      health.noteAnswer("commands");
     }
     // Commands that cannot be read do not hold up a first run or a takeover.
     if (!record?.last || isRunning(record)) return;
-    if (!isAnswered) calls.noteFailure("commands", host.clock.now(), new Error("no answer in time"));
+    if (!isAnswered) health.noteFailure("commands", host.clock.now(), new Error("no answer in time"));
     if (!isAnswered || after !== version) store.doubt();
   }
 
   async #readCommands(): Promise<void> {
-    const { host, name, terms, signal } = this.#job;
-    const calls = new StoreCalls(host, terms.store);
-    const commands = new CommandStore(calls, host.settings.cluster);
-    this.#control = await calls.persist(
+    const { host, name, client, signal } = this.#job;
+    const commands = new CommandStore(client, host.settings.cluster);
+    this.#control = await client.persist(
       signal,
-      async () => commands.controlOf(name, await commands.read(signal), signal),
+      async () => commands.controlOf(name, await commands.read({ signal }), { signal }),
     );
   }
 

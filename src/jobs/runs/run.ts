@@ -163,7 +163,7 @@ class Run {
     const { before, cause, attempt, rules } = this.#task;
     const claim = this.#claim = this.#claimAfter(before);
     // There the history shares the claim's request. Until then, readers find the last run in the record.
-    if (this.#job.calls.traits.writesConflict && !isRunning(base.record)) this.#job.history.add(before.last);
+    if (this.#job.client.traits.writesConflict && !isRunning(base.record)) this.#job.history.add(before.last);
     if (!await runLease.claim(base, claim)) return undefined;
     this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.shared.claims);
     setHolder(runLease.signal, this.#holder);
@@ -199,11 +199,11 @@ class Run {
 
   /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */
   async finish(record: JobRecord): Promise<JobRecord | undefined> {
-    const { store, calls, host: { over } } = this.#job;
+    const { store, client, host: { over } } = this.#job;
     this.#outcome = record;
     const hadLease = this.runLease.remaining() > 0;
     await this.runLease.end();
-    const isStored = await calls.persist(over, () => store.amend(record, over)).catch((error) => {
+    const isStored = await client.persist(over, () => store.amend(record, over)).catch((error) => {
       if (over.aborted) {
         this.#job.warn(
           "run-unrecorded",
@@ -218,7 +218,7 @@ class Run {
     if (isStored) {
       this.#job.onStored?.();
       // No later run will replace the success of a `runOnce` in its record.
-      if (!isFinished(record) && !calls.traits.writesConflict) this.#job.history.add(record.last);
+      if (!isFinished(record) && !client.traits.writesConflict) this.#job.history.add(record.last);
       return record;
     }
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);
@@ -296,7 +296,7 @@ class Run {
   }
 
   #warnOfTakeover(hadLease: boolean): void {
-    const { trouble } = this.#job.calls;
+    const { trouble } = this.#job.health;
     const cause = hadLease
       ? trouble === undefined ? "The store may have lost its record" : `Its store ${trouble.what}`
       : "This member had lost its lease, as a paused process does, or work that blocks the main thread for " +

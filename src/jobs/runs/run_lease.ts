@@ -20,7 +20,8 @@ import { leaseLength } from "../../core/lease/mod.ts";
 import { ageOf } from "../../core/voters/mod.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import { STORE_RETRY, type StoreCalls } from "../records/calls.ts";
+import { STORE_RETRY } from "../records/client.ts";
+import type { StoreHealth } from "../records/health.ts";
 import type { JobRecord, RecordLease } from "../records/record.ts";
 import type { JobStore, Version } from "../records/store.ts";
 import type { Fields, LogEvent } from "../../base/log/events.ts";
@@ -39,7 +40,7 @@ const NO_END = Number.MAX_SAFE_INTEGER;
 export interface RunLeaseOwner {
   readonly host: JobHost;
   readonly store: JobStore;
-  readonly calls: StoreCalls;
+  readonly health: StoreHealth;
   readonly current?: { readonly fields: Fields | undefined };
   warn(event: LogEvent, text: string, fields?: Fields): void;
 }
@@ -258,7 +259,7 @@ export class RunLease {
 
   /** Between two renewals at least as much is left as of a lease from votes, which the guard of `exec` counts on. */
   #duration(): number {
-    const { calls: { latency: { read, swap } }, host: { settings: { timeout } } } = this.#job;
+    const { health: { latency: { read, swap } }, host: { settings: { timeout } } } = this.#job;
     const needed = Math.max(DEFAULTS.shortOutage, 2 * timeout, ANSWERS_PER_LEASE * Math.max(read, swap));
     // A write without an answer must not shorten the lease that the runner counts on.
     return Math.ceil(Math.max(needed, this.#lease?.ms ?? 0));
@@ -271,7 +272,7 @@ export class RunLease {
 
   /** Continues "its store". */
   #storeTrouble(): string | undefined {
-    const { calls: { trouble }, host: { clock } } = this.#job;
+    const { health: { trouble }, host: { clock } } = this.#job;
     const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();
     return isRecent ? trouble.what : this.#writing === undefined ? undefined : "did not answer in time";
   }

@@ -80,7 +80,7 @@ export class Turns {
   async look(): Promise<Version> {
     const { store, signal, host: { clock } } = this.#job;
     // A member that hears of the record makes no call that would show that its failures are long past.
-    this.#job.calls.review();
+    this.#job.health.review();
     if (store.known !== this.#plannedFor && !store.isDoubtful) this.#planRead();
     if (store.isDoubtful || clock.now() >= this.#readsAt) {
       const { text } = await store.read(signal);
@@ -122,7 +122,7 @@ export class Turns {
   }
 
   #situationAt({ record, seenAt }: Version): Situation {
-    const { calls, host: { clock } } = this.#job;
+    const { health, host: { clock } } = this.#job;
     const now = clock.wall();
     return {
       record,
@@ -130,7 +130,7 @@ export class Turns {
       now,
       age: clock.now() - seenAt,
       isLeader: this.#job.enter().token !== null,
-      wasStoreAway: clock.now() - calls.awayAt < AFTER_OUTAGE,
+      wasStoreAway: clock.now() - health.awayAt < AFTER_OUTAGE,
       ...this.#agenda.factsFor(record, now),
     };
   }
@@ -147,7 +147,7 @@ export class Turns {
       lateBy: step.kind === "run" ? step.lateBy : Infinity,
       rerun: agenda.rules.rerun,
       isRunnerAlive: runner !== undefined && roster.has(runner),
-      storeFailedAt: job.calls.trouble?.at,
+      storeFailedAt: job.health.trouble?.at,
       yieldTime: job.hasObstacle ? waits.respite(agenda.deference) : undefined,
       role: isLeader ? "leader" : this.#roleWithoutLead(step, situation),
     };
@@ -168,8 +168,8 @@ export class Turns {
 
   async #perform(base: Version, step: RunStep | WriteStep, situation: Situation, token: number | null): Promise<void> {
     const [job, agenda] = [this.#job, this.#agenda];
-    const { store, calls, signal, host: { clock, settings: { timeout } } } = job;
-    const { trouble } = calls;
+    const { store, health, signal, host: { clock, settings: { timeout } } } = job;
+    const { trouble } = health;
     const onStored = (): void => this.#report(step.reports, situation);
     if (step.kind === "run") {
       const record = await run(job, base, {
@@ -197,7 +197,7 @@ export class Turns {
     } else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored };
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
-    if (store.isDoubtful && calls.trouble !== trouble) await sleep(timeout, signal, clock);
+    if (store.isDoubtful && health.trouble !== trouble) await sleep(timeout, signal, clock);
   }
 
   #report(reports: readonly Report[], situation: Situation): void {

@@ -80,7 +80,7 @@ function countIn(firings: Firings, [since, until]: Span): number {
 }
 
 /** Names what held the job up when the firing `first` had its last chance. */
-function causeOf({ calls: { trouble }, host: { clock } }: Job, first: number, skip: Skip): string {
+function causeOf({ health: { trouble }, host: { clock } }: Job, first: number, skip: Skip): string {
   const { terms: { starts, starts: { firings }, catchUp, poll, declaredAt }, control, last } = skip;
   const start = starts.of(first);
   const limit = catchUp === "none"

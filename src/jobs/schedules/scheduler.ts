@@ -118,7 +118,7 @@ export class Scheduler implements Agenda {
     const { starts } = this.#terms;
     const own = RECORD_LOOK.runner.find((ms) => ms > ranAgo + RECORD_LOOK.early);
     // A Lease loses no write in a failover, and peers that have heard of the run can restore a deleted one.
-    if (own !== undefined && !(job.calls.traits.writesConflict && job.host.roster.size > 1)) return own - ranAgo;
+    if (own !== undefined && !(job.client.traits.writesConflict && job.host.roster.size > 1)) return own - ranAgo;
     if (isRunning(record)) return job.store.known!.isHeard ? RECORD_LOOK.heard : RECORD_LOOK.others;
     // A member that has never seen the record would take its loss for a first start.
     if (record === undefined) return RECORD_LOOK.others;

@@ -10,9 +10,9 @@ import type { Job } from "../runs/job.ts";
 const CLAIM_DELAY = { turn: 50, longest: 500 } as const;
 
 /** Returns the ms by which this member delays the claim of a firing. */
-export function staggerOf({ host, calls, shared }: Job): number {
-  if (!calls.traits.writesConflict) return 0;
+export function staggerOf({ host, client, shared }: Job): number {
+  if (!client.traits.writesConflict) return 0;
   const { id } = host.settings;
-  const order = [...new Set([id, ...shared.news.leadersIn(calls.witness)])].sort();
+  const order = [...new Set([id, ...shared.news.leadersIn(client.witness)])].sort();
   return order.indexOf(id) * Math.min(CLAIM_DELAY.turn, CLAIM_DELAY.longest / order.length);
 }

@@ -13,7 +13,7 @@ import { TroubleLog } from "../../base/log/trouble.ts";
 import { sleep } from "../../base/waits.ts";
 import type { LeadObserver, ObservedMember } from "../../options/lead_observer.ts";
 import { ignore, UNHELD_CLOCK } from "../../witness/connection/link.ts";
-import { LONGEST_PAUSE } from "../../witness/connection/restraint.ts";
+import { LONGEST_PAUSE } from "../../witness/connection/server_pauses.ts";
 import type { ApiClient } from "../api_client.ts";
 import { hasStatus, retryAfterOf } from "../api_error.ts";
 import { type JsonObject, listAt, textAt } from "../json.ts";

@@ -9,10 +9,11 @@
 
 import { Backoff } from "../../base/backoff.ts";
 import type { Clock } from "../../base/clock.ts";
+import { SharedBackoff } from "../../base/shared_backoff.ts";
 import { noAnswer } from "../../base/store_calls.ts";
 import { type Call, CallQueue, isUrgent, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
 import { CONNECTING_TIME, type Connector, ignore, LockedError, type PoolLink } from "./link.ts";
-import { Restraint } from "./restraint.ts";
+import { ServerPauses } from "./server_pauses.ts";
 import { untraced } from "../../base/tracing.ts";
 
 const OVERDUE_AFTER = 750;
@@ -66,7 +67,9 @@ export class Pool {
   readonly #clock: Clock;
   readonly #backoff: Backoff;
   readonly #queue = new CallQueue();
-  readonly #restraint = new Restraint();
+  readonly #pauses = new ServerPauses();
+  /** Bounds the pool's own retries after a lock. The caller of any other failure decides whether to try again. */
+  readonly #lockRetries = new SharedBackoff();
   /** The keys whose calls share one connection, each with the action whose success ends that. */
   readonly #blocked = new Map<string, Call["action"]>();
   #connections: Connection[] = [];
@@ -115,7 +118,7 @@ export class Pool {
 
   #dispatch(): void {
     for (const lane of this.#queue.lanes()) {
-      const { until, error } = this.#restraint.pauseOf(lane);
+      const { until, error } = this.#pauses.of(lane);
       if (until - this.#clock.now() <= PAUSE_WAIT) continue;
       for (const call of this.#queue.take(lane, Infinity)) call.reject(error);
     }
@@ -134,7 +137,7 @@ export class Pool {
 
   #nextLane(): Lane | undefined {
     const running = this.#connections.flatMap(({ calls: [first] }) => first?.lane ?? []);
-    return this.#queue.lanes().filter((lane) => this.#restraint.pauseOf(lane).until <= this.#clock.now()).find((lane) =>
+    return this.#queue.lanes().filter((lane) => this.#pauses.of(lane).until <= this.#clock.now()).find((lane) =>
       lane === "voters" || (running.length < this.#usual() && !(lane === "blocked" && running.includes(lane)))
     );
   }
@@ -164,7 +167,7 @@ export class Pool {
   #grow(): void {
     const [lane, now, all] = [this.#nextLane(), this.#clock.now(), this.#connections];
     if (lane === undefined || now < this.#opensAt) return;
-    const waited = Math.min(this.#time - this.#queue.oldest(lane), now - this.#restraint.pauseOf(lane).until);
+    const waited = Math.min(this.#time - this.#queue.oldest(lane), now - this.#pauses.of(lane).until);
     if (all.length > 0 && waited < GROW_AFTER) return;
     const overdue = this.#waitingFor(OVERDUE_AFTER);
     const extra = lane === "voters" && overdue.length === all.length ? 1 : 0;
@@ -215,7 +218,8 @@ export class Pool {
     connection.calls = calls;
     connection.cancelTimer();
     await Promise.all(calls.map(async (call) => {
-      const refusal = this.#restraint.holdBack(call, this.#clock.now());
+      const isRetry = call.lockedAt !== undefined && !isUrgent(call);
+      const refusal = isRetry ? this.#lockRetries.holdBack(call.key, call.action, this.#clock.now()) : undefined;
       if (refusal !== undefined) return this.#fail(call, refusal.error);
       try {
         await call.run(connection.link!);
@@ -223,7 +227,7 @@ export class Pool {
       } catch (error) {
         if (connection.closing.signal.aborted) return call.reject(error);
         const pause = this.#connector.retryAfter?.(error) ?? 0;
-        if (pause > 0) this.#restraint.pause(call.lane, pause, error, this.#clock.now());
+        if (pause > 0) this.#pauses.add(call.lane, pause, error, this.#clock.now());
         else if (!(error instanceof LockedError)) {
           connection.retiresAt = Math.min(connection.retiresAt, connection.openedAt + LEAST_AGE);
         }
@@ -236,7 +240,7 @@ export class Pool {
 
   #noteAnswer(call: Call): void {
     const { action, key, lane } = call;
-    this.#restraint.noteAnswer(call, this.#clock.now());
+    this.#lockRetries.noteAnswer(key, action);
     this.#failure = undefined;
     this.#silentAt = Infinity;
     if (lane !== "voters") this.#servedAt = this.#time;
@@ -250,7 +254,7 @@ export class Pool {
     const isLate = this.#time - sentAt >= OVERDUE_AFTER;
     if (isLate) this.#blocked.set(call.key, call.action);
     if (call.lane === "voters" || (call.lane === "job" && this.#servedAt === -Infinity)) this.#users.onFailure(error);
-    this.#restraint.noteFailure(call, error, this.#clock.now());
+    if (error instanceof LockedError) this.#lockRetries.noteFailure(call.key, call.action, error, this.#clock.now());
     if (isLate && call.lane === "voters") call.reject(error);
     else this.#fail(call, error);
   }

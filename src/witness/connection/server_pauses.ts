@@ -1,0 +1,34 @@
+/**
+ * The pauses that a server has asked for, as with `Retry-After`. Times are in monotonic ms.
+ *
+ * @module
+ */
+
+import type { Lane } from "./call_queue.ts";
+
+/** The longest pause that a server gets. With the short outage, a leader outlasts one pause of the voters' record. */
+export const LONGEST_PAUSE = { voters: 8000, others: 30_000 } as const;
+
+/** A pause that the server has asked for. */
+export interface ServerPause {
+  readonly until: number;
+  readonly error?: unknown;
+}
+
+const NO_PAUSE: ServerPause = { until: -Infinity };
+
+/** The pauses of one pool. The voters' record has its own, so that a burst of jobs cannot cost the lead. */
+export class ServerPauses {
+  readonly #pauses: Record<keyof typeof LONGEST_PAUSE, ServerPause> = { voters: NO_PAUSE, others: NO_PAUSE };
+
+  /** Returns a lane's latest pause, which may be over. */
+  of(lane: Lane): ServerPause {
+    return this.#pauses[lane === "voters" ? lane : "others"];
+  }
+
+  add(lane: Lane, ms: number, error: unknown, now: number): void {
+    const group = lane === "voters" ? lane : "others";
+    const until = now + Math.min(ms, LONGEST_PAUSE[group]);
+    if (until > this.#pauses[group].until) this.#pauses[group] = { until, error };
+  }
+}
