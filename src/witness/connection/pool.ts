@@ -218,8 +218,7 @@ export class Pool {
     connection.calls = calls;
     connection.cancelTimer();
     await Promise.all(calls.map(async (call) => {
-      const isRetry = call.lockedAt !== undefined && !isUrgent(call);
-      const refusal = isRetry ? this.#lockRetries.holdBack(call.key, call.action, this.#clock.now()) : undefined;
+      const refusal = isUrgent(call) ? undefined : this.#lockRetries.holdBack(call.key, call.action, this.#clock.now());
       if (refusal !== undefined) return this.#fail(call, refusal.error);
       try {
         await call.run(connection.link!);
