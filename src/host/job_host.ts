@@ -5,7 +5,6 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { isLockedOut } from "../ipc/witness_text.ts";
 import { traitsOf } from "../options/store_traits.ts";
 import type { Options } from "../options/options.ts";
 import type { Settings } from "../options/settings.ts";
@@ -111,7 +110,7 @@ export function hostJobs(
     isUnnamed: cluster === undefined,
     inChargeSince: () => formerLock === undefined ? 0 : formerLock.heldSince(),
     gapStart: () => formerLock?.gapStart(),
-    isLockedOut: () => formerLock !== undefined && isLockedOut(member.quorum().witness?.error),
+    isLockedOut: () => formerLock !== undefined && member.isLockedOut(),
     isLeaving: () => member.isLeaving(),
     isCutOff: () => member.quorum().witness?.waitsFor === "unreachable",
     mayBypass: () => hasRecordLeases && fencing === undefined && member.mayLead(),

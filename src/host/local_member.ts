@@ -243,6 +243,11 @@ export class LocalMember {
     return { needed, reachable, voters, why, ...this.settings.witness && { witness } };
   }
 
+  /** Whether its witness waits for a former lock. */
+  isLockedOut(): boolean {
+    return !this.#over.signal.aborted && this.#quorumReport.errorKind === "former-lock";
+  }
+
   #whyNobody(): string {
     const { signal } = this.#over;
     if (signal.aborted) return signal.reason instanceof Error ? signal.reason.message : String(signal.reason);

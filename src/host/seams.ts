@@ -3,7 +3,7 @@
  * `@polis/democracy/testing`. A store offers its hooks as `StoreTraits`. What jobs need of a member is in
  * `job_host.ts`.
  *
- * The symbols come from the global registry, because the npm package has a copy of this module in each entry point.
+ * The symbol comes from the global registry, because the npm package has a copy of this module in each entry point.
  *
  * @module
  */
@@ -38,21 +38,6 @@ export type ShareThread = (user: ThreadUser) => () => void;
 
 /** A `WitnessThread`. It is `"needless"` where no application can block the main thread. */
 export type ThreadOffer = { locate(): ShareThread } | "needless";
-
-const SPLIT = Symbol.for("@polis/democracy/split");
-
-/**
- * Marks the error of a witness that knows of members with another record of this cluster. They may lead at any moment,
- * so a member that gets it gives up all leads at once, and stands again after the next answer.
- */
-export function asSplit(error: Error): Error {
-  return Object.assign(error, { [SPLIT]: true });
-}
-
-/** Whether an error, or one of its causes, comes from {@linkcode asSplit}. */
-export function isSplit(error: unknown): boolean {
-  return error instanceof Error && (SPLIT in error || isSplit(error.cause));
-}
 
 /** A test's replacement for the real clock and loop. */
 export interface Platform {

@@ -5,17 +5,19 @@
  */
 
 import type { Clock } from "../base/clock.ts";
+import { type Failure, kindOf } from "../base/failure_kind.ts";
 import { type CallLimits, callStore, type CheckedStore, describeFailure, type StoreUser } from "../base/store_calls.ts";
 import { runningTime } from "../base/waits.ts";
 import type { LastWrite } from "../ipc/exit.ts";
 import type { NonceCall, NonceResult, RelayAnswer, RelayCall, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import type { Settings } from "../options/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
-import { isSplit } from "./seams.ts";
 import type { Witness } from "./witness.ts";
 
 type Kind = "read" | "swap" | "nonce";
-type Answered<Result> = (result: Result & Pick<RelayAnswer, "isOverdue">) => void;
+
+/** How the drivers say that a time limit of their own has passed. Many give such an error no code. */
+const TIMED_OUT = /timed? ?out/iu;
 
 /** Calls one member's witness. Every call is answered once, unless the relay stops first. */
 export class WitnessRelay {
@@ -28,7 +30,7 @@ export class WitnessRelay {
    * The kinds of which a call is open whose deadline ignores blocks. Without such a call, a busy thread might never get
    * its first record. With more, they would pile up.
    */
-  readonly #patient = new Set<Kind>();
+  readonly #ignoresBlocks = new Set<Kind>();
 
   constructor(
     witness: Witness,
@@ -71,44 +73,47 @@ export class WitnessRelay {
   }
 
   /** Reads or swaps, and passes the text that is stored afterwards to `answer`. */
-  #serveRecord({ ticket, swap }: WitnessCall, answer: Answered<WitnessResult>): void {
+  #serveRecord({ ticket, swap }: WitnessCall, answer: (result: WitnessResult) => void): void {
     const key = this.#key;
     this.#run(
       swap === undefined ? "read" : "swap",
       async (store) =>
         swap !== undefined && await store.swap(key, swap.expected, swap.next) ? swap.next : store.read(key),
       (text) => answer({ ticket, text }),
-      (error, isOverdue) => answer({ ticket, error: describeFailure(error), isSplit: isSplit(error), isOverdue }),
+      (failure) => answer({ ticket, ...failure }),
     );
   }
 
   /** Stores or finds a nonce. */
-  #serveNonce(call: NonceCall, answer: Answered<NonceResult>): void {
+  #serveNonce(call: NonceCall, answer: (result: NonceResult) => void): void {
     const use = async (store: CheckedStore): Promise<NonceResult> =>
       call.action === "store"
         ? { ...call, nonce: await storeNonce(store, this.#key, call.nonce), outcome: "present" }
         : { ...call, outcome: await findNonce(store, this.#key, call.nonce) };
-    this.#run(
-      "nonce",
-      use,
-      answer,
-      (error, isOverdue) => answer({ ...call, error: describeFailure(error), isOverdue }),
-    );
+    this.#run("nonce", use, answer, (failure) => answer({ ...call, ...failure }));
   }
 
   #run<Result>(
     kind: Kind,
     use: (store: CheckedStore) => Promise<Result>,
     onResult: (result: Result) => void,
-    onError: (error: unknown, isOverdue: boolean) => void,
+    onFailure: (failure: Failure) => void,
   ): void {
     const { signal } = this.#stopped;
-    const isPatient = !this.#patient.has(kind);
-    const clock = isPatient ? this.#runningTime : this.#limits.clock;
-    this.#patient.add(kind);
-    const fail = (error: unknown): void => onError(error, !isPatient && Object(error).name === "AbortError");
+    const ignoresBlocks = !this.#ignoresBlocks.has(kind);
+    const clock = ignoresBlocks ? this.#runningTime : this.#limits.clock;
+    this.#ignoresBlocks.add(kind);
+    const fail = (error: unknown): void => onFailure(failureOf(error, ignoresBlocks));
     callStore(this.#witness, { ...this.#limits, clock, priority: kind === "nonce" ? "lease" : "voters" }, use)
-      .finally(() => isPatient && this.#patient.delete(kind))
+      .finally(() => ignoresBlocks && this.#ignoresBlocks.delete(kind))
       .then((result) => signal.aborted || onResult(result), (error) => signal.aborted || fail(error));
   }
+}
+
+/** Turns an error into data for the worker. `ignoresBlocks` says that the call's deadline stood still during blocks. */
+function failureOf(cause: unknown, ignoresBlocks: boolean): Failure {
+  const [error, errorKind] = [describeFailure(cause), kindOf(cause)];
+  if (errorKind !== "other") return { error, errorKind };
+  if (!ignoresBlocks && Object(cause).name === "AbortError") return { error, errorKind: "overdue" };
+  return { error, errorKind: TIMED_OUT.test(error) ? "timeout" : "other" };
 }

@@ -7,6 +7,7 @@
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
 import type { Ends, Kept, Ranking, Resignation, Ticket } from "../core/input.ts";
 import { type ErrorData, errorToData } from "../base/errors.ts";
+import type { Failure } from "../base/failure_kind.ts";
 import type { QuorumReport } from "./quorum.ts";
 import type { Settings } from "../options/settings.ts";
 import type { SettingsUpdate } from "../options/update.ts";
@@ -31,12 +32,9 @@ export interface WitnessCall {
 }
 
 /** The outcome of a {@linkcode WitnessCall}: the text that is stored afterwards, if any, or why it has failed. */
-export interface WitnessResult {
+export interface WitnessResult extends Partial<Failure> {
   readonly ticket: Ticket;
   readonly text?: string;
-  readonly error?: string;
-  /** Whether the error says that other members use another record of this cluster. */
-  readonly isSplit?: boolean;
 }
 
 /** A request to store this member's nonce, or to find that of another process. */
@@ -51,9 +49,8 @@ export interface NonceCall {
 export type NonceOutcome = "present" | "missing" | "unsupported";
 
 /** The outcome of a {@linkcode NonceCall}, or why it has failed. After a write, `nonce` is the one that was stored. */
-export interface NonceResult extends NonceCall {
+export interface NonceResult extends NonceCall, Partial<Failure> {
   readonly outcome?: NonceOutcome;
-  readonly error?: string;
 }
 
 /** A call from the loop to a thread that has the witness. `isCopy` says that the other thread has it too. */
@@ -61,12 +58,9 @@ export type RelayCall =
   & { readonly id?: number; readonly isCopy?: boolean }
   & (({ readonly type: "witness" } & WitnessCall) | ({ readonly type: "nonce" } & NonceCall));
 
-/**
- * The answer to the {@linkcode RelayCall} of the same type and id. `isOverdue` says that the call has missed a deadline
- * that ran on while its thread was blocked, so that the store may be healthy.
- */
+/** The answer to the {@linkcode RelayCall} of the same type and id. */
 export type RelayAnswer =
-  & { readonly id?: number; readonly isOverdue?: boolean }
+  & { readonly id?: number }
   & (({ readonly type: "witness" } & WitnessResult) | ({ readonly type: "nonce" } & NonceResult));
 
 /** Advice that a store has given on the witness's thread. Some is given only once, to whoever creates its table. */

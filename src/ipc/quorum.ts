@@ -5,6 +5,7 @@
  */
 
 import type { Wait } from "../core/witness/status.ts";
+import type { FailureKind } from "../base/failure_kind.ts";
 import { waitText } from "./witness_text.ts";
 import { secondsOf } from "../base/log/events.ts";
 
@@ -117,6 +118,8 @@ export interface QuorumReport extends Omit<QuorumInfo, "why"> {
   readonly isLate?: boolean;
   /** What the record keeps the cluster waiting for. */
   readonly wait?: Wait;
+  /** The kind of `witness.error`, if there is one. */
+  readonly errorKind?: FailureKind;
 }
 
 /** The quorum before the loop's first report. */
@@ -150,7 +153,7 @@ const LATE_TEXT = "Nobody leads, because the voters' answers come too late for a
 export function reasonOf(report: QuorumReport, now: number): string {
   const { needed, size, voters, isQuorum, candidates } = report;
   if (report.isLate) return LATE_TEXT;
-  if (report.wait !== undefined) return waitText(report.wait, report.witness!, now);
+  if (report.wait !== undefined) return waitText(report.wait, report.witness!, report.errorKind, now);
   if (needed === null || size === null) return "Nobody can be elected: discovery has not reported the voters yet";
   if (!isQuorum) return unreachableText(report, needed, size, now);
   const voting = voters.filter(({ state }) => state === "votes").length;

@@ -5,6 +5,7 @@
  */
 
 import type { Wait } from "../core/witness/status.ts";
+import type { Failure, FailureKind } from "../base/failure_kind.ts";
 import { secondsOf } from "../base/log/events.ts";
 
 /** Maximum number of addresses in a text. */
@@ -18,9 +19,14 @@ interface Contact {
 }
 
 /** Explains why nobody can be elected, and until when. `now` is in Unix ms. */
-export function waitText(wait: Wait, { error, waitsUntil }: Contact, now: number): string {
-  if (isLockedOut(error)) return error!;
-  if (error === BLOCKED_REASON) {
+export function waitText(
+  wait: Wait,
+  { error, waitsUntil }: Contact,
+  errorKind: FailureKind | undefined,
+  now: number,
+): string {
+  if (errorKind === "former-lock") return error!;
+  if (errorKind === "blocked-thread") {
     return "Nobody could be elected here, because the main thread was blocked";
   }
   const left = (waitsUntil ?? now) - now;
@@ -95,8 +101,8 @@ function silenceText({ addresses, cause }: Extract<Wait, { reason: "notice" }>):
 }
 
 /** Warns that requests to the witness fail. `now` is in Unix ms. */
-export function awayText({ error, lastsUntil }: Contact, now: number): string {
-  if (error === BLOCKED_REASON) return BLOCKED_TEXT;
+export function awayText({ error, lastsUntil }: Contact, errorKind: FailureKind | undefined, now: number): string {
+  if (errorKind === "blocked-thread") return BLOCKED_TEXT;
   const left = (lastsUntil ?? now) - now;
   const outlook = left > 0 ? `The cluster can go on for ${secondsOf(left)} without it` : "Nobody can lead without it";
   return `Cannot use the witness: ${
@@ -105,18 +111,13 @@ export function awayText({ error, lastsUntil }: Contact, now: number): string {
 }
 
 /** Why a witness has not answered, if that is not its fault. */
-export const BLOCKED_REASON = "the main thread, which calls it, was blocked";
+export const BLOCKED_THREAD: Failure = {
+  error: "the main thread, which calls it, was blocked",
+  errorKind: "blocked-thread",
+};
 const BLOCKED_TEXT =
   "This member could not read its witness, because the main thread was blocked. A long block, or a " +
   'series of short ones, ends its leads: see "A blocked main thread" in the manual';
-
-/** Begins the error of a witness that works, but answers no member while the old pods have the former lock. */
-export const LOCKED_OUT_REASON = "This member waits for the former lock";
-
-/** Whether an error has that reason. */
-export function isLockedOut(error: string | null | undefined): boolean {
-  return error?.startsWith(LOCKED_OUT_REASON) === true;
-}
 
 /** Warns that the record that a member knew is gone. */
 export const LOST_RECORD_TEXT: string =

@@ -51,7 +51,7 @@ import {
   type LoopReport,
   transferOf,
 } from "../ipc/protocol.ts";
-import { BLOCKED_REASON } from "../ipc/witness_text.ts";
+import { BLOCKED_THREAD } from "../ipc/witness_text.ts";
 import { Saver } from "./saver.ts";
 import { StallWatch } from "./stall_watch.ts";
 import { openStateFile } from "./state_file.ts";
@@ -348,11 +348,11 @@ export class Loop {
   #reviewQuorumStatus(now: number, wall: number): void {
     const status = quorumStatusOf(this.#member);
     if (status.witness?.failedWrites === 0) this.#link.forgetWrite();
-    const { error } = this.#link;
+    const { failure } = this.#link;
     const isWaiting = status.witness?.isSilent || (status.witness?.failedWrites ?? 0) > 1;
-    const waitsFor = error === undefined && isWaiting ? this.#route.waitsFor() : "store";
+    const waitsFor = failure === undefined && isWaiting ? this.#route.waitsFor() : "store";
     if (waitsFor === "thread") return;
-    this.#warnings.quorumStatus(status, now, wall, waitsFor === "application" ? BLOCKED_REASON : error);
+    this.#warnings.quorumStatus(status, now, wall, waitsFor === "application" ? BLOCKED_THREAD : failure);
     if (status.isSettled) this.#recountAt = now + this.#settings.timeout;
   }
 
@@ -427,7 +427,7 @@ export class Loop {
       case "round-trip":
         return this.#counters.roundTrips.add(effect.ms);
       case "closed":
-        if (effect.isUnrecorded) this.#warnings.unrecordedEnd(this.#link.error);
+        if (effect.isUnrecorded) this.#warnings.unrecordedEnd(this.#link.failure?.error);
         return this.#end({ type: "closed" });
       default:
         if (effect.kind === "removed") this.#messenger.forget(effect.member.boot);

@@ -4,15 +4,15 @@
  * @module
  */
 
+import type { Failure } from "../base/failure_kind.ts";
 import type { Effect } from "../core/effect.ts";
 import type { InputEvent, Ticket } from "../core/input.ts";
 import { isSameRecord, type WitnessRecord } from "../core/message/record.ts";
 import type { WitnessCall, WitnessResult } from "../ipc/protocol.ts";
-import { isLockedOut } from "../ipc/witness_text.ts";
 import { formatRecord, parseRecord } from "../wire/record_text.ts";
 import type { Keyring } from "./keyring.ts";
 
-const UNCHANGED = "its swap() returns false, although the record is unchanged";
+const UNCHANGED: Failure = { error: "its swap() returns false, although the record is unchanged", errorKind: "other" };
 
 /** One member's link to its witness. */
 export class WitnessLink {
@@ -27,8 +27,8 @@ export class WitnessLink {
   /** The record of the latest answer if it has voters, and when its request was sent. Answers can overtake each other. */
   #known: WitnessRecord | undefined;
   #readAt = -Infinity;
-  #readError: string | undefined;
-  #writeError: string | undefined;
+  #readFailure: Failure | undefined;
+  #writeFailure: Failure | undefined;
 
   /** `onLost` is called once for each lineage that the witness loses. */
   constructor(cluster: string, keyring: Keyring, onLost: () => void) {
@@ -38,10 +38,10 @@ export class WitnessLink {
   }
 
   /** Why the last read or the last write has failed. */
-  get error(): string | undefined {
-    const error = this.#readError ?? this.#writeError;
+  get failure(): Failure | undefined {
+    const failure = this.#readFailure ?? this.#writeFailure;
     // Some clients quote a query's parameters, and this text goes to logs and pages.
-    return error && this.#keyring.redact(error);
+    return failure && { error: this.#keyring.redact(failure.error), errorKind: failure.errorKind };
   }
 
   /** Whether this member uses the record's key, and the witness has not answered yet. */
@@ -64,7 +64,7 @@ export class WitnessLink {
 
   /** Forgets the error of a write that is no longer due. */
   forgetWrite(): void {
-    this.#writeError = undefined;
+    this.#writeFailure = undefined;
   }
 
   /** Returns the call that carries out an effect. */
@@ -86,7 +86,7 @@ export class WitnessLink {
    * counts as an outage, so that one wrong write does not end all members at once.
    */
   take(
-    { ticket, text, error, isSplit }: WitnessResult,
+    { ticket, text, error, errorKind = "other" }: WitnessResult,
     run: (event: InputEvent) => void,
     fail: (error: unknown) => void,
   ): void {
@@ -99,10 +99,11 @@ export class WitnessLink {
     }
     this.#hasAnswered ||= error === undefined;
     const isUnchanged = text === this.#write?.expected && ticket.sentAt.now >= (this.#write?.firstAt ?? Infinity);
-    if (ticket.isWrite) this.#writeError = error ?? (isUnchanged ? UNCHANGED : undefined);
-    if (!ticket.isWrite || error === undefined) this.#readError = error;
+    const failure = error === undefined ? undefined : { error, errorKind };
+    if (ticket.isWrite) this.#writeFailure = failure ?? (isUnchanged ? UNCHANGED : undefined);
+    if (!ticket.isWrite || error === undefined) this.#readFailure = failure;
     if (record !== undefined) this.#follow(record, ticket);
-    run({ kind: "witness", ticket, record, isSplit, isLockedOut: isLockedOut(error) });
+    run({ kind: "witness", ticket, record, isSplit: errorKind === "split", isLockedOut: errorKind === "former-lock" });
   }
 
   /** A renewal continues the versions of the lineage before it, and is no loss. */

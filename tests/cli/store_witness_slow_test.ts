@@ -8,7 +8,7 @@ import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } 
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
-import { isSplit } from "../../src/host/seams.ts";
+import { kindOf } from "../../src/base/failure_kind.ts";
 import { listEntries } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
 import { STORES_SECTION } from "../../src/witness/proofs/store_attach.ts";
@@ -160,7 +160,7 @@ async function inChosenTable(server: Server): Promise<void> {
   await using witness = await open("pg@^8", url);
   await witness.read("billing", NEVER);
   await psql(url, "CREATE TABLE public.democracy_witness ()");
-  assert(isSplit(await assertRejects(() => witness.peek("billing", NEVER), Error, "both")));
+  assertEquals(kindOf(await assertRejects(() => witness.peek("billing", NEVER), Error, "both")), "split");
 }
 
 for (const [kind, drivers] of Object.entries(DRIVERS)) {

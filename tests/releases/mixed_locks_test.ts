@@ -1,6 +1,7 @@
 /** The locks that members of 0.5.0 and of today share during an upgrade: the former lock, and the fence's in Postgres. */
 
 import { assertEquals } from "@std/assert";
+import { kindOf, withKind } from "../../src/base/failure_kind.ts";
 import { fence } from "../../src/fence/mod.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { outageCapOf } from "../../src/options/former_lock.ts";
@@ -50,7 +51,7 @@ Deno.test(skipIf(why, "a renewal by 0.5.0 keeps the gap of today's takeover"), a
 });
 
 Deno.test(
-  skipIf(why, "a member and a witness from different releases still share the former lock and the attachment"),
+  skipIf(why, "a member and a witness from different releases share the former lock, the attachment and a split"),
   async () => {
     const [release, seams, locks] = await Promise.all(
       ["kubernetes/mod", "host/seams", "options/former_lock"].map((name) => loadRelease(RELEASE, name)),
@@ -58,6 +59,7 @@ Deno.test(
     const options = { server: "https://127.0.0.1:1", environment: POD, witness: true, formerLock: "lease/old" };
     assertEquals(outageCapOf(release.kubernetes(options).witness, 1000), 15_000);
     assertEquals(locks.outageCapOf(kubernetes(options).witness, 1000), 15_000);
+    assertEquals([kindOf(seams.asSplit(new Error())), seams.isSplit(withKind(new Error(), "split"))], ["split", true]);
     const attach = () => Promise.resolve();
     assertEquals([traitsOf(seams.withAttach({}, attach)).attach, seams.attachOf(withTraits({}, { attach }))], [
       attach,

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { type Server, startPostgres } from "../support/harness/servers.ts";
-import { isSplit } from "../../src/host/seams.ts";
+import { kindOf } from "../../src/base/failure_kind.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { administer, openClient, openPool, POSTGRES_CLIENTS, watching } from "./postgres_clients.ts";
@@ -95,7 +95,7 @@ const CASES: Record<string, (server: Server) => Promise<void>> = {
     await using pool = openPool(url);
     await postgres(pool).swap("k20", undefined, "theirs", NEVER);
     const swaps = swapAll(postgres(pool, { table: "other" }), undefined, "v");
-    assert(isSplit(await assertRejects(() => swaps[20]!, Error, '"k20"')));
+    assertEquals(kindOf(await assertRejects(() => swaps[20]!, Error, '"k20"')), "split");
     assert((await Promise.all(swaps.toSpliced(20, 1))).every(Boolean));
     assertEquals(await administer(url, "SELECT value FROM _democracy.other WHERE key = 'k20'"), []);
   },

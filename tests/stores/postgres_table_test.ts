@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
-import { isSplit } from "../../src/host/seams.ts";
+import { kindOf } from "../../src/base/failure_kind.ts";
 import type { Witness } from "../../src/host/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
@@ -47,7 +47,7 @@ async function assertSplit(witnesses: () => Witness, words: string): Promise<Err
     await assertRejects(() => witnesses().swap("k", undefined, "w", NEVER), Error, words),
     await assertRejects(() => witnesses().read("k", NEVER), Error, words),
   ];
-  assertEquals(errors.map(isSplit), [true, true, true]);
+  assertEquals(errors.map(kindOf), ["split", "split", "split"]);
   return errors.at(-1)!;
 }
 

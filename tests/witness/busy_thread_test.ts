@@ -19,7 +19,10 @@ Deno.test("one call at a time outlasts its deadline by the blocks, and a silent 
   const witness = { read: () => sleep(20 * clock.chunk, [], clock).then(() => "text") };
   const relay = new WitnessRelay(witness, { cluster: "a", timeout: 1000 }, clock);
   const read = () =>
-    relay.serve({ type: "witness" }, ({ text, isOverdue }) => answers.push(text ?? (isOverdue ? "late" : "silent")));
+    relay.serve(
+      { type: "witness" },
+      ({ text, errorKind }) => answers.push(text ?? (errorKind === "overdue" ? "late" : "silent")),
+    );
   for (const expected of [["late", "text"], ["text"]]) {
     expected.forEach(read);
     await clock.run(60_000, () => {});

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertGreater, assertInstanceOf, assertLess, assertMatch } from "@std/assert";
 import { WitnessError } from "../../mod.ts";
-import { asSplit } from "../../src/host/seams.ts";
+import { withKind } from "../../src/base/failure_kind.ts";
 import { fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const SHORT = { outage: 6 * TIMEOUT };
@@ -285,7 +285,7 @@ Deno.test("members whose witness knows of another record give up all leads at on
   await using scene = fleet({ outage: 60_000 });
   let isSplit = false;
   const guarded = (call) => (...args) =>
-    isSplit ? Promise.reject(asSplit(new Error("two tables"))) : scene.witness[call](...args);
+    isSplit ? Promise.reject(withKind(new Error("two tables"), "split")) : scene.witness[call](...args);
   const members = [1, 2, 3].map(() => scene.start({ witness: { read: guarded("read"), swap: guarded("swap") } }));
   const elections = members.map((member) => member.election("report"));
   await scene.run(5 * TIMEOUT);

@@ -17,7 +17,7 @@ function blamed(lateTimers, error) {
   const texts = [];
   const warnings = new Warnings({ timeout: 1000 }, 0, ({ line }) => line && texts.push(line[2]));
   for (let count = 0; count < lateTimers; count++) warnings.starvation.noteTimer(700, 0);
-  for (const now of [0, 3000, 6000]) warnings.quorumStatus(STATUS, now, now, error);
+  for (const now of [0, 3000, 6000]) warnings.quorumStatus(STATUS, now, now, error && { error, errorKind: "other" });
   return texts.map((text) => text.match(/use the witness|UDP ports|short of CPU/u)[0]);
 }
 
@@ -25,4 +25,15 @@ Deno.test("a member whose timers keep firing late blames the CPU, and the store 
   assertEquals(blamed(3), ["short of CPU"]);
   assertEquals(blamed(3, "wrong password"), ["use the witness", "short of CPU"]);
   assertEquals(blamed(1), ["use the witness", "UDP ports"]);
+});
+
+Deno.test("a blocked main thread is blamed in the place of the store, and does not hide the store's later failure", () => {
+  const texts = [];
+  const warnings = new Warnings({ timeout: 1000 }, 0, ({ line }) => line && texts.push(line[2]));
+  warnings.quorumStatus(STATUS, 0, 0, { error: "any words", errorKind: "blocked-thread" });
+  warnings.quorumStatus(STATUS, 1, 1, { error: "refused", errorKind: "other" });
+  assertEquals(texts.map((text) => text.match(/main thread was blocked|use the witness: refused/u)?.[0]), [
+    "main thread was blocked",
+    "use the witness: refused",
+  ]);
 });

@@ -12,7 +12,7 @@ Deno.test("the late answer to an earlier write is not taken for a swap that has 
     })
   );
   link.take({ ticket: first.ticket, text: first.swap.next }, () => {});
-  assertEquals(link.error, undefined);
+  assertEquals(link.failure, undefined);
   link.take({ ticket: second.ticket, text: first.swap.next }, () => {});
-  assertMatch(link.error, /unchanged/u);
+  assertMatch(link.failure.error, /unchanged/u);
 });

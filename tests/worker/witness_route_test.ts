@@ -25,8 +25,10 @@ function stage({ isSameStore = false } = {}) {
       if (report.type === "store-warning") seen.push(report.text);
       else if (report.type !== "pulse") main.push(report), seen.push("main");
     },
-    onAnswer: ({ text = "none", error }) =>
-      seen.push(error === undefined ? text : /blocked/.test(error) ? "blocked" : "error"),
+    onAnswer: ({ text = "none", error, errorKind }) =>
+      seen.push(
+        errorKind === "split" ? "split" : error === undefined ? text : /blocked/.test(error) ? "blocked" : "error",
+      ),
   });
   const port = { postMessage: (sent) => seen.push(sent.id ? thread.push(sent) && "thread" : sent.type) };
   route.thread.wire({ type: "thread-visit", port, isSameStore });
@@ -107,7 +109,9 @@ Deno.test("until the first record, each call asks the thread to check the main t
 });
 
 Deno.test("a deadline that passes in a block is not blamed on the store", async () => {
-  for (const late of [{ error: "no answer", isOverdue: true }, { error: "connect ETIMEDOUT" }]) {
+  for (
+    const late of [{ error: "no answer", errorKind: "overdue" }, { error: "connect ETIMEDOUT", errorKind: "timeout" }]
+  ) {
     const [threadless, threaded, calm] = [stage(), stage(), stage()];
     threadless.link.hasRecord = false;
     calm.runs = true;
@@ -166,4 +170,16 @@ Deno.test("an exit gives the thread all calls at once, and learns whether it rea
     reply({ type: "exit", ...report });
   }
   assertEquals(answers, [true, false, false]);
+});
+
+Deno.test("a split reaches the member from either thread, even after the other has answered", async () => {
+  const split = { error: 'the record "timeouts" is in two tables', errorKind: "split" };
+  const { expect, fromMain, fromThread } = stage();
+  await expect(2000, "main join thread", READ);
+  fromThread({ text: "ours" });
+  fromMain(split);
+  await expect(0, "ours split");
+  await expect(100, "main thread", READ);
+  fromThread(split);
+  await expect(0, "split");
 });

@@ -13,7 +13,7 @@ import { describe, WitnessError } from "../../base/errors.ts";
 import { termsOf } from "../../base/store_calls.ts";
 import { endsWithin } from "../../base/waits.ts";
 import type { Witness } from "../../host/witness.ts";
-import { LOCKED_OUT_REASON } from "../../ipc/witness_text.ts";
+import { withKind } from "../../base/failure_kind.ts";
 import type { ApiClient } from "../api_client.ts";
 import type { LockChoice } from "./choice.ts";
 import { gapStartIn, type Lock, LockObject, timeIn } from "./lock_object.ts";
@@ -170,7 +170,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     if (isNew) this.#checkUnused(user?.silentPeers?.());
     // A release whose check fails must leave the lock to the old pods.
     if (user?.mayLead?.() === false) {
-      throw new Error(`${LOCKED_OUT_REASON} ${title}, which only an eligible member takes`);
+      throw lockedOut(`${title}, which only an eligible member takes`);
     }
     // This comes before the write, which may be stored without an answer.
     if (isNew) {
@@ -206,7 +206,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     }
     // The holder of a deleted lock does not know of that yet.
     if (lock.holder === "" && lock.record !== undefined) return;
-    throw new Error(`${LOCKED_OUT_REASON} ${title}, which the old pod ${describe(old.holder)} holds`);
+    throw lockedOut(`${title}, which the old pod ${describe(old.holder)} holds`);
   }
 
   /** Returns the latest hold of an old pod, unless the members have held the lock since. */
@@ -232,4 +232,9 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
 /** Unlike the resource version, this stays the same when a label or an address changes. */
 function fieldsOf({ record }: Lock): string {
   return JSON.stringify(record ?? null);
+}
+
+/** Returns the error of a member that is healthy, and only has to wait. `lock` names the lock and the reason. */
+function lockedOut(lock: string): Error {
+  return withKind(new Error(`This member waits for the former lock ${lock}`), "former-lock");
 }

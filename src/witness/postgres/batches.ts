@@ -7,7 +7,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
-import { isSplit } from "../../host/seams.ts";
+import { kindOf } from "../../base/failure_kind.ts";
 import { type Link, LockedError } from "../connection/link.ts";
 import { SQLSTATE } from "./errors.ts";
 import type { Action, Wanted } from "./statements.ts";
@@ -87,7 +87,7 @@ async function settle(send: Send, given: readonly Waiting[]): Promise<void> {
       else resolve(text);
     }
   } catch (cause) {
-    if (calls.length === 1 || !(isSplit(cause) || OF_ONE_RECORD.test(String(codeOf(cause))))) {
+    if (calls.length === 1 || !(kindOf(cause) === "split" || OF_ONE_RECORD.test(String(codeOf(cause))))) {
       const error = codeOf(cause) === SQLSTATE.locked ? new LockedError({ cause }) : cause;
       if (error !== cause) await delay(LOCKED_TABLE_PAUSE, undefined, { ref: false });
       return calls.forEach(({ reject }) => reject(error));

@@ -5,7 +5,7 @@
  */
 
 import { codeOf } from "../../base/error_code.ts";
-import { asSplit } from "../../host/seams.ts";
+import { withKind } from "../../base/failure_kind.ts";
 import type { Query } from "./client.ts";
 import { createIfMissing, definitionsFor } from "./creation.ts";
 import { identifier, nameOf, ofTable, OWN, RELEASED, schemaOid, type TableName } from "./names.ts";
@@ -45,22 +45,24 @@ export function replicaError(): Error {
 /** Both usual tables exist. */
 export function twoTablesError(): Error {
   const [own, released] = [nameOf(OWN), nameOf(RELEASED)];
-  return asSplit(
+  return withKind(
     new Error(
       `the database has both ${own} and ${released}, so two members could lead. A member of an older release ` +
         "creates the second if it is missing. Stop those members. " +
         toRun([`INSERT INTO ${own} SELECT * FROM ${released} ON CONFLICT DO NOTHING`, `DROP TABLE ${released}`]),
     ),
+    "split",
   );
 }
 
 /** The options name one table, and a usual one has the key. */
 export function rivalError(ours: TableName, rival: TableName, key: string): Error {
-  return asSplit(
+  return withKind(
     new Error(
       `the options choose the table ${nameOf(ours)}, but ${nameOf(rival)} has a record ${JSON.stringify(key)}, so ` +
         "two members could lead. Give all members the same schema and table, and move their rows there",
     ),
+    "split",
   );
 }
 

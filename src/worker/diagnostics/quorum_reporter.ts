@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Failure } from "../../base/failure_kind.ts";
 import type { QuorumStatus, VoterStatus } from "../../core/step.ts";
 import type { WitnessStatus } from "../../core/witness/status.ts";
 import type { QuorumReport, VoterInfo } from "../../ipc/quorum.ts";
@@ -40,13 +41,13 @@ export class QuorumReporter {
   }
 
   /** Returns the current report, and reports it if it changed. `wall` is in ms since 1970. */
-  look(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): QuorumReport {
+  look(quorumStatus: QuorumStatus, now: number, wall: number, failure?: Failure): QuorumReport {
     this.#ignored.follow(new Set(quorumStatus.voters.map(({ address }) => address)));
     const timeOf = (at: number): number => Math.round(wall - now + at);
     const { witness } = quorumStatus;
     const report = {
       ...this.#reportOf(quorumStatus, now, timeOf),
-      ...witness && witnessPart(this.#withNames(witness), timeOf, error),
+      ...witness && witnessPart(this.#withNames(witness), timeOf, failure),
     };
     const facts = this.#factsOf(quorumStatus, report);
     if (facts !== this.#told) {
@@ -113,7 +114,7 @@ export class QuorumReporter {
     const contact = witness &&
       [witness.lastContact, witness.lastsUntil, witness.waitsUntil].map((at) => Math.round(at / GRAIN));
     const record = witness &&
-      [witness.isAway, witness.version, witness.outage, witness.wait, report.witness?.error, contact];
+      [witness.isAway, witness.version, witness.outage, witness.wait, report.witness?.error, report.errorKind, contact];
     return JSON.stringify([isQuorum, report.isLate, needed, size, candidates, times, states, record]);
   }
 }
@@ -121,8 +122,8 @@ export class QuorumReporter {
 function witnessPart(
   status: WitnessStatus,
   timeOf: (at: number) => number,
-  error?: string,
-): Pick<QuorumReport, "witness" | "wait"> {
+  failure?: Failure,
+): Pick<QuorumReport, "witness" | "wait" | "errorKind"> {
   const { isAway, version = null, outage, wait } = status;
   const [lastContact = null, lastsUntil = null, waitsUntil = null] = [
     status.lastContact,
@@ -131,6 +132,10 @@ function witnessPart(
   ]
     .map((at) => Number.isFinite(at) ? timeOf(at) : null);
   const waitsFor = wait?.reason ?? null;
-  const contact = { isAway, error: error ?? null, lastContact, lastsUntil, version, waitsFor, waitsUntil };
-  return { witness: { ...contact, ...outage && { outage: outage.length, outageReason: outageText(outage) } }, wait };
+  const contact = { isAway, error: failure?.error ?? null, lastContact, lastsUntil, version, waitsFor, waitsUntil };
+  return {
+    witness: { ...contact, ...outage && { outage: outage.length, outageReason: outageText(outage) } },
+    wait,
+    errorKind: failure?.errorKind,
+  };
 }

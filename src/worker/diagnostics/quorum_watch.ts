@@ -7,7 +7,6 @@
 import type { Log } from "../../base/log/events.ts";
 import { LASTING, TroubleLog } from "../../base/log/trouble.ts";
 import { listsTooFew, type QuorumReport, reasonOf } from "../../ipc/quorum.ts";
-import { isLockedOut } from "../../ipc/witness_text.ts";
 
 /** Timeouts without a quorum before the first warning, since members start at different times. */
 const QUIET_TIMEOUTS = 2;
@@ -33,7 +32,7 @@ export class QuorumWatch {
   /** Logs what is due. `wall` is in ms since 1970. `isStarting` holds a warning back. Call it on every tick. */
   look(report: QuorumReport, hasLeader: boolean, now: number, wall: number, isStarting: boolean = false): void {
     // An old pod leads.
-    if (isLockedOut(report.witness?.error)) return this.#blockedSince = this.#vacantSince = undefined;
+    if (report.errorKind === "former-lock") return this.#blockedSince = this.#vacantSince = undefined;
     const { isQuorum, isLate, wait, reachable, needed } = report;
     const isBlocked = !isQuorum || isLate || wait !== undefined;
     this.#blockedSince = isBlocked ? this.#blockedSince ?? now : undefined;

@@ -9,8 +9,9 @@ import type { Mismatch } from "../../core/effect.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
 import type { LoopCommand } from "../../ipc/protocol.ts";
+import type { Failure } from "../../base/failure_kind.ts";
 import type { QuorumReport } from "../../ipc/quorum.ts";
-import { awayText, BLOCKED_REASON, isLockedOut, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
+import { awayText, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
 import { OTHER_KEY, OVERFLOW_TEXTS } from "./drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "./hints.ts";
 import { IgnoredVoters } from "./ignored_voters.ts";
@@ -99,24 +100,25 @@ export class Warnings {
     this.#reporter.noteNames(names);
   }
 
-  /** Checks whether enough voters respond. Call it on every tick. `error` says why the witness fails, if it does. */
-  quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number, error?: string): void {
+  /** Checks whether enough voters respond. Call it on every tick. `failure` says why the witness fails, if it does. */
+  quorumStatus(quorumStatus: QuorumStatus, now: number, wall: number, failure?: Failure): void {
+    const { error, errorKind } = failure ?? {};
     const isStarved = this.starvation.isStarved(now);
     const isLate = isLatenessToBlame(quorumStatus, isStarved, error);
-    const quorum = this.#reporter.look({ ...quorumStatus, isLate }, now, wall, error);
+    const quorum = this.#reporter.look({ ...quorumStatus, isLate }, now, wall, failure);
     this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
     const isStarting = this.#start.excuses(quorumStatus, now, error);
     // A member that is short of CPU hears the store late too.
     const isToBlame = isAway && !isStarting && (error !== undefined || !isStarved);
-    if (isLockedOut(error)) {
+    if (errorKind === "former-lock") {
       this.#recoveryText = "The members hold the former lock";
       this.#witness.fail(now, { text: error!, topic: error, isError: false });
     } else if (isToBlame) {
       this.#recoveryText = "This member can use the witness again";
-      const text = isSilent ? awayText(quorum.witness!, wall) : refusedWritesText(quorum.witness!);
+      const text = isSilent ? awayText(quorum.witness!, errorKind, wall) : refusedWritesText(quorum.witness!);
       // A block must not hide a store that fails at the same time.
-      const topic = `${isSilent} ${error === BLOCKED_REASON}`;
+      const topic = `${isSilent} ${errorKind === "blocked-thread"}`;
       this.#witness.fail(now, { text, topic, fields: { reason: error ?? "it does not answer" } });
     } else if (!isAway && error === undefined) this.#witness.recover(now, this.#recoveryText);
     this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall, isStarting);

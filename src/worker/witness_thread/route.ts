@@ -5,16 +5,15 @@
  * @module
  */
 
+import type { Failure } from "../../base/failure_kind.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import type { LoopReport, RelayAnswer, RelayCall } from "../../ipc/protocol.ts";
 import type { Stamp } from "../../ipc/stamp.ts";
-import { BLOCKED_REASON } from "../../ipc/witness_text.ts";
+import { BLOCKED_THREAD } from "../../ipc/witness_text.ts";
 import type { ThreadAnswer } from "../../ipc/witness_thread.ts";
 import { type AccessOwner, ThreadAccess } from "./access.ts";
 
 const OTHER_STORE = "the main thread is blocked, and the witness's thread does not find this cluster's record";
-/** How the drivers say that a time limit of their own has passed. */
-const TIMED_OUT = /timed? ?out/iu;
 /** While calls are open, the application's thread is asked for a stamp this often, in ms. */
 const LAG_STEP = 100;
 /** Further calls are sent, but not followed. */
@@ -84,8 +83,8 @@ export class WitnessRoute {
     const lateness = open !== undefined && open.lag > open.ran ? latenessOf(answer) : undefined;
     if (lateness !== undefined) {
       // If the witness's thread has the call, its answer shows how the store is.
-      if (open!.onThread === "unsent") this.#owner.onAnswer({ ...answer, error: lateness });
-    } else if (open?.onThread !== "answered" || (answer.type === "witness" && answer.isSplit)) {
+      if (open!.onThread === "unsent") this.#owner.onAnswer({ ...answer, ...lateness });
+    } else if (open?.onThread !== "answered" || (answer.type === "witness" && answer.errorKind === "split")) {
       this.#owner.onAnswer(answer);
     }
   }
@@ -182,7 +181,8 @@ export class WitnessRoute {
 }
 
 /** Takes the answer to a call that blocks have held up. Returns a better error if they may have made it miss a deadline. */
-function latenessOf({ error = "", isOverdue }: RelayAnswer): string | undefined {
-  if (isOverdue) return BLOCKED_REASON;
-  return TIMED_OUT.test(error) ? `${error} (the main thread was blocked meanwhile, which may be the cause)` : undefined;
+function latenessOf({ error, errorKind }: RelayAnswer): Failure | undefined {
+  if (errorKind === "overdue") return BLOCKED_THREAD;
+  if (errorKind !== "timeout") return undefined;
+  return { error: `${error} (the main thread was blocked meanwhile, which may be the cause)`, errorKind };
 }
