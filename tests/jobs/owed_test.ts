@@ -44,7 +44,11 @@ const TWO_PAUSES = { 25: "pause", 35: "resume", 55: "pause", 65: "resume" };
 
 Deno.test("a backlog outlasts two pauses and a restart, without the firings that were due in them", async () => {
   const { runs, reports } = await play({ catchUp: "all" }, { 12: "close", ...TWO_PAUSES, 66: "start" }, 75);
-  assertEquals([runs, reports], ["10:1 20:1 40:1 50:1 70:1", ""]);
+  assertEquals(runs, "10:1 20:1 40:1 50:1 70:1");
+  assertMatch(
+    reports,
+    /^skipped its firing of 00:30, because it was paused.*\nskipped its firing of 01:00, .*paused.*$/,
+  );
 });
 
 Deno.test("a firing from before a pause is overdue after it", async () => {
@@ -65,8 +69,10 @@ Deno.test("a firing that waits for its jitter outlasts a pause, or is reported w
 });
 
 Deno.test("a pause by a clock that is an hour ahead covers the firings that were due in it", async () => {
-  const { runs } = await play({ catchUp: "all", firstTakes: 37, ahead: 3600 }, { 25: "pause", 45: "resume" }, 55);
+  const options = { catchUp: "all", firstTakes: 37, ahead: 3600 };
+  const { runs, reports } = await play(options, { 25: "pause", 45: "resume" }, 55);
   assertEquals(runs, "10:1 20:1 50:1");
+  assertMatch(reports, /^skipped 2 firings, from 00:30 to 00:40, because it was paused.*$/);
 });
 
 Deno.test("a control keeps the eight longest pauses that the job has not got past", () => {

@@ -19,6 +19,7 @@ import {
   skippedUntil,
   takeoverGap,
 } from "./calendar.ts";
+import { droppedBy } from "./dropped.ts";
 import { endRun, endWaiting, makeRoom } from "./endings.ts";
 import type { Draft, Due, Report, RunStep, Situation, Step, Wait } from "./step.ts";
 
@@ -31,9 +32,11 @@ const FORMER_LOCK_LOOK = 1000;
 export function nextStep(situation: Situation): Step {
   const step = chooseStep(situation);
   if (step.kind === "wait" || situation.calendar === undefined) return step;
-  // Every write moves the plan past the gap, so only the first one reports it.
+  // Every write moves the plan past the gap and the dropped firings, so only the first one reports them.
+  const passed: Report[] = droppedBy(situation.calendar, situation.record, step.record.plan!.since);
   const span = takeoverGap(situation.calendar, situation.record);
-  return span === undefined ? step : { ...step, reports: [...step.reports, { kind: "takeover gap", span }] };
+  if (span !== undefined) passed.push({ kind: "takeover gap", span });
+  return passed.length === 0 ? step : { ...step, reports: [...step.reports, ...passed] };
 }
 
 function chooseStep(situation: Situation): Step {
@@ -158,7 +161,9 @@ function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, n
   const skips = timetable.catchUp === "none" && !control.isPaused;
   const tooLate = skips ? lastOwed(calendar, reported, now - MISSED_AFTER) : undefined;
   // Members without a leader would take turns at replacing each other's pattern.
-  const isOutdated = isLeader && (record.plan!.since < inChargeSince! || !isPlanOf(timetable, record.plan!));
+  const isOutdated = isLeader && (record.plan!.since < inChargeSince! || !isPlanOf(timetable, record.plan!) ||
+    // The firings of a pause are reported as it ends. The next firing, whose write would do that too, may be months away.
+    (since > record.plan!.since && droppedBy(calendar, stored, since).length > 0));
   if (record === stored && tooLate === undefined && !isOutdated) return draft;
   return {
     record: { ...record, plan: planOf(timetable, since), isRestored: undefined, reported: tooLate ?? record.reported },

@@ -9,6 +9,7 @@ import type { Firing } from "../records/firing.ts";
 import type { JobRecord } from "../records/record.ts";
 import type { Attempt, AttemptRules } from "./attempts.ts";
 import type { Calendar } from "./calendar.ts";
+import type { Dropped } from "./dropped.ts";
 
 /** All that one member knows of a job at one moment. */
 export interface Situation {
@@ -32,7 +33,8 @@ export interface Situation {
 export type Report =
   | { readonly kind: "given up"; readonly firing: Firing; readonly by: GivenUpBy }
   | { readonly kind: "second loss" | "cancelled"; readonly firing: Firing }
-  | { readonly kind: "skipped" | "catching up" | "takeover gap"; readonly span: Span };
+  | { readonly kind: "skipped" | "catching up" | "takeover gap"; readonly span: Span }
+  | Dropped;
 
 /** What has ended a firing's attempts. */
 export type GivenUpBy = "limit" | "firing" | "trigger";

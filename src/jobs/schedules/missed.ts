@@ -15,7 +15,8 @@ import type { Control, Span } from "../records/commands.ts";
 import { outsidePauses, pastPauses, pausesIn } from "../rules/pauses.ts";
 import { attemptsOf, type Firing, retriableIn } from "../records/firing.ts";
 import { type AttemptRules, MOST_OUTAGES } from "../rules/attempts.ts";
-import type { Timetable } from "../rules/calendar.ts";
+import type { Calendar, Timetable } from "../rules/calendar.ts";
+import type { Dropped } from "../rules/dropped.ts";
 import type { GivenUpBy } from "../rules/step.ts";
 
 const CATCH_UP_RULES = {
@@ -23,6 +24,9 @@ const CATCH_UP_RULES = {
   last: 'With catchUp "last", only the last missed firing is made up',
   all: `It makes up only its last ${LIMITS.missedFirings} missed firings`,
 } as const;
+
+/** The most firings that are counted for one line about dropped ones. In a time zone, each takes about 0.1 ms. */
+const DROPPED_COUNTED = 100;
 
 /** What may explain why firings never begin. Times are in ms since the Unix epoch. */
 export interface Skip {
@@ -48,15 +52,45 @@ export function reportGap(job: Job, span: Span, firings: Firings, control: Contr
   for (const part of outsidePauses(firings, control, span)) reportSpan(job, part, firings, why);
 }
 
-function reportSpan(job: Job, [since, until]: Span, firings: Firings, why: string): void {
-  const first = firings.after(since);
-  const found = countIn(firings, [since, until]);
-  const count = Math.min(found, LIMITS.missedFirings);
+/** Warns of firings that a schedule with `catchUp: "all"` does not make up, and counts them. */
+export function reportDropped(job: Job, { cause, firings, span }: Dropped, { timetable, since }: Calendar): void {
+  const own = timetable.starts.firings;
+  const times = timesIn(firings, span, DROPPED_COUNTED);
+  const hasMore = times.length > DROPPED_COUNTED;
+  // A firing that both patterns have still runs.
+  const dropped = times.slice(0, DROPPED_COUNTED).filter((at) => at <= since || own.after(at - 1) !== at);
+  if (dropped.length === 0) return;
+  const patternOf = ({ pattern, timezone }: Firings): string => `${describe(pattern)} in ${timezone}`;
+  const next = own.after(since);
+  const why = {
+    pause: 'it was paused then. Even with catchUp "all", the firings of a pause are not made up',
+    removal: 'it was removed in the meantime. Even with catchUp "all", a job begins anew after a removal',
+    pattern: `its pattern has changed from ${patternOf(firings)} to ${patternOf(own)}. ` +
+      (next === Infinity ? "It has no further firing" : `It goes on with the firing of ${timeText(next)}`),
+  }[cause];
+  const last = hasMore ? firings.last(...span)! : dropped.at(-1)!;
+  warnOfSkipped(job, { first: dropped[0]!, last, count: dropped.length, hasMore }, why);
+}
+
+function reportSpan(job: Job, span: Span, firings: Firings, why: string): void {
+  const times = timesIn(firings, span, LIMITS.missedFirings);
+  const count = Math.min(times.length, LIMITS.missedFirings);
+  warnOfSkipped(job, { first: times[0]!, last: firings.last(...span)!, count, hasMore: times.length > count }, why);
+}
+
+/** Firings that will not run. `hasMore` says that the count stopped before the last one. */
+interface Skipped {
+  readonly first: number;
+  readonly last: number;
+  readonly count: number;
+  readonly hasMore: boolean;
+}
+
+function warnOfSkipped(job: Job, { first, last, count, hasMore }: Skipped, why: string): void {
   job.counts.skipped += count;
-  const span = `from ${timeText(first)} to ${timeText(firings.last(since, until)!)}`;
-  const which = count === 1
+  const which = first === last
     ? `its firing of ${timeText(first)}`
-    : `${found > count ? "more than " : ""}${count} firings, ${span}`;
+    : `${hasMore ? "more than " : ""}${count} firings, from ${timeText(first)} to ${timeText(last)}`;
   job.warn("firing-skipped", `has skipped ${which}, because ${why}`, { at: timeText(first), count });
 }
 
@@ -67,16 +101,17 @@ export function reportCatchUp(
   firings: Firings,
   control: Control,
 ): void {
-  const count = outsidePauses(firings, control, span).reduce((sum, part) => sum + countIn(firings, part), 0);
+  const count = outsidePauses(firings, control, span)
+    .reduce((sum, part) => sum + timesIn(firings, part, LIMITS.missedFirings).length, 0);
   const at = timeText(firings.after(span[0]));
   job.warn("job-catching-up", `begins to make up ${count} firings, from ${at} on`, { at, count });
 }
 
-/** Stops counting beyond the most that are ever made up. */
-function countIn(firings: Firings, [since, until]: Span): number {
-  let count = 0;
-  for (let at = firings.after(since); at <= until && count <= LIMITS.missedFirings; at = firings.after(at)) count += 1;
-  return count;
+/** Returns the first firings in a span. It stops at one more than `most`, which shows that there are more. */
+function timesIn(firings: Firings, [since, until]: Span, most: number): number[] {
+  const times: number[] = [];
+  for (let at = firings.after(since); at <= until && times.length <= most; at = firings.after(at)) times.push(at);
+  return times;
 }
 
 /** Names what held the job up when the firing `first` had its last chance. */

@@ -23,7 +23,7 @@ import type { Job } from "../runs/job.ts";
 import { logCancel } from "../runs/run_log.ts";
 import { type Agenda, Turns } from "../runs/turns.ts";
 import type { JobStatus } from "../status.ts";
-import { reportCatchUp, reportGap, reportGivenUp, reportSkip, watchOverrun } from "./missed.ts";
+import { reportCatchUp, reportDropped, reportGap, reportGivenUp, reportSkip, watchOverrun } from "./missed.ts";
 import { Rotation } from "./rotation.ts";
 import { staggerOf } from "./stagger.ts";
 
@@ -164,7 +164,7 @@ export class Scheduler implements Agenda {
     return this.#agreesWithLeader(record!, step.dueFor) ? step.dueFor : undefined;
   }
 
-  report(report: Report, { record, control }: Situation): void {
+  report(report: Report, { record, control, calendar }: Situation): void {
     // Any other job that throws only has to wait for its next firing, and the failure has its own line.
     const needsEachFiring = this.rules.retries > 0 || this.#terms.catchUp === "all";
     if (report.kind === "given up" && (needsEachFiring || report.firing.run.outcome === "lost")) {
@@ -172,6 +172,7 @@ export class Scheduler implements Agenda {
     }
     if (report.kind === "catching up") reportCatchUp(this.#job, report.span, this.#terms.starts.firings, control);
     if (report.kind === "takeover gap") reportGap(this.#job, report.span, this.#terms.starts.firings, control);
+    if (report.kind === "dropped") reportDropped(this.#job, report, calendar!);
     if (report.kind === "skipped") {
       reportSkip(this.#job, report.span, { terms: this.#terms, control, last: record!.last });
     }
