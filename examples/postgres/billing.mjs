@@ -65,7 +65,7 @@ try {
   await democracy.ready;
   await runOnce(democracy, "migration-1", migrate);
   isMigrated = true;
-  schedule(democracy, "invoices", "* * * * * *", writeInvoice); // every second, so that you can watch
+  schedule(democracy, "invoices", "* * * * * *", writeInvoice, { timeLimit: 60_000 }); // every second, for you to watch
 } catch (error) {
   if (!(error instanceof ClosedError)) throw error; // a signal during the start is not a failure
 }
