@@ -34,6 +34,7 @@ const RESUMED = { pausedAt: 3_610_000, resumedAt: 8_000_000 };
 const TRIGGER = { trigger: 3_700_000 };
 const RETRIED = { retried: givenUp({ at: 0 }) };
 const RETRIED_TRIGGER = { retried: givenUp({ at: 50, isTriggered: true }) };
+const OLDER_RECORD = { ...NO_RUN, plan: { pattern: "0 * * * *", timezone: "UTC", since: 3_600_000 } };
 const TWO_WAIT = { last: failed({ ranAt: 3690 }), postponed: failed({ at: 1, ranAt: 3680 }) };
 
 // Unless a row says otherwise: it is 3700, the firing of 3600 has succeeded, and there are 2 retries after 600 and 1200 s.
@@ -48,6 +49,7 @@ const SCHEDULE = [
   ["only a due firing asks for its turn",        { stagger: null },                                       "wait 3500: next firing"],
   ["last: only the last missed firing runs",     { now: 11000 },                                          "run 10800#1, skipped"],
   ["none: a late firing is skipped",             { now: 7211, catchUp: "none" },                          "write, skipped"],
+  ["all: a plan without catchUp is left alone",  { record: OLDER_RECORD, catchUp: "all" },                "wait 3500: next firing"],
   ["all: one late firing is not reported",       { now: 7300, catchUp: "all" },                           "run 7200#1"],
   ["all: several are",                           { now: 11000, catchUp: "all" },                          "run 7200#1, catching up"],
   ["all: but only once",                         { now: 11000, catchUp: "all", isCatchingUp: true },      "run 7200#1"],

@@ -230,6 +230,9 @@ const FIELDS = {
     await job.give("cancel", 3);
     await job.start(reader);
     assertEquals([job.runs.length, (await job.admin.list())[0].last.isCancelled], [1, true]);
+    // Today's entry in `givenUp` marks the cancel, and 0.5.0 must take it for the same triggered firing.
+    await job.give("retry", 30);
+    assertEquals(job.runs, Array(3).fill({ at: job.runs[0].at, isTriggered: true }));
   },
   async lastTrigger(job, writer, reader) {
     await job.start(writer);
