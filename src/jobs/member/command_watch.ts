@@ -1,6 +1,21 @@
 /**
- * Follows the commands in one store, for a member's schedules and runs there. One member of the cluster polls, and tells the
- * others what it found. A message never gives a command. It only makes a member read, or spares it a read.
+ * Follows the commands in one store, for all jobs that a member has there: schedules, and calls of `runOnce` that have not
+ * ended. One member of the cluster polls, and tells the others which version it found. A message never gives a command.
+ * It only makes a member read, or spares it a read.
+ *
+ * | The commands are | When                                                                | A job that must decide    |
+ * | ---------------- | ------------------------------------------------------------------- | ------------------------- |
+ * | Unread           | No read has been answered yet                                       | Waits for a read          |
+ * | Current          | An own read or a leader's poll has confirmed them lately            | Uses them                 |
+ * | Outdated         | A peer has told of another version since the last read was sent     | Waits for a read          |
+ * | Stale            | Nothing has confirmed them for `COMMANDS_STALE`                     | Waits for a read          |
+ * | Damaged          | The stored text cannot be parsed, but an earlier one could          | Uses the earlier commands |
+ *
+ * A job can also ask for a read that was sent after a given time. A job whose entry may have moved out of the shared text
+ * reads its own key as well. At most one read of the shared text is in progress, and all jobs share it.
+ *
+ * One timer plans the next read. That is a poll, whose result the peers are told, or an earlier read that a message or a
+ * failure has asked for. A watch without jobs has no timer.
  *
  * @module
  */
@@ -26,9 +41,9 @@ import { TroubleLog } from "../../base/log/trouble.ts";
 
 /** The default time between two polls, in ms. */
 export const COMMAND_POLL = 24_000;
-/** The other members poll up to this many ms later than the one that polled last, unless they hear from it. */
+/** A member that hears of a poll plans its own up to this many ms after the next one, so that one member keeps polling. */
 const POLL_LAG = 800;
-/** Commands that were last confirmed this many ms ago are read before anything is decided. A slow poll takes less. */
+/** Commands that were last confirmed this many ms ago are read before a job decides. It allows for a slow default poll. */
 const COMMANDS_STALE = 35_000;
 /** The least time between two reads that messages cause, in ms. */
 const HEARD_GAP = 250;
@@ -57,12 +72,12 @@ export interface WatchedJob {
 interface Watched {
   readonly job: WatchedJob;
   /** The longest time between two polls that it allows, in ms. */
-  readonly poll: number;
-  /** As this member obeys it. */
+  poll: number;
+  /** What is asked of the job, with the times of its pause corrected to this member's clock. */
   control: Control;
-  /** Whether the job's own key may have a later one. */
+  /** Whether `control` has yet to be looked up, in the latest commands or in the job's own key. */
   isUnknown: boolean;
-  /** As it was stored, by the operator's clock. */
+  /** The control as it was stored, with the times of the operator's clock. */
   stored?: Control;
 }
 
@@ -81,13 +96,14 @@ export class CommandWatch {
   readonly #store: CommandStore;
   readonly #tell: (news: CommandNews) => void;
   readonly #jobs = new Map<string, Watched>();
-  /** Kept, so that declaring thousands of jobs takes linear time. */
+  /** A cache of `#poll`, so that declaring thousands of jobs takes linear time. */
   #shortestPoll: number | undefined;
-  /** The triggers whose confirmation is being written. */
+  /** The names of the jobs for which `confirm` is writing. */
   readonly #confirming = new Set<string>();
+  /** The commands of the last read that was answered, and their `versionOf`. */
   #latest: Commands | undefined;
   #version = 0;
-  /** The last read that was answered. It alone orders the commands after a job's record, or after a message. */
+  /** When that read was sent. A peer's poll does not count, because it may be older than a job's record or a message. */
   #lastRead: ReadStart = { sentAt: -Infinity, notices: 0 };
   /** How often this member was told that the commands may have changed. A count orders events within one instant. */
   #notices = 0;
@@ -109,6 +125,19 @@ export class CommandWatch {
     const before = this.#poll;
     this.#shortestPoll = this.#jobs.has(job.name) ? undefined : Math.min(before, poll);
     this.#jobs.set(job.name, { job, poll, control: {}, isUnknown: true });
+    this.#pollSooner(poll, before);
+  }
+
+  /** Changes the longest time between two polls that a followed job allows, in ms. */
+  setPoll(job: WatchedJob, poll: number): void {
+    const before = this.#poll;
+    this.#jobs.get(job.name)!.poll = poll;
+    this.#shortestPoll = poll <= before ? poll : undefined;
+    this.#pollSooner(poll, before);
+  }
+
+  /** Brings the next poll forward if `poll` is shorter than the time between polls was `before`. */
+  #pollSooner(poll: number, before: number): void {
     if (poll < before && this.#host.clock.now() + poll < (this.#timer?.at ?? Infinity)) this.#plan(poll);
   }
 
@@ -117,7 +146,7 @@ export class CommandWatch {
     return this.#shortestPoll ??= [...this.#jobs.values()].reduce((least, { poll }) => Math.min(least, poll), Infinity);
   }
 
-  /** Returns whether any job is left. */
+  /** Stops following a job. Returns whether any job is left. */
   delete(job: WatchedJob): boolean {
     if (this.#jobs.get(job.name)?.job === job) this.#jobs.delete(job.name);
     this.#shortestPoll = undefined;
@@ -131,16 +160,16 @@ export class CommandWatch {
   }
 
   /**
-   * Reads what is needed to decide on the job's known record, with a read that was sent at the monotonic time
-   * `readSince` or later. If that fails, the record becomes doubtful, so that nothing
-   * is decided, and the job's next read shows whether the store is away.
+   * Reads the commands that a schedule needs to decide on its known record, with a read that was sent at the monotonic
+   * time `readSince` or later. If that fails, the record becomes doubtful. The schedule then decides nothing, and its next
+   * read of the record shows whether the whole store is away.
    */
   async prepare(job: WatchedJob, readSince: number): Promise<void> {
     const { clock, settings: { timeout } } = this.#host;
     job.signal.throwIfAborted();
     const own = this.#jobs.get(job.name)!;
     try {
-      await this.#learn(own, readSince);
+      await this.#learn(own, readSince, job.health);
       job.health.noteAnswer("commands");
     } catch (error) {
       if (job.signal.aborted || error instanceof JobError) throw error;
@@ -150,15 +179,26 @@ export class CommandWatch {
     }
   }
 
-  async #learn(own: Watched, readSince: number): Promise<void> {
+  /**
+   * As `prepare`, for a `runOnce`, which sets its own limit to the wait. It repeats reads that fail, and resolves once the
+   * commands are known, have proved to be damaged, or the job has ended. Its failures are kept out of the job's
+   * `health`, because a recent failure there delays a takeover.
+   */
+  learn(job: WatchedJob, readSince: number): Promise<void> {
+    const own = this.#jobs.get(job.name)!;
+    return this.#client.persist(job.signal, () => this.#learn(own, readSince)).catch(() => {});
+  }
+
+  async #learn(own: Watched, readSince: number, health?: StoreHealth): Promise<void> {
     const { clock, waits } = this.#host;
-    const { health, signal, store } = own.job;
-    // Later messages must not keep a job from ever deciding.
+    const { signal, store } = own.job;
+    // Only messages up to now ask for a read. A steady stream of them would otherwise keep the job from ever deciding.
     const [notices, freshSince] = [this.#notices, clock.now() - waits.upkeep(COMMANDS_STALE)];
     for (;;) {
       signal.throwIfAborted();
       const [latest, { record, seenAt }] = [this.#latest, store.known!];
-      // A retry can replace the record's `trigger` and an older member drops it, so only later commands show which has run.
+      // A trigger or retry may have run although the record does not show it: a retry can replace the record's `trigger`,
+      // and a member of an older release drops that field. Commands that were read after the record settle the question.
       const isAsked = pendingTrigger(own.control, record) !== undefined ||
         pendingRetries(own.control, record).length > 0;
       const sentAt = Math.max(readSince, isAsked ? seenAt : -Infinity);
@@ -174,7 +214,7 @@ export class CommandWatch {
   }
 
   /**
-   * Stores a change of a job's control, and returns the new version. This member's schedules know of it by then, unless
+   * Stores a change of a job's control, and returns the new version. This member's jobs know of it by then, unless
    * the store has failed.
    */
   change(name: string, change: ControlChange, caller: Caller): Promise<number> {
@@ -183,7 +223,7 @@ export class CommandWatch {
       const [before, start] = [this.#latest, { sentAt: clock.now(), notices: this.#notices }];
       const lastRead = this.#lastRead;
       const latest = await this.#store.change(name, change, caller, before);
-      // A read that overlapped the change may be the earlier or the later of the two.
+      // If a read has overlapped the change, it is unknown which of the two has the later commands. Another read tells.
       if (this.#reading !== undefined || this.#lastRead !== lastRead) await this.reread();
       else this.#noteRead(latest, start);
       return versionOf(latest);
@@ -209,7 +249,7 @@ export class CommandWatch {
     await done;
   }
 
-  /** Records that a trigger's run has begun. */
+  /** Removes a trigger from the commands, because its run has begun. */
   confirm(name: string, trigger: number): void {
     if (this.#confirming.has(name)) return;
     this.#confirming.add(name);
@@ -221,7 +261,7 @@ export class CommandWatch {
       .finally(() => this.#confirming.delete(name));
   }
 
-  /** Takes what the member `from` tells. */
+  /** Takes the news of the member `from`. Another version causes a read, and a leader's poll of the same spares one. */
   hear({ version, store }: CommandNews, from: string): void {
     const { clock } = this.#host;
     const isOurs = store === ""
@@ -234,7 +274,7 @@ export class CommandWatch {
       if (clock.now() + wait < (this.#timer?.at ?? Infinity)) this.#plan(wait, false);
     } else if (store !== undefined && [...this.#jobs.values()].some(({ job }) => job.leader() === from)) {
       this.#confirmedAt = clock.now();
-      // A read that an earlier message has asked for stays.
+      // Only a poll is put off. A read that an earlier message has asked for is still needed.
       if (this.#timer?.isPoll) this.#plan(this.#poll + this.#lag());
     }
   }
@@ -243,6 +283,7 @@ export class CommandWatch {
     return POLL_LAG * (1 + 2 * this.#host.clock.jitter()) / 3;
   }
 
+  /** Replaces the timer with one for a read in `ms`. That read plans the next poll, or its own repetition if it fails. */
   #plan(ms: number, isPoll = true): void {
     const { clock, waits } = this.#host;
     this.#timer?.cancel();
@@ -266,7 +307,7 @@ export class CommandWatch {
       this.#trouble.recover(this.#host.clock.now(), "Jobs take commands again");
       return latest;
     }, (error) => {
-      // Without the commands, a job that is paused could run.
+      // A damaged text is not taken for an empty one, or a paused job would run. The last readable commands stay in force.
       if (!(error instanceof JobError) || before === undefined) throw error;
       this.#trouble.fail(this.#host.clock.now(), { text: `Jobs take no commands. ${error.message}` });
       return before;
@@ -294,6 +335,7 @@ export class CommandWatch {
     if (latest === this.#latest) this.#obey(own, control);
   }
 
+  /** Takes changed commands, and wakes each job whose entry has changed or may have moved to its own key unseen. */
   #adopt(latest: Commands, before: Commands | undefined): void {
     this.#latest = latest;
     const byName = (commands?: Commands): Map<string, Entry> =>
@@ -306,13 +348,17 @@ export class CommandWatch {
       if (entry === undefined) own.isUnknown = true;
       else this.#obey(own, entry);
       if (before === undefined) continue;
-      // The job may have been removed.
+      // A command can come with a change of the record, as when the job is removed.
       own.job.store.doubt();
       own.job.wake();
     }
   }
 
-  /** The operator's clock may be wrong. A pause has begun by now, and ended between the last read that showed it and now. */
+  /**
+   * Makes `stored` the job's control, and passes a cancel on to its run. The operator's clock may be wrong, so the times of
+   * a pause are limited to what this member has seen: the pause began no later than now, and it ended between the last
+   * read that showed it and now.
+   */
   #obey(own: Watched, stored: Control): void {
     const { isPaused, pausedAt, resumedAt } = stored;
     const { clock } = this.#host;
@@ -324,7 +370,7 @@ export class CommandWatch {
     const control = began === pausedAt && ended === resumedAt
       ? stored
       : { ...stored, pausedAt: began, resumedAt: ended };
-    // One member says so for all.
+    // Only the job's leader logs the change, so that the cluster logs it once.
     if (isPaused !== own.control.isPaused && own.job.leader() === this.#host.settings.id) {
       own.job.log("info", isPaused ? "job-paused" : "job-resumed", isPaused ? "is paused" : "is resumed");
     }

@@ -1,6 +1,6 @@
 /**
- * What the schedules of one member tell those of its peers, so that only one member has to ask the store: the records that
- * it has written, and whether there are new commands. A message that is lost costs the peers a read.
+ * What the jobs of one member tell those of its peers, so that only one member has to ask the store: the records that its
+ * schedules have written, and whether there are new commands. A message that is lost costs the peers a read.
  *
  * @module
  */
@@ -78,6 +78,7 @@ export class News {
     return watch;
   }
 
+  /** Drops the watch of a store with its last job, so that the store is no longer polled or kept in memory. */
   unwatch(job: WatchedJob): void {
     const store = job.client.witness;
     if (!this.#watches.get(store)?.delete(job)) this.#watches.delete(store);

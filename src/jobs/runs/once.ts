@@ -1,6 +1,13 @@
 /**
  * A call of `runOnce`: it takes turns at the job until that has succeeded or failed.
  *
+ * | State   | The call                                                                                              |
+ * | ------- | ----------------------------------------------------------------------------------------------------- |
+ * | Done    | Finds a success at its first read of the record, and never asks for commands                          |
+ * | Waiting | Reads the record each `timeout`, and has fresh commands read whenever it might be the one to act      |
+ * | Running | Calls the work. The member's `CommandWatch` passes a cancel on to the run.                            |
+ * | Paused  | Leaves the store to the watch's short poll, which the members share, and reads the record only rarely |
+ *
  * @module
  */
 
@@ -14,7 +21,8 @@ import type { JobContext } from "../context.ts";
 import { statusFrom } from "../listing.ts";
 import type { JobStatus } from "../status.ts";
 import type { Job } from "./job.ts";
-import { CommandStore, type Control } from "../records/commands.ts";
+import { COMMAND_POLL, type CommandWatch } from "../member/command_watch.ts";
+import type { Control } from "../records/commands.ts";
 import { isRunning, isSameRun, type JobRecord, MISSED_AFTER, type RunInfo, unlessRemoved } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
 import { warnOfShutdowns } from "./run_log.ts";
@@ -27,6 +35,10 @@ const LONG_WAIT = 60_000;
 const RECOVERY_WAIT = DEFAULTS.shortOutage + 5000;
 /** The commands get the time of this many answers of a slow store. */
 const ANSWERS_FOR_COMMANDS = 4;
+/** The time between two polls of a paused call, in ms. It is short because a process may await the call as it starts. */
+const PAUSED_POLL = 4000;
+/** The time between two reads of a paused call's record, in ms, unless a command or a new leader causes one. */
+const PAUSED_READ = 30_000;
 /** A deploy can cut off a run or two. This many suggest that every run will be. */
 const SUSPICIOUS_SHUTDOWNS = 3;
 
@@ -45,10 +57,14 @@ export class Once implements Agenda {
   #cause: unknown;
   #hasWarned = false;
   #hasWarnedOfLock = false;
-  #control: Control = {};
-  /** The read of the commands in progress, and the record that was known when it began. */
-  #reading: { readonly after: Version; readonly done: Promise<void> } | undefined;
-  #isHeld = false;
+  /** Follows the commands, from the first read that finds no success until the job ends. */
+  #commands: CommandWatch | undefined;
+  /** What was asked of the job when it ended. */
+  #lastControl: Control = {};
+  /** The wait for commands that is in progress, and the version of the record that was known when it began. */
+  #learning: { readonly after: Version; readonly done: Promise<void> } | undefined;
+  /** Set while a pause holds the call up, with the job's leader as of the last step. */
+  #pause: { readonly leader: string | undefined } | undefined;
 
   constructor(job: Job, work: (context: JobContext) => unknown, signal: AbortSignal | undefined) {
     this.#job = job;
@@ -82,45 +98,58 @@ export class Once implements Agenda {
   }
 
   status(): JobStatus {
-    const { name, store, shared, terms, current } = this.#job;
-    const control = current && shared.news.watchOf(terms.store)?.controlOf(name);
-    return statusFrom(name, store.known?.record, control ?? this.#control);
+    const { name, store } = this.#job;
+    return statusFrom(name, store.known?.record, this.#control);
   }
 
-  /** Looks for a pause, and for a cancel that the last runner did not learn of. */
+  /**
+   * Waits for commands that show a pause, or a cancel that the last runner did not learn of. If they do not come in
+   * time, a first run or a takeover goes ahead without them, and a new attempt waits.
+   */
   async prepare(): Promise<void> {
-    const { host, health, store } = this.#job;
+    const job = this.#job;
+    const { host: { clock, settings: { timeout } }, health, store } = job;
     const version = store.known!;
     const { record } = version;
-    if (record?.last?.outcome === "succeeded") return;
-    if (this.#job.isFollower() && takeoverAfter(record, false) === Infinity) return;
-    const { after, done } = this.#reading ??= { after: version, done: this.#readCommands().catch(() => {}) };
-    const isAnswered = await endsWithin(
-      done,
-      host.settings.timeout + ANSWERS_FOR_COMMANDS * health.latency.read,
-      host.clock,
-    );
+    if (record?.last?.outcome === "succeeded" || job.signal.aborted) return;
+    const commands = this.#commands ??= this.#watchCommands();
+    // Only the leader can take this run over, so this member has nothing to decide.
+    if (job.isFollower() && takeoverAfter(record, false) === Infinity) return;
+    const readSince = this.#staysPaused(record) ? -Infinity : clock.now();
+    const { after, done } = this.#learning ??= { after: version, done: commands.learn(job, readSince) };
+    const isAnswered = await endsWithin(done, timeout + ANSWERS_FOR_COMMANDS * health.latency.read, clock);
     if (isAnswered) {
-      this.#reading = undefined;
+      this.#learning = undefined;
       health.noteAnswer("commands");
     }
-    // Commands that cannot be read do not hold up a first run or a takeover.
     if (!record?.last || isRunning(record)) return;
-    if (!isAnswered) health.noteFailure("commands", host.clock.now(), new Error("no answer in time"));
+    if (!isAnswered) health.noteFailure("commands", clock.now(), new Error("no answer in time"));
     if (!isAnswered || after !== version) store.doubt();
   }
 
-  async #readCommands(): Promise<void> {
-    const { host, name, client, signal } = this.#job;
-    const commands = new CommandStore(client, host.settings.cluster);
-    this.#control = await client.persist(
-      signal,
-      async () => commands.controlOf(name, await commands.read({ signal }), { signal }),
-    );
+  #watchCommands(): CommandWatch {
+    const job = this.#job;
+    const { news } = job.shared;
+    job.onEnd = () => {
+      this.#lastControl = this.#control;
+      this.#commands = undefined;
+      news.unwatch(job);
+    };
+    return news.watch(job, COMMAND_POLL);
   }
 
-  readsIn(): number {
-    return this.#job.host.settings.timeout;
+  get #control(): Control {
+    return this.#commands?.controlOf(this.#job.name) ?? this.#lastControl;
+  }
+
+  /** Whether a pause has held up the last step, and nothing that is known suggests another next step. */
+  #staysPaused(record: JobRecord | undefined): boolean {
+    return this.#pause !== undefined && this.#control.isPaused === true && !isRunning(record);
+  }
+
+  readsIn(record: JobRecord | undefined): number {
+    const { timeout } = this.#job.host.settings;
+    return this.#staysPaused(record) ? Math.max(PAUSED_READ, timeout) : timeout;
   }
 
   factsFor(record: JobRecord | undefined): Pick<Situation, "control" | "isNewCall"> {
@@ -128,12 +157,7 @@ export class Once implements Agenda {
   }
 
   review(step: Step): void {
-    const isHeld = step.kind === "wait" && step.reason === "pause";
-    if (isHeld && !this.#isHeld) {
-      this.#job.warn("job-waiting", 'waits, because it is paused. To let it run, "resume" it');
-    }
-    if (isHeld) this.#waitsSince = this.#job.host.clock.now();
-    this.#isHeld = isHeld;
+    this.#reviewPause(step.kind === "wait" && step.reason === "pause");
     // The member that took the job over may be unable to run it at all.
     if (step.kind === "run" && step.lateBy > MISSED_AFTER) this.#job.setObstacle(this, false);
   }
@@ -166,6 +190,21 @@ export class Once implements Agenda {
     return (outcome === "failed" || outcome === "lost") && !hasAttemptLeft(lastFiring(record)!, this.rules);
   }
 
+  #reviewPause(isPaused: boolean): void {
+    const [job, before] = [this.#job, this.#pause];
+    if (!isPaused && before === undefined) return;
+    this.#pause = isPaused ? { leader: job.leader() } : undefined;
+    this.#waitsSince = job.host.clock.now();
+    if (before === undefined) job.warn("job-waiting", 'waits, because it is paused. To let it run, "resume" it');
+    if (before === undefined || !isPaused) this.#commands?.setPoll(job, isPaused ? PAUSED_POLL : COMMAND_POLL);
+    // The next read is far off, so it is made now if the record may change. A new leader is a sign of that: the former
+    // leader may have claimed a run just before it learned of the pause, and leaves the election when that succeeds.
+    if (before !== undefined && (!isPaused || job.leader() !== before.leader)) {
+      job.store.doubt();
+      job.wake();
+    }
+  }
+
   /** Warns once if a former lock holds this call up. The old pods may keep that lock until this pod is ready. */
   #reviewLock(): void {
     const job = this.#job;
@@ -184,7 +223,8 @@ export class Once implements Agenda {
   #reviewWait({ record }: Version): void {
     const job = this.#job;
     const { clock, whyNobody, isCutOff } = job.host;
-    if (this.#hasWarned || job.isEnding() || clock.now() - this.#waitsSince < LONG_WAIT) return;
+    if (this.#hasWarned || this.#pause !== undefined || job.isEnding()) return;
+    if (clock.now() - this.#waitsSince < LONG_WAIT) return;
     const isLed = job.enter().leader() !== null || record?.lease !== undefined;
     if (isLed && !isRunning(record)) return;
     this.#hasWarned = true;

@@ -22,7 +22,6 @@ import type { Job } from "./job.ts";
 import { runIdOf } from "../records/commands.ts";
 import { isFinished, isRunning, type JobRecord, recordedError, type RunInfo } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
-import { COMMAND_POLL } from "../member/command_watch.ts";
 import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
 import { logOutcome, runFields } from "./run_log.ts";
@@ -59,9 +58,6 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     onAbort(over, () => runLease.lose(over.reason)),
     task.signal && onAbort(task.signal, () => runLease.abort(task.signal!.reason)),
   ];
-  // A `runOnce` reads its commands before each attempt, and follows them during one.
-  const news = task.before.plan === null ? job.shared.news : undefined;
-  news?.watch(job, COMMAND_POLL);
   let recorded: Promise<JobRecord | undefined> | undefined;
   try {
     await handle.running.run(async () => {
@@ -71,7 +67,6 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     });
   } finally {
     for (const callOff of callOffs) callOff?.();
-    news?.unwatch(job);
     void runLease.end();
     job.current = undefined;
   }
