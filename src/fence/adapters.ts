@@ -23,8 +23,6 @@ import type { Transaction } from "./row.ts";
  */
 export type RunStatement = (sql: string, values: string[]) => PromiseLike<unknown>;
 
-/** Prisma's codes for a transaction that has timed out, as while it waits for the row, and for a conflict. */
-export const LIBRARY_CONFLICTS: readonly string[] = ["P2028", "P2034"];
 /** A statement that takes this many ms has probably waited for the row. */
 const ROW_WAIT = 250;
 /** The earliest Bun that is known to survive the end of a session. 1.4.0 commits the remaining statements. */

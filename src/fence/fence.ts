@@ -7,8 +7,9 @@
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { type Holder, holderOf } from "../host/holder.ts";
 import type { LeadContext } from "../host/work/lead_tasks.ts";
-import { LIBRARY_CONFLICTS, type RunStatement, transactionOf } from "./adapters.ts";
-import { FENCE, FencedError, hasCode, SAVE } from "./errors.ts";
+import { type RunStatement, transactionOf } from "./adapters.ts";
+import { conflictOf } from "./conflicts.ts";
+import { FENCE, FencedError, SAVE } from "./errors.ts";
 import { MYSQL_FENCE } from "./mysql.ts";
 import { POSTGRES_FENCE } from "./postgres.ts";
 import { checkProgress, formatSaved, parseSaved, progressIn, type Saved, withProgress } from "./progress.ts";
@@ -36,6 +37,8 @@ export interface FenceOptions {
    * Postgres ends the transaction, and its connection, after this many ms without a statement, even if nobody waits for
    * the row. Lower it where a successor cannot end the session of a frozen process, as under Kysely or a function. A
    * stricter `idle_in_transaction_session_timeout` stays. MySQL has no such option.
+   *
+   * A job's run that finds the row locked is repeated for this time and 30 s more, before it uses up an attempt.
    *
    * @default 300_000
    */
@@ -106,7 +109,7 @@ export async function fence<Progress = unknown>(
   if (holder.identity.isUnnamed) holder.identity.warnOnce(SHARED_ROWS);
   const transaction = transactionOf(tx, options.dialect);
   const since = SYSTEM_CLOCK.now();
-  const row = await takeRow(transaction, holder, context.signal, idleTimeoutFor(transaction, holder, options));
+  const row = await takeRow(transaction, holder, context.signal, options);
   // Only now is it certain that `tx` is a transaction. A pool gets an error instead.
   if (transaction.lacksGuard) holder.identity.warnOnce(NO_GUARD);
   if (typeof row === "number") throw await refuse(transaction, holder, row);
@@ -155,8 +158,9 @@ async function takeRow(
   tx: Transaction,
   holder: Holder,
   signal: AbortSignal,
-  idleTimeout: number | undefined,
+  options: FenceOptions,
 ): Promise<HeldRow | number> {
+  const idleTimeout = idleTimeoutFor(tx, holder, options);
   const table = FENCE_TABLES[tx.dialect];
   const { identity: { cluster, member }, election = "", token, claim } = holder;
   const values: RowValues = { key: [cluster, election], holder: [String(token), member, String(claim)] };
@@ -168,8 +172,9 @@ async function takeRow(
     return row;
   } catch (error) {
     if (signal.aborted && error === signal.reason) await table.fail(tx);
+    const conflict = conflictOf(error, table, waiter, options.idleTimeout);
     // The error stays as it is, for an application that retries its transactions.
-    if (hasCode(error, [...table.conflicts, ...LIBRARY_CONFLICTS])) holder.setConflict?.(error, waiter.awaitsTable);
+    if (conflict !== undefined) holder.setConflict?.(error, waiter.awaitsTable, conflict);
     throw error;
   }
 }

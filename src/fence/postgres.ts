@@ -22,10 +22,9 @@ import {
   timeoutOf,
   TRY_LOCK,
 } from "./postgres_locks.ts";
-import type { FenceTable, HeldRow, RowValues, Transaction } from "./row.ts";
+import { type FenceTable, type HeldRow, IDLE_TIMEOUT, type RowValues, type Transaction } from "./row.ts";
 import type { Waiter } from "./waiter.ts";
 
-const IDLE_TIMEOUT = 300_000;
 const IDLE_SETTING = "idle_in_transaction_session_timeout";
 const CREATION_REMEDY = `That is creating the table ${FENCE_TABLE}, and the wait ends with its transaction`;
 

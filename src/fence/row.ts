@@ -6,6 +6,9 @@
 
 import type { Waiter } from "./waiter.ts";
 
+/** The default of the option `idleTimeout`, in ms. */
+export const IDLE_TIMEOUT = 300_000;
+
 /** The application's transaction. */
 export interface Transaction {
   readonly dialect: "postgres" | "mysql";

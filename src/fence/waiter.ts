@@ -48,6 +48,8 @@ export function describeHolder({ identity: { cluster }, election = "" }: Holder)
 export class Waiter {
   /** Set while another transaction creates the table. */
   awaitsTable = false;
+  /** Whether any try has found the row or the table locked by another transaction. */
+  hasMetRival = false;
   readonly signal: AbortSignal;
   readonly #holder: Holder;
   readonly #since: number = SYSTEM_CLOCK.now();
@@ -72,6 +74,7 @@ export class Waiter {
   onRival({ pid, wasEnded, remedy }: Rival): void {
     const [holder, triedAt, now] = [this.#holder, this.#triedAt, SYSTEM_CLOCK.now()];
     this.#triedAt = now;
+    this.hasMetRival = true;
     // That is probably a transaction of its own.
     if (pid === undefined && ADMITTED.has(holder)) return;
     const blockage = this.#blockageBy(pid, now);

@@ -44,6 +44,14 @@ export interface Firing {
   readonly isTriggered: boolean;
 }
 
+/** What the fence knows when it has failed to get its row. */
+export interface Conflict {
+  /** The ms for which a frozen process can keep the row locked. */
+  readonly lockLimit: number;
+  /** False if the error may also have a cause other than the locked row, as a driver's own time limit may. */
+  readonly isCertain: boolean;
+}
+
 /** One leadership, or one run of a job. */
 export interface Holder {
   readonly identity: Identity;
@@ -63,7 +71,7 @@ export interface Holder {
   /** `remedy` is for a holder whose lease still holds. There is none if a higher token would not help. */
   onRefused(error: Error, remedy?: string): void;
   /** Called with the error if another transaction kept this holder from its row, and without once it has the row. */
-  setConflict?(error?: unknown, awaitsTable?: boolean): void;
+  setConflict?(error?: unknown, awaitsTable?: boolean, conflict?: Conflict): void;
 }
 
 /** Names the idle limit if it may be why the work has thrown. Most drivers only say that their connection is gone. */

@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { Democracy, StateError } from "../../mod.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
+import { holderOf } from "../../src/host/holder.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { RunOnce, Scheduled, WhileLeading } from "../../src/nestjs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
@@ -199,15 +200,10 @@ const SCENES = {
     assertEquals(waits, [2, 2, 4, 8, 16, 32, 60, 60]);
   },
 
-  async "the attempts at a locked row outlast the idle limit, and a refused job logs few errors"(db) {
+  async "a refused job logs few errors"(db) {
     await using network = memoryNetwork();
     const { logger, errors } = listening();
     const member = network.join({ cluster: "shop", source: "10.0.0.1:1", witness: network.witness(), logger });
-    const locked = () => Promise.reject(Object.assign(new Error("lock timeout"), { code: "55P03" }));
-    const times = [];
-    runOnce(member, "import", (run) => (times.push(network.now), fence(locked, run))).catch(() => {});
-    await network.advance(2 * MINUTE);
-    assertEquals(times.map((time) => Math.round((time - times[0]) / 1000)), [0, 0, 30]);
     const runs = [];
     schedule(member, "report", "* * * * * *", (run) => new Promise((end) => runs.push({ run, end })), { rerun: false });
     for (let count = 0; count < 30; count++) {
@@ -217,6 +213,25 @@ const SCENES = {
       end();
     }
     assert(errors.length > 0 && errors.length <= 6, `${errors.length} errors`);
+  },
+
+  async "an unknown error of the driver in a wait for the row is a conflict, and without a wait is none"(db) {
+    const [former, current] = await leads(2);
+    const conflicts = [];
+    holderOf(current).setConflict = (_error, _awaitsTable, conflict) => conflicts.push(conflict);
+    await db.commit(former);
+    for (const isLocked of [true, false]) {
+      await using rival = await db.begin();
+      if (isLocked) await fence(rival, former);
+      await using tx = await db.begin();
+      let waits = 0;
+      const run = (sql, values) =>
+        (sql.startsWith("DO") && ++waits > 1) || sql.startsWith("INSERT")
+          ? Promise.reject(new Error("deadline exceeded"))
+          : tx.query(sql, values);
+      await assertRejects(() => fence(run, current, { idleTimeout: 7000 }), Error, "deadline exceeded");
+    }
+    assertEquals(conflicts, [{ lockLimit: 7000, isCertain: false }]);
   },
 
   async "a library's timeout in the wait for the table uses up no attempt"(db) {

@@ -24,15 +24,17 @@ const ENDINGS = [
   ["refused for good", undefined,   "given up, lost, losses, timed"],
   ["refused for good", "hand-over", "given up, lost, timed"],
   ["refused for good", "cancel",    "cancelled, lost, losses"],
-  ["blocked",          undefined,   "waiting, lost, losses, timed"],
+  ["blocked",          undefined,   "waiting, lost, timed"],
   ["blocked",          "hand-over", "waiting, lost, timed"],
+  ["blocked",          "cancel",    "cancelled, lost, losses"],
   ["awaited table",    undefined,   "waiting, lost, timed"],
 ];
 
 Deno.test("each ending of a run counts against one limit at most", () => {
   for (const [kind, interruption, expected] of ENDINGS) {
-    const ending = { kind, error: "broken" };
-    const { state, run, tally, lostAt } = judgeRun({ run: RUN, attempt: ATTEMPT, ending, interruption, now: 5000 });
+    const ending = { kind, error: "broken", lockLimit: 300_000 };
+    const ended = { run: RUN, attempt: ATTEMPT, ending, interruption, now: 5000 };
+    const { state, run, tally, lostAt } = judgeRun(ended, { rerun: true, lossWait: 30_000 });
     const counted = Object.keys(tally).filter((name) => tally[name] > 0);
     const result = [state, run.outcome, ...counted, ...lostAt === 5000 ? ["timed"] : []].join(", ");
     assertEquals(result, expected, `${kind}, ${interruption}`);

@@ -113,8 +113,11 @@ Deno.test("a pod's record with two long errors, one of a postponed retry, fits i
   } as const;
   const givenUp = Array(roomForRetries(withTraits({}, LEASE_TRAITS)) + 1).fill([at, 3, at, 0, 1]);
   const record = { plan, last, failures: 100, thrown: 2, trigger: at + 1, givenUp };
-  const text = formatJob(withFiring(withPostponed(record, lastFiring(record)), lastFiring(record)));
-  assertLess(new TextEncoder().encode(text).length, largestRecord("").length);
+  const blocked = { ...record, last: { ...last, outcome: "lost" }, used: 3, lostAt: at, blocked: [12, 330] } as const;
+  for (const [postponed, latest] of [[record, record], [blocked, record], [record, blocked], [blocked, blocked]]) {
+    const text = formatJob(withFiring(withPostponed(record, lastFiring(postponed)), lastFiring(latest)));
+    assertLess(new TextEncoder().encode(text).length, largestRecord("").length);
+  }
 });
 
 Deno.test("of two swaps of one key in a batch one wins, and a read never joins an earlier request", async () => {

@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { quiet } from "../support/harness/members.ts";
+import { fence } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/holder.ts";
 import * as today from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
@@ -113,7 +114,7 @@ class Handovers {
     };
     const work = (run) => {
       this.runs.push({ at: run.at.getTime(), isTriggered: version.holderOf(run).firing.isTriggered === true });
-      return this.work();
+      return this.work(run);
     };
     version.schedule(this.#member, "a", this.pattern, work, {
       store,
@@ -202,6 +203,23 @@ Deno.test(skipIf(await whyNoHistory(), "0.4.0 shares a store with retries and ca
     },
   );
 });
+
+Deno.test(
+  skipIf(await whyNoHistory(), "earlier releases finish a firing that was blocked, and drop its time"),
+  async () => {
+    const locked = () => Promise.reject(Object.assign(new Error("lock timeout"), { code: "55P03" }));
+    for (const commit of ["0353c7dd", "2ec2b144"]) {
+      await using job = new Handovers();
+      job.work = (run) => fence(locked, run);
+      await job.start(current);
+      await job.give("trigger", 100);
+      assertEquals([job.runs.length, job.record.blocked], [5, [5, 90]]);
+      job.work = () => {};
+      await job.start(await loadRelease(commit, ...MODULES, "host/holder"));
+      assertEquals([job.runs.length, job.record.last.outcome, job.record.blocked], [6, "succeeded", undefined]);
+    }
+  },
+);
 
 const hang = () => new Promise(() => {});
 

@@ -12,8 +12,11 @@ import { errorWithin, isSameRun, type JobRecord, type RunInfo, type StoredEnd, t
 
 /** The lost runs after which every release gives a firing up. */
 export const MOST_LOSSES = 3;
-/** The most bytes of each error in a record with several firings. A Lease has no room for two whole ones of each job. */
-const SHORT_ERROR_BYTES = { postponed: 60, last: 120 } as const;
+/**
+ * The most bytes of each error in a record with several firings. A Lease has no room for two whole ones of each job. A
+ * blocked run's error makes room for the field `blocked`, and still says "another transaction was in the way".
+ */
+const SHORT_ERROR_BYTES = { postponed: 60, last: 120, blocked: 36 } as const;
 
 /** Where a firing stands. */
 export type FiringState =
@@ -37,6 +40,14 @@ export interface Tally {
   readonly outages: number;
 }
 
+/** A firing's latest runs, each of which has found the fence's row locked. */
+export interface Blocked {
+  /** How many of those runs have used up no attempt. */
+  readonly runs: number;
+  /** The ms that those runs and the waits between them have taken. A sum needs no clock that the members share. */
+  readonly ms: number;
+}
+
 /** A firing that has begun. */
 export interface Firing {
   readonly state: FiringState;
@@ -47,6 +58,8 @@ export interface Firing {
   readonly tally: Tally;
   /** When its run was lost, in ms since the Unix epoch, if the next one is likely to be lost too. */
   readonly lostAt?: number;
+  /** Set while it waits after a run that has found the fence's row locked. */
+  readonly blocked?: Blocked;
 }
 
 /** A firing that was given up or cancelled. */
@@ -134,16 +147,17 @@ export function withFiring(record: JobRecord, firing: Firing): JobRecord {
   const { run, isTriggered, lostAt } = firing;
   const trigger = isTriggered ? run.at! : record.trigger;
   const isScheduled = (!isTriggered && run.at === trigger) || undefined;
-  const last = record.postponed && record.givenUp ? withErrorOf(run, SHORT_ERROR_BYTES.last) : run;
-  return { ...record, last, ...countersOf(firing), trigger, isScheduled, lostAt };
+  const last = record.postponed && record.givenUp ? withShortError(firing, "last") : run;
+  return { ...record, last, ...countersOf(firing), trigger, isScheduled, lostAt, blocked: blockedOf(firing) };
 }
 
 /** Returns the record that keeps a waiting firing, or none, while another one runs. */
 export function withPostponed(record: JobRecord, firing: Firing | undefined): JobRecord {
   if (firing === undefined) return { ...record, postponed: undefined };
-  const last = withErrorOf(firing.run, SHORT_ERROR_BYTES.postponed);
+  const last = withShortError(firing, "postponed");
   const { used, thrown = 0, outages } = countersOf(firing);
-  return { ...record, postponed: { last, used, thrown, isScheduled: !firing.isTriggered || undefined, outages } };
+  const isScheduled = !firing.isTriggered || undefined;
+  return { ...record, postponed: { last, used, thrown, isScheduled, outages, blocked: blockedOf(firing) } };
 }
 
 /** Returns the number of a firing's runs that have counted. */
@@ -151,8 +165,13 @@ export function attemptsOf({ run, tally }: Firing): number {
   return Math.min(tally.failures + tally.losses, run.attempt);
 }
 
-function withErrorOf(run: RunInfo, bytes: number): RunInfo {
+function withShortError({ run, blocked }: Firing, place: "last" | "postponed"): RunInfo {
+  const bytes = SHORT_ERROR_BYTES[blocked === undefined ? place : "blocked"];
   return { ...run, error: run.error && errorWithin(run.error, bytes) };
+}
+
+function blockedOf({ state, blocked }: Firing): StoredFiring["blocked"] {
+  return state === "waiting" && blocked !== undefined ? [blocked.runs, Math.floor(blocked.ms / 1000)] : undefined;
 }
 
 function decodeFiring(stored: StoredFiring, { plan, trigger }: JobRecord): Firing {
@@ -166,6 +185,7 @@ function decodeFiring(stored: StoredFiring, { plan, trigger }: JobRecord): Firin
     isTriggered: run.at === trigger && !stored.isScheduled,
     tally: { failures, losses: used - failures, outages: stored.outages ?? 0 },
     lostAt: stored.lostAt,
+    blocked: stored.blocked && { runs: stored.blocked[0], ms: stored.blocked[1] * 1000 },
   };
 }
 

@@ -87,6 +87,8 @@ export interface StoredFiring {
   readonly isScheduled?: true;
   readonly lostAt?: number;
   readonly outages?: number;
+  /** Set while its runs find the fence's row locked. */
+  readonly blocked?: readonly [runs: number, seconds: number];
 }
 
 /** The last run of a firing that was given up or cancelled. It is short, because 200 records share a Lease. */
@@ -195,6 +197,8 @@ export const isRun: Check = shaped({
   isCancelled: optional(isTrue),
 });
 
+const isBlocked: Check = (value) => Array.isArray(value) && isWhole(value[0]) && isWhole(value[1]);
+
 const JOB_CHECKS: Record<keyof JobRecord, Check> = {
   plan: orNull(shaped({ pattern: isText, timezone: isText, since: isTime, jitter: optional(isWhole) })),
   last: orNull(isRun),
@@ -214,6 +218,7 @@ const JOB_CHECKS: Record<keyof JobRecord, Check> = {
       thrown: isWhole,
       isScheduled: optional(isTrue),
       outages: optional(isWhole),
+      blocked: optional(isBlocked),
     }),
   ),
   lostAt: optional(isTime),
@@ -224,6 +229,7 @@ const JOB_CHECKS: Record<keyof JobRecord, Check> = {
   givenUp: optional(listOf((end) => Array.isArray(end) && isTime(end[0]) && isWhole(end[1]) && isTime(end[2]))),
   isCatchingUp: optional(isTrue),
   shutdowns: optional(isWhole),
+  blocked: optional(isBlocked),
 };
 
 /** Throws a JobError unless the text is a job's record. */

@@ -6,7 +6,14 @@
 
 import { BOUNDS } from "../../base/limits.ts";
 import type { JobTerms } from "../options.ts";
-import { type Firing, MOST_LOSSES, type Retriable, roomForRetries, type Tally } from "../records/firing.ts";
+import {
+  type Blocked,
+  type Firing,
+  MOST_LOSSES,
+  type Retriable,
+  roomForRetries,
+  type Tally,
+} from "../records/firing.ts";
 
 /** The ms before the last attempt after lost ones. */
 export const LOSS_WAIT = 30_000;
@@ -15,6 +22,12 @@ export const MOST_OUTAGES = 20;
 /** The longest backoff while another firing waits for its turn, in ms. */
 const HOLDING_BACKOFF = 60_000;
 const BACKOFF_TIMEOUTS = 2;
+/** Blocked runs use up no attempt for this many ms beyond the time for which the fence's row can stay locked. */
+const BLOCKED_MARGIN = 30_000;
+/** The backoff after a blocked run grows to this part of the time for which the firing has been blocked. */
+const BLOCKED_BACKOFF_PART = 0.1;
+/** In ms. */
+const LONGEST_BLOCKED_BACKOFF = 300_000;
 
 /** A job's options on attempts. Times are in ms. */
 export interface AttemptRules {
@@ -41,6 +54,8 @@ export interface Attempt {
   readonly number: number;
   /** Of the runs before it. */
   readonly tally: Tally;
+  /** Set if the run before it has found the fence's row locked. It includes the backoff since then. */
+  readonly blocked?: Blocked;
 }
 
 /** Returns a job's rules. Without `retries`, the failures and the losses of a `runOnce` share one limit. */
@@ -72,9 +87,11 @@ export function retryOf({ at, isTriggered, attempt }: Retriable): Attempt {
 }
 
 /** Returns the next attempt at a waiting firing. Without `retries`, only an operator's retry has a number above 3. */
-export function attemptAfter({ run: { at, attempt }, isTriggered, tally }: Firing, rules: AttemptRules): Attempt {
+export function attemptAfter(firing: Firing, rules: AttemptRules): Attempt {
+  const { run: { at, attempt }, isTriggered, tally } = firing;
+  const blocked = firing.blocked && { ...firing.blocked, ms: firing.blocked.ms + backoffOf(firing, rules, false) };
   const isCapped = rules.attempts === MOST_LOSSES && attempt === MOST_LOSSES;
-  return { at, isTriggered, number: isCapped ? attempt : attempt + 1, tally };
+  return { at, isTriggered, number: isCapped ? attempt : attempt + 1, tally, blocked };
 }
 
 /** Whether a firing waits, and is within its limits. */
@@ -87,14 +104,36 @@ export function hasAttemptLeft(
   return rules.rerun && losses < MOST_LOSSES && outages < MOST_OUTAGES;
 }
 
-/** Whether its last attempt waits, so that a process that the job has killed can restart, or a locked row is freed. */
+/** Whether its last attempt waits, so that a process that the job has killed can restart, or a refusal can end. */
 export function waitsAfterLoss(firing: Firing, rules: AttemptRules): boolean {
   return firing.lostAt !== undefined && rules.lossWait > 0 && firing.tally.losses === MOST_LOSSES - 1 &&
-    hasAttemptLeft(firing, rules);
+    firing.blocked === undefined && hasAttemptLeft(firing, rules);
 }
 
-/** Returns the ms between a firing's failed run and its next attempt. `isHolding` says that another one waits. */
-export function backoffOf({ tally }: Firing, { backoff, growth }: AttemptRules, isHolding: boolean): number {
+/**
+ * Whether a run that has found the fence's row locked uses up no attempt. That holds until the firing has been blocked for
+ * longer than `lockLimit`. Both times are in ms. A fake member skips all waits, and would repeat such runs in a tight loop.
+ */
+export function excusesBlock(blockedFor: number, lockLimit: number, { rerun, lossWait }: AttemptRules): boolean {
+  return rerun && lossWait > 0 && blockedFor < lockLimit + BLOCKED_MARGIN;
+}
+
+/**
+ * Whether a blocked firing has had as many runs as one that crashes gets. Until then it goes first, as any lost firing
+ * does. From then on it makes way as a failed one does, or a locked row would hold up later firings for minutes.
+ */
+export function isLongBlocked({ blocked, tally }: Firing): boolean {
+  return blocked !== undefined && tally.losses + blocked.runs >= MOST_LOSSES;
+}
+
+/** Returns the ms between a firing's failed or blocked run and its next attempt. `isHolding` says that another one waits. */
+export function backoffOf({ tally, blocked }: Firing, rules: AttemptRules, isHolding: boolean): number {
+  const { backoff, growth, lossWait } = rules;
+  if (blocked !== undefined) {
+    // A first conflict is often over at once, as a serialization failure or a deadlock is.
+    if (tally.losses + blocked.runs <= 1 || lossWait === 0) return 0;
+    return Math.min(Math.max(lossWait, Math.floor(blocked.ms * BLOCKED_BACKOFF_PART)), LONGEST_BLOCKED_BACKOFF);
+  }
   return Math.min(
     backoff * growth ** Math.min(tally.failures - 1, 64),
     isHolding ? HOLDING_BACKOFF : BOUNDS.maxBackoff,

@@ -17,7 +17,14 @@ import {
   withPostponed,
 } from "../records/firing.ts";
 import { isRunning, type JobRecord, type RunInfo, withoutRun } from "../records/record.ts";
-import { type Attempt, type AttemptRules, hasAttemptLeft, waitsAfterLoss } from "./attempts.ts";
+import {
+  type Attempt,
+  type AttemptRules,
+  excusesBlock,
+  hasAttemptLeft,
+  isLongBlocked,
+  waitsAfterLoss,
+} from "./attempts.ts";
 import { hasFiredSince } from "./calendar.ts";
 import type { Draft, Due, GivenUpBy, Report, Situation } from "./step.ts";
 
@@ -27,7 +34,12 @@ export type Ending =
   /** The work has thrown, or was aborted at its time limit or by a cancel. */
   | { readonly kind: "failed"; readonly error: string; readonly thrown: unknown }
   /** Without `wasAborted`, the work has ended by itself, with an error of the fence. */
-  | { readonly kind: Loss; readonly error: string; readonly wasAborted?: true };
+  | { readonly kind: Loss; readonly error: string; readonly wasAborted?: true }
+  /**
+   * Another transaction has kept the run from the fence's row, which can stay locked for `lockLimit` ms. Once the firing
+   * has been blocked for longer, the run counts as `otherwise` says.
+   */
+  | { readonly kind: "blocked"; readonly error: string; readonly lockLimit: number; readonly otherwise: Ending };
 
 /** Why a run was lost while its runner lived. */
 export type Loss =
@@ -35,12 +47,10 @@ export type Loss =
   | "aborted"
   /** Its lease has ended because the store was away. */
   | "store away"
-  /** It was aborted after the fence had refused it or kept it waiting, so the next run may fare no better. */
+  /** The fence has refused it or kept it from its row, so the next run may fare no better. */
   | "hindered"
   /** The fence has dropped the firing's progress, and would refuse every later attempt too. */
   | "refused for good"
-  /** Another transaction has kept it from the fence's row. */
-  | "blocked"
   /** Its `fence` has timed out while another transaction created the fence's table. */
   | "awaited table";
 
@@ -59,7 +69,8 @@ export interface EndedRun {
 }
 
 /** Returns the firing after a run on this member. `tests/jobs/endings_test.ts` has a row for each rule. */
-export function judgeRun({ run: claimed, attempt, ending, interruption, now }: EndedRun): Firing {
+export function judgeRun(ended: EndedRun, rules: AttemptRules): Firing {
+  const { run: claimed, attempt, ending, interruption, now } = ended;
   const { isTriggered, tally } = attempt;
   // The claim has counted the run as lost, because a runner that crashes records nothing.
   const counted = { ...tally, losses: tally.losses + 1 };
@@ -80,8 +91,17 @@ export function judgeRun({ run: claimed, attempt, ending, interruption, now }: E
     case "aborted":
       return lost;
     case "hindered":
-    case "blocked":
       return { ...lost, lostAt };
+    case "blocked": {
+      const { runs = 0, ms = 0 } = attempt.blocked ?? {};
+      const blocked = { runs, ms: ms + claimed.duration! };
+      if (excusesBlock(blocked.ms, ending.lockLimit, rules)) {
+        return { ...firing, lostAt, tally, blocked: { ...blocked, runs: runs + 1 } };
+      }
+      // The time stays in the record, or the next blocked run would begin it anew.
+      const after = judgeRun({ ...ended, ending: ending.otherwise }, rules);
+      return after.run.outcome === "lost" ? { ...after, blocked } : after;
+    }
     case "refused for good":
       return { ...lost, lostAt, state: "given up" };
     case "awaited table":
@@ -153,9 +173,10 @@ export function makeRoom({ cause, attempt }: Due, draft: Draft, { control, rules
 }
 
 /** Unless all firings are made up, the retries of a scheduled one end when the next is due, even if that is skipped. */
-function isSuperseded({ run, isTriggered }: Firing, { calendar, control }: Situation): boolean {
+function isSuperseded(firing: Firing, { calendar, control }: Situation): boolean {
+  const { run, isTriggered } = firing;
   if (calendar === undefined || calendar.timetable.catchUp === "all" || control.isPaused) return false;
-  return run.outcome === "failed" && !isTriggered && hasFiredSince(calendar, run.startedAt);
+  return (run.outcome === "failed" || isLongBlocked(firing)) && !isTriggered && hasFiredSince(calendar, run.startedAt);
 }
 
 function giveUp({ record, reports }: Draft, firing: Firing, by: GivenUpBy): Draft {

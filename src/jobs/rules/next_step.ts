@@ -7,7 +7,15 @@
 import { pendingRetries, pendingTrigger } from "../records/commands.ts";
 import { type Firing, waitingIn } from "../records/firing.ts";
 import { type JobRecord, MISSED_AFTER, NO_RUN, unlessRemoved } from "../records/record.ts";
-import { type Attempt, attemptAfter, backoffOf, firstAttempt, retryOf, waitsAfterLoss } from "./attempts.ts";
+import {
+  type Attempt,
+  attemptAfter,
+  backoffOf,
+  firstAttempt,
+  isLongBlocked,
+  retryOf,
+  waitsAfterLoss,
+} from "./attempts.ts";
 import {
   type Calendar,
   dueFiring,
@@ -74,8 +82,8 @@ function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situat
   const waiting = waitingIn(record);
   // 1. A pause postpones every firing but one that was triggered during it.
   const ready = waiting.filter(({ run, isTriggered }) => !isPaused || (isTriggered && run.at === exempt));
-  // 2. A lost run is made up before anything else begins.
-  const lost = ready.filter(({ run }) => run.outcome === "lost");
+  // 2. A lost run is made up before anything else begins, unless the fence's row has long been locked.
+  const lost = ready.filter((firing) => firing.run.outcome === "lost" && !isLongBlocked(firing));
   if (lost.length > 0) return again(lost, false, situation);
   // 3. An operator's trigger or retry begins, once the record has room for it.
   const asked = askedFor(record, situation);
@@ -87,9 +95,12 @@ function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situat
     const [lateBy, stagger] = [now - starts.of(at), calendar.stagger()];
     return lateBy < stagger ? waitFor("stagger", stagger - lateBy) : due("firing", firstAttempt(at, false), lateBy);
   }
-  // 5. A failed run is tried again after its backoff.
+  // 5. A failed or blocked run is tried again after its backoff.
   const idle = isPaused ? waitFor("pause", Infinity) : waitFor("next firing", starts.next(since, now) - now);
-  if (ready.length === 0) return idle;
+  // Another run that waits for the row as long as the last one did would make the next firing late.
+  const fitsIn = (firing: Firing): boolean =>
+    !isLongBlocked(firing) || catchUp === "all" || firing.run.duration! < idle.ms;
+  if (!ready.some(fitsIn)) return idle;
   const next = again(ready, at !== undefined || asked.length > 0, situation);
   return next.kind === "wait" && idle.ms < next.ms ? idle : next;
 }
@@ -115,14 +126,14 @@ function hasRoom({ cause, attempt }: Due, waiting: readonly Firing[], { control 
 function again(firings: readonly Firing[], isHolding: boolean, { rules, now, age }: Situation): Due | Wait {
   const lateByOf = (firing: Firing): number => {
     const { run: { outcome, startedAt, duration }, lostAt } = firing;
-    if (outcome === "failed") {
+    if (outcome === "failed" || firing.blocked !== undefined) {
       return Math.max(age, now - startedAt - (duration ?? 0)) - backoffOf(firing, rules, isHolding);
     }
     return waitsAfterLoss(firing, rules) ? Math.max(age, now - lostAt!) - rules.lossWait : age;
   };
   const firing = firings.reduce((first, each) => lateByOf(each) > lateByOf(first) ? each : first);
   const lateBy = lateByOf(firing);
-  if (lateBy < 0) return waitFor(firing.run.outcome === "lost" ? "second loss" : "backoff", -lateBy);
+  if (lateBy < 0) return waitFor(waitsAfterLoss(firing, rules) ? "second loss" : "backoff", -lateBy);
   return due("earlier attempt", attemptAfter(firing, rules), lateBy);
 }
 

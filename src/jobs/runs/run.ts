@@ -179,13 +179,15 @@ class Run {
       const callOff = onLost && onAbort(signal, () => this.#cutShort ?? onLost(recordedError(signal.reason)));
       const ending = await this.#work(claim.last!);
       callOff?.();
-      const err = ending.kind === "failed" ? ending.thrown : undefined;
-      // The cause of an abort has had its own warning.
-      const isReported = ending.kind === "failed" ? this.#task.onError(err) : "wasAborted" in ending;
       const run = { ...claim.last!, duration: Math.round(clock.now() - startedAt) };
-      const firing = judgeRun({ run, attempt, ending, interruption: this.#interruption, now: clock.wall() });
+      const firing = judgeRun({ run, attempt, ending, interruption: this.#interruption, now: clock.wall() }, rules);
+      const hasFailed = firing.run.outcome === "failed";
+      const err = hasFailed ? thrownIn(ending) : undefined;
+      // The cause of an abort has had its own warning.
+      const isReported = hasFailed ? this.#task.onError(err) : "wasAborted" in ending;
+      const isExcused = (firing.blocked?.runs ?? 0) > (attempt.blocked?.runs ?? 0);
       const attemptText = rules.retries > 0 || run.at === null ? describeAttempt(attempt, rules) : undefined;
-      logOutcome(this.#job, firing.run, { attemptText, err, isReported });
+      logOutcome(this.#job, firing.run, { attemptText, err, isReported, isExcused });
       return { firing, last: firing.run, err };
     });
     const failures = firing.state === "succeeded" ? 0 : claim.failures + (firing.state === "cancelled" ? 0 : 1);
@@ -302,6 +304,12 @@ class Run {
       this.fields,
     );
   }
+}
+
+/** Returns what the work of a failed run has thrown. */
+function thrownIn(ending: Ending): unknown {
+  if (ending.kind === "blocked") return thrownIn(ending.otherwise);
+  return ending.kind === "failed" ? ending.thrown : undefined;
 }
 
 /** Returns a run's token. Only one runner's runs can share one. */

@@ -18,6 +18,8 @@ export interface OutcomeDetails {
   readonly err: unknown;
   /** Whether the application or an earlier warning reports the trouble. */
   readonly isReported: boolean;
+  /** Whether the run has found the fence's row locked, and uses up no attempt. */
+  readonly isExcused: boolean;
 }
 
 /** Returns the fields that identify a run. */
@@ -26,14 +28,19 @@ export function runFields({ at, attempt, token }: RunInfo): Fields {
 }
 
 /** Logs a run that has ended on this member. */
-export function logOutcome(job: Job, run: RunInfo, { attemptText, err, isReported }: OutcomeDetails): void {
+export function logOutcome(job: Job, run: RunInfo, details: OutcomeDetails): void {
+  const { attemptText, err, isReported, isExcused } = details;
   const fields: Fields = { ...runFields(run), duration: run.duration };
   const firing = forFiring(run);
   const level = isReported ? "info" : "warn";
   if (run.outcome === "succeeded") {
     job.log("info", "run-succeeded", `has succeeded${firing} in ${secondsOf(run.duration!)}`, fields);
   } else if (run.outcome === "lost") {
-    job.log(level, "run-lost", `has lost a run${firing}, because ${run.error}`, { ...fields, reason: run.error });
+    const excuse = isExcused ? ". That uses up no attempt yet, since the row may still be freed" : "";
+    job.log(level, "run-lost", `has lost a run${firing}, because ${run.error}${excuse}`, {
+      ...fields,
+      reason: run.error,
+    });
   } else if (err instanceof CancelledRun) {
     job.log(level, "run-cancelled", `has ended its run${firing}, which was cancelled`, fields);
   } else {
