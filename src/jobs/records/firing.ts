@@ -16,7 +16,7 @@ export const MOST_LOSSES = 3;
  * The most bytes of each error in a record with several firings. A Lease has no room for two whole ones of each job. A
  * blocked run's error makes room for the field `blocked`, and still says "another transaction was in the way".
  */
-const SHORT_ERROR_BYTES = { postponed: 60, last: 120, blocked: 36 } as const;
+const SHORT_ERROR_BYTES = { postponed: 60, last: 114, blocked: 36 } as const;
 
 /** Where a firing stands. */
 export type FiringState =

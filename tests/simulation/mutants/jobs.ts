@@ -57,6 +57,16 @@ export const JOBS: readonly Mutant[] = [
     changes: [{ of: "reportSkip", instead: "() => {}" }],
     byTests: "tests/jobs/missed_test.ts",
   },
+  {
+    bug: "a run that finds the fence's row locked counts as a crash at once",
+    changes: [{ of: "excusesBlock", instead: "() => false" }],
+    byTests: "tests/jobs/blocked_test.ts",
+  },
+  {
+    bug: "a blocked firing holds up later ones for as long as the row is locked",
+    changes: [{ of: "isLongBlocked", instead: "() => false" }],
+    byTests: "tests/jobs/blocked_test.ts",
+  },
   // These show that the checks see what happens in a seed.
   {
     bug: "any run is taken over at once",
