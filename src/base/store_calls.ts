@@ -60,10 +60,28 @@ export interface CallLimits {
   readonly onSent?: () => void;
 }
 
-/** What this package's stores learn of a call. It travels on the signal, which also passes an application's wrapper. */
+/**
+ * What this package's stores learn of a call. {@linkcode callStore} puts it on the signal, which also passes an
+ * application's wrapper.
+ */
 export interface CallTerms extends Pick<CallLimits, "priority" | "user" | "onSent"> {
   /** Leaves the deadline to the store, which can tell its queue from silence. Returns the way to start it anew. */
-  suspendDeadline(): () => void;
+  suspendDeadline?(): () => void;
+}
+
+/**
+ * A store with the trait `hasOwnDeadline`. It ends each call and gives valid replies, so it needs no {@linkcode callStore},
+ * and many calls can share one signal. The terms then come as the last argument.
+ */
+export interface QueuedStore {
+  read(key: string, signal: AbortSignal, terms?: CallTerms): Promise<string | undefined>;
+  swap(
+    key: string,
+    expected: string | undefined,
+    next: string,
+    signal: AbortSignal,
+    terms?: CallTerms,
+  ): Promise<boolean>;
 }
 
 const CALL_TERMS = Symbol.for("@polis/democracy/call-terms");
@@ -81,7 +99,6 @@ export function shareTerms(signal: AbortSignal, calls: readonly AbortSignal[]): 
   const shared: CallTerms = {
     priority: terms.some(({ priority }) => priority === "lease" || priority === "voters") ? "lease" : "job",
     user: terms.find(({ user }) => user !== undefined)?.user,
-    suspendDeadline: () => () => {},
   };
   Reflect.set(signal, CALL_TERMS, shared);
 }

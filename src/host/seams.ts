@@ -25,6 +25,8 @@ export interface Attachment extends StoreUser {
   onEnds(ends: Ends): void;
   /** Called once this member's successors can expect a proof of its end. */
   onProvable?(): void;
+  /** Takes each text that a `StoreConnection` has read or stored under `key`. */
+  onText?(text: string): void;
 }
 
 /** The member neither votes nor reads before this resolves. If it rejects, so does `ready`. */

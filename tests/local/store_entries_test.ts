@@ -21,6 +21,7 @@ import { Registration, thisMember } from "../../src/witness/proofs/registration.
 import { attachNearby, type Presence, STORES_SECTION } from "../../src/witness/proofs/store_attach.ts";
 import { storeEvidence } from "../../src/witness/proofs/store_evidence.ts";
 import { sweepFolders } from "../../src/witness/proofs/store_upkeep.ts";
+import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { withProofs } from "../../src/witness/proofs/with_proofs.ts";
 import { inDirectory } from "./directory.ts";
 import { LACKS } from "../support/harness/system.ts";
@@ -219,10 +220,11 @@ machineTest("running members keep their entries although their ends cannot be pr
 machineTest("a member takes the record from its own calls, and adds none", async (machine) => {
   const member = machine.attachment();
   const calls: string[] = [];
-  const store: Witness = {
+  const link: Witness = {
     read: (key) => (calls.push(key), Promise.resolve(recordOf(PRODUCTION, member.id))),
     swap: (key) => (calls.push(key), Promise.resolve(true)),
   };
+  const store = new StoreConnection({ kind: "redis" }, () => ({ open: () => link }));
   const isMarked = (lineage: string): boolean => existsSync(`${machine.folder.path}/${member.id}.lineage.${lineage}`);
   await traitsOf(withProofs(store, { directory: machine.directory }, false)).attach!(member);
   await store.read("test", member.signal);

@@ -11,7 +11,7 @@ import { JobError } from "../../base/errors.ts";
 import { kindOf } from "../../base/failure_kind.ts";
 import { DEFAULTS } from "../../base/limits.ts";
 import { type Action, SharedBackoff } from "../../base/shared_backoff.ts";
-import { callStore, type Priority, type StoreUser } from "../../base/store_calls.ts";
+import { callStore, type CallTerms, type Priority, type QueuedStore, type StoreUser } from "../../base/store_calls.ts";
 import { sleep } from "../../base/waits.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import { type StoreTraits, traitsOf } from "../../options/store_traits.ts";
@@ -172,7 +172,7 @@ export class StoreClient {
 
   /** Makes one call, unless a backoff holds it back. Only `put` can tell whether a swap that returns false has worked. */
   async #call(action: Action, key: string, caller: Caller, expected?: string, next?: string): Promise<unknown> {
-    const { clock, user, settings: { timeout } } = this.#host;
+    const { clock, user } = this.#host;
     const { signal, priority = "job", health } = caller;
     const calledAt = clock.now();
     signal.throwIfAborted();
@@ -183,11 +183,7 @@ export class StoreClient {
     let sentAt = calledAt;
     const onSent = (): void => void (sentAt = clock.now());
     try {
-      const answer = await callStore<unknown>(
-        this.witness,
-        { clock, timeout, signal, priority, user, onSent },
-        (store) => action === "read" ? store.read(key) : store.swap(key, expected, next!),
-      );
+      const answer = await this.#send(key, expected, next, signal, { priority, user, onSent });
       health?.noteTimes(action, calledAt, sentAt);
       if (action === "read") this.#noteAnswer(action, key);
       return answer;
@@ -195,6 +191,26 @@ export class StoreClient {
       if (!signal.aborted) this.#noteFailure(action, key, caller, error);
       throw error;
     }
+  }
+
+  /** Reads if there is no `next`. A signal and a deadline for each call cost much, so a store with its own gets neither. */
+  #send(
+    key: string,
+    expected: string | undefined,
+    next: string | undefined,
+    signal: AbortSignal,
+    terms: CallTerms,
+  ): Promise<unknown> {
+    if (this.traits.hasOwnDeadline) {
+      const store: QueuedStore = this.witness;
+      return next === undefined ? store.read(key, signal, terms) : store.swap(key, expected, next, signal, terms);
+    }
+    const { clock, settings: { timeout } } = this.#host;
+    return callStore<unknown>(
+      this.witness,
+      { clock, timeout, signal, ...terms },
+      (store) => next === undefined ? store.read(key) : store.swap(key, expected, next),
+    );
   }
 
   #noteAnswer(action: Action, key: string): void {

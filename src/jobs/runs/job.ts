@@ -142,6 +142,10 @@ export class Job {
     return this.#named?.handle.leader()?.id;
   }
 
+  isLeader(): boolean {
+    return this.leader() === this.host.settings.id;
+  }
+
   /** Whether another member is known to lead the job. */
   isFollower(): boolean {
     const { id } = this.host.settings;
@@ -159,6 +163,8 @@ export class Job {
   dispatchEvent({ type }: Event): void {
     // The former leader may have written since the last read.
     if (type === "elected") this.store.doubt();
+    // The next leader may not know of this member's last run, and would repeat it if the store has lost it.
+    if (type === "resigned" && this.store.known?.record?.last?.runner === this.host.settings.id) this.store.doubt();
     this.vacancy();
     this.current?.runLease.review();
     // The news of that run's end may never come.

@@ -29,9 +29,17 @@ import { staggerOf } from "./stagger.ts";
 
 /**
  * The ms from a firing to the next read, unless the leader tells of it, and the most that an overdue job adds. The runner
- * reads before and after the others, so that it corrects a record that has lost its run before they act on that.
+ * reads before the others, so that it corrects a record that has lost its run before they repeat the firing. A runner
+ * without the lead reads after them too, because the leader may have restored an older record, and acts on that.
  */
-const RECORD_LOOK = { runner: [3000, 7000], others: 5000, heard: 60_000, overdue: 55_000, early: 50 } as const;
+const RECORD_LOOK = {
+  runner: 3000,
+  withoutLead: 7000,
+  others: 5000,
+  heard: 60_000,
+  overdue: 55_000,
+  early: 50,
+} as const;
 /** How often the missed firings are counted while they are made up, in ms. */
 const RECOUNT = 60_000;
 /** A follower asks for its leader's time once a run is this many ms late. */
@@ -107,7 +115,7 @@ export class Scheduler implements Agenda {
     const { starts } = this.#terms;
     // The leader may have left a firing because of a pause of which this member has not heard.
     const mayStepIn = this.#job.isFollower() && !isRunning(record) &&
-      starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner[0] <= job.host.clock.wall();
+      starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner <= job.host.clock.wall();
     // The last run may have been cancelled since the last poll.
     const mayRepeat = !job.isFollower() && (isRunning(record) || waitingIn(record).length > 0);
     return this.#commands.prepare(job, mayRepeat || (mayStepIn && !this.#control.isPaused) ? readAt : -Infinity);
@@ -116,7 +124,8 @@ export class Scheduler implements Agenda {
   readsIn(record: JobRecord | undefined, ranAgo: number): number {
     const job = this.#job;
     const { starts } = this.#terms;
-    const own = RECORD_LOOK.runner.find((ms) => ms > ranAgo + RECORD_LOOK.early);
+    const looks = job.isLeader() ? [RECORD_LOOK.runner] : [RECORD_LOOK.runner, RECORD_LOOK.withoutLead];
+    const own = looks.find((ms) => ms > ranAgo + RECORD_LOOK.early);
     // A Lease loses no write in a failover, and peers that have heard of the run can restore a deleted one.
     if (own !== undefined && !(job.client.traits.writesConflict && job.host.roster.size > 1)) return own - ranAgo;
     if (isRunning(record)) return job.store.known!.isHeard ? RECORD_LOOK.heard : RECORD_LOOK.others;

@@ -9,7 +9,9 @@ import { onAbort } from "../../base/abort.ts";
 import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { WarningLimit } from "../../base/rate_limit.ts";
-import { describeFailure, type Priority, type StoreUser, termsOf } from "../../base/store_calls.ts";
+import { soon } from "../../base/soon.ts";
+import { type CallTerms, describeFailure, type Priority, type StoreUser, termsOf } from "../../base/store_calls.ts";
+import { unlessAborted } from "../../base/waits.ts";
 import type { Call } from "./call_queue.ts";
 import { type Connector, ignore, type PoolLink, UNHELD_CLOCK } from "./link.ts";
 import { Pool } from "./pool.ts";
@@ -96,52 +98,69 @@ export class PooledCalls<Opened extends PoolLink> {
   }
 
   /** Gives `send` a connection once it is its turn. */
-  async call<Result>(
+  call<Result>(
     action: Call["action"],
     key: string,
     signal: AbortSignal,
     send: (link: Opened) => Promise<Result>,
+    terms: CallTerms | undefined = termsOf(signal),
   ): Promise<Result> {
-    if (this.#loaded === undefined) await this.#start();
-    signal.throwIfAborted();
-    const [{ pool }, terms] = [this.#loaded!, termsOf(signal)];
+    if (signal.aborted) return Promise.reject(signal.reason);
+    if (this.#loaded === undefined) {
+      return unlessAborted(this.#start(), signal).then(() => this.call(action, key, signal, send, terms));
+    }
+    const { pool } = this.#loaded;
     // No member attaches to a store that keeps only jobs, or that the application has wrapped.
     if (terms?.user && !this.#members.has(terms.user.signal)) this.join(terms.user).catch(ignore);
-    const lane = [...this.#members.values()].some((each) => each.key === key)
-      ? "voters"
-      : terms?.priority ?? this.#store.priority;
-    const call: Call = { action, key, lane, isRejected: false, run: () => Promise.resolve(), reject: ignore };
-    const answer = new Promise<Result>((resolve, reject) => {
-      call.run = (link: Opened) => {
-        terms?.onSent?.();
-        return send(link).then(resolve);
-      };
-      call.reject = (error) => {
-        call.isRejected = true;
-        pool.delete(call);
-        reject(error);
-      };
-    });
-    const callOff = onAbort(signal, () => call.reject(signal.reason));
+    const lane = this.#isVotersKey(key) ? "voters" : terms?.priority ?? this.#store.priority;
     // A member repeats a late call for the voters' record by itself, so those would pile up without their deadline.
-    const resumeDeadline = lane === "voters" ? undefined : terms?.suspendDeadline();
-    if (this.#calls++ === 0) this.#hold = setInterval(ignore, HOLDING_INTERVAL);
-    try {
+    const resumeDeadline = lane === "voters" ? undefined : terms?.suspendDeadline?.();
+    this.#calls++;
+    this.#hold ??= setInterval(ignore, HOLDING_INTERVAL);
+    return new Promise((resolve, reject) => {
+      let isOpen = true;
+      const end = (): void => {
+        if (!isOpen) return;
+        isOpen = false;
+        callOff();
+        resumeDeadline?.();
+        // The pool is still at work on this call, and must not be closed under it.
+        if (--this.#calls === 0) soon(() => this.#rest());
+      };
+      const call: Call = {
+        action,
+        key,
+        lane,
+        lockedAt: undefined,
+        isRejected: false,
+        run: (link: Opened) => {
+          terms?.onSent?.();
+          return send(link).then((result) => {
+            end();
+            resolve(result);
+          });
+        },
+        reject: (error) => {
+          call.isRejected = true;
+          pool.delete(call);
+          end();
+          reject(this.#failure(error));
+        },
+      };
+      const callOff = onAbort(signal, () => call.reject(signal.reason));
       pool.add(call);
-      return await answer;
-    } catch (error) {
-      throw this.#failure(error);
-    } finally {
-      callOff();
-      resumeDeadline?.();
-      this.#calls--;
-      this.#rest();
-    }
+    });
+  }
+
+  #isVotersKey(key: string): boolean {
+    for (const member of this.#members.values()) if (member.key === key) return true;
+    return false;
   }
 
   #rest(): void {
     if (this.#calls > 0) return;
     clearInterval(this.#hold);
+    this.#hold = undefined;
     if (this.#isDeserted) this.#loaded?.pool.close();
     this.#isDeserted = false;
   }

@@ -4,6 +4,9 @@
  * @module
  */
 
+import { onAbort } from "../../base/abort.ts";
+import type { QueuedStore } from "../../base/store_calls.ts";
+import type { Attachment } from "../../host/seams.ts";
 import { sleep } from "../../base/waits.ts";
 import { withTraits } from "../../options/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
@@ -19,6 +22,8 @@ export class StoreConnection implements Witness {
   readonly patient: boolean;
   readonly adaptiveOutage = true;
   readonly #calls: PooledCalls<Link>;
+  /** The members that learn of the texts under their key. */
+  readonly #followers = new Set<Attachment>();
 
   constructor(
     store: StoreUrl | Pick<StoreUrl, "kind">,
@@ -35,6 +40,8 @@ export class StoreConnection implements Witness {
     withTraits(this, {
       hasOwnDeadline: true,
       attach: async (member) => {
+        if (member.onText !== undefined) this.#followers.add(member);
+        onAbort(member.signal, () => this.#followers.delete(member));
         await this.#calls.join(member);
         warnOfKillTimeout(member);
       },
@@ -42,10 +49,15 @@ export class StoreConnection implements Witness {
   }
 
   // The calls are own properties, so that the witness can be spread into another.
-  read: Witness["read"] = (key, signal) => this.#calls.call("read", key, signal, (link) => link.read(key, signal));
+  read: QueuedStore["read"] = (key, signal, terms) => {
+    const answer = this.#calls.call("read", key, signal, (link) => link.read(key, signal), terms);
+    return this.#isFollowed(key) ? answer.then((text) => (this.#tell(key, text), text)) : answer;
+  };
 
-  swap: Witness["swap"] = (key, expected, next, signal) =>
-    this.#calls.call("swap", key, signal, (link) => link.swap(key, expected, next, signal));
+  swap: QueuedStore["swap"] = (key, expected, next, signal, terms) => {
+    const answer = this.#calls.call("swap", key, signal, (link) => link.swap(key, expected, next, signal), terms);
+    return this.#isFollowed(key) ? answer.then((isStored) => (isStored && this.#tell(key, next), isStored)) : answer;
+  };
 
   /** Reads without creating a table. */
   peek: Witness["read"] = (key, signal) =>
@@ -60,5 +72,14 @@ export class StoreConnection implements Witness {
   async close(): Promise<void> {
     this.#calls.close();
     await sleep(CLOSING_TIME, []);
+  }
+
+  #isFollowed(key: string): boolean {
+    for (const member of this.#followers) if (member.key === key) return true;
+    return false;
+  }
+
+  #tell(key: string, text: string | undefined): void {
+    for (const member of this.#followers) if (member.key === key && text !== undefined) member.onText!(text);
   }
 }
