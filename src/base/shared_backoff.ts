@@ -14,6 +14,8 @@ const REPEAT_BUDGET = { free: 10, period: 500 } as const;
 const FAULT_MEMORY = 5000;
 /** The most keys that a fault remembers. A job that has ended leaves its key behind. */
 const MOST_KEYS = 65_536;
+/** The failures of one key that can be chance: a write, and the read that looks whether it was stored. */
+const CHANCE_FAILURES = 2;
 
 /** The two calls of a store. */
 export type Action = "read" | "swap";
@@ -22,7 +24,9 @@ export type Action = "read" | "swap";
 export interface Failure {
   readonly action: Action;
   readonly error: unknown;
-  /** The fault's `answers` for that action at the time. It is Infinity from the key's second failure on. */
+  /** The key's failures in this fault. */
+  readonly count: number;
+  /** The fault's `answers` at that time. */
   readonly answers: number;
 }
 
@@ -31,7 +35,7 @@ interface Fault {
   /** When the budget of each action has room for the next repeat. */
   readonly repeatsAt: Record<Action, number>;
   /** The calls that have been answered during the fault. */
-  readonly answers: Record<Action, number>;
+  answers: number;
   endsAt: number;
 }
 
@@ -43,10 +47,7 @@ export class SharedBackoff {
   holdBack(key: string, action: Action, now: number): Failure | undefined {
     const fault = this.#faultAt(now);
     const failure = fault?.keys.get(key);
-    if (fault === undefined || failure === undefined) return undefined;
-    // The store has answered other keys since, so this one may have failed by chance. It must not queue behind keys
-    // that fail for good.
-    if (fault.answers[failure.action] > failure.answers) return undefined;
+    if (fault === undefined || failure === undefined || mayBeChance(failure, fault)) return undefined;
     if (now < fault.repeatsAt[action]) return failure;
     const { free, period } = REPEAT_BUDGET;
     fault.repeatsAt[action] = Math.max(fault.repeatsAt[action], now - (free - 1) * period) + period;
@@ -57,27 +58,32 @@ export class SharedBackoff {
 
   noteFailure(key: string, action: Action, error: unknown, now: number): void {
     const fault = this.#fault = this.#faultAt(now) ??
-      { keys: new Map(), repeatsAt: { read: -Infinity, swap: -Infinity }, answers: { read: 0, swap: 0 }, endsAt: 0 };
+      { keys: new Map(), repeatsAt: { read: -Infinity, swap: -Infinity }, answers: 0, endsAt: 0 };
     fault.endsAt = now + FAULT_MEMORY;
     if (fault.keys.size >= MOST_KEYS) fault.keys.clear();
-    fault.keys.set(key, { action, error, answers: fault.keys.has(key) ? Infinity : fault.answers[action] });
+    fault.keys.set(key, { action, error, count: (fault.keys.get(key)?.count ?? 0) + 1, answers: fault.answers });
   }
 
   noteAnswer(key: string, action: Action): void {
     const fault = this.#fault;
     if (fault === undefined) return;
     const failure = fault.keys.get(key);
-    if (failure === undefined) fault.answers[action] += 1;
     // A store may take reads and refuse writes, and a job reads before each new try.
-    else if (action === "swap" || failure.action === "read") {
-      // A key that has failed by chance says nothing of those that fail again and again.
-      if (fault.answers[failure.action] > failure.answers) fault.keys.delete(key);
-      else this.#fault = undefined;
-    }
+    if (failure === undefined || (action === "read" && failure.action === "swap")) fault.answers += 1;
+    else if (mayBeChance(failure, fault)) fault.keys.delete(key);
+    else this.#fault = undefined;
   }
 
   #faultAt(now: number): Fault | undefined {
     if (this.#fault !== undefined && now >= this.#fault.endsAt) this.#fault = undefined;
     return this.#fault;
   }
+}
+
+/**
+ * Whether a key has only just begun to fail, in a store that has answered since. Such a key must not queue behind keys
+ * that fail for good, and its success says nothing about them.
+ */
+function mayBeChance({ count, answers }: Failure, fault: Fault): boolean {
+  return count <= CHANCE_FAILURES && fault.answers > answers;
 }

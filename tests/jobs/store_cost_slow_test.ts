@@ -79,12 +79,12 @@ Deno.test("members that cannot reach each other each read, and take minutes to f
 });
 
 for (const size of [1, 5]) {
-  Deno.test(`among ${size} members a firing costs three writes and two reads, and all jobs one poll in 24 s`, async () => {
+  Deno.test(`among ${size} members a firing costs three writes and one read, and all jobs one poll in 24 s`, async () => {
     await using scene = await cluster(size, { ...HOURLY, interval: 300 });
     for (const member of scene.members()) for (const name of "abcd") schedule(member, name, EVERY_MINUTE, () => {});
     await scene.run(70 * SECOND);
     const calls = await callsTo(scene.jobs, () => scene.network.advance(2 * MINUTE));
-    assertEquals(calls, { writes: 8 * 3, reads: 8 * 2 + 5 });
+    assertEquals(calls, { writes: 8 * 3, reads: 8 + 5 });
   });
 }
 

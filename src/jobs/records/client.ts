@@ -52,7 +52,6 @@ const memberlessClients = new WeakMap<Witness, StoreClient>();
 /** One member's calls to one store. */
 export class StoreClient {
   readonly witness: Witness;
-  readonly clock: Clock;
   /** For the writes to the commands and the lists of names. */
   readonly sharedWrites: WriteQueue = new WriteQueue();
   readonly #host: CallHost;
@@ -71,7 +70,10 @@ export class StoreClient {
   constructor(host: CallHost, witness: Witness) {
     this.#host = host;
     this.witness = witness;
-    this.clock = host.clock;
+  }
+
+  get clock(): Clock {
+    return this.#host.clock;
   }
 
   get traits(): StoreTraits {

@@ -10,6 +10,8 @@ import { LIMITS } from "../../base/limits.ts";
 /** Tells whether a value is valid. */
 export type Check = (value: unknown) => boolean;
 
+const blanks = new WeakMap<object, Record<string, unknown>>();
+
 /** Returns the checked fields of a text. `field` names its kind and has its format. Throws a JobError. */
 export function parseStored<Parsed>(
   text: string,
@@ -29,11 +31,20 @@ export function parseStored<Parsed>(
   const format = json[field] ?? fail("is not Democracy's");
   if (isWhole(format) && Number(format) > newest) fail(`has format ${format}, which needs a newer version`);
   if (!isWhole(format) || format === 0) fail(`is damaged: "${field}" is invalid`);
-  const parsed: Record<string, unknown> = {};
-  for (const name of Object.keys(checks)) {
+  const parsed = { ...blankOf(checks) };
+  for (const name in checks) {
     if (!checks[name]!(parsed[name] = json[name])) fail(`is damaged: "${name}" is invalid`);
   }
   return parsed as Parsed;
+}
+
+/**
+ * Returns an object with the checked fields, all undefined. V8 keeps its copies compact, whereas an object that gets many
+ * fields one by one becomes a hash table, which is several times as large and slow to spread.
+ */
+function blankOf(checks: Record<string, Check>): Record<string, unknown> {
+  if (!blanks.has(checks)) blanks.set(checks, Object.fromEntries(Object.keys(checks).map((name) => [name, undefined])));
+  return blanks.get(checks)!;
 }
 
 /** Whether a text is of the kind that `field` names. It may be damaged all the same. */
@@ -55,7 +66,8 @@ export function parseIfKind<Parsed>(
 }
 
 export function shaped(checks: Record<string, Check>): Check {
-  return (value) => Object.keys(checks).every((name) => checks[name]!(Object(value)[name]));
+  const names = Object.keys(checks);
+  return (value) => names.every((name) => checks[name]!(Object(value)[name]));
 }
 
 export function orNull(check: Check): Check {

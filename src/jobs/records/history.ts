@@ -15,6 +15,7 @@ const HISTORY_FIELD = "democracy-history";
 const HISTORY_FORMAT = 1;
 /** Runs with long errors leave room for fewer, but always for ten. */
 const HISTORY_RUNS = 20;
+const HISTORY_CHECKS = { runs: listOf(isRun) };
 
 /** Adds runs to one job's history. No run waits for that, and a failure only leaves them for the next write. */
 export class History {
@@ -111,5 +112,5 @@ function formatHistory(runs: readonly RunInfo[]): string {
 function parseHistory(text: string | undefined, key: string): readonly RunInfo[] {
   if (text === undefined) return [];
   const kind = { field: HISTORY_FIELD, newest: HISTORY_FORMAT };
-  return parseStored<{ runs: RunInfo[] }>(text, key, kind, { runs: listOf(isRun) }).runs;
+  return parseStored<{ runs: RunInfo[] }>(text, key, kind, HISTORY_CHECKS).runs;
 }

@@ -180,7 +180,10 @@ export function jobKey(cluster: string, name?: string): string {
 export function formatJob(record: JobRecord): string {
   const format = record.plan !== null && record.lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
   const json: Record<string, unknown> = { [JOB_FIELD]: format };
-  for (const name in JOB_CHECKS) json[name] = record[name as keyof JobRecord];
+  for (const name in JOB_CHECKS) {
+    const value = record[name as keyof JobRecord];
+    if (value !== undefined) json[name] = value;
+  }
   return JSON.stringify(json);
 }
 

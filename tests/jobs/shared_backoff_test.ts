@@ -1,0 +1,86 @@
+/** The backoff that a member's jobs share, on stores that have no pool. */
+
+import { assert, assertEquals, assertLessOrEqual, assertRejects } from "@std/assert";
+import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
+import { StoreClient } from "../../src/jobs/records/client.ts";
+import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+import { folderWitness } from "../../src/witness/local/folder_witness.ts";
+import { cluster, refusal, SECOND, through, watched } from "./scene.ts";
+
+const { signal } = new AbortController();
+const JOBS = 60;
+
+/** What each fault answers instead of the store. */
+const FAULTS = {
+  "refuses calls": refusal,
+  "refuses writes": (call) => call === "swap" ? refusal() : undefined,
+  "answers false to every swap": (call) => call === "swap" ? Promise.resolve(false) : undefined,
+  "hangs": () => new Promise(() => {}),
+};
+
+/** One member with many jobs on the application's own store, and one job whose key `scene.fault` spares. */
+async function failing(fault) {
+  const scene = Object.assign(await cluster(1, { interval: 300 }), { calls: 0, ticks: 0, ran: new Set() });
+  scene.store = through(
+    scene,
+    (call, [key]) => key.includes("bad") ? (scene.calls++, scene.fault?.(call)) : scene.other?.(call),
+  );
+  const [member, options] = [scene.leader(), { store: scene.store }];
+  for (let n = 0; n < JOBS; n++) schedule(member, `bad${n}`, "*/5 * * * * *", () => scene.ran.add(n), options);
+  schedule(member, "tick", "* * * * * *", () => scene.ticks++, options);
+  await scene.run(6 * SECOND);
+  scene.fault = fault;
+  await scene.run(40 * SECOND);
+  return scene;
+}
+
+for (const [name, fault] of Object.entries(FAULTS)) {
+  Deno.test(`while the application's store ${name}, jobs make few calls, hold up no other, and are soon back`, async () => {
+    await using scene = await failing(fault);
+    scene.calls = scene.ticks = 0;
+    await scene.run(20 * SECOND);
+    assertLessOrEqual(scene.calls / 20, 5);
+    assertEquals(scene.ticks, 20);
+    scene.fault = undefined;
+    scene.ran.clear();
+    await scene.until(() => scene.ran.size === JOBS, 12 * SECOND);
+  });
+}
+
+Deno.test("a job whose call fails by chance does not queue behind keys that fail for good", async () => {
+  await using scene = await failing(refusal);
+  for (let round = 0; round < 5; round++) {
+    const before = scene.ticks;
+    scene.other = (call) => call === "swap" ? (scene.other = undefined, refusal()) : undefined;
+    await scene.run(5 * SECOND);
+    assert(scene.ticks >= before + 3, `${scene.ticks - before} firings in 5 s`);
+  }
+});
+
+Deno.test("an operator sees at once that the store is back", async () => {
+  await using scene = await failing(refusal);
+  scene.fault = undefined;
+  const listed = watched(jobAdmin(scene.leader()).list());
+  await scene.run(1);
+  assertEquals(listed.state, "resolved");
+});
+
+/** Returns a client of `store` whose time stands still, and the keys that reach the store. */
+function counted(store) {
+  const sent = [];
+  const relay = (call) => (key, ...rest) => (sent.push(key), store[call](key, ...rest));
+  const host = { clock: new VirtualClock(1), settings: { timeout: SECOND } };
+  return { sent, client: new StoreClient(host, { read: relay("read"), swap: relay("swap") }) };
+}
+
+Deno.test("the backoff holds for local(), and never holds back a lease's renewal", async () => {
+  const file = await Deno.makeTempFile();
+  const { client, sent } = counted(folderWitness(`${file}/state`));
+  const write = (priority) => assertRejects(() => client.put("shop/jobs/a", undefined, "text", { signal, priority }));
+  for (let n = 0; n < 50; n++) await write("job");
+  assertLessOrEqual(sent.length, 22);
+  sent.length = 0;
+  for (let n = 0; n < 5; n++) await write("lease");
+  assertEquals(sent.length, 2 * 5);
+  await Deno.remove(file);
+});
