@@ -12,7 +12,7 @@ import { conflictOf } from "./conflicts.ts";
 import { FENCE, FencedError, SAVE } from "./errors.ts";
 import { MYSQL_FENCE } from "./mysql.ts";
 import { POSTGRES_FENCE } from "./postgres.ts";
-import { checkProgress, formatSaved, parseSaved, progressIn, type Saved, withProgress } from "./progress.ts";
+import { checkProgress, evictedIn, formatSaved, parseSaved, progressIn, type Saved, withProgress } from "./progress.ts";
 import type { HeldRow, RowValues, Transaction } from "./row.ts";
 import { describeHolder, Waiter } from "./waiter.ts";
 
@@ -121,6 +121,7 @@ export async function fence<Progress = unknown>(
   let saved = parseSaved(row.progress);
   // The row must learn of a removal even without a `save`, because the job's store may forget it.
   if ((holder.removedAt ?? 0) > (saved.removedAt ?? 0)) await write(saved = { removedAt: holder.removedAt });
+  holder.evicted = evictedIn(saved, holder);
   const found = progressIn(saved, holder);
   if (found === undefined) throw await refuse(transaction, holder);
   return {

@@ -58,11 +58,17 @@ export function formatSaved(saved: Saved): string {
 }
 
 /** Returns a holder's progress, or undefined if its firing may have had some that was evicted. */
-export function progressIn(saved: Saved, { firing }: Holder): { readonly value: unknown } | undefined {
+export function progressIn(saved: Saved, { firing }: Pick<Holder, "firing">): { readonly value: unknown } | undefined {
   if (firing === undefined) return { value: saved.value };
   const { kept = [], evicted = -Infinity } = saved[kindOf(firing)] ?? {};
   const found = kept.find(([at]) => at === firing.at);
   return found === undefined && firing.at <= evicted ? undefined : { value: found?.[1] };
+}
+
+/** Returns those of a holder's own and resumable firings that the row refuses. */
+export function evictedIn(saved: Saved, { firing, resumable = [] }: Holder): Firing[] {
+  if (firing === undefined) return [];
+  return [firing, ...resumable].filter((each) => progressIn(saved, { firing: each }) === undefined);
 }
 
 /** Replaces a holder's progress. Evicts that of old firings of the same kind, unless they may run again. */

@@ -63,6 +63,8 @@ export interface Holder {
   readonly firing?: Firing;
   /** The job's other firings that may run again: those that `retry` offers, and one that waits for another attempt. */
   readonly resumable?: readonly Firing[];
+  /** Those of `firing` and `resumable` whose progress its last `fence` found evicted. The fence will always refuse them. */
+  evicted?: readonly Firing[];
   /** When a `runOnce` was last removed. */
   readonly removedAt?: number;
   /** Of its last fenced transaction. `since` is on the machine's monotonic clock. */

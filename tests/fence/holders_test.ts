@@ -133,6 +133,29 @@ const SCENES = {
     assertEquals(found, [[2 * MINUTE, "half"], [MINUTE, undefined], [0, undefined]]);
   },
 
+  async "a job stops offering the firings that an earlier release has evicted, and names them"(db) {
+    const { democracy, runs, warnings, end } = await heldSchedule();
+    const admin = jobAdmin(democracy);
+    const offered = async () => (await admin.list())[0].givenUp?.map(({ at }) => at);
+    const evictUpTo = ({ at }) =>
+      db.rows(`UPDATE ${db.table} SET progress = '{"democracy-fence":1,"scheduled":{"kept":[],"evicted":${+at}}}'`);
+    await db.commit(runs[0]);
+    for (let count = 0; count < 3; count++) await end(new Error("down"), MINUTE);
+    await evictUpTo(runs[1]);
+    await db.commit(runs[3]);
+    await end(undefined, MINUTE);
+    assertEquals(await offered(), [+runs[2].at]);
+    assertEquals(warnings.length, 1);
+    for (const { at } of runs.slice(0, 2)) assertStringIncludes(warnings[0], at.toISOString());
+    // A cancelled firing is usually offered, but not once the fence has refused it.
+    await evictUpTo(runs[4]);
+    await admin.cancel("report");
+    await democracy.advance(0);
+    await assertRejects(() => db.commit(runs[4]), FencedError);
+    await end();
+    assertEquals(await offered(), undefined);
+  },
+
   async "a flush neither restarts a runOnce, nor brings back what a removal has ended"(db) {
     await using democracy = new FakeDemocracy();
     const found = [];

@@ -16,7 +16,7 @@ import type { LastWrite } from "../../ipc/exit.ts";
 import { type AttemptRules, describeAttempt } from "../rules/attempts.ts";
 import { type Ending, type Interruption, judgeRun, withOutcome } from "../rules/endings.ts";
 import type { Due } from "../rules/step.ts";
-import { asCancelled, type Firing, lastFiring, withFiring } from "../records/firing.ts";
+import { asCancelled, type Firing, lastFiring, retriableIn, withFiring, withoutRetriable } from "../records/firing.ts";
 import { CancelledRun, type JobContext, StoppedRun } from "../context.ts";
 import type { Job } from "./job.ts";
 import { runIdOf } from "../records/commands.ts";
@@ -24,7 +24,7 @@ import { isFinished, isRunning, type JobRecord, recordedError, type RunInfo } fr
 import type { Version } from "../records/store.ts";
 import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
-import { logOutcome, runFields } from "./run_log.ts";
+import { logOutcome, runFields, warnOfEvicted } from "./run_log.ts";
 import { inRunSpan } from "./span.ts";
 import type { Fields } from "../../base/log/events.ts";
 
@@ -191,7 +191,20 @@ class Run {
       return { firing, last: firing.run, err };
     });
     const failures = firing.state === "succeeded" ? 0 : claim.failures + (firing.state === "cancelled" ? 0 : 1);
-    return withOutcome({ ...claim, failures, shutdowns: this.#shutdownsAfter(last.outcome) }, firing, rules);
+    return this.#withoutEvicted(
+      withOutcome({ ...claim, failures, shutdowns: this.#shutdownsAfter(last.outcome) }, firing, rules),
+    );
+  }
+
+  /** Stops offering the firings whose retry the fence would refuse, and warns of them. */
+  #withoutEvicted(record: JobRecord): JobRecord {
+    const { evicted } = this.#holder!;
+    if (!evicted?.length) return record;
+    const refused = retriableIn(record).filter(({ at, isTriggered }) =>
+      evicted.some((firing) => firing.at === at && firing.isTriggered === isTriggered)
+    );
+    if (refused.length > 0) warnOfEvicted(this.#job, refused);
+    return withoutRetriable(record, refused);
   }
 
   /** Writes the outcome, which needs no lease. Returns the record, unless another member has taken the job over. */

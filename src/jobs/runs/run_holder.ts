@@ -23,6 +23,7 @@ export class RunHolder implements Holder {
   readonly claim: number;
   readonly firing?: Firing;
   readonly resumable: readonly Firing[];
+  evicted?: readonly Firing[];
   readonly removedAt?: number;
   /** What the fence has done to the run, which decides how an abort counts. */
   lossAtAbort: Exclude<Loss, "store away"> = "aborted";

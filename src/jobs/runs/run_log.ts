@@ -5,6 +5,7 @@
  */
 
 import { type Fields, secondsOf } from "../../base/log/events.ts";
+import type { Retriable } from "../records/firing.ts";
 import type { RunInfo } from "../records/record.ts";
 import { LOSS_WAIT } from "../rules/attempts.ts";
 import type { Job } from "./job.ts";
@@ -54,6 +55,17 @@ export function logOutcome(job: Job, run: RunInfo, details: OutcomeDetails): voi
 /** Logs the cancel of a run that had already ended. */
 export function logCancel(job: Job, run: RunInfo): void {
   job.log("info", "run-cancelled", `makes no further attempt${forFiring(run)}, since it is cancelled`, runFields(run));
+}
+
+/** Names the firings that can no longer be retried, because the fence has dropped their progress. */
+export function warnOfEvicted(job: Job, firings: readonly Retriable[]): void {
+  const times = firings.map(({ at }) => new Date(at).toISOString());
+  job.warn(
+    "firing-given-up",
+    `has given up its ${times.length === 1 ? "firing" : "firings"} of ${times.join(", ")} for good, because the ` +
+      "fence no longer keeps the progress that a retry needs. Check the data, and finish the work by hand",
+    { at: times[0], count: times.length },
+  );
 }
 
 /** Explains the wait that follows a second lost run. */
