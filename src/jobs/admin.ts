@@ -333,11 +333,12 @@ class Admin {
 }
 
 /** It keeps a schedule's plan, or a member of 0.2.0 would take it for the record of a `runOnce`. */
-function tombstoneOf({ plan, last, floor, removedAt = 0 }: JobRecord, now: number): JobRecord {
+function tombstoneOf({ plan, last, floor, reported, isRemoved, removedAt = 0 }: JobRecord, now: number): JobRecord {
   return {
     plan: plan && { ...plan, since: now },
     last: null,
     failures: 0,
+    reported: isRemoved ? reported : plan?.since,
     removedAt: Math.max(now, removedAt + 1),
     floor: last?.token ?? floor,
     isRemoved: true,
