@@ -10,7 +10,7 @@
 
 /** So many repeats are free, and then one in each period. A few jobs stay below that by themselves. */
 const REPEAT_BUDGET = { free: 10, period: 500 } as const;
-/** A fault is also over after this long without a failure, and without a repeat of a call that has failed. */
+/** A fault is also over after this long without a failure. */
 const FAULT_MEMORY = 5000;
 /** The most keys that a fault remembers. A job that has ended leaves its key behind. */
 const MOST_KEYS = 65_536;
@@ -48,18 +48,20 @@ export class SharedBackoff {
     const fault = this.#faultAt(now);
     const failure = fault?.keys.get(key);
     if (fault === undefined || failure === undefined || mayBeChance(failure, fault)) return undefined;
+    // Only this read shows whether a write was stored although it failed.
+    if (action === "read" && failure.action === "swap" && failure.count === 1) return undefined;
     if (now < fault.repeatsAt[action]) return failure;
     const { free, period } = REPEAT_BUDGET;
     fault.repeatsAt[action] = Math.max(fault.repeatsAt[action], now - (free - 1) * period) + period;
-    // A repeat may hang for longer than a fault is remembered.
-    if (action === failure.action) fault.endsAt = now + FAULT_MEMORY;
     return undefined;
   }
 
-  noteFailure(key: string, action: Action, error: unknown, now: number): void {
+  /** `took` is the time that the call has taken to fail. */
+  noteFailure(key: string, action: Action, error: unknown, now: number, took: number = 0): void {
     const fault = this.#fault = this.#faultAt(now) ??
       { keys: new Map(), repeatsAt: { read: -Infinity, swap: -Infinity }, answers: 0, endsAt: 0 };
-    fault.endsAt = now + FAULT_MEMORY;
+    // If the store hangs, the next failure takes as long to come.
+    fault.endsAt = Math.max(fault.endsAt, now + took + FAULT_MEMORY);
     if (fault.keys.size >= MOST_KEYS) fault.keys.clear();
     fault.keys.set(key, { action, error, count: (fault.keys.get(key)?.count ?? 0) + 1, answers: fault.answers });
   }

@@ -85,7 +85,7 @@ Deno.test("a pause holds over restarts and older members' writes, allows a trigg
   await admin.resume("report");
   await scene.until(() => scene.runs.length > 2, 6 * SECOND);
   assert(scene.runs[2].at > resumedAt);
-  assertEquals(said(scene, /report/), []);
+  assertEquals(said(scene, /report/).map((text) => /the firings of a pause are not made up/.test(text)), [true]);
 });
 
 Deno.test("a run that is lost during a pause is made up after it", async () => {

@@ -30,7 +30,7 @@ async function failing(fault) {
   schedule(member, "tick", "* * * * * *", () => scene.ticks++, options);
   await scene.run(6 * SECOND);
   scene.fault = fault;
-  await scene.run(40 * SECOND);
+  await scene.run(50 * SECOND);
   return scene;
 }
 

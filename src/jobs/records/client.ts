@@ -112,7 +112,7 @@ export class StoreClient {
     text ??= await this.get(key, caller);
     if (text === expected && text !== next && failure === undefined) {
       failure = { error: new Error("its swap() returns false, although the record is unchanged") };
-      this.#noteFailure("swap", key, caller, failure.error);
+      this.#noteFailure("swap", key, caller, failure.error, calledAt);
     }
     if (text === next || failure === undefined) this.#noteAnswer("swap", key);
     if (health !== undefined) {
@@ -190,7 +190,7 @@ export class StoreClient {
       if (action === "read") this.#noteAnswer(action, key);
       return answer;
     } catch (error) {
-      if (!signal.aborted) this.#noteFailure(action, key, caller, error);
+      if (!signal.aborted) this.#noteFailure(action, key, caller, error, calledAt);
       throw error;
     }
   }
@@ -219,10 +219,11 @@ export class StoreClient {
     for (const backoff of this.#allBackoffs) backoff.noteAnswer(key, action);
   }
 
-  #noteFailure(action: Action, key: string, caller: Caller, error: unknown): void {
+  #noteFailure(action: Action, key: string, caller: Caller, error: unknown, calledAt: number): void {
     if (!mayHoldBack(caller)) return;
     const kind = kindOf(error) === "locked" ? "locked" : caller.priority === "history" ? "history" : "other";
-    this.#backoffs[kind].noteFailure(key, action, error, this.clock.now());
+    const now = this.clock.now();
+    this.#backoffs[kind].noteFailure(key, action, error, now, now - calledAt);
   }
 }
 

@@ -115,7 +115,10 @@ export function isIdAt(id: string, at: number | null): boolean {
   return id.startsWith(`${at}-`);
 }
 
-/** Returns how many firings of a job can be retried. The fence keeps the progress of 16, and a Lease has little room. */
+/**
+ * Returns how many firings of a job can be retried, and how many retries can be pending. Each takes room in the record,
+ * of which a Lease has little, and the fence keeps its progress beside that of the latest firings.
+ */
 export function roomForRetries(store: Witness): number {
   return traitsOf(store).maxRetriable ?? 16;
 }
