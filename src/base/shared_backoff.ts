@@ -14,7 +14,7 @@ const REPEAT_BUDGET = { free: 10, period: 500 } as const;
 const FAULT_MEMORY = 5000;
 /** The most keys that a fault remembers. A job that has ended leaves its key behind. */
 const MOST_KEYS = 65_536;
-/** The failures of one key that can be chance: a write, and the read that looks whether it was stored. */
+/** The failures of one key that can be chance, such as a write and the read that looks whether it was stored. */
 const CHANCE_FAILURES = 2;
 
 /** The two calls of a store. */
@@ -26,16 +26,16 @@ export interface Failure {
   readonly error: unknown;
   /** The key's failures in this fault. */
   readonly count: number;
-  /** The fault's `answers` at that time. */
-  readonly answers: number;
+  /** When the call was made. */
+  readonly calledAt: number;
 }
 
 interface Fault {
   readonly keys: Map<string, Failure>;
   /** When the budget of each action has room for the next repeat. */
   readonly repeatsAt: Record<Action, number>;
-  /** The calls that have been answered during the fault. */
-  answers: number;
+  /** When the store last answered a call during the fault. */
+  answeredAt: number;
   endsAt: number;
 }
 
@@ -48,30 +48,27 @@ export class SharedBackoff {
     const fault = this.#faultAt(now);
     const failure = fault?.keys.get(key);
     if (fault === undefined || failure === undefined || mayBeChance(failure, fault)) return undefined;
-    // Only this read shows whether a write was stored although it failed.
-    if (action === "read" && failure.action === "swap" && failure.count === 1) return undefined;
     if (now < fault.repeatsAt[action]) return failure;
     const { free, period } = REPEAT_BUDGET;
     fault.repeatsAt[action] = Math.max(fault.repeatsAt[action], now - (free - 1) * period) + period;
     return undefined;
   }
 
-  /** `took` is the time that the call has taken to fail. */
-  noteFailure(key: string, action: Action, error: unknown, now: number, took: number = 0): void {
+  noteFailure(key: string, action: Action, error: unknown, now: number, calledAt: number = now): void {
     const fault = this.#fault = this.#faultAt(now) ??
-      { keys: new Map(), repeatsAt: { read: -Infinity, swap: -Infinity }, answers: 0, endsAt: 0 };
+      { keys: new Map(), repeatsAt: { read: -Infinity, swap: -Infinity }, answeredAt: -Infinity, endsAt: 0 };
     // If the store hangs, the next failure takes as long to come.
-    fault.endsAt = Math.max(fault.endsAt, now + took + FAULT_MEMORY);
+    fault.endsAt = Math.max(fault.endsAt, now + (now - calledAt) + FAULT_MEMORY);
     if (fault.keys.size >= MOST_KEYS) fault.keys.clear();
-    fault.keys.set(key, { action, error, count: (fault.keys.get(key)?.count ?? 0) + 1, answers: fault.answers });
+    fault.keys.set(key, { action, error, count: (fault.keys.get(key)?.count ?? 0) + 1, calledAt });
   }
 
-  noteAnswer(key: string, action: Action): void {
+  noteAnswer(key: string, action: Action, now: number): void {
     const fault = this.#fault;
     if (fault === undefined) return;
     const failure = fault.keys.get(key);
     // A store may take reads and refuse writes, and a job reads before each new try.
-    if (failure === undefined || (action === "read" && failure.action === "swap")) fault.answers += 1;
+    if (failure === undefined || (action === "read" && failure.action === "swap")) fault.answeredAt = now;
     else if (mayBeChance(failure, fault)) fault.keys.delete(key);
     else this.#fault = undefined;
   }
@@ -86,6 +83,6 @@ export class SharedBackoff {
  * Whether a key has only just begun to fail, in a store that has answered since. Such a key must not queue behind keys
  * that fail for good, and its success says nothing about them.
  */
-function mayBeChance({ count, answers }: Failure, fault: Fault): boolean {
-  return count <= CHANCE_FAILURES && fault.answers > answers;
+function mayBeChance({ count, calledAt }: Failure, fault: Fault): boolean {
+  return count <= CHANCE_FAILURES && fault.answeredAt >= calledAt;
 }

@@ -39,7 +39,8 @@ for (const [name, fault] of Object.entries(FAULTS)) {
     await using scene = await failing(fault);
     scene.calls = scene.ticks = 0;
     await scene.run(20 * SECOND);
-    assertLessOrEqual(scene.calls / 20, 5);
+    // Two reads and two writes a second, and the read that follows each failed write.
+    assertLessOrEqual(scene.calls / 20, 6);
     assertEquals(scene.ticks, 20);
     scene.fault = undefined;
     scene.ran.clear();

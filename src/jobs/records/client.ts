@@ -39,6 +39,16 @@ export interface Caller {
   readonly isOperator?: true;
 }
 
+/** One read or swap. Times are in monotonic ms. */
+interface Call extends CallTerms {
+  readonly action: Action;
+  readonly key: string;
+  readonly caller: Caller;
+  readonly calledAt: number;
+  /** When it left the queue of a pool. */
+  sentAt: number;
+}
+
 /** What the calls need of a member. */
 interface CallHost {
   readonly clock: Clock;
@@ -86,42 +96,13 @@ export class StoreClient {
   }
 
   /** Reads once. */
-  async get(key: string, caller: Caller): Promise<string | undefined> {
-    const calledAt = this.clock.now();
-    try {
-      const text = await this.#call("read", key, caller) as string | undefined;
-      caller.health?.noteAnswer("read");
-      return text;
-    } catch (error) {
-      if (!caller.signal.aborted) caller.health?.noteFailure("read", calledAt, error);
-      throw error;
-    }
+  get(key: string, caller: Caller): Promise<string | undefined> {
+    return this.#holdBack("read", key, caller) ?? this.#read(key, caller);
   }
 
   /** Writes once, and returns what is stored afterwards. That is `next` also if only the answer was lost. */
-  async put(key: string, expected: string | undefined, next: string, caller: Caller): Promise<string | undefined> {
-    const { health } = caller;
-    const calledAt = this.clock.now();
-    let failure: { readonly error: unknown } | undefined;
-    let text: string | undefined;
-    try {
-      if (await this.#call("swap", key, caller, expected, next)) text = next;
-    } catch (error) {
-      failure = { error };
-    }
-    text ??= await this.get(key, caller);
-    if (text === expected && text !== next && failure === undefined) {
-      failure = { error: new Error("its swap() returns false, although the record is unchanged") };
-      this.#noteFailure("swap", key, caller, failure.error, calledAt);
-    }
-    if (text === next || failure === undefined) this.#noteAnswer("swap", key);
-    if (health !== undefined) {
-      health.hasWritten ||= text === next;
-      if (text === next || failure === undefined) health.noteAnswer("swap");
-      else health.noteFailure("swap", calledAt, failure.error);
-    }
-    if (text === expected && text !== next) throw failure!.error;
-    return text;
+  put(key: string, expected: string | undefined, next: string, caller: Caller): Promise<string | undefined> {
+    return this.#holdBack("swap", key, caller) ?? this.#write(key, expected, next, caller);
   }
 
   /** Reads a text and replaces it with what `change` makes of it, again after each conflict. Returns what is stored then. */
@@ -172,58 +153,98 @@ export class StoreClient {
     }
   }
 
-  /** Makes one call, unless a backoff holds it back. Only `put` can tell whether a swap that returns false has worked. */
-  async #call(action: Action, key: string, caller: Caller, expected?: string, next?: string): Promise<unknown> {
-    const { clock, user } = this.#host;
-    const { signal, priority = "job", health } = caller;
-    const calledAt = clock.now();
-    signal.throwIfAborted();
-    for (const backoff of mayHoldBack(caller) ? this.#allBackoffs : []) {
-      const failure = backoff.holdBack(key, action, calledAt);
-      if (failure !== undefined) throw failure.error;
+  /** Returns a rejection with the key's last error, if a backoff keeps this call from the store. */
+  #holdBack(action: Action, key: string, caller: Caller): Promise<never> | undefined {
+    if (caller.signal.aborted) return Promise.reject(caller.signal.reason);
+    if (!mayHoldBack(caller)) return undefined;
+    const now = this.clock.now();
+    for (const backoff of this.#allBackoffs) {
+      const failure = backoff.holdBack(key, action, now);
+      if (failure === undefined) continue;
+      caller.health?.noteFailure(action, now, failure.error);
+      return Promise.reject(failure.error);
     }
-    let sentAt = calledAt;
-    const onSent = (): void => void (sentAt = clock.now());
+    return undefined;
+  }
+
+  async #read(key: string, caller: Caller): Promise<string | undefined> {
+    const call = this.#begin("read", key, caller);
     try {
-      const answer = await this.#send(key, expected, next, signal, { priority, user, onSent });
-      health?.noteTimes(action, calledAt, sentAt);
-      if (action === "read") this.#noteAnswer(action, key);
-      return answer;
+      const text = await this.#send(call) as string | undefined;
+      caller.health?.noteTimes("read", call.calledAt, call.sentAt);
+      this.#noteAnswer(call);
+      return text;
     } catch (error) {
-      if (!signal.aborted) this.#noteFailure(action, key, caller, error, calledAt);
+      this.#noteFailure(call, error);
       throw error;
     }
   }
 
-  /** Reads if there is no `next`. A signal and a deadline for each call cost much, so a store with its own gets neither. */
-  #send(
-    key: string,
-    expected: string | undefined,
-    next: string | undefined,
-    signal: AbortSignal,
-    terms: CallTerms,
-  ): Promise<unknown> {
+  /** Unless the swap succeeds, a read follows that no backoff holds back. Only that read shows what has become of it. */
+  async #write(key: string, expected: string | undefined, next: string, caller: Caller): Promise<string | undefined> {
+    const call = this.#begin("swap", key, caller);
+    let failure: { readonly error: unknown } | undefined;
+    let text: string | undefined;
+    try {
+      if (await this.#send(call, expected, next)) text = next;
+      caller.health?.noteTimes("swap", call.calledAt, call.sentAt);
+    } catch (error) {
+      failure = { error };
+    }
+    text ??= await this.#read(key, caller);
+    const isUnchanged = text === expected && text !== next;
+    if (isUnchanged) failure ??= { error: new Error("its swap() returns false, although the record is unchanged") };
+    if (text === next && caller.health !== undefined) caller.health.hasWritten = true;
+    if (text === next || failure === undefined) this.#noteAnswer(call);
+    else this.#noteFailure(call, failure.error);
+    if (isUnchanged) throw failure!.error;
+    return text;
+  }
+
+  #begin(action: Action, key: string, caller: Caller): Call {
+    const { clock, user } = this.#host;
+    const calledAt = clock.now();
+    const onSent = (): void => void (call.sentAt = clock.now());
+    const call: Call = {
+      action,
+      key,
+      caller,
+      calledAt,
+      sentAt: calledAt,
+      priority: caller.priority ?? "job",
+      user,
+      onSent,
+    };
+    return call;
+  }
+
+  /** A signal and a deadline for each call cost much CPU and memory, so a store with its own deadline gets neither. */
+  #send(call: Call, expected?: string, next?: string): Promise<unknown> {
+    const { key, caller: { signal }, priority, user, onSent } = call;
     if (this.traits.hasOwnDeadline) {
       const store: QueuedStore = this.witness;
-      return next === undefined ? store.read(key, signal, terms) : store.swap(key, expected, next, signal, terms);
+      return next === undefined ? store.read(key, signal, call) : store.swap(key, expected, next, signal, call);
     }
     const { clock, settings: { timeout } } = this.#host;
     return callStore<unknown>(
       this.witness,
-      { clock, timeout, signal, ...terms },
+      { clock, timeout, signal, priority, user, onSent },
       (store) => next === undefined ? store.read(key) : store.swap(key, expected, next),
     );
   }
 
-  #noteAnswer(action: Action, key: string): void {
-    for (const backoff of this.#allBackoffs) backoff.noteAnswer(key, action);
+  #noteAnswer({ action, key, caller }: Call): void {
+    const now = this.clock.now();
+    for (const backoff of this.#allBackoffs) backoff.noteAnswer(key, action, now);
+    caller.health?.noteAnswer(action);
   }
 
-  #noteFailure(action: Action, key: string, caller: Caller, error: unknown, calledAt: number): void {
+  #noteFailure({ action, key, caller, calledAt }: Call, error: unknown): void {
+    if (caller.signal.aborted) return;
+    caller.health?.noteFailure(action, calledAt, error);
     if (!mayHoldBack(caller)) return;
     const kind = kindOf(error) === "locked" ? "locked" : caller.priority === "history" ? "history" : "other";
-    const now = this.clock.now();
-    this.#backoffs[kind].noteFailure(key, action, error, now, now - calledAt);
+    this.#backoffs[kind].noteFailure(key, action, error, this.clock.now(), calledAt);
   }
 }
 
