@@ -94,9 +94,12 @@ export function metadataBytes(metadata: AliveRumor["metadata"]): number {
   return typeof metadata === "string" ? 2 + textBytes(metadata) : 0;
 }
 
+const NON_ASCII = /[\u0080-\uffff]/;
+
 /** The bytes of a text in UTF-8. */
 export function textBytes(text: string): number {
   // The count must be exact, because the longest id only just fits in the smallest datagram.
+  if (!NON_ASCII.test(text)) return text.length;
   let bytes = 0;
   for (const character of text) {
     const point = character.codePointAt(0)!;

@@ -89,6 +89,13 @@ interface ReadStart {
   readonly notices: number;
 }
 
+/** What the commands must show before a job decides: all changes that were told so far, and a recent confirmation. */
+interface Demand {
+  readonly notices: number;
+  /** In monotonic ms. */
+  readonly freshSince: number;
+}
+
 /** One member's view of the commands in one store. */
 export class CommandWatch {
   readonly #host: JobHost;
@@ -162,12 +169,18 @@ export class CommandWatch {
   /**
    * Reads the commands that a schedule needs to decide on its known record, with a read that was sent at the monotonic
    * time `readSince` or later. If that fails, the record becomes doubtful. The schedule then decides nothing, and its next
-   * read of the record shows whether the whole store is away.
+   * read of the record shows whether the whole store is away. Returns undefined if no read is needed, as is usual.
    */
-  async prepare(job: WatchedJob, readSince: number): Promise<void> {
-    const { clock, settings: { timeout } } = this.#host;
+  prepare(job: WatchedJob, readSince: number): Promise<void> | undefined {
     job.signal.throwIfAborted();
     const own = this.#jobs.get(job.name)!;
+    if (own.isUnknown || this.#needsRead(own, readSince, this.#demand())) return this.#learnOrDoubt(own, readSince);
+    job.health.noteAnswer("commands");
+    return undefined;
+  }
+
+  async #learnOrDoubt(own: Watched, readSince: number): Promise<void> {
+    const [{ job }, { clock, settings: { timeout } }] = [own, this.#host];
     try {
       await this.#learn(own, readSince, job.health);
       job.health.noteAnswer("commands");
@@ -190,27 +203,29 @@ export class CommandWatch {
   }
 
   async #learn(own: Watched, readSince: number, health?: StoreHealth): Promise<void> {
-    const { clock, waits } = this.#host;
-    const { signal, store } = own.job;
     // Only messages up to now ask for a read. A steady stream of them would otherwise keep the job from ever deciding.
-    const [notices, freshSince] = [this.#notices, clock.now() - waits.upkeep(COMMANDS_STALE)];
+    const demand = this.#demand();
     for (;;) {
-      signal.throwIfAborted();
-      const [latest, { record, seenAt }] = [this.#latest, store.known!];
-      // A trigger or retry may have run although the record does not show it: a retry can replace the record's `trigger`,
-      // and a member of an older release drops that field. Commands that were read after the record settle the question.
-      const isAsked = pendingTrigger(own.control, record) !== undefined ||
-        pendingRetries(own.control, record).length > 0;
-      const sentAt = Math.max(readSince, isAsked ? seenAt : -Infinity);
-      if (latest === undefined || !this.#hasReadSince({ sentAt, notices }) || this.#confirmedAt < freshSince) {
-        await this.#refresh(-Infinity, health);
-      } else if (own.isUnknown) await this.#lookUp(own, health);
+      own.job.signal.throwIfAborted();
+      if (this.#needsRead(own, readSince, demand)) await this.#refresh(-Infinity, health);
+      else if (own.isUnknown) await this.#lookUp(own, health);
       else return;
     }
   }
 
-  #hasReadSince({ sentAt, notices }: ReadStart): boolean {
-    return this.#lastRead.sentAt >= sentAt && this.#lastRead.notices >= notices;
+  #demand(): Demand {
+    const { clock, waits } = this.#host;
+    return { notices: this.#notices, freshSince: clock.now() - waits.upkeep(COMMANDS_STALE) };
+  }
+
+  #needsRead({ job, control }: Watched, readSince: number, { notices, freshSince }: Demand): boolean {
+    const { record, seenAt } = job.store.known!;
+    // A trigger or retry may have run although the record does not show it: a retry can replace the record's `trigger`,
+    // and a member of an older release drops that field. Commands that were read after the record settle the question.
+    const isAsked = pendingTrigger(control, record) !== undefined || pendingRetries(control, record).length > 0;
+    const last = this.#lastRead;
+    return this.#latest === undefined || last.sentAt < Math.max(readSince, isAsked ? seenAt : -Infinity) ||
+      last.notices < notices || this.#confirmedAt < freshSince;
   }
 
   /**

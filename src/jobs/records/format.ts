@@ -10,6 +10,9 @@ import { LIMITS } from "../../base/limits.ts";
 /** Tells whether a value is valid. */
 export type Check = (value: unknown) => boolean;
 
+/** The highest time that a `Date` can hold, in ms. */
+const LATEST_DATE = 8.64e15;
+
 const blanks = new WeakMap<object, Record<string, unknown>>();
 
 /** Returns the checked fields of a text. `field` names its kind and has its format. Throws a JobError. */
@@ -87,7 +90,7 @@ export function isWhole(value: unknown): boolean {
 }
 
 export function isTime(value: unknown): boolean {
-  return isWhole(value) && !Number.isNaN(new Date(Number(value)).getTime());
+  return isWhole(value) && Number(value) <= LATEST_DATE;
 }
 
 export function isTrue(value: unknown): boolean {

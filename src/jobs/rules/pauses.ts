@@ -21,6 +21,7 @@ export function withPause(control: Control, now: number, since: number): Control
 
 /** Returns a job's pauses by their start. One that goes on ends at Infinity. */
 export function pausesIn({ isPaused, pausedAt = 0, resumedAt = 0, earlierPauses = [] }: Control): Span[] {
+  if (!isPaused && resumedAt === 0) return [];
   // Only `resumedAt` is corrected for an operator's clock that is ahead.
   const pauses = earlierPauses.map(([from, to]): Span => [from, Math.min(to, resumedAt)]);
   pauses.push([pausedAt, isPaused ? Infinity : resumedAt]);

@@ -24,6 +24,8 @@ import { MemberJobs } from "../member/member_jobs.ts";
 import type { RunLease } from "./run_lease.ts";
 import type { Fields, Line, LogEvent } from "../../base/log/events.ts";
 
+const NO_OBSTACLES: readonly object[] = [];
+
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
   readonly runLease: RunLease;
@@ -60,15 +62,15 @@ export class Job {
   readonly #ended = new AbortController();
   readonly #callOff: () => void;
   /** Whatever keeps this member from running the job. It then leads only while no other member can. */
-  readonly #obstacles = new Set<object>();
+  #obstacles: readonly object[] = NO_OBSTACLES;
   #named: NamedHandle | undefined;
   /** The calls of the application's work that have not returned. */
   #working = 0;
   /** Since when this member has known no leader of the job, in monotonic ms. */
   #vacantSince: number | undefined;
-  /** The number of calls of `wake`, and the waits that the next one ends. A signal for each would slow a burst of jobs. */
+  /** The number of calls of `wake`, and the loop's wait that the next one ends. A signal would slow a burst of jobs. */
   #wakes = 0;
-  readonly #sleepers = new Set<() => void>();
+  #endSleep: (() => void) | undefined;
 
   constructor(terms: JobTerms) {
     const { host, name, store, patience } = this.terms = terms;
@@ -102,7 +104,7 @@ export class Job {
 
   /** Whether any other member should run the job rather than this one. */
   get hasObstacle(): boolean {
-    return this.#obstacles.size > 0;
+    return this.#obstacles.length > 0;
   }
 
   /** Whether no run may begin any more. */
@@ -175,7 +177,7 @@ export class Job {
   /** Ends the current wait of the job's loop. */
   wake(): void {
     this.#wakes++;
-    for (const end of this.#sleepers) end();
+    this.#endSleep?.();
   }
 
   /** Calls the application's work. If it outlives its signal by `graceMs()`, this member cannot begin the next run. */
@@ -202,7 +204,8 @@ export class Job {
 
   /** Sets whether `cause` keeps this member from running the job. */
   setObstacle(cause: object, isPresent: boolean): void {
-    this.#obstacles[isPresent ? "add" : "delete"](cause);
+    if (this.#obstacles.includes(cause) === isPresent) return;
+    this.#obstacles = isPresent ? [...this.#obstacles, cause] : this.#obstacles.filter((each) => each !== cause);
     this.#named?.handle.setObstacle(this.hasObstacle);
   }
 
@@ -234,11 +237,11 @@ export class Job {
         this.shared.throttle.leave(this);
         const end = (): void => {
           cancel();
-          this.#sleepers.delete(end);
+          this.#endSleep = undefined;
           resolve();
         };
         const cancel = this.host.clock.after(ms, end);
-        this.#sleepers.add(end);
+        this.#endSleep = end;
       });
   }
 

@@ -37,7 +37,7 @@ export interface Agenda {
   /** How many ms longer than usual it waits for a leader, before it goes on without one. */
   readonly leaderGrace?: number;
   /** Reads whatever else `factsFor` needs. */
-  prepare(): Promise<void>;
+  prepare(): Promise<void> | undefined;
   /** Returns its part of the situation. */
   factsFor(record: JobRecord | undefined, now: number): Pick<Situation, "control" | "calendar" | "isNewCall">;
   /** Called with each step, whichever member takes it. */
@@ -89,18 +89,22 @@ export class Turns {
       if (text === unanswered?.text) unanswered?.onStored();
       this.#planRead();
     }
-    await this.#agenda.prepare();
+    const prepared = this.#agenda.prepare();
+    if (prepared !== undefined) await prepared;
     return store.known!;
   }
 
-  /** Does the next step after `base`, which `look` has just returned, or waits until that may be possible. */
-  async take(base: Version): Promise<void> {
+  /**
+   * Does the next step after `base`, which `look` has just returned, or waits until that may be possible. It is not
+   * `async`, because each of thousands of sleeping jobs would then keep its last situation in memory.
+   */
+  take(base: Version): Promise<void> | undefined {
     const job = this.#job;
     const { clock, settings: { interval, timeout } } = job.host;
-    if (job.isEnding()) return await sleep(timeout, job.signal, clock);
+    if (job.isEnding()) return sleep(timeout, job.signal, clock);
     const handle = job.stand();
     const untilWoken = job.alarm();
-    if (job.store.isDoubtful || job.store.known !== base) return;
+    if (job.store.isDoubtful || job.store.known !== base) return undefined;
     const situation = this.#situationAt(base);
     const step = nextStep(situation);
     this.#agenda.review(step, situation);
@@ -110,7 +114,7 @@ export class Turns {
       wait = step.ms - (clock.wall() - situation.now) + (job.isFollower() ? LEADERS_HEAD_START : 0);
     } else {
       const turn = nextTurn(this.#turnFacts(base, step, situation, token !== null), this.#waitStarts);
-      if (turn === "now") return await this.#perform(base, step, situation, token);
+      if (turn === "now") return this.#perform(base, step, situation, token);
       this.#waitStarts = turn.starts;
       wait = turn.ms;
       // No event says that `settle` has passed, that a hand-over was called off, or that a lease came back in time.
@@ -118,7 +122,7 @@ export class Turns {
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
     }
-    await untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
+    return untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));
   }
 
   #situationAt({ record, seenAt }: Version): Situation {

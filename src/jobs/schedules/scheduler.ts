@@ -109,7 +109,7 @@ export class Scheduler implements Agenda {
     return this.#rotation.deference;
   }
 
-  prepare(): Promise<void> {
+  prepare(): Promise<void> | undefined {
     const job = this.#job;
     const { record, readAt } = job.store.known!;
     const { starts } = this.#terms;
