@@ -24,9 +24,10 @@ import {
   versionOf,
 } from "./records/commands.ts";
 import type { JobAdminOptions, JobOperations } from "./controls.ts";
-import { asCancelled, type Firing, type Retriable, roomForRetries, withEnded } from "./records/firing.ts";
-import { AdminError, firingToCancel, firingToRetry, replacedRun, timeIn } from "./refusals.ts";
+import { asCancelled, type Firing, type Retriable, roomForRetries } from "./records/firing.ts";
+import { AdminError, firingToCancel, firingToRetry, replacedRun, showsRun, timeIn } from "./refusals.ts";
 import { Checks } from "../base/checks.ts";
+import { withCancel } from "./records/cancel.ts";
 import { type Caller, StoreClient } from "./records/client.ts";
 import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
@@ -159,8 +160,7 @@ class Admin {
       await client.update(key, (text) => {
         const record = text === undefined ? undefined : parseJob(text, key);
         firing = firingToCancel(record, meant, firing);
-        if (firing.state !== "waiting") return undefined;
-        return formatJob(withEnded(record!, asCancelled(firing)));
+        return firing.state === "waiting" ? formatJob(withCancel(record!, firing.run)) : undefined;
       }, OPERATOR);
       const { run } = firing!;
       if (run.outcome !== "running") {
@@ -177,6 +177,14 @@ class Admin {
         }
         return { ...control, cancelled };
       });
+      // The mark comes second. A slow operator's swap loses to each renewal of the run's lease, but a runner that has read
+      // the command writes the mark itself.
+      await client.update(key, (text) => {
+        const record = text === undefined ? undefined : parseJob(text, key);
+        if (!showsRun(record, run)) throw replacedRun();
+        const marked = withCancel(record!, run);
+        return marked === record ? undefined : formatJob(marked);
+      }, OPERATOR);
       return run;
     });
   }

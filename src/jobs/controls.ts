@@ -73,8 +73,9 @@ export interface JobAdmin {
 export interface JobControls extends JobAdmin {
   /**
    * Ends the run in progress as a `timeLimit` does, but with an `AbortError` and no retry. It never ends a later run.
-   * A run that fails or is lost before the members learn of the command may still be tried again. Between two attempts,
-   * it ends the firing or the `runOnce` at once.
+   * Between two attempts, it ends the firing or the `runOnce` at once. Once the call has resolved, no further attempt
+   * follows, even if the run fails or is lost before its member learns of the command. The run can still succeed in that
+   * time. If the next attempt has begun first, the call rejects.
    *
    * @param name The job's name.
    * @param run The run that is meant, such as `last` or `waiting` from `list()`. The call rejects if another has

@@ -8,6 +8,7 @@ import { describe, JobError } from "../base/errors.ts";
 import type { Control } from "./records/commands.ts";
 import {
   asCancelled,
+  endingOf,
   type Firing,
   isIdAt,
   lastFiring,
@@ -16,7 +17,7 @@ import {
   waitingIn,
 } from "./records/firing.ts";
 import { isTime } from "./records/format.ts";
-import { isRunning, type JobRecord } from "./records/record.ts";
+import { isRunning, isSameRun, type JobRecord, type RunInfo } from "./records/record.ts";
 
 /** The failure of a method of `JobAdmin`. The command line turns its reason into an exit code. */
 export class AdminError extends JobError {
@@ -50,6 +51,12 @@ export function firingToCancel(
     throw new AdminError("refused", "another of its firings is running. Cancel that one first, or wait for its end");
   }
   return firing;
+}
+
+/** Whether a run is still the latest of its firing. If not, another attempt has followed, or its claim was withdrawn. */
+export function showsRun(record: JobRecord | undefined, run: RunInfo): boolean {
+  return isSameRun(record?.last ?? null, run) || waitingIn(record).some((firing) => isSameRun(firing.run, run)) ||
+    endingOf(record, run) !== undefined;
 }
 
 /** Returns the refusal to cancel a run that another has followed. */

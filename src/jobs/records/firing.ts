@@ -104,6 +104,13 @@ export function retriableIn(record: JobRecord | undefined): Retriable[] {
     .sort((one, other) => other.at - one.at);
 }
 
+/** Returns the firing that was given up or cancelled after this run, if the record lists it. */
+export function endingOf(record: JobRecord | undefined, run: RunInfo): Retriable | undefined {
+  return retriableIn(record).find(({ at, attempt, startedAt }) =>
+    at === run.at && attempt === run.attempt && startedAt === run.startedAt
+  );
+}
+
 /** Returns the firings that wait for another attempt, or that an operator can retry. */
 export function resumableIn(record: JobRecord): Pick<Retriable, "at" | "isTriggered">[] {
   const waiting = waitingIn(record).flatMap(({ run: { at }, isTriggered }) => at === null ? [] : { at, isTriggered });

@@ -8,6 +8,7 @@ import { describe, JobError } from "../../base/errors.ts";
 import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
+import { keepingCancel } from "./cancel.ts";
 import type { StoreClient } from "./client.ts";
 import { lastFiring, retriableIn } from "./firing.ts";
 import type { StoreHealth } from "./health.ts";
@@ -129,10 +130,12 @@ export class JobStore {
    * rejects if the outcome is unknown.
    */
   async amend(record: JobRecord, signal: AbortSignal, priority?: Priority): Promise<boolean> {
-    const next = formatJob(record);
+    let next = formatJob(record);
     for (let base = this.known!; base.text !== next;) {
       const isOwn = showsRunOf(base.record, record);
       if (!isOwn && !isBehind(base.record, record)) return false;
+      const kept = isOwn ? keepingCancel(base.record!, record) : record;
+      if (kept !== record) next = formatJob(record = kept);
       const replaced = base;
       base = await this.#put(base, next, signal, priority);
       if (!isOwn && base.text === next) this.#warnOfLoss(replaced);
@@ -145,7 +148,8 @@ export class JobStore {
     const expected = [this.known?.text, this.#unanswered].filter((text): text is string =>
       text !== undefined && showsRunOf(parseJob(text, this.#key), record)
     );
-    return expected.length === 0 ? undefined : { key: this.#key, expected, next: formatJob(record) };
+    if (expected.length === 0) return undefined;
+    return { key: this.#key, expected, next: formatJob(keepingCancel(parseJob(expected[0]!, this.#key), record)) };
   }
 
   async #put(base: Version, next: string, signal: AbortSignal, priority?: Priority): Promise<Version> {

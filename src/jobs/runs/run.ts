@@ -24,7 +24,7 @@ import { isFinished, isRunning, type JobRecord, recordedError, type RunInfo } fr
 import type { Version } from "../records/store.ts";
 import { RunHolder } from "./run_holder.ts";
 import { RunLease } from "./run_lease.ts";
-import { logOutcome, runFields, warnOfEvicted } from "./run_log.ts";
+import { logCancel, logOutcome, runFields, warnOfEvicted } from "./run_log.ts";
 import { inRunSpan } from "./span.ts";
 import type { Fields } from "../../base/log/events.ts";
 
@@ -40,6 +40,8 @@ export interface Task extends Pick<Due, "cause" | "attempt"> {
   readonly signal?: AbortSignal;
   /** Called once the claim is stored. */
   onBegin?(): void;
+  /** Called with the outcome if another member's record has taken the place of the run. It may have been stored before. */
+  onReplaced?(outcome: JobRecord): void;
   work(context: JobContext): unknown;
   /** Returns whether the application has been told. */
   onError(error: unknown): boolean;
@@ -227,10 +229,14 @@ class Run {
     });
     if (isStored) {
       this.#job.onStored?.();
+      // The store's record differs if it has kept a cancel that this member had not learned of.
+      const stored = store.known!.record!;
+      if (stored.last!.isCancelled && !record.last!.isCancelled) logCancel(this.#job, stored.last!);
       // No later run will replace the success of a `runOnce` in its record.
-      if (!isFinished(record) && !client.traits.writesConflict) this.#job.history.add(record.last);
-      return record;
+      if (!isFinished(record) && !client.traits.writesConflict) this.#job.history.add(stored.last);
+      return stored;
     }
+    this.#task.onReplaced?.(record);
     if (record.last!.outcome === "succeeded") this.#warnOfTakeover(hadLease);
   }
 

@@ -1,0 +1,28 @@
+/**
+ * A cancel in a job's record. A command tells the runner to stop, but a member may claim the next attempt before it has read
+ * that command. So the operator also marks the run in the record, which every claim has to replace by a swap.
+ *
+ * @module
+ */
+
+import { asCancelled, endingOf, lastFiring, waitingIn, withEnded, withFiring } from "./firing.ts";
+import { isSameRun, type JobRecord, type RunInfo } from "./record.ts";
+
+/** Returns the record in which no attempt follows `run`. That is `record` itself unless the run goes on or its firing waits. */
+export function withCancel(record: JobRecord, run: RunInfo): JobRecord {
+  const last = lastFiring(record);
+  if (last?.state === "running" && isSameRun(last.run, run)) return withFiring(record, asCancelled(last));
+  const waiting = waitingIn(record).find((firing) => isSameRun(firing.run, run));
+  return waiting === undefined ? record : withEnded(record, asCancelled(waiting));
+}
+
+/**
+ * Returns what a runner writes over `stored`, which shows its run. The runner has made `record` from its claim, and would
+ * erase a cancel that an operator has marked since. A cancelled run does not count among the job's `failures`.
+ */
+export function keepingCancel(stored: JobRecord, record: JobRecord): JobRecord {
+  const postponed = record.postponed?.last;
+  if (postponed && endingOf(stored, postponed)?.isCancelled) record = withCancel(record, postponed);
+  const cancelled = stored.last!.isCancelled ? withCancel(record, record.last!) : record;
+  return cancelled === record ? record : { ...cancelled, failures: stored.failures };
+}
