@@ -13,7 +13,7 @@ import { LONGEST_SLEEP } from "../rules/firings.ts";
 import { formatJob, type JobRecord } from "../records/record.ts";
 import type { JobContext } from "../context.ts";
 import { lastFiring } from "../records/firing.ts";
-import type { AttemptRules } from "../rules/attempts.ts";
+import type { Attempt, AttemptRules } from "../rules/attempts.ts";
 import { reportsOf } from "../rules/endings.ts";
 import { nextStep } from "../rules/next_step.ts";
 import { nextTurn, type TurnFacts, type WaitStarts } from "../rules/next_turn.ts";
@@ -21,6 +21,7 @@ import type { Report, RunStep, Situation, Step, WriteStep } from "../rules/step.
 import { run } from "./run.ts";
 import { logCancel, warnOfSecondLoss } from "./run_log.ts";
 import type { Version } from "../records/store.ts";
+import { UnconfirmedEndings } from "./unconfirmed.ts";
 
 /** A follower wakes this many ms after a step is due, which leaves a burst to the leaders. A change of leader wakes it. */
 const LEADERS_HEAD_START = 1500;
@@ -70,6 +71,8 @@ export class Turns {
   #waitStarts: WaitStarts = {};
   /** A change whose write has failed, and may be stored all the same. */
   #unanswered: { readonly text: string; onStored(): void } | undefined;
+  /** Created at the first write that may have given a firing up unseen. */
+  #unconfirmed: UnconfirmedEndings | undefined;
 
   constructor(job: Job, agenda: Agenda) {
     this.#job = job;
@@ -108,6 +111,7 @@ export class Turns {
     const situation = this.#situationAt(base);
     const step = nextStep(situation);
     this.#agenda.review(step, situation);
+    if (this.#unconfirmed !== undefined) this.#report(this.#unconfirmed.take(base), situation);
     const token = handle.work.opensIn() === 0 ? handle.token : null;
     let wait: number;
     if (step.kind === "wait") {
@@ -172,10 +176,11 @@ export class Turns {
 
   async #perform(base: Version, step: RunStep | WriteStep, situation: Situation, token: number | null): Promise<void> {
     const [job, agenda] = [this.#job, this.#agenda];
-    const { store, health, signal, host: { clock, settings: { timeout } } } = job;
+    const { store, health, signal, host: { clock, settings: { id, timeout } } } = job;
     const { trouble } = health;
     const onStored = (): void => this.#report(step.reports, situation);
     if (step.kind === "run") {
+      let hasBegun = false;
       const record = await run(job, base, {
         cause: step.cause,
         attempt: step.attempt,
@@ -183,8 +188,12 @@ export class Turns {
         before: step.record,
         signal: agenda.signal,
         onBegin(): void {
+          hasBegun = true;
           onStored();
           agenda.onBegin(step);
+        },
+        onReplaced: (outcome) => {
+          if (health.trouble !== trouble) this.#keep(reportsOf(lastFiring(outcome)!, agenda.rules));
         },
         work: (context) => agenda.work(context, step.attempt.at),
         onError: (error) => agenda.onError(error, step.attempt.at),
@@ -193,19 +202,32 @@ export class Turns {
         this.#ranAt = clock.now();
         this.#report(reportsOf(lastFiring(record)!, agenda.rules), situation);
         agenda.afterRun(record);
+      } else if (!hasBegun && (health.trouble !== trouble || store.known!.record?.last?.runner === id)) {
+        // The claim is withdrawn at the next read, unless another member has replaced it by then.
+        this.#keep(step.reports, step.attempt);
       }
       if (!job.isEnding()) job.enter().relocateIfAsked();
     } else if (await store.propose(base, step.record, signal)) {
       job.onStored?.();
       onStored();
-    } else if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored };
+    } else {
+      if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored };
+      if (health.trouble !== trouble) this.#keep(step.reports);
+    }
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
     if (store.isDoubtful && health.trouble !== trouble) await sleep(timeout, signal, clock);
   }
 
+  /** Keeps the reports of a write that may be stored, although this member has not seen that. */
+  #keep(reports: readonly Report[], claim?: Attempt): void {
+    const { clock, settings: { id } } = this.#job.host;
+    (this.#unconfirmed ??= new UnconfirmedEndings(id)).add({ reports, claim, failedAt: clock.now() });
+  }
+
   #report(reports: readonly Report[], situation: Situation): void {
     for (const report of reports) {
+      if (report.kind === "given up") this.#unconfirmed?.delete(report.firing.run);
       if (report.kind === "second loss") warnOfSecondLoss(this.#job, report.firing.run);
       else if (report.kind === "cancelled") logCancel(this.#job, report.firing.run);
       else this.#agenda.report?.(report, situation);

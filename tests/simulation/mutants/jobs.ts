@@ -67,6 +67,29 @@ export const JOBS: readonly Mutant[] = [
     changes: [{ of: "isLongBlocked", instead: "() => false" }],
     byTests: "tests/jobs/blocked_test.ts",
   },
+  {
+    bug: "a cancel does not mark its run in the record",
+    changes: [{
+      of: "withCancel",
+      instead: "(real, record, run) => run.outcome === 'running' ? record : real(record, run)",
+    }],
+    byTests: "tests/jobs/cancel_race_test.ts",
+  },
+  {
+    bug: "a runner writes over the mark of a cancel",
+    changes: [{ of: "keepingCancel", instead: "(real, stored, record) => record" }],
+    byTests: "tests/jobs/cancel_race_test.ts",
+  },
+  {
+    bug: "a cancel is accepted although another attempt has begun",
+    changes: [{ of: "showsRun", instead: "() => true" }],
+    byTests: "tests/jobs/cancel_race_test.ts",
+  },
+  {
+    bug: "a firing that an unanswered write gives up is not reported",
+    changes: [{ of: "showsGivenUp", instead: "() => false" }],
+    byTests: "tests/jobs/given_up_test.ts",
+  },
   // These show that the checks see what happens in a seed.
   {
     bug: "any run is taken over at once",
@@ -92,6 +115,11 @@ export const JOBS: readonly Mutant[] = [
     bug: "a lost run gives its firing up, with a warning",
     changes: [{ of: "hasAttemptLeft", instead: "(real, firing, rules) => real(firing, { ...rules, rerun: false })" }],
     search: { only: "jobs", check: "undone" },
+  },
+  {
+    bug: "a firing is given up without a warning",
+    changes: [{ of: "reportGivenUp", instead: "() => {}" }],
+    search: { only: "jobs", check: "silence" },
   },
   {
     bug: "a retry is accepted, and never carried out",
