@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { checkAccounts } from "../../support/simulate/jobs/accounts.ts";
 import { checkCompletion } from "../../support/simulate/jobs/completion.ts";
+import { checkCancels, checkGivenUp } from "../../support/simulate/jobs/endings.ts";
 import { History } from "../../support/simulate/jobs/history.ts";
 import { SECOND } from "../../support/simulate/jobs/plan.ts";
 import { checkNoneMissed, checkNoStarving, checkNoWait, hasRecovered } from "../../support/simulate/jobs/progress.ts";
@@ -307,3 +308,54 @@ testCheck("undone", "a claim is neither withdrawn nor made up", [true, false], (
   script.play("later");
   checkCompletion(script, script.history);
 });
+
+for (
+  const [fault, stories] of [
+    ["an attempt follows an accepted cancel", ["failure cancel:unanswered success", "failure cancel success"]],
+    ["only an earlier retry explains an attempt", ["failure cancel retry success", "retry failure cancel success"]],
+  ]
+) {
+  testCheck("repeat", fault, stories, (script, story) => {
+    script.safety.begins = () => {};
+    script.play(story);
+    checkCancels(script, script.history);
+  });
+}
+
+for (const [what, at] of [["firing", EPOCH + PERIOD], ["runOnce", null]]) {
+  testCheck("repeat", `the cancelled claim of a ${what} is made anew`, ["refused", "accepted"], (script, answer) => {
+    script.write({ at, attempt: 1, startedAt: 0, outcome: "running" });
+    script.history.cancels.push({ from: 0, to: 0, answer, claim: script.history.claims[0] });
+    script.write();
+    script.now = SECOND;
+    script.write({ at, attempt: 1, startedAt: SECOND, outcome: "running" });
+    checkCancels(script, script.history);
+  });
+}
+
+for (
+  const [fault, good, bad] of [
+    ["the warning names another firing", { warnedOf: PERIOD }, { warnedOf: 0 }],
+    ["its job has retries", { retries: 0 }, { retries: 1 }],
+    ["its run was lost", { retries: 0 }, { retries: 0, outcome: "lost" }],
+    ["it was not cancelled", { marks: [0, 1] }, {}],
+    ["its writer died after the answer", { crashedAt: 5 }, { crashedAt: SECOND }],
+    ["its writer died after a read", ...[12, 13].map((time) => ({ isTroubled: true, crashedAt: time * SECOND }))],
+  ]
+) {
+  testCheck("silence", `a firing is given up, and ${fault}`, [good, bad], (script, how) => {
+    const { warnedOf, retries = 1, outcome = "failed", marks = [], isTroubled, crashedAt = Infinity } = how;
+    const { history, a: writer } = script;
+    const last = { at: EPOCH + PERIOD, attempt: 1, startedAt: 0, outcome: "running" };
+    const record = { last: { ...last, outcome }, givenUp: [[last.at, 1, 0, ...marks]] };
+    Object.assign(script.plan, { retries, catchUp: "last" });
+    script.write(last);
+    history.addSwap({ job: "tick", time: 0, writer, record, isTroubled });
+    history.addRead(writer, record, 2 * SECOND);
+    writer.crashedAt = crashedAt;
+    if (warnedOf !== undefined) {
+      history.warnings.push(`The job "tick" has given up its firing of ${new Date(EPOCH + warnedOf).toISOString()}`);
+    }
+    checkGivenUp(script, history);
+  });
+}

@@ -5,11 +5,9 @@
  */
 
 import { type Firing, type History, isSameFiring, type Swap } from "./history.ts";
-import { AFTERMATH, EPOCH, type Scene, seconds } from "./scene.ts";
+import { AFTERMATH, ANSWER, EPOCH, type Scene, seconds } from "./scene.ts";
 
 const REPORT = /"tick" has (?:skipped|given up) (?:its firing of|\d+ firings, from) (\S+Z)(?: to (\S+Z))?/u;
-/** A healthy store answers within this many ms. */
-const ANSWER = 10;
 
 /** Call it once the schedule is steady again. */
 export function checkAccounts(scene: Scene, history: History): void {

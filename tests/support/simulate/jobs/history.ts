@@ -7,8 +7,8 @@
 import type { JobContext, RunInfo } from "../../../../src/jobs/mod.ts";
 import type { JobName } from "./plan.ts";
 import { EPOCH, type Life, seconds } from "./scene.ts";
-import { lastFiring } from "../../../../src/jobs/records/firing.ts";
-import { isSameRun, type JobRecord } from "../../../../src/jobs/records/record.ts";
+import { lastFiring, retriableIn } from "../../../../src/jobs/records/firing.ts";
+import { isRunning, isSameRun, type JobRecord } from "../../../../src/jobs/records/record.ts";
 
 /** One call of a job's work. */
 export interface Run {
@@ -56,6 +56,20 @@ export interface Claim extends Firing {
   outcome?: RunInfo["outcome"];
 }
 
+/** A firing that the record has listed as given up. */
+export interface Ending {
+  /** The id that the record gives it. */
+  readonly id: string;
+  /** The firing's last attempt. */
+  readonly claim: Claim;
+  /** The write that has first listed it. */
+  readonly swap: Swap;
+  /** The run of another firing that this write has claimed. */
+  readonly carrier?: Claim;
+  /** When the writer first read it in a record other than that claim, or Infinity. */
+  readAt: number;
+}
+
 /** From an operator's call until it has settled. Without an answer, it may be stored or not. */
 export interface Command {
   readonly from: number;
@@ -70,6 +84,7 @@ export class History {
   readonly runs: Run[] = [];
   readonly swaps: Swap[] = [];
   readonly claims: Claim[] = [];
+  endings: Ending[] = [];
   readonly warnings: string[] = [];
   /** From the call of `pause` until a `resume` has resolved. */
   readonly pauses: { readonly from: number; to: number }[] = [];
@@ -97,6 +112,7 @@ export class History {
     // A member withdraws a claim under which no work has begun.
     if (goesBack && latest?.life === writer && latest.run === undefined) {
       this.claims.splice(this.claims.indexOf(latest), 1);
+      this.endings = this.endings.filter(({ carrier }) => carrier !== latest);
       if (info?.outcome === "running") known!.endedAt = Infinity;
       return;
     }
@@ -106,10 +122,29 @@ export class History {
       latest.endedAt = time;
       latest.endedBy = writer;
     }
-    if (known !== undefined) return;
+    if (known !== undefined) return this.#addEndings(swap, undefined);
     const at = info.at === null ? null : info.at - EPOCH;
     const { isTriggered } = lastFiring(record)!;
     this.claims.push({ job, at, isTriggered, time, life: writer, info, endedAt: Infinity });
+    this.#addEndings(swap, this.claims.at(-1));
+  }
+
+  #addEndings(swap: Swap, carrier: Claim | undefined): void {
+    for (const { id, at, attempt, isTriggered, isCancelled } of retriableIn(swap.record)) {
+      if (isCancelled || this.endings.some((ending) => ending.id === id)) continue;
+      const claim = this.claimsOf({ at: at - EPOCH, isTriggered }).findLast(({ info }) => info.attempt === attempt)!;
+      this.endings.push({ id, claim, swap, carrier, readAt: Infinity });
+    }
+  }
+
+  /** Notes that a member has got the store's answer to a read of a job's record. */
+  addRead(reader: Life, record: JobRecord, time: number): void {
+    const ids = retriableIn(record).map(({ id }) => id);
+    for (const ending of this.endings) {
+      if (ending.swap.writer !== reader || !ids.includes(ending.id)) continue;
+      const isOwnClaim = isRunning(record) && isSameRun(record.last, ending.carrier?.info ?? null);
+      if (!isOwnClaim) ending.readAt = Math.min(ending.readAt, time);
+    }
   }
 
   addRun(run: Run): void {

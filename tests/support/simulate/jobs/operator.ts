@@ -6,7 +6,7 @@
 
 import { AdminError } from "../../../../src/jobs/refusals.ts";
 import { jobAdmin, type JobOperations } from "../../../../src/jobs/mod.ts";
-import { type Claim, type Command, describeFiring, type History, isDone, type Retry } from "./history.ts";
+import { type Claim, type Command, describeFiring, type History, isActive, isDone, type Retry } from "./history.ts";
 import type { Members } from "./members.ts";
 import { type JobName, SECOND } from "./plan.ts";
 import { COMMAND_DELAY } from "./progress.ts";
@@ -14,6 +14,8 @@ import { EPOCH, type Scene, seconds } from "./scene.ts";
 
 /** How many unfinished firings are retried in the end, and of how many of the latest. A record lists 16. */
 const REPAIRS = { count: 3, among: 8 } as const;
+/** An operator with at most this many ms between commands also watches for claims to cancel. */
+const BUSY_PACE = 2 * SECOND;
 
 export class Operator {
   /** Whether the last command has had the time to arrive. */
@@ -36,6 +38,7 @@ export class Operator {
         this.#repeat(() => random.chance(0.6) ? this.#trigger() : this.#pause()),
         this.#repeat(() => random.chance(0.4) ? this.#cancel("tick") : this.#retryAny()),
         random.chance(0.5) && this.#holdMigration(),
+        scene.plan.commandPace <= BUSY_PACE && this.#cancelIdleClaims(),
       ]);
       await scene.sleep(COMMAND_DELAY);
     }
@@ -74,12 +77,21 @@ export class Operator {
     if (await this.#give("trigger", "tick", (admin) => admin.trigger("tick"))) this.#history.triggers.push(now);
   }
 
-  /** Aims at one of the last two runs, which may be going on, wait for another attempt, or be over. */
-  async #cancel(job: JobName): Promise<void> {
+  /** Random cancels rarely hit a claim without work under it, which is about to be withdrawn or taken over. */
+  async #cancelIdleClaims(): Promise<void> {
     const scene = this.#scene;
-    const claim = this.#history.claims.filter((claim) => claim.job === job).at(
-      scene.random.operator.pick([-1, -1, -2]),
-    );
+    for (let seen; !scene.isPeaceful; await scene.sleep(SECOND / 10)) {
+      const claim = this.#history.claims.findLast(({ job }) => job === "tick");
+      if (claim === seen || claim?.endedAt !== Infinity || (claim.run !== undefined && isActive(claim.run))) continue;
+      seen = claim;
+      if (scene.random.operator.chance(0.5)) await this.#cancel("tick", -1);
+    }
+  }
+
+  /** Aims at one of the last two runs, which may be going on, wait for another attempt, or be over. */
+  async #cancel(job: JobName, place: number = this.#scene.random.operator.pick([-1, -1, -2])): Promise<void> {
+    const scene = this.#scene;
+    const claim = this.#history.claims.filter((claim) => claim.job === job).at(place);
     if (claim === undefined) return;
     const cancel = { claim, from: scene.now, to: Infinity };
     this.#history.cancels.push(cancel);

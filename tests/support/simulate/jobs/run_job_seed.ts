@@ -10,6 +10,7 @@ import type { Spectator } from "../world/spectator.ts";
 import { checkAccounts } from "./accounts.ts";
 import { checkCompletion } from "./completion.ts";
 import { withEntropyOf } from "../../harness/entropy.ts";
+import { checkCancels, checkGivenUp } from "./endings.ts";
 import { Faults } from "./faults.ts";
 import { History } from "./history.ts";
 import { Members } from "./members.ts";
@@ -34,10 +35,7 @@ async function play(scene: Scene): Promise<Outcome> {
   const { plan, network } = scene;
   const history = new History();
   const safety = new Safety(scene, history);
-  const store = new Store(
-    scene,
-    (job, writer, record, isTroubled) => history.addSwap({ job, time: scene.now, writer, record, isTroubled }),
-  );
+  const store = new Store(scene, history);
   const members = new Members(scene, store, history, safety);
   const faults = new Faults(scene, members, store, history);
   const operator = new Operator(scene, members, history);
@@ -52,6 +50,8 @@ async function play(scene: Scene): Promise<Outcome> {
       if (!operator.isDone) continue;
       checkAccounts(scene, history);
       checkCompletion(scene, history);
+      checkCancels(scene, history);
+      checkGivenUp(scene, history);
       checkNoneMissed(scene, history);
       await operator.repair();
       scene.isOver = true;

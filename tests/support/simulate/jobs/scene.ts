@@ -15,6 +15,9 @@ export const EPOCH: number = Date.UTC(2100, 0);
 /** For how long a fault of the store may still affect a member: a write lands late, or a call waits for its limit. */
 export const AFTERMATH: number = 20 * SECOND;
 
+/** A healthy store answers within this many ms. */
+export const ANSWER = 10;
+
 /** One start of a member. Times are in virtual ms, and Infinity until they have come. */
 export interface Life {
   readonly name: string;

@@ -6,6 +6,7 @@
 
 import type { Witness } from "../../../../src/host/witness.ts";
 import type { JobRecord } from "../../../../src/jobs/records/record.ts";
+import type { History } from "./history.ts";
 import { CLUSTER, type JobName, JOBS } from "./plan.ts";
 import { EPOCH, forever, type Life, type Scene, seconds } from "./scene.ts";
 
@@ -22,24 +23,29 @@ export interface StoreFault {
   readonly ms: number;
 }
 
-/** Is told of each swap of a job's record. `record` is undefined if another text was there. */
-export type OnSwap = (job: JobName, writer: Life, record: JobRecord | undefined, isTroubled: boolean) => void;
-
 export class Store {
   readonly faults = new Set<StoreFault>();
   readonly #texts = new Map<string, string>();
   readonly #scene: Scene;
-  readonly #onSwap: OnSwap;
+  readonly #history: History;
 
-  constructor(scene: Scene, onSwap: OnSwap) {
+  constructor(scene: Scene, history: History) {
     this.#scene = scene;
-    this.#onSwap = onSwap;
+    this.#history = history;
   }
 
   /** The store as one member reaches it. */
   clientOf(life: Life): Witness {
     return {
-      read: (key) => this.#call(life, "reads", () => this.#read(life, key)),
+      read: (key) => {
+        const answer = this.#call(life, "reads", () => this.#read(life, key));
+        const onAnswer = (text: string | undefined): void => {
+          const { now } = this.#scene;
+          if (text !== undefined && jobAt(key) !== undefined) this.#history.addRead(life, JSON.parse(text), now);
+        };
+        answer.then(onAnswer, () => {});
+        return answer;
+      },
       swap: (key, expected, next) =>
         this.#call(life, "writes", (isTroubled) => this.#swap(life, key, expected, next, isTroubled)),
     };
@@ -83,18 +89,24 @@ export class Store {
     const isStored = this.#texts.get(key) === expected;
     if (isStored) this.#texts.set(key, next);
     this.#scene.detail(life.name, `${isStored ? "writes" : "fails to write"} ${key}: ${next}`);
-    const job = JOBS.find((name) => key === `${CLUSTER}/jobs/${name}`);
+    const job = jobAt(key);
     if (job === undefined) return isStored;
     const record: JobRecord | undefined = isStored ? JSON.parse(next) : undefined;
     if (record !== undefined) this.#scene.line(life.name, `records ${job}: ${describeStored(record)}`);
-    this.#onSwap(job, life, record, isTroubled);
+    this.#history.addSwap({ job, time: this.#scene.now, writer: life, record, isTroubled });
     return isStored;
   }
+}
+
+function jobAt(key: string): JobName | undefined {
+  return JOBS.find((name) => key === `${CLUSTER}/jobs/${name}`);
 }
 
 function describeStored({ last, lease }: JobRecord): string {
   if (last === null) return "no run";
   const firing = last.at === null ? "" : `${seconds(last.at - EPOCH)} `;
   const leased = lease === undefined ? "" : `, lease ${JSON.stringify(lease)}`;
-  return `${firing}${last.outcome} on ${last.runner}, attempt ${last.attempt}${leased}`;
+  return `${firing}${last.outcome}${
+    last.isCancelled ? " and cancelled" : ""
+  } on ${last.runner}, attempt ${last.attempt}${leased}`;
 }
