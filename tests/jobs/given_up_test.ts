@@ -55,6 +55,24 @@ for (const way of ["the next firing's claim", "the record of its loss"]) {
   });
 }
 
+for (const ms of [0]) {
+  Deno.test(`a member whose claim is refused after ${ms} ms leaves the report to the one that came first`, async () => {
+    await using scene = await cluster(1, { interval: 300 });
+    let hasLost = false;
+    const store = through(scene, (call, [key, expected, next]) => {
+      if (hasLost || call !== "swap" || !next.includes('"givenUp"')) return undefined;
+      hasLost = true;
+      const givenUp = JSON.stringify({ ...JSON.parse(expected), thrown: undefined, givenUp: JSON.parse(next).givenUp });
+      return scene.jobs.swap(key, expected, givenUp).then(() => scene.network.sleep(ms)).then(() => false);
+    });
+    const { options } = WAYS["the next firing's claim"];
+    schedule(scene.leader(), "a", "*/10 * * * * *", () => hasLost || refusal(), { store, ...options });
+    await scene.until(() => hasLost);
+    await scene.run(5 * SECOND);
+    assertEquals(said(scene, /has given up its firing/), []);
+  });
+}
+
 Deno.test("a report waits 30 s for a write that the store carries out late", () => {
   const run = { at: 0, attempt: 1, startedAt: 0 };
   const reports = [{ kind: "given up", firing: { run } }];

@@ -10,7 +10,7 @@
 import type { Job } from "./job.ts";
 import { sleep } from "../../base/waits.ts";
 import { LONGEST_SLEEP } from "../rules/firings.ts";
-import { formatJob, type JobRecord } from "../records/record.ts";
+import { formatJob, isRunning, type JobRecord } from "../records/record.ts";
 import type { JobContext } from "../context.ts";
 import { lastFiring } from "../records/firing.ts";
 import type { Attempt, AttemptRules } from "../rules/attempts.ts";
@@ -176,7 +176,7 @@ export class Turns {
 
   async #perform(base: Version, step: RunStep | WriteStep, situation: Situation, token: number | null): Promise<void> {
     const [job, agenda] = [this.#job, this.#agenda];
-    const { store, health, signal, host: { clock, settings: { id, timeout } } } = job;
+    const { store, health, signal, host: { clock, settings: { timeout } } } = job;
     const { trouble } = health;
     const onStored = (): void => this.#report(step.reports, situation);
     if (step.kind === "run") {
@@ -202,7 +202,7 @@ export class Turns {
         this.#ranAt = clock.now();
         this.#report(reportsOf(lastFiring(record)!, agenda.rules), situation);
         agenda.afterRun(record);
-      } else if (!hasBegun && (health.trouble !== trouble || store.known!.record?.last?.runner === id)) {
+      } else if (!hasBegun && (health.trouble !== trouble || this.#showsOwnClaim())) {
         // The claim is withdrawn at the next read, unless another member has replaced it by then.
         this.#keep(step.reports, step.attempt);
       }
@@ -217,6 +217,11 @@ export class Turns {
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
     if (store.isDoubtful && health.trouble !== trouble) await sleep(timeout, signal, clock);
+  }
+
+  #showsOwnClaim(): boolean {
+    const { record } = this.#job.store.known!;
+    return isRunning(record) && record!.last!.runner === this.#job.host.settings.id;
   }
 
   /** Keeps the reports of a write that may be stored, although this member has not seen that. */
