@@ -80,7 +80,8 @@ export class Operator {
   /** Random cancels rarely hit a claim without work under it, which is about to be withdrawn or taken over. */
   async #cancelIdleClaims(): Promise<void> {
     const scene = this.#scene;
-    for (let seen; !scene.isPeaceful; await scene.sleep(SECOND / 10)) {
+    let seen: Claim | undefined;
+    for (; !scene.isPeaceful; await scene.sleep(SECOND / 10)) {
       const claim = this.#history.claims.findLast(({ job }) => job === "tick");
       if (claim === seen || claim?.endedAt !== Infinity || (claim.run !== undefined && isActive(claim.run))) continue;
       seen = claim;
