@@ -55,7 +55,7 @@ for (const way of ["the next firing's claim", "the record of its loss"]) {
   });
 }
 
-for (const ms of [0]) {
+for (const ms of [0, 2 * SECOND]) {
   Deno.test(`a member whose claim is refused after ${ms} ms leaves the report to the one that came first`, async () => {
     await using scene = await cluster(1, { interval: 300 });
     let hasLost = false;

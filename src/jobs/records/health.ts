@@ -79,6 +79,8 @@ export class StoreHealth {
   /** When a call last failed while the store was away, in monotonic ms. */
   awayAt = -Infinity;
   hasWritten = false;
+  /** How many reads and writes of the job's record have failed. A write that has failed may be stored all the same. */
+  failures = 0;
   readonly #waiting: WaitingJobs;
   readonly #job: HealthListener;
   /** When the first of the failures in a row began, and when the last one ended, in monotonic ms. Made at a failure. */
@@ -116,7 +118,10 @@ export class StoreHealth {
     const [last, message] = [this.#waiting.host.clock.now(), describeFailure(error)];
     const failing = this.#failing ??= new Map();
     const since = failing.get(access)?.since ?? sentAt;
-    if (access !== "commands") this.trouble = { at: last, what: `failed: ${message}` };
+    if (access !== "commands") {
+      this.trouble = { at: last, what: `failed: ${message}` };
+      this.failures += 1;
+    }
     failing.set(access, { since, last });
     if (!this.review().some((away) => (away === "commands") === (access === "commands"))) return;
     this.awayAt = last;

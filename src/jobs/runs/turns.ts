@@ -177,7 +177,7 @@ export class Turns {
   async #perform(base: Version, step: RunStep | WriteStep, situation: Situation, token: number | null): Promise<void> {
     const [job, agenda] = [this.#job, this.#agenda];
     const { store, health, signal, host: { clock, settings: { timeout } } } = job;
-    const { trouble } = health;
+    const { trouble, failures } = health;
     const onStored = (): void => this.#report(step.reports, situation);
     if (step.kind === "run") {
       let hasBegun = false;
@@ -193,7 +193,7 @@ export class Turns {
           agenda.onBegin(step);
         },
         onReplaced: (outcome) => {
-          if (health.trouble !== trouble) this.#keep(reportsOf(lastFiring(outcome)!, agenda.rules));
+          if (health.failures > failures) this.#keep(reportsOf(lastFiring(outcome)!, agenda.rules));
         },
         work: (context) => agenda.work(context, step.attempt.at),
         onError: (error) => agenda.onError(error, step.attempt.at),
@@ -202,7 +202,7 @@ export class Turns {
         this.#ranAt = clock.now();
         this.#report(reportsOf(lastFiring(record)!, agenda.rules), situation);
         agenda.afterRun(record);
-      } else if (!hasBegun && (health.trouble !== trouble || this.#showsOwnClaim())) {
+      } else if (!hasBegun && (health.failures > failures || this.#showsOwnClaim())) {
         // The claim is withdrawn at the next read, unless another member has replaced it by then.
         this.#keep(step.reports, step.attempt);
       }
@@ -212,7 +212,7 @@ export class Turns {
       onStored();
     } else {
       if (store.known === base) this.#unanswered = { text: formatJob(step.record), onStored };
-      if (health.trouble !== trouble) this.#keep(step.reports);
+      if (health.failures > failures) this.#keep(step.reports);
     }
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
