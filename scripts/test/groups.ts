@@ -26,8 +26,14 @@ export const PLACES = {
   ],
   /** They only compute: they open no port and wait for no real timer. So they can run at a low priority. */
   background: [
+    "tests/api/unfit_members_slow_test.ts",
     "tests/core",
+    "tests/events/table_slow_test.ts",
+    "tests/jobs/admin_slow_test.ts",
+    "tests/jobs/chaos_slow_test.ts",
+    "tests/jobs/obstacles_slow_test.ts",
     "tests/jobs/store_cost_slow_test.ts",
+    "tests/jobs/store_faults_slow_test.ts",
     "tests/kernel",
     "tests/model",
     "tests/promises",
@@ -35,9 +41,20 @@ export const PLACES = {
     "tests/sweeps",
     "tests/wire",
     "tests/witness/outage_slow_test.ts",
+    "tests/witness/reads_slow_test.ts",
+    "tests/witness/scenes_slow_test.ts",
+    "tests/witness/unreachable_slow_test.ts",
   ],
-  /** They spend minutes in waits, so they share a lane of their own. */
-  waiting: ["tests/recipes/urls_test.ts", "tests/releases/stored_test.ts", "tests/releases/witness_upgrade_test.ts"],
+  /** They spend most of their time in waits, so they share a lane of their own, in this order. */
+  waiting: [
+    "tests/releases/stored_test.ts",
+    "tests/releases/witness_upgrade_test.ts",
+    "tests/stores/every_store_test.ts",
+    "tests/cli/job_faults_slow_test.ts",
+    "tests/cli/job_limits_slow_test.ts",
+    "tests/cli/store_witness_slow_test.ts",
+    "tests/end_to_end/blocked_slow_test.ts",
+  ],
   /** The files of each take turns. */
   serial: ["tests/kubernetes/control_plane", "tests/netns"],
   /** They need two processors at times, and have only the background beside them. */

@@ -4,9 +4,10 @@
  * @module
  */
 
+import { subLane } from "../../tests/support/harness/addresses.ts";
 import { type Job, runJobs } from "../../tests/support/harness/lanes.ts";
 import { capture, NPM_IMPORTS } from "../../tests/support/harness/process.ts";
-import { groupOf, placeOf } from "./groups.ts";
+import { groupOf, isIn, placeOf, PLACES } from "./groups.ts";
 import type { Result } from "./tally.ts";
 import { runTestProcess, type TestProcess } from "./test_process.ts";
 
@@ -14,6 +15,9 @@ const CORES = navigator.hardwareConcurrency;
 /** Tests in real time mostly wait, so there are more lanes than processors. */
 const LANES = Math.min(CORES + 2, 8);
 const MINUTE = 60_000;
+
+/** Returns the variables that give a lane its ports. */
+type PortsOf = (lane: number) => Record<string, string>;
 
 /** Describes `deno test` with these arguments. Each test has `limit` ms, and the process twice as long. */
 export function denoTest(name: string, args: readonly string[], limit: number = 5 * MINUTE): TestProcess {
@@ -45,12 +49,12 @@ async function fetchAll(): Promise<void> {
 export async function runFiles(files: readonly string[], flags: readonly string[] = []): Promise<Result[]> {
   await fetchAll();
   let hasForeground = true;
-  const jobOf = (file: string): Job<Result[]> => ({
+  const jobOf = (file: string, portsOf?: PortsOf): Job<Result[]> => ({
     resource: placeOf(file, "serial"),
-    async run(env) {
+    async run(env, lane) {
       const results = await runTestProcess({
         ...denoTest(file, ["--no-check", file, ...flags], limitOf(file)),
-        env,
+        env: portsOf?.(lane) ?? env,
         isLive: files.length === 1,
         // Without a foreground, the file would yield only to other programs.
         isBackground: hasForeground && placeOf(file, "background") !== undefined,
@@ -58,8 +62,8 @@ export async function runFiles(files: readonly string[], flags: readonly string[
       return results.length > 0 || flags.length > 0 ? results : [{ name: `${file} has no test`, outcome: "failed" }];
     },
   });
-  const run = async (some: string[], lanes: number): Promise<Result[]> =>
-    (await runJobs(some.map(jobOf), lanes)).flat();
+  const run = async (some: string[], lanes: number, portsOf?: PortsOf): Promise<Result[]> =>
+    (await runJobs(some.map((file) => jobOf(file, portsOf)), lanes)).flat();
   const { alone = [], background = [], heavy = [], waiting = [], first = [], rest = [] } = Object.groupBy(
     files,
     (file) =>
@@ -70,9 +74,12 @@ export async function runFiles(files: readonly string[], flags: readonly string[
   hasForeground = alone.length + background.length < files.length;
   const computed = run(background, CORES);
   results.push(...await run(heavy, 1));
-  const waited = run(waiting, 1);
   // Nightly tests keep the processors busy.
-  results.push(...await run([...first, ...rest], files.some((file) => groupOf(file) === "nightly") ? 1 : LANES));
+  const lanes = files.some((file) => groupOf(file) === "nightly") ? 1 : LANES;
+  const portsOf: PortsOf = (lane) => subLane(lane, waiting.length > 0 ? lanes + 1 : lanes);
+  const inOrder = PLACES.waiting.flatMap((place) => waiting.filter((file) => isIn(file, place)));
+  const waited = run(inOrder, 1, () => portsOf(lanes));
+  results.push(...await run([...first, ...rest], lanes, portsOf));
   results.push(...await waited);
   hasForeground = false;
   return [...results, ...await computed];
