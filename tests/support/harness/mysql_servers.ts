@@ -5,7 +5,7 @@
  */
 
 import { mustRun } from "./process.ts";
-import { launch, type Server, type ServerOptions, type Site, unprivileged } from "./servers.ts";
+import { createData, launch, type Server, type ServerOptions, type Site, unprivileged } from "./servers.ts";
 
 /** The library that makes MariaDB a node of Galera. */
 export const GALERA_LIBRARY = "/usr/lib/galera/libgalera_smm.so";
@@ -26,16 +26,15 @@ function flagsOf({ host, port, folder }: Site, { settings = {} }: ServerOptions)
 export function startMariadb(options: ServerOptions = {}): Promise<Server> {
   return launch(options, async (site) => {
     const { host, port, folder } = site;
-    const base = ["--no-defaults", `--datadir=${folder}/data`, ...SMALL, "--innodb-log-file-size=8M"];
-    const flags = ["--auth-root-authentication-method=normal", "--skip-test-db", `--tmpdir=${folder}`];
-    const [program = "", ...args] = unprivileged("mariadb-install-db", ...base, ...flags);
-    await mustRun(program, args, { cwd: folder });
+    const base = (at: string) => ["--no-defaults", `--datadir=${at}/data`, ...SMALL, "--innodb-log-file-size=8M"];
+    const flags = ["--auth-root-authentication-method=normal", "--skip-test-db"];
+    await createData(folder, "mariadbd", (at) => ["mariadb-install-db", ...base(at), ...flags, `--tmpdir=${at}`]);
     // A folder is a database.
     const [mkdir = "", ...path] = unprivileged("mkdir", `${folder}/data/app`);
     await mustRun(mkdir, path, { cwd: folder });
     return {
       url: `mariadb://root@${host}:${port}/app`,
-      command: unprivileged("mariadbd", ...base, ...flagsOf(site, options)),
+      command: unprivileged("mariadbd", ...base(folder), ...flagsOf(site, options)),
       ready: options.settings?.["wsrep-on"] === undefined ? /ready for connections/u : /Synchronized with group/u,
       crash: "SIGKILL",
     };
@@ -46,14 +45,15 @@ export function startMariadb(options: ServerOptions = {}): Promise<Server> {
 export function startMysql(options: ServerOptions = {}): Promise<Server> {
   return launch(options, async (site) => {
     const { host, port, folder } = site;
-    const base = ["--no-defaults", `--datadir=${folder}/data`, ...SMALL, "--innodb-redo-log-capacity=8M"];
+    const base = (at: string) => ["--no-defaults", `--datadir=${at}/data`, ...SMALL, "--innodb-redo-log-capacity=8M"];
     await Deno.writeTextFile(`${folder}/init.sql`, "CREATE DATABASE app;\n", { mode: 0o644 });
-    const flags = ["--initialize-insecure", `--init-file=${folder}/init.sql`, `--tmpdir=${folder}`];
-    const [program = "", ...args] = unprivileged("mysqld", ...base, ...flags);
-    await mustRun(program, args, { cwd: folder });
+    const flags = (at: string) => ["--initialize-insecure", `--init-file=${at}/init.sql`, `--tmpdir=${at}`];
+    await createData(folder, "mysqld", (at) => ["mysqld", ...base(at), ...flags(at)]);
+    // The file holds the server's UUID. Replication refuses two servers with the same one, so each makes its own.
+    await Deno.remove(`${folder}/data/auto.cnf`);
     return {
       url: `mysql://root@${host}:${port}/app`,
-      command: unprivileged("mysqld", ...base, "--mysqlx=OFF", ...flagsOf(site, options)),
+      command: unprivileged("mysqld", ...base(folder), "--mysqlx=OFF", ...flagsOf(site, options)),
       ready: /ready for connections/u,
       crash: "SIGKILL",
     };

@@ -4,7 +4,10 @@
  * @module
  */
 
+import { createHash } from "node:crypto";
+import { existsSync, rmSync } from "node:fs";
 import { freeAddresses } from "./addresses.ts";
+import { cacheHome, lockFolder } from "./cache.ts";
 import { readLines } from "./lines.ts";
 import { capture, mustRun } from "./process.ts";
 import { sendSignal } from "./signals.ts";
@@ -165,6 +168,27 @@ export async function launch(
   }
 }
 
+/**
+ * Fills a new server's `folder` by running `command`. That takes seconds of processor time, so the result is cached.
+ * Later servers get a copy, as long as the command and the version of the program `server` stay the same.
+ */
+export async function createData(
+  folder: string,
+  server: string,
+  command: (folder: string) => readonly string[],
+): Promise<void> {
+  const key = JSON.stringify([Deno.uid(), (await capture(server, ["--version"])).stdout, command("")]);
+  const cache = `${cacheHome()}/democracy-servers/${createHash("sha256").update(key).digest("hex").slice(0, 16)}`;
+  using _lock = await lockFolder(cache);
+  if (existsSync(`${cache}/data`)) return await mustRun("cp", ["-a", `${cache}/data/.`, folder]);
+  const [program = "", ...args] = unprivileged(...command(folder));
+  await mustRun(program, args, { cwd: folder });
+  // The copy gets its name last, so that an interrupted one is never used.
+  rmSync(`${cache}/partial`, { recursive: true, force: true });
+  await mustRun("cp", ["-a", folder, `${cache}/partial`]);
+  await Deno.rename(`${cache}/partial`, `${cache}/data`);
+}
+
 /** How Postgres runs. */
 export interface PostgresOptions extends ServerOptions {
   /** The lines of `pg_hba.conf`. By default it asks for no password. */
@@ -177,11 +201,14 @@ export interface PostgresOptions extends ServerOptions {
 export function startPostgres(options: PostgresOptions = {}): Promise<Server> {
   const { primary, rules = ["host all all samenet trust"] } = options;
   return launch(options, async ({ host, port, folder }) => {
-    const creation = primary === undefined
-      ? ["initdb", "-U", "postgres", "--auth=trust", "--encoding=UTF8", "--locale=C"]
-      : ["pg_basebackup", "-d", primary.url, "--write-recovery-conf", "--checkpoint=fast"];
-    const [program = "", ...args] = unprivileged(...creation, "--no-sync", "-D", folder);
-    await mustRun(program, args, { cwd: folder });
+    if (primary === undefined) {
+      const flags = ["-U", "postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync"];
+      await createData(folder, "postgres", (folder) => ["initdb", ...flags, "-D", folder]);
+    } else {
+      const flags = ["-d", primary.url, "--write-recovery-conf", "--checkpoint=fast", "--no-sync"];
+      const [program = "", ...args] = unprivileged("pg_basebackup", ...flags, "-D", folder);
+      await mustRun(program, args, { cwd: folder });
+    }
     await Deno.writeTextFile(`${folder}/pg_hba.conf`, `${rules.join("\n")}\n`);
     const settings = { listen_addresses: host, port, unix_socket_directories: "", ...options.settings };
     const given = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
