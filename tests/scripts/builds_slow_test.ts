@@ -10,6 +10,8 @@ Deno.test("a release and --dnt pack nothing without dnt", async () => {
   Deno.writeTextFileSync(`${cwd}/CHANGELOG.md`, `## [${config.version}] - 2026-01-31\n`);
   const imports = { ...config.imports, "@deno/dnt": "./absent.ts" };
   Deno.writeTextFileSync(`${cwd}/deno.json`, JSON.stringify({ ...config, imports }));
+  // A release first checks the types of these entries. That is slow in a new folder, and `deno task checks` does it too.
+  for (const entry of Object.values(config.exports)) Deno.writeTextFileSync(`${cwd}/${entry}`, "export {};\n");
   const env = { DEMOCRACY_REPOSITORY: "https://forge.example/polis/democracy" };
   for (const task of [["build:npm", "--dnt"], ["release"]]) {
     const { code, stderr } = await capture(Deno.execPath(), ["task", ...task], { cwd, env });
