@@ -1,6 +1,7 @@
 /** The scenes of `processes_slow_test.ts` in Deno and Bun, and those that take half a minute. */
 
 import { assertLess } from "@std/assert";
+import { OUTPUT } from "../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { BRISK, killLeader, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
@@ -8,7 +9,7 @@ import { DENO, install, NODE, type Runner } from "./stage.ts";
 
 // In Bun, the daemon of PM2 6 can crash if an instance takes over 500 ms to listen: it reports it as online twice.
 const installed = await install("pm2@^7.0.4");
-const bun = await fetchRuntime("Bun", "1", installed);
+const bun = await fetchRuntime("Bun", "1", OUTPUT);
 const runners: Runner[] = [DENO, { name: "Bun", command: [bun.program] }];
 
 for (const runner of runners) {
@@ -25,7 +26,7 @@ Deno.test("nobody waits for the lease of a killed leader", async () => {
 });
 
 for (const [version, ...flags] of [["2.1", "--unstable-broadcast-channel"], ["2.6.0"]]) {
-  const old = await fetchRuntime("Deno", version, installed);
+  const old = await fetchRuntime("Deno", version, OUTPUT);
   Deno.test(
     `members in Deno ${version} elect, and replace a killed leader`,
     async () => {

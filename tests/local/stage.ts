@@ -6,11 +6,11 @@
 
 import { assert } from "@std/assert";
 import { cpSync } from "node:fs";
-import { follow, type Followed, mustRun, ROOT } from "../support/harness/process.ts";
+import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { bundle } from "../../scripts/npm/bundle.ts";
 import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
-import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
+import { installPackages } from "../support/harness/packages.ts";
 import type { Ends } from "../../src/core/input.ts";
 
 /** A runtime's name, and the command that runs a file in it. */
@@ -74,7 +74,7 @@ export async function install(...packages: readonly string[]): Promise<string> {
   globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
   const inlined = Object.entries(rangesOf(await readConfig(), ["@logtape/logtape", "devalue"]));
   const wanted = [...inlined.map((each) => each.join("@")), ...packages];
-  await mustRun(NPM, [...INSTALL, "--ignore-scripts", "--prefer-offline", "--prefix", folder, ...wanted]);
+  await installPackages(folder, wanted);
   const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./witness": "./src/witness/mod.ts" };
   await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
   await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
@@ -104,7 +104,7 @@ export class Stage implements AsyncDisposable {
   /** Returns the variables that a program needs. */
   environment(settings: object = {}): Record<string, string> {
     const all = { directory: this.directory, log: this.log, options: this.#options, ...settings };
-    return { SETTINGS: JSON.stringify(all) };
+    return { ...LOOPBACK_ONLY, SETTINGS: JSON.stringify(all) };
   }
 
   /** Starts a program in a process group of its own. */

@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync, readdirSync } from "node:fs";
 import { currentNpm } from "../../scripts/build_npm.ts";
+import { installWith } from "../support/harness/packages.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
 import { docBlock } from "../doc_pages.ts";
 import { BRISK } from "./member_scenes.ts";
@@ -116,7 +117,8 @@ const SCENES = {
 };
 
 Deno.test(skipIf(await missingWine() ?? await missingServer("postgres"), "Windows, under Wine"), async (t) => {
-  const installed = await install(await currentNpm(), "pg@^8");
+  const installed = await install();
+  await installWith(installed, await currentNpm(), ["pg@^8"]);
   await using wine = await startWine();
   for (const [name, scene] of Object.entries(SCENES)) {
     await t.step(name, async () => {

@@ -10,7 +10,8 @@ import { currentNpm } from "../../scripts/build_npm.ts";
 import { INSTALL, NPM, type Runtime } from "../../scripts/npm/runtimes.ts";
 import { runTestProcess } from "../../scripts/test/test_process.ts";
 import { writeExamples } from "../examples.ts";
-import { mustRun, ROOT } from "../support/harness/process.ts";
+import { installWith } from "../support/harness/packages.ts";
+import { LOOPBACK_ONLY, mustRun, ROOT } from "../support/harness/process.ts";
 import { missingServer, startPostgres, startRedis } from "../support/harness/servers.ts";
 
 /** The packed package. */
@@ -42,11 +43,16 @@ const FILE_LIMIT = 280_000;
 const END = "reaches its end";
 const LAST_TEST = `import { it as lastly } from "node:test";\nlastly("${END}", () => {});\n`;
 
-/** Creates a project with these packages. */
-export async function installInto(folder: string, packages: readonly string[], type = "module"): Promise<void> {
-  await Deno.mkdir(folder, { recursive: true });
-  await Deno.writeTextFile(`${folder}/package.json`, JSON.stringify({ name: "consumer", private: true, type }));
-  await mustRun(NPM, [...INSTALL, ...packages], { cwd: folder });
+/** Creates a project without packages, and returns its folder. */
+export function emptyProject(folder: string, type = "module"): string {
+  Deno.mkdirSync(folder, { recursive: true });
+  Deno.writeTextFileSync(`${folder}/package.json`, JSON.stringify({ name: "consumer", private: true, type }));
+  return folder;
+}
+
+/** Creates a project in which npm installs the package beside `packages`. npm refuses a peer outside our range. */
+function installByNpm(folder: string, ...packages: readonly string[]): Promise<void> {
+  return mustRun(NPM, [...INSTALL, TARBALL, ...packages], { cwd: emptyProject(folder) });
 }
 
 /** Creates a project with the package and a copy of the suite, and returns its folder. It is removed at exit. */
@@ -57,7 +63,7 @@ export async function createProject(): Promise<string> {
   await Deno.copyFile(`${ROOT}/scripts/image/Dockerfile`, `${folder}/Dockerfile`);
   await writeExamples(`${folder}/examples`);
   await Deno.copyFile(TARBALL, `${folder}/democracy.tgz`);
-  await installInto(folder, [TARBALL, "typescript@^5", "@types/node@^20"]);
+  await installByNpm(folder, "typescript@^5", "@types/node@^20");
   return folder;
 }
 
@@ -96,7 +102,8 @@ export function testFile({ name, program, version }: Runtime, folder: string, fi
       name: file,
       command: (report) => [program, ...argsOf(report), `./${file}`],
       cwd: folder,
-      env: ENVIRONMENT,
+      // The image's commands run npm, which needs the registry.
+      env: file === "image.mjs" ? ENVIRONMENT : { ...LOOPBACK_ONLY, ...ENVIRONMENT },
       timeout: FILE_LIMIT,
     });
     for (const { name, outcome } of results) {
@@ -112,7 +119,7 @@ export function testFile({ name, program, version }: Runtime, folder: string, fi
 
 /** Adds subprojects with the optional peer dependencies, and registers the files for every runtime. */
 export async function testRuntimes(runtimes: readonly Runtime[], folder: string): Promise<void> {
-  for (const major of [4, 5]) await installInto(`${folder}/operator${major}`, [TARBALL, `kubernetes-models@${major}`]);
-  for (const pair of DRIVERS) await installInto(`${folder}/with_${pair[0]}`, [TARBALL, ...pair]);
+  for (const major of [4, 5]) await installByNpm(`${folder}/operator${major}`, `kubernetes-models@${major}`);
+  for (const pair of DRIVERS) await installWith(emptyProject(`${folder}/with_${pair[0]}`), TARBALL, pair);
   for (const runtime of runtimes) for (const file of SUITE) testFile(runtime, folder, file);
 }

@@ -137,13 +137,7 @@ export function testTools(titles, node = "node") {
       for (const title of titles) {
         const rows = ROWS.get(title);
         await using project = new Project();
-        // Without the flag, npm resolves the dozens of drivers that an ORM names as optional peers.
-        await project.install([
-          "--legacy-peer-deps",
-          "pg@8",
-          "mysql2@3",
-          ...TOOLS[rows[0].name].packages(rows[0].version),
-        ]);
+        await project.install(["pg@8", "mysql2@3", ...TOOLS[rows[0].name].packages(rows[0].version)]);
         project.write("migrate.mjs", await Deno.readTextFile(`${ROOT}/tests/recipes/migrate.mjs`));
         for (const row of rows) {
           const server = { postgres, mysql }[row.store].url;

@@ -12,7 +12,8 @@ import { dirname } from "node:path";
 import process from "node:process";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { copyExample } from "../examples.ts";
-import { capture, mustRun, ROOT } from "../support/harness/process.ts";
+import { installWith } from "../support/harness/packages.ts";
+import { capture, LOOPBACK_ONLY, mustRun, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 
@@ -42,6 +43,7 @@ export class Project implements AsyncDisposable {
   output = "";
   readonly #started = new Map<ChildProcess, Promise<unknown>>();
   readonly #env = {
+    ...LOOPBACK_ONLY,
     HOME: this.folder,
     STEPS: `${this.folder}/steps.log`,
     NODE_OPTIONS: `--require ${JSON.stringify(`${ROOT}/tests/recipes/offline.cjs`)}`,
@@ -59,10 +61,10 @@ export class Project implements AsyncDisposable {
     this.write("package.json", JSON.stringify({ private: true, type }));
     this.write("steps.log", "");
     this.write("report.mjs", await Deno.readTextFile(`${ROOT}/tests/recipes/report.mjs`));
-    await mustRun(NPM, [...INSTALL, "--ignore-scripts", await currentNpm(), ...packages], { cwd: this.folder });
+    await installWith(this.folder, await currentNpm(), packages);
   }
 
-  /** Copies a folder of `examples/`, and installs its dependencies and the package. */
+  /** Copies a folder of `examples/`, and has npm install its dependencies and the package, as a user would. */
   async installExample(name: string): Promise<void> {
     copyExample(name, this.folder);
     this.write("steps.log", "");

@@ -10,7 +10,8 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import ts from "typescript";
-import { PACKAGE, type Project } from "./projects.ts";
+import { PACKAGE } from "../support/harness/packages.ts";
+import type { Project } from "./projects.ts";
 
 /** Whether a program gets a value from the library, or gives it. */
 type Flow = "gets" | "gives";

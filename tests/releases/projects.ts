@@ -5,17 +5,16 @@
  */
 
 import { createHash } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, rmSync } from "node:fs";
 import { currentNpm } from "../../scripts/build_npm.ts";
+import { readConfig } from "../../scripts/npm/manifest.ts";
 import { cacheHome, lockFolder } from "../support/harness/cache.ts";
-import { capture, mustRun, type RunResult } from "../support/harness/process.ts";
-import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
+import { capture, LOOPBACK_ONLY, type RunResult } from "../support/harness/process.ts";
+import { installPackages, linkPackages, PACKAGE, unpack } from "../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
 import { Child } from "../support/harness/child.ts";
 import { treeOf } from "./history.ts";
 
-/** The package's folder in a project. */
-export const PACKAGE = "node_modules/@polis/democracy";
 export const FOR_CONSUMERS = ["kubernetes-models@4", "@types/node@20", "@nestjs/core@11"];
 /** The stores' drivers, and what the sources of the releases import. */
 export const FOR_MEMBERS = [
@@ -34,24 +33,14 @@ export interface Project {
 
 /** Installs these packages once for each machine, because they have thousands of files. Returns their `node_modules`. */
 async function sharedModules(packages: readonly string[]): Promise<string> {
-  const key = `${packages} before ${Deno.env.get("npm_config_before")}`;
+  const key = `${packages} until ${(await readConfig()).minimumDependencyAge}`;
   const folder = `${CACHE}/${createHash("sha256").update(key).digest("hex").slice(0, 16)}`;
   using _lock = await lockFolder(folder);
   if (!existsSync(`${folder}/installed`)) {
-    const cwd = Deno.makeTempDirSync({ dir: folder });
-    await mustRun(NPM, [...INSTALL, "--prefix", cwd, ...packages], { cwd });
-    renameSync(cwd, `${folder}/installed`);
+    await installPackages(folder, packages);
+    Deno.writeTextFileSync(`${folder}/installed`, "");
   }
-  return `${folder}/installed/node_modules`;
-}
-
-/** Links each package of `from` that `to` lacks. */
-function linkPackages(from: string, to: string): void {
-  mkdirSync(to, { recursive: true });
-  for (const name of readdirSync(from)) {
-    if (name.startsWith("@")) linkPackages(`${from}/${name}`, `${to}/${name}`);
-    else if (!existsSync(`${to}/${name}`)) symlinkSync(`${from}/${name}`, `${to}/${name}`, "junction");
-  }
+  return `${folder}/node_modules`;
 }
 
 /** Returns a project with the test programs, and an empty folder for the package. */
@@ -69,13 +58,8 @@ function emptyProject(): Folder {
 export async function install(others: readonly string[][], tarball?: string): Promise<Folder> {
   tarball ??= await currentNpm();
   const project = emptyProject();
-  const [cwd, modules] = [`${project.cwd}/${PACKAGE}`, `${project.cwd}/node_modules`];
-  await mustRun("tar", ["-xzf", tarball, "--strip-components=1"], { cwd });
-  const { bin, dependencies } = JSON.parse(Deno.readTextFileSync(`${cwd}/package.json`));
-  mkdirSync(`${modules}/.bin`);
-  symlinkSync(`${cwd}/${bin.democracy}`, `${modules}/.bin/democracy`);
-  for (const packages of [Object.entries(dependencies).map((each) => each.join("@")), ...others]) {
-    linkPackages(await sharedModules(packages), modules);
+  for (const packages of [await unpack(project.cwd, tarball), ...others]) {
+    linkPackages(await sharedModules(packages), `${project.cwd}/node_modules`);
   }
   return project;
 }
@@ -116,7 +100,7 @@ export async function runIn(
   env: Readonly<Record<string, string>> = {},
 ): Promise<RunResult> {
   using home = temporaryFolder();
-  return await capture(node, args, { cwd, env: { HOME: home.cwd, ...env }, timeout: 60_000 });
+  return await capture(node, args, { cwd, env: { ...LOOPBACK_ONLY, HOME: home.cwd, ...env }, timeout: 60_000 });
 }
 
 /** A program that keeps running, with a temporary HOME. Disposal kills it. */
@@ -129,7 +113,7 @@ export class Running extends Child {
 
   constructor({ cwd, node = "node" }: Project, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const home = temporaryFolder();
-    super([node, ...args], { cwd, stdin: "null", env: { HOME: home.cwd, ...env } });
+    super([node, ...args], { cwd, stdin: "null", env: { ...LOOPBACK_ONLY, HOME: home.cwd, ...env } });
     this.#home = home;
     this.ended = this.over.then(({ code }) => code);
   }

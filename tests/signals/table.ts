@@ -7,7 +7,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { cpSync } from "node:fs";
 import type { Runtime } from "../../scripts/npm/runtimes.ts";
-import { install, PACKAGE, Running } from "../releases/projects.ts";
+import { install, Running } from "../releases/projects.ts";
+import { PACKAGE } from "../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
 import { capture } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";

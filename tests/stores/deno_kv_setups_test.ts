@@ -2,10 +2,10 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
-import { capture, mustRun, NPM_IMPORTS, ROOT, type RunResult } from "../support/harness/process.ts";
+import { capture, NPM_IMPORTS, ROOT, type RunResult } from "../support/harness/process.ts";
 import { bundle } from "../../scripts/npm/bundle.ts";
 import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
-import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
+import { installPackages } from "../support/harness/packages.ts";
 import { until } from "../support/harness/waiting.ts";
 import { Democracy } from "../../mod.ts";
 import { denoKv } from "../../src/witness/deno_kv.ts";
@@ -25,7 +25,7 @@ async function install(): Promise<string> {
   globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
   const inlined = Object.entries(rangesOf(await readConfig(), ["@logtape/logtape", "devalue"]));
   const packages = [...inlined.map((each) => each.join("@")), "@deno/kv@^0.14"];
-  await mustRun(NPM, [...INSTALL, "--ignore-scripts", "--prefer-offline", "--prefix", folder, ...packages]);
+  await installPackages(folder, packages);
   const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./witness": "./src/witness/mod.ts" };
   await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
   await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');

@@ -2,8 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { currentNpm } from "../../scripts/build_npm.ts";
-import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
-import { mustRun } from "../support/harness/process.ts";
+import { installWith } from "../support/harness/packages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { MONGODB_STANDALONE } from "./subjects/mongodb.ts";
 import { MARIADB } from "./subjects/mysql.ts";
@@ -25,14 +24,11 @@ Deno.test({
   sanitizeResources: false,
   async fn({ step }) {
     using folder = temporaryFolder();
-    await Deno.writeTextFile(`${folder.cwd}/package.json`, "{}");
-    await mustRun(NPM, [
-      ...INSTALL,
-      await currentNpm(),
+    await installWith(folder.cwd, await currentNpm(), [
       "@opentelemetry/sdk-trace-node@2",
       ...INSTRUMENTED.map((name) => `@opentelemetry/instrumentation-${name}`),
       ...STORES.map(([, , driver, major]) => `${driver}@${major}`),
-    ], { cwd: folder.cwd });
+    ]);
     await Deno.copyFile(new URL("./traced_service.mjs", import.meta.url), `${folder.cwd}/service.mjs`);
     for (const [subject, kind, driver] of STORES) {
       const fn = async (): Promise<void> => {

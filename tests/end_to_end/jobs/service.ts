@@ -9,11 +9,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { freeAddresses } from "../../support/harness/addresses.ts";
-import { mustRun, ROOT } from "../../support/harness/process.ts";
+import { ROOT } from "../../support/harness/process.ts";
 import { Relay } from "../../support/harness/relay.ts";
 import { bundle } from "../../../scripts/npm/bundle.ts";
 import { rangesOf, readConfig } from "../../../scripts/npm/manifest.ts";
-import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
+import { installPackages } from "../../support/harness/packages.ts";
 import { Log } from "./log.ts";
 import { JOBS_CLUSTER, Server } from "./server.ts";
 
@@ -40,7 +40,7 @@ export async function installService(): Promise<string> {
   globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
   const ranges = rangesOf(await readConfig(), ["@logtape/logtape", "croner", "devalue"]);
   const packages = Object.entries(ranges).map((each) => each.join("@"));
-  await mustRun(NPM, [...INSTALL, "--ignore-scripts", "--prefer-offline", "--prefix", folder, ...packages]);
+  await installPackages(folder, packages);
   const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./jobs": "./src/jobs/mod.ts" };
   await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
   await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');

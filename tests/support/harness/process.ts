@@ -17,6 +17,12 @@ export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url)).
  */
 export const NPM_IMPORTS: string = `--import-map=${ROOT}/tests/npm_only.import_map.json`;
 
+/**
+ * Variables for a program that talks only to this machine. Node reads a proxy's certificates at every start, which can
+ * take longer than the rest of that start.
+ */
+export const LOOPBACK_ONLY: Readonly<Record<string, string>> = { NODE_EXTRA_CA_CERTS: "" };
+
 /** Options for running a program. */
 export interface RunOptions {
   readonly cwd?: string;
