@@ -10,7 +10,7 @@ import { currentNpm } from "../../scripts/build_npm.ts";
 import { readConfig } from "../../scripts/npm/manifest.ts";
 import { cacheHome, lockFolder } from "../support/harness/cache.ts";
 import { capture, LOOPBACK_ONLY, type RunResult } from "../support/harness/process.ts";
-import { installPackages, linkPackages, PACKAGE, unpack } from "../support/harness/packages.ts";
+import { installPackages, installWith, linkPackages, PACKAGE } from "../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../repository_copy.ts";
 import { Child } from "../support/harness/child.ts";
 import { treeOf } from "./history.ts";
@@ -58,9 +58,11 @@ function emptyProject(): Folder {
 export async function install(others: readonly string[][], tarball?: string): Promise<Folder> {
   tarball ??= await currentNpm();
   const project = emptyProject();
-  for (const packages of [await unpack(project.cwd, tarball), ...others]) {
-    linkPackages(await sharedModules(packages), `${project.cwd}/node_modules`);
-  }
+  await installWith(project.cwd, tarball, [], async (cwd, dependencies) => {
+    for (const packages of [dependencies, ...others]) {
+      linkPackages(await sharedModules(packages), `${cwd}/node_modules`);
+    }
+  });
   return project;
 }
 

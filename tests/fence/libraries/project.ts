@@ -11,7 +11,8 @@ const COMMON = [
   "pg-query-stream@4",
   "postgres@4",
   "postgres3@npm:postgres@3",
-  "mysql2@3",
+  // For a range, Deno would take the older version that Prisma depends on.
+  "mysql2@latest",
   "knex@3",
   "@prisma/orm-postgres@8",
 ];

@@ -25,7 +25,9 @@ export function linkPackages(from: string, to: string): void {
   mkdirSync(to, { recursive: true });
   for (const name of readdirSync(from)) {
     if (name.startsWith("@")) linkPackages(`${from}/${name}`, `${to}/${name}`);
-    else if (!existsSync(`${to}/${name}`)) symlinkSync(`${from}/${name}`, `${to}/${name}`, "junction");
+    else if (!name.startsWith(".") && !existsSync(`${to}/${name}`)) {
+      symlinkSync(`${from}/${name}`, `${to}/${name}`, "junction");
+    }
   }
 }
 
@@ -44,17 +46,23 @@ export async function installPackages(folder: string, packages: readonly string[
   if (existsSync(indirect)) linkPackages(indirect, `${folder}/node_modules`);
 }
 
-/** Unpacks a tarball of the package into the project in `folder`, with its command. Returns what it depends on. */
-export async function unpack(folder: string, tarball: string): Promise<string[]> {
+/**
+ * Unpacks a tarball of the package into the project in `folder`, and links its command.
+ *
+ * @param provide Puts the package's dependencies and `others` into the project. By default it installs them.
+ */
+export async function installWith(
+  folder: string,
+  tarball: string,
+  others: readonly string[],
+  provide: (folder: string, packages: readonly string[]) => Promise<void> = installPackages,
+): Promise<void> {
   const [cwd, commands] = [`${folder}/${PACKAGE}`, `${folder}/node_modules/.bin`];
-  for (const path of [cwd, commands]) mkdirSync(path, { recursive: true });
+  mkdirSync(cwd, { recursive: true });
   await mustRun("tar", ["-xzf", tarball, "--strip-components=1"], { cwd });
   const { bin, dependencies } = JSON.parse(await Deno.readTextFile(`${cwd}/package.json`));
+  await provide(folder, [...Object.entries(dependencies).map((each) => each.join("@")), ...others]);
+  // This comes last, because Deno removes the commands that it has not installed.
+  mkdirSync(commands, { recursive: true });
   symlinkSync(`${cwd}/${bin.democracy}`, `${commands}/democracy`);
-  return Object.entries(dependencies).map((each) => each.join("@"));
-}
-
-/** Installs a tarball of the package, its dependencies and `packages` into the project in `folder`. */
-export async function installWith(folder: string, tarball: string, packages: readonly string[]): Promise<void> {
-  await installPackages(folder, [...await unpack(folder, tarball), ...packages]);
 }
