@@ -2,7 +2,11 @@
  * Keeps repeated calls from a store that fails, so that their rate does not grow with the number of keys.
  *
  * A fault begins with a failure. While it lasts, the keys that have failed share a small budget of repeats, and any
- * other repeat gets its key's last error without a call. The first repeat that succeeds ends the fault for all keys.
+ * other repeat gets its key's last error without a call. The first repeat that succeeds ends the fault.
+ *
+ * Some keys can fail for good in a store that works. A key that fails later, for another cause, must not queue behind
+ * them. So the keys that have begun to fail last have a budget of their own, and their success frees only them.
+ *
  * Times are in monotonic ms.
  *
  * @module
@@ -12,10 +16,10 @@
 const REPEAT_BUDGET = { free: 10, period: 500 } as const;
 /** A fault is also over after this long without a failure. */
 const FAULT_MEMORY = 5000;
+/** Keys that begin to fail within this time are taken to have one cause. */
+const ONE_CAUSE = 5000;
 /** The most keys that a fault remembers. A job that has ended leaves its key behind. */
 const MOST_KEYS = 65_536;
-/** The failures of one key that can be chance, such as a write and the read that looks whether it was stored. */
-const CHANCE_FAILURES = 2;
 
 /** The two calls of a store. */
 export type Action = "read" | "swap";
@@ -24,18 +28,16 @@ export type Action = "read" | "swap";
 export interface Failure {
   readonly action: Action;
   readonly error: unknown;
-  /** The key's failures in this fault. */
-  readonly count: number;
-  /** When the call was made. */
-  readonly calledAt: number;
+  /** When the key first failed in this fault. */
+  readonly since: number;
 }
 
 interface Fault {
   readonly keys: Map<string, Failure>;
-  /** When the budget of each action has room for the next repeat. */
-  readonly repeatsAt: Record<Action, number>;
-  /** When the store last answered a call during the fault. */
-  answeredAt: number;
+  /** When each budget has room for the next repeat. */
+  readonly repeatsAt: Record<"earlier" | "latest", Record<Action, number>>;
+  /** When the last key began to fail. */
+  latestSince: number;
   endsAt: number;
 }
 
@@ -47,30 +49,32 @@ export class SharedBackoff {
   holdBack(key: string, action: Action, now: number): Failure | undefined {
     const fault = this.#faultAt(now);
     const failure = fault?.keys.get(key);
-    if (fault === undefined || failure === undefined || mayBeChance(failure, fault)) return undefined;
-    if (now < fault.repeatsAt[action]) return failure;
+    if (fault === undefined || failure === undefined) return undefined;
+    const repeatsAt = fault.repeatsAt[isLatest(failure, fault) ? "latest" : "earlier"];
+    if (now < repeatsAt[action]) return failure;
     const { free, period } = REPEAT_BUDGET;
-    fault.repeatsAt[action] = Math.max(fault.repeatsAt[action], now - (free - 1) * period) + period;
+    repeatsAt[action] = Math.max(repeatsAt[action], now - (free - 1) * period) + period;
     return undefined;
   }
 
   noteFailure(key: string, action: Action, error: unknown, now: number, calledAt: number = now): void {
-    const fault = this.#fault = this.#faultAt(now) ??
-      { keys: new Map(), repeatsAt: { read: -Infinity, swap: -Infinity }, answeredAt: -Infinity, endsAt: 0 };
+    const fault = this.#fault = this.#faultAt(now) ?? newFault();
     // If the store hangs, the next failure takes as long to come.
     fault.endsAt = Math.max(fault.endsAt, now + (now - calledAt) + FAULT_MEMORY);
     if (fault.keys.size >= MOST_KEYS) fault.keys.clear();
-    fault.keys.set(key, { action, error, count: (fault.keys.get(key)?.count ?? 0) + 1, calledAt });
+    if (!fault.keys.has(key)) fault.latestSince = now;
+    fault.keys.set(key, { action, error, since: fault.keys.get(key)?.since ?? now });
   }
 
-  noteAnswer(key: string, action: Action, now: number): void {
+  noteAnswer(key: string, action: Action): void {
     const fault = this.#fault;
-    if (fault === undefined) return;
-    const failure = fault.keys.get(key);
+    const failure = fault?.keys.get(key);
+    if (fault === undefined || failure === undefined) return;
     // A store may take reads and refuse writes, and a job reads before each new try.
-    if (failure === undefined || (action === "read" && failure.action === "swap")) fault.answeredAt = now;
-    else if (mayBeChance(failure, fault)) fault.keys.delete(key);
-    else this.#fault = undefined;
+    if (action === "read" && failure.action === "swap") return;
+    if (!isLatest(failure, fault)) return this.#fault = undefined;
+    for (const [each, failed] of fault.keys) if (isLatest(failed, fault)) fault.keys.delete(each);
+    fault.repeatsAt.latest = fullBudget();
   }
 
   #faultAt(now: number): Fault | undefined {
@@ -79,10 +83,14 @@ export class SharedBackoff {
   }
 }
 
-/**
- * Whether a key has only just begun to fail, in a store that has answered since. Such a key must not queue behind keys
- * that fail for good, and its success says nothing about them.
- */
-function mayBeChance({ count, calledAt }: Failure, fault: Fault): boolean {
-  return count <= CHANCE_FAILURES && fault.answeredAt >= calledAt;
+function newFault(): Fault {
+  return { keys: new Map(), repeatsAt: { earlier: fullBudget(), latest: fullBudget() }, latestSince: 0, endsAt: 0 };
+}
+
+function fullBudget(): Record<Action, number> {
+  return { read: -Infinity, swap: -Infinity };
+}
+
+function isLatest({ since }: Failure, { latestSince }: Fault): boolean {
+  return since > latestSince - ONE_CAUSE;
 }

@@ -101,7 +101,7 @@ interface Found {
 }
 
 /** Each call has a deadline of its own, and a closed member can still read and command. */
-const OPERATOR: Caller = { signal: new AbortController().signal, isOperator: true };
+const OPERATOR: Caller = { signal: new AbortController().signal, skipsBackoff: true };
 
 class Admin {
   readonly #host: JobHost | undefined;

@@ -78,7 +78,10 @@ export function scheduleStatus(
 
 /** Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable. */
 export function readJobs(witness: Witness, cluster: string, signal: AbortSignal): Promise<JobStatus[]> {
-  return listJobs(StoreClient.withoutMember(witness.jobs ?? witness), cluster, Date.now, { signal, isOperator: true });
+  return listJobs(StoreClient.withoutMember(witness.jobs ?? witness), cluster, Date.now, {
+    signal,
+    skipsBackoff: true,
+  });
 }
 
 /** As `readJobs`. `wall` reads the clock. */

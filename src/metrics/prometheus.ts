@@ -9,6 +9,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import { Checks } from "../base/checks.ts";
 import {
   type Attributes,
   DURATIONS,
@@ -36,8 +37,14 @@ export class PrometheusText {
    *
    * @param democracy The member to observe.
    * @param common Attributes added as labels to every sample. Defaults to none.
+   * @throws {TypeError} If an attribute is not a string.
    */
   constructor(democracy: Democracy, common: Attributes = {}) {
+    for (const [name, value] of Object.entries(common ?? {})) {
+      if (typeof value !== "string") {
+        throw new Checks("report metrics").wrongType(name, "a string, because it is the value of a label", value);
+      }
+    }
     this.#changes = new LeaderChanges(democracy);
     this.#source = { democracy, changes: this.#changes.counts };
     this.#common = common;

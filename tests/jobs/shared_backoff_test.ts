@@ -1,11 +1,11 @@
 /** The backoff that a member's jobs share, on stores that have no pool. */
 
-import { assert, assertEquals, assertLessOrEqual, assertRejects } from "@std/assert";
+import { assertEquals, assertLessOrEqual, assertRejects } from "@std/assert";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { folderWitness } from "../../src/witness/local/folder_witness.ts";
-import { cluster, refusal, SECOND, through, watched } from "./scene.ts";
+import { cluster, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
 
 const { signal } = new AbortController();
 const JOBS = 60;
@@ -23,7 +23,7 @@ async function failing(fault) {
   const scene = Object.assign(await cluster(1, { interval: 300 }), { calls: 0, ticks: 0, ran: new Set() });
   scene.store = through(
     scene,
-    (call, [key]) => key.includes("bad") ? (scene.calls++, scene.fault?.(call)) : scene.other?.(call),
+    (call, [key]) => key.includes("bad") ? (scene.calls++, scene.fault?.(call)) : scene.other?.(call, key),
   );
   const [member, options] = [scene.leader(), { store: scene.store }];
   for (let n = 0; n < JOBS; n++) schedule(member, `bad${n}`, "*/5 * * * * *", () => scene.ran.add(n), options);
@@ -48,14 +48,44 @@ for (const [name, fault] of Object.entries(FAULTS)) {
   });
 }
 
-Deno.test("a job whose call fails by chance does not queue behind keys that fail for good", async () => {
+Deno.test("a job whose key fails for a while does not queue behind keys that fail for good", async () => {
   await using scene = await failing(refusal);
-  for (let round = 0; round < 5; round++) {
+  for (const ms of [1000, 2000, 15_000, 2000]) {
+    scene.other = refusal;
+    await scene.run(ms);
+    scene.other = undefined;
     const before = scene.ticks;
-    scene.other = (call) => call === "swap" ? (scene.other = undefined, refusal()) : undefined;
-    await scene.run(5 * SECOND);
-    assert(scene.ticks >= before + 3, `${scene.ticks - before} firings in 5 s`);
+    await scene.until(() => scene.ticks > before, 3 * SECOND);
+    await scene.run(6 * SECOND);
   }
+});
+
+Deno.test("an outcome does not queue behind the calls of jobs that have begun to fail with it", async () => {
+  await using scene = await failing(undefined);
+  let hasRun = false;
+  const work = () => void (hasRun = true, scene.fault = scene.other = refusal);
+  schedule(scene.leader(), "report", "2 * * * * *", work, { store: scene.store });
+  await scene.until(() => hasRun);
+  await scene.run(12 * SECOND);
+  // Only the outcome's own write can end the wait.
+  scene.other = (_, key) => key.endsWith("/report") ? undefined : refusal();
+  await scene.run(2 * SECOND);
+  assertEquals((await recordOf(scene, "report")).last.outcome, "succeeded");
+});
+
+Deno.test("jobs that cannot list their names make few calls, and begin once they can", async () => {
+  await using scene = await cluster(1, { interval: 300 });
+  let [calls, isReadOnly] = [0, true];
+  const ran = new Set();
+  const store = through(scene, (call) => (calls++, isReadOnly && call === "swap" ? refusal() : undefined));
+  for (let n = 0; n < JOBS; n++) schedule(scene.leader(), `job${n}`, "*/5 * * * * *", () => ran.add(n), { store });
+  await scene.run(20 * SECOND);
+  calls = 0;
+  await scene.run(20 * SECOND);
+  // Two tries a second of four calls each, and one poll for commands.
+  assertLessOrEqual(calls, 20 * 2 * 4 + 1);
+  isReadOnly = false;
+  await scene.until(() => ran.size === JOBS, 12 * SECOND);
 });
 
 Deno.test("an operator sees at once that the store is back", async () => {

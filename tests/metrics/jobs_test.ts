@@ -1,4 +1,4 @@
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
@@ -68,6 +68,15 @@ Deno.test("cancelled runs raise no metric that an alert could read", async () =>
   await fake.advance(30_000);
   const values = new PrometheusText(fake).render().match(/(?<=^democracy_job_(?!duration)\S+ ).*/gmu);
   assertEquals(values, Array(6).fill("0"));
+});
+
+Deno.test("PrometheusText refuses the options of instrument at once, and not at the first scrape", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  assertThrows(
+    () => new PrometheusText(fake, { attributes: { team: "a" } }),
+    TypeError,
+    '"attributes" must be a string',
+  );
 });
 
 Deno.test("importing the metrics, the sidecar or the page does not load the parser of patterns", async () => {

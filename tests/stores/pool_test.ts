@@ -164,6 +164,14 @@ Deno.test("pool: the voters' record gets through within a second when all connec
   assertEquals([job.outcome, scene.open.intersection(silent).size], ["text", 0]);
 });
 
+Deno.test("pool: a call ends although the driver never loads", async () => {
+  const clock = new VirtualClock(1);
+  const read = new StoreConnection({ kind: "redis" }, hang, { clock }).read("key", new AbortController().signal);
+  const outcome = read.catch(({ message }) => message);
+  await clock.run(11_000, () => {});
+  assertEquals(await outcome, "no answer within 10000 ms");
+});
+
 Deno.test("pool: a blocked thread is no silent store", async () => {
   const clock = new VirtualClock(1);
   const after = clock.after.bind(clock);

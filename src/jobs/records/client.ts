@@ -35,8 +35,10 @@ export interface Caller {
   readonly priority?: Priority;
   /** That of the job that waits for the call. */
   readonly health?: StoreHealth;
-  /** Set for an operator's request. Nothing repeats it, so the backoff lets it see the store as it is now. */
-  readonly isOperator?: true;
+  /** Set if something else bounds the repeats. An operator's request, for one, must see the store as it is now. */
+  readonly skipsBackoff?: true;
+  /** Set for the write of a run's outcome. */
+  readonly isOutcome?: boolean;
 }
 
 /** One read or swap. Times are in monotonic ms. */
@@ -65,8 +67,16 @@ export class StoreClient {
   /** For the writes to the commands and the lists of names. */
   readonly sharedWrites: WriteQueue = new WriteQueue();
   readonly #host: CallHost;
-  /** Locked rows and histories can fail for long in a store that works, so each has a backoff of its own. */
-  readonly #backoffs = { locked: new SharedBackoff(), history: new SharedBackoff(), other: new SharedBackoff() };
+  /**
+   * Locked rows and histories can fail for long in a store that works, so each has a backoff of its own. So have outcomes,
+   * because work is repeated if its runner dies while its outcome waits.
+   */
+  readonly #backoffs = {
+    locked: new SharedBackoff(),
+    history: new SharedBackoff(),
+    outcome: new SharedBackoff(),
+    other: new SharedBackoff(),
+  };
   readonly #allBackoffs = Object.values(this.#backoffs);
   #waiting: WaitingJobs | undefined;
 
@@ -138,6 +148,12 @@ export class StoreClient {
     }
   }
 
+  /** Notes that a key cannot be written, because a call for another key had to come first and has failed. */
+  noteUnwritten(key: string, caller: Caller, error: unknown): void {
+    if (caller.signal.aborted || error instanceof JobError) return;
+    this.#backoffOf(caller, error)?.noteFailure(key, "swap", error, this.clock.now());
+  }
+
   /** Repeats `act` until the store has answered its calls. Rejects with a JobError that it throws. */
   async persist<Result>(signal: AbortSignal, act: () => Promise<Result>): Promise<Result> {
     let backoff: Backoff | undefined;
@@ -158,7 +174,7 @@ export class StoreClient {
     if (caller.signal.aborted) return Promise.reject(caller.signal.reason);
     if (!mayHoldBack(caller)) return undefined;
     const now = this.clock.now();
-    for (const backoff of this.#allBackoffs) {
+    for (const backoff of caller.isOutcome ? [this.#backoffs.outcome] : this.#allBackoffs) {
       const failure = backoff.holdBack(key, action, now);
       if (failure === undefined) continue;
       caller.health?.noteFailure(action, now, failure.error);
@@ -234,20 +250,25 @@ export class StoreClient {
   }
 
   #noteAnswer({ action, key, caller }: Call): void {
-    const now = this.clock.now();
-    for (const backoff of this.#allBackoffs) backoff.noteAnswer(key, action, now);
+    for (const backoff of this.#allBackoffs) backoff.noteAnswer(key, action);
     caller.health?.noteAnswer(action);
   }
 
   #noteFailure({ action, key, caller, calledAt }: Call, error: unknown): void {
     if (caller.signal.aborted) return;
     caller.health?.noteFailure(action, calledAt, error);
-    if (!mayHoldBack(caller)) return;
-    const kind = kindOf(error) === "locked" ? "locked" : caller.priority === "history" ? "history" : "other";
-    this.#backoffs[kind].noteFailure(key, action, error, this.clock.now(), calledAt);
+    this.#backoffOf(caller, error)?.noteFailure(key, action, error, this.clock.now(), calledAt);
+  }
+
+  /** Returns the backoff that a failure counts for, if any. */
+  #backoffOf(caller: Caller, error: unknown): SharedBackoff | undefined {
+    if (!mayHoldBack(caller)) return undefined;
+    if (caller.isOutcome) return this.#backoffs.outcome;
+    if (kindOf(error) === "locked") return this.#backoffs.locked;
+    return caller.priority === "history" ? this.#backoffs.history : this.#backoffs.other;
   }
 }
 
-function mayHoldBack({ priority, isOperator }: Caller): boolean {
-  return priority !== "lease" && !isOperator;
+function mayHoldBack({ priority, skipsBackoff }: Caller): boolean {
+  return priority !== "lease" && !skipsBackoff;
 }

@@ -9,7 +9,7 @@ import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { keepingCancel } from "./cancel.ts";
-import type { StoreClient } from "./client.ts";
+import type { Caller, StoreClient } from "./client.ts";
 import { lastFiring, retriableIn } from "./firing.ts";
 import type { StoreHealth } from "./health.ts";
 import { addName } from "./names.ts";
@@ -76,7 +76,7 @@ export class JobStore {
       for (let repair; (repair = this.#repairOf(version)) !== undefined;) {
         const isLoss = !this.#unused.has(version.text!);
         const [base, next] = [version, formatJob(repair)];
-        version = await this.#put(base, next, signal);
+        version = await this.#put(base, next, { signal, health: this.#health });
         if (isLoss && version.text === next) this.#warnOfLoss(base);
       }
       this.#isDoubtful = false;
@@ -89,7 +89,7 @@ export class JobStore {
     const next = formatJob(record);
     this.#unused.delete(next);
     try {
-      const version = await this.#put(base, next, signal);
+      const version = await this.#put(base, next, { signal, health: this.#health });
       this.#isDoubtful = this.#repairOf(version) !== undefined;
       if (version.text === next) return true;
     } catch (error) {
@@ -137,7 +137,7 @@ export class JobStore {
       const kept = isOwn ? keepingCancel(base.record!, record) : record;
       if (kept !== record) next = formatJob(record = kept);
       const replaced = base;
-      base = await this.#put(base, next, signal, priority);
+      base = await this.#put(base, next, { signal, priority, health: this.#health, isOutcome: !isRunning(record) });
       if (!isOwn && base.text === next) this.#warnOfLoss(replaced);
     }
     return true;
@@ -152,10 +152,17 @@ export class JobStore {
     return { key: this.#key, expected, next: formatJob(keepingCancel(parseJob(expected[0]!, this.#key), record)) };
   }
 
-  async #put(base: Version, next: string, signal: AbortSignal, priority?: Priority): Promise<Version> {
-    const caller = { signal, priority, health: this.#health };
-    const list = (): Promise<void> => addName(this.#client, this.#host.settings.cluster, this.#name, caller);
-    if (base.text === undefined || base.record!.isRemoved) await list();
+  async #put(base: Version, next: string, caller: Caller): Promise<Version> {
+    // A failure of the list counts for the job's own key. The job reads that before each new try, so the backoff on that
+    // key bounds the calls for both.
+    const list = (): Promise<void> =>
+      addName(this.#client, this.#host.settings.cluster, this.#name, { skipsBackoff: true, ...caller });
+    if (base.text === undefined || base.record!.isRemoved) {
+      await list().catch((error) => {
+        this.#client.noteUnwritten(this.#key, caller, error);
+        throw error;
+      });
+    }
     this.#unanswered = next;
     const version = this.#note(await this.#client.put(this.#key, base.text, next, caller));
     this.#unanswered = undefined;

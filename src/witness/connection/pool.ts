@@ -239,7 +239,7 @@ export class Pool {
 
   #noteAnswer(call: Call): void {
     const { action, key, lane } = call;
-    this.#lockRetries.noteAnswer(key, action, this.#clock.now());
+    this.#lockRetries.noteAnswer(key, action);
     this.#failure = undefined;
     this.#silentAt = Infinity;
     if (lane !== "voters") this.#servedAt = this.#time;

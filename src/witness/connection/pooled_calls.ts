@@ -10,8 +10,15 @@ import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { WarningLimit } from "../../base/rate_limit.ts";
 import { soon } from "../../base/soon.ts";
-import { type CallTerms, describeFailure, type Priority, type StoreUser, termsOf } from "../../base/store_calls.ts";
-import { unlessAborted } from "../../base/waits.ts";
+import {
+  type CallTerms,
+  describeFailure,
+  noAnswer,
+  type Priority,
+  type StoreUser,
+  termsOf,
+} from "../../base/store_calls.ts";
+import { endsWithin, runningTime, unlessAborted } from "../../base/waits.ts";
 import type { Call } from "./call_queue.ts";
 import { type Connector, ignore, type PoolLink, UNHELD_CLOCK } from "./link.ts";
 import { Pool } from "./pool.ts";
@@ -107,7 +114,7 @@ export class PooledCalls<Opened extends PoolLink> {
   ): Promise<Result> {
     if (signal.aborted) return Promise.reject(signal.reason);
     if (this.#loaded === undefined) {
-      return unlessAborted(this.#start(), signal).then(() => this.call(action, key, signal, send, terms));
+      return this.#untilLoaded(signal).then(() => this.call(action, key, signal, send, terms));
     }
     const { pool } = this.#loaded;
     // No member attaches to a store that keeps only jobs, or that the application has wrapped.
@@ -144,12 +151,19 @@ export class PooledCalls<Opened extends PoolLink> {
           call.isRejected = true;
           pool.delete(call);
           end();
-          reject(this.#failure(error));
+          reject(error === signal.reason ? error : this.#failure(error));
         },
       };
       const callOff = onAbort(signal, () => call.reject(signal.reason));
       pool.add(call);
     });
+  }
+
+  /** The pool, which gives a call its deadline, does not exist before the driver has loaded. */
+  async #untilLoaded(signal: AbortSignal): Promise<void> {
+    const [started, ms] = [unlessAborted(this.#start(), signal), LIMITS.storeCallTimeout];
+    if (!await endsWithin(started, ms, runningTime(this.#clock))) throw noAnswer(ms);
+    await started;
   }
 
   #isVotersKey(key: string): boolean {

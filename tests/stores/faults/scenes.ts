@@ -132,7 +132,7 @@ export const SCENES: Readonly<Record<SceneName, Scene>> = {
     takesOneClient: true,
     async play(trial, during) {
       const [{ relay }, keys] = [trial.seat, trial.keys("failing", MANY_JOBS.count)];
-      const fail = (key: string) => assertRejects(() => trial.swap(key, undefined, "text", 60_000));
+      const fail = (key: string) => assertRejects(() => trial.putAsJob(key, 60_000));
       await trial.join();
       await during(async () => {
         await Promise.all(keys.map(fail));

@@ -5,6 +5,7 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
+import { StoreClient } from "../../../src/jobs/records/client.ts";
 import { Democracy } from "../../../mod.ts";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { sleep, until } from "../../support/harness/waiting.ts";
@@ -97,6 +98,13 @@ export class Trial implements AsyncDisposable {
 
   swap(key: string, expected: string | undefined, next: string, ms = CALL_TIME): Promise<boolean> {
     return this.#opened.witness.swap(key, expected, next, AbortSignal.timeout(ms));
+  }
+
+  /** Creates a key as a job does, under the backoff that all jobs share. */
+  putAsJob(key: string, ms: number): Promise<unknown> {
+    return StoreClient.withoutMember(this.#opened.witness).put(key, undefined, "text", {
+      signal: AbortSignal.timeout(ms),
+    });
   }
 
   /** Writes all keys at once, and tries each until it works. */
