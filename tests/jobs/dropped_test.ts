@@ -60,11 +60,22 @@ const ROWS = [
   ["a pause under last",               { control: paused(20, 30), now: 30, catchUp: "last" }],
   ["a pause whose start is lost",      { control: { resumedAt: 60 * HOUR }, now: 60 },          "2 firings, from 02T03:00 to 03T03:00, because it was paused"],
   ["pauses that overlap",              { control: { ...paused(21, 30), earlierPauses: [[20 * HOUR, 29 * HOUR]] }, now: 30 }, "its firing of 02T03:00,"],
-  ["an hour that has just passed",     { pattern: "0 2 * * *", now: 26.5 },                     'its firing of 02T03:00, .* from "0 3 .* to "0 2 .* the firing of 03T02:00$'],
+  ["an hour that has just passed",     { pattern: "0 2 * * *", now: 26.5 },                     'will skip its firing of 02T03:00, .* from "0 3 .* to "0 2 .* the firing of 03T02:00$'],
   ["an hour that is yet to come",      { pattern: "0 2 * * *", now: 25 }],
-  ["another time zone",                { timezone: "Europe/Berlin", now: 26.5 },                "its firing of 02T03:00, .* in UTC to .* in Europe/Berlin"],
+  ["another time zone",                { timezone: "Europe/Berlin", now: 26.5 },                "will skip its firing of 02T03:00, .* in UTC to .* in Europe/Berlin"],
   ["a backlog of the former pattern",  { was: "0 * * * *", pattern: "0 */2 * * *", now: 8.5 },  "2 firings, from 01T05:00 to 01T07:00, because its pattern"],
-  ["a rarer pattern",                  { was: "0 * * * *", pattern: "0 0 1 1 *", now: 3.5 },    "its firing of 01T04:00, because its pattern"],
+  ["a rarer pattern",                  { was: "0 * * * *", pattern: "0 0 1 1 *", now: 3.5 }],
+  ["hourly to daily",                  { was: "0 * * * *", pattern: "0 3 * * *", now: 3.7 }],
+  ["hourly to daily with a backlog",   { was: "0 * * * *", pattern: "0 6 * * *", now: 6.7 },    "2 firings, from 01T04:00 to 01T05:00, because its pattern"],
+  ["half as often",                    { was: "*/5 * * * *", pattern: "*/10 * * * *", now: 3.02 }],
+  ["five minutes later",               { pattern: "5 3 * * *", now: 14 }],
+  ["an hour later",                    { pattern: "0 4 * * *", now: 14 }],
+  ["a rollback",                       { now: 15, stored: { plan: { pattern: "0 4 * * *", timezone: "UTC", since: 14 * HOUR } } }],
+  ["a backlog that is made up later",  { pattern: "0 4 * * *", now: 86 }],
+  ["a backlog that is one short",      { pattern: "0 2 * * *", now: 86 },                       "its firing of 02T03:00, because its pattern"],
+  ["a change during a pause",          { pattern: "0 2 * * *", now: 86, control: { isPaused: true, pausedAt: 14 * HOUR } }],
+  ["a backlog before that pause",      { pattern: "0 2 * * *", now: 86, control: { isPaused: true, pausedAt: 30 * HOUR } }, "its firing of 02T03:00, .* It is paused$"],
+  ["a change as a pause ends",         { pattern: "0 4 * * *", now: 86, control: paused(14, 86) }, "3 firings, from 02T04:00 to 04T04:00, because it was paused"],
   ["the same times in other words",    { pattern: "0 0 3 * * *", now: 60 }],
   ["a pattern of a later release",     { pattern: "0 2 * * *", now: 30, stored: { plan: { pattern: "?!", timezone: "UTC", since: 3 * HOUR } } }, "its firing of 02T02:00,"],
   ["another jitter",                   { jitter: HOUR, now: 27 }],
@@ -76,7 +87,10 @@ const ROWS = [
 
 Deno.test("the write that passes over firings has a line with their times, and the next write has none", () => {
   for (const [what, row, line] of ROWS) {
-    assertMatch(`${what}: ${linesOf(row).join("\n")}`, new RegExp(`: ${line ? `has skipped ${line}.*` : ""}$`));
+    assertMatch(
+      `${what}: ${linesOf(row).join("\n")}`,
+      new RegExp(`: ${line ? `${/^will/.test(line) ? "" : "has skipped "}${line}.*` : ""}$`),
+    );
     assertEquals([what, linesOf(row).length], [what, line ? 1 : 0]);
   }
 });
@@ -107,7 +121,7 @@ Deno.test("one member tells of a pause as it ends, and of a changed pattern", as
   const stopped = Promise.all(jobs.map((job) => job.stop()));
   await scene.run(SECOND);
   await stopped;
-  declare("5 0 * * * *");
+  declare("14 0 * * * *");
   await scene.run(10 * SECOND);
-  assertMatch(said(scene, /has skipped/).slice(1).join("\n"), /^.*its firing of \S*00:00:40.*pattern has changed.*$/);
+  assertMatch(said(scene, /will skip/).join("\n"), /^.*its firing of \S*00:00:40.*pattern has changed.*$/);
 });

@@ -1,7 +1,9 @@
 /** How a call of `runOnce` follows commands, and what that costs its store. */
 
 import { assertEquals, assertLess } from "@std/assert";
-import { jobAdmin, jobsOf, runOnce } from "../../src/jobs/mod.ts";
+import { setImmediate } from "node:timers/promises";
+import { jobAdmin, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { cluster, logged, refusal, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
@@ -152,4 +154,86 @@ Deno.test("a new call sees a pause that was given since the member's last poll",
   watched(runOnce(member, "a", logged(scene, scene.runs, member)));
   await scene.run(3 * SECOND);
   assertEquals(scene.runs, []);
+});
+
+/** One member with a schedule, whose poll of the commands has just been sent. `scene.answer` ends that read. */
+async function withOpenPoll(beforePoll) {
+  const scene = Object.assign(await cluster(1), { runs: [], reads: 0 });
+  scene.outside = jobAdmin({ cluster: "billing", store: scene.jobs });
+  await pause(scene);
+  await beforePoll?.(scene);
+  const [member] = scene.members();
+  const store = through(scene, (_, [key]) => key === COMMANDS ? (scene.reads++, scene.onCommands?.()) : undefined);
+  scene.call = (name = "a") => watched(runOnce(member, name, () => void scene.runs.push(name), { store }));
+  schedule(member, "nightly", "0 3 * * *", () => {}, { store });
+  await scene.run(3 * SECOND);
+  scene.onCommands = () => new Promise((resolve) => scene.answer ??= resolve);
+  await scene.until(() => scene.answer);
+  return scene;
+}
+
+Deno.test("a call overtakes a poll that hangs, and the late answer does not undo the pause", async () => {
+  await using scene = await withOpenPoll((scene) => scene.outside.resume("a"));
+  const before = await scene.jobs.read(COMMANDS);
+  scene.onCommands = undefined;
+  await scene.outside.pause("a");
+  scene.call();
+  await scene.run(1.5 * SECOND);
+  scene.answer(before);
+  // The call is left with what the member knows.
+  scene.onCommands = UNREADABLE.hang;
+  await scene.run(5 * SECOND);
+  assertEquals(scene.runs, []);
+});
+
+Deno.test("a call whose read hangs obeys a pause that its member knows", async () => {
+  await using scene = await withOpenPoll();
+  scene.call();
+  await scene.run(5 * SECOND);
+  assertEquals(scene.runs, []);
+});
+
+Deno.test("calls that begin while the commands hang share the reads that overtake", async () => {
+  await using scene = await withOpenPoll();
+  scene.reads = 0;
+  for (let index = 0; index < 50; index++) {
+    scene.call(`job-${index}`);
+    await scene.run(50);
+  }
+  // One for each half of a `timeout`.
+  assertEquals(scene.reads, 5);
+});
+
+/** A fake whose job "a" has failed once, and was then paused from outside. */
+async function pausedFake() {
+  const fake = new FakeDemocracy({ cluster: "billing", logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  const texts = new Map();
+  const store = {
+    read: (key) => Promise.resolve(texts.get(key)),
+    swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && !!texts.set(key, next)),
+  };
+  const outside = jobAdmin({ cluster: "billing", store });
+  schedule(fake, "nightly", "0 3 * * *", () => {}, { store });
+  await runOnce(fake, "a", refusal, { store, retries: 0 }).catch(() => {});
+  await outside.pause("a");
+  return { fake, outside, call: () => watched(runOnce(fake, "a", () => {}, { store })) };
+}
+
+Deno.test("a fake's call sees a pause from outside while the clock stands still", async () => {
+  const { fake, call } = await pausedFake();
+  await using _ = fake;
+  const waiting = call();
+  while (waiting.state === "pending" && !jobsOf(fake).some(({ isPaused }) => isPaused)) await setImmediate();
+  assertEquals(waiting.state, "pending");
+});
+
+Deno.test("a fake's call sees a resume from outside in the middle of an advance", async () => {
+  const { fake, outside, call } = await pausedFake();
+  await using _ = fake;
+  const waiting = call();
+  schedule(fake, "operator", "10 0 0 * * *", () => outside.resume("a"));
+  await fake.advance(9 * SECOND);
+  assertEquals(waiting.state, "pending");
+  await fake.advance(4 * SECOND);
+  assertEquals(waiting.state, "resolved");
 });

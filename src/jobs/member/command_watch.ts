@@ -11,8 +11,9 @@
  * | Stale            | Nothing has confirmed them for `COMMANDS_STALE`                     | Waits for a read          |
  * | Damaged          | The stored text cannot be parsed, but an earlier one could          | Uses the earlier commands |
  *
- * A job can also ask for a read that was sent after a given time. A job whose entry may have moved out of the shared text
- * reads its own key as well. At most one read of the shared text is in progress, and all jobs share it.
+ * A job can also ask for a read that was sent after a given moment. A job whose entry may have moved out of the shared text
+ * reads its own key as well. All jobs share the reads of the shared text. One is in progress at a time, except that a
+ * `runOnce` overtakes a read that has been open for half a `timeout`.
  *
  * One timer plans the next read. That is a poll, whose result the peers are told, or an earlier read that a message or a
  * failure has asked for. A watch without jobs has no timer.
@@ -32,11 +33,12 @@ import {
   type Entry,
   pendingRetries,
   pendingTrigger,
+  serialOf,
   versionOf,
 } from "../records/commands.ts";
 import type { StoreHealth } from "../records/health.ts";
 import type { JobStore } from "../records/store.ts";
-import { sleep } from "../../base/waits.ts";
+import { endsWithin, sleep } from "../../base/waits.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 
 /** The default time between two polls, in ms. */
@@ -83,6 +85,8 @@ interface Watched {
 
 /** The moment at which a read was sent. */
 interface ReadStart {
+  /** Counts the reads from 1. It orders them also on a fake, whose clock stands still. */
+  readonly number: number;
   /** In monotonic ms. */
   readonly sentAt: number;
   /** How often the member had been told of a change by then. */
@@ -107,16 +111,18 @@ export class CommandWatch {
   #shortestPoll: number | undefined;
   /** The names of the jobs for which `confirm` is writing. */
   readonly #confirming = new Set<string>();
-  /** The commands of the last read that was answered, and their `versionOf`. */
+  /** The newest commands that a read has found, and their `versionOf`. */
   #latest: Commands | undefined;
   #version = 0;
-  /** When that read was sent. A peer's poll does not count, because it may be older than a job's record or a message. */
-  #lastRead: ReadStart = { sentAt: -Infinity, notices: 0 };
+  /** The newest answered read. A peer's poll does not count, because it may be older than a job's record or a message. */
+  #lastRead: ReadStart = { number: 0, sentAt: -Infinity, notices: 0 };
+  #readsSent = 0;
   /** How often this member was told that the commands may have changed. A count orders events within one instant. */
   #notices = 0;
   /** When its own read or a peer's poll last confirmed `#latest`, in monotonic ms. */
   #confirmedAt = -Infinity;
-  #reading: { readonly sentAt: number; readonly done: Promise<void> } | undefined;
+  /** The read that was sent last, while it is open. */
+  #reading: ReadStart & { readonly done: Promise<void> } | undefined;
   #timer: { readonly at: number; readonly isPoll: boolean; cancel(): void } | undefined;
   readonly #trouble = new TroubleLog((...line) => this.#host.log(...line), "commands");
 
@@ -131,7 +137,9 @@ export class CommandWatch {
   add(job: WatchedJob, poll: number): void {
     const before = this.#poll;
     this.#shortestPoll = this.#jobs.has(job.name) ? undefined : Math.min(before, poll);
-    this.#jobs.set(job.name, { job, poll, control: {}, isUnknown: true });
+    // A `runOnce` goes ahead if its read is not answered in time, and must then obey a pause that is known already.
+    const control = this.#latest?.entries.find(({ name }) => name === job.name) ?? {};
+    this.#jobs.set(job.name, { job, poll, control, isUnknown: true });
     this.#pollSooner(poll, before);
   }
 
@@ -195,11 +203,32 @@ export class CommandWatch {
   /**
    * As `prepare`, for a `runOnce`, which sets its own limit to the wait. It repeats reads that fail, and resolves once the
    * commands are known, have proved to be damaged, or the job has ended. Its failures are kept out of the job's
-   * `health`, because a recent failure there delays a takeover.
+   * `health`, because a recent failure there delays a takeover. With `needsNewRead`, only a read that is sent from now on
+   * will do.
    */
-  learn(job: WatchedJob, readSince: number): Promise<void> {
-    const own = this.#jobs.get(job.name)!;
-    return this.#client.persist(job.signal, () => this.#learn(own, readSince)).catch(() => {});
+  learn(job: WatchedJob, needsNewRead: boolean): Promise<void> {
+    const [own, number] = [this.#jobs.get(job.name)!, this.#readsSent];
+    return this.#client.persist(job.signal, async () => {
+      if (needsNewRead) await this.#readAfter(number, job.signal);
+      await this.#learn(own, -Infinity);
+    }).catch(() => {});
+  }
+
+  /**
+   * Resolves once a read with a higher number has been answered. An older read that hangs can outlast the caller's wait,
+   * so it is overtaken. It gets half a `timeout` first, which bounds the open reads however many calls begin.
+   */
+  async #readAfter(number: number, signal: AbortSignal): Promise<void> {
+    const { clock, settings: { timeout } } = this.#host;
+    while (this.#lastRead.number <= number) {
+      signal.throwIfAborted();
+      const open = this.#reading;
+      if (open === undefined) return await this.#send();
+      if (open.number > number) return await open.done;
+      const wait = Math.ceil(open.sentAt + timeout / 2 - clock.now());
+      if (wait <= 0) return await this.#send();
+      await endsWithin(open.done, wait, clock);
+    }
   }
 
   async #learn(own: Watched, readSince: number, health?: StoreHealth): Promise<void> {
@@ -234,13 +263,11 @@ export class CommandWatch {
    */
   change(name: string, change: ControlChange, caller: Caller): Promise<number> {
     return this.#client.sharedWrites.run(async () => {
-      const { clock } = this.#host;
-      const [before, start] = [this.#latest, { sentAt: clock.now(), notices: this.#notices }];
-      const lastRead = this.#lastRead;
+      const [before, lastRead, start] = [this.#latest, this.#lastRead, this.#startRead()];
       const latest = await this.#store.change(name, change, caller, before);
       // If a read has overlapped the change, it is unknown which of the two has the later commands. Another read tells.
       if (this.#reading !== undefined || this.#lastRead !== lastRead) await this.reread();
-      else this.#noteRead(latest, start);
+      else this.#noteRead(latest, before, start);
       return versionOf(latest);
     });
   }
@@ -258,10 +285,20 @@ export class CommandWatch {
       if (sentAt > since) return await done;
       await done.catch(() => {});
     }
-    const sentAt = this.#host.clock.now();
-    const done = this.#read(sentAt, health).finally(() => this.#reading = undefined);
-    this.#reading = { sentAt, done };
-    await done;
+    await this.#send(health);
+  }
+
+  #send(health?: StoreHealth): Promise<void> {
+    const start = this.#startRead();
+    const done = this.#read(start, health).finally(() => {
+      if (this.#reading?.number === start.number) this.#reading = undefined;
+    });
+    this.#reading = { ...start, done };
+    return done;
+  }
+
+  #startRead(): ReadStart {
+    return { number: ++this.#readsSent, sentAt: this.#host.clock.now(), notices: this.#notices };
   }
 
   /** Removes a trigger from the commands, because its run has begun. */
@@ -316,8 +353,8 @@ export class CommandWatch {
     if (store !== undefined) this.#tell({ version: this.#version, store });
   }
 
-  async #read(sentAt: number, health: StoreHealth | undefined): Promise<void> {
-    const [before, notices] = [this.#latest, this.#notices];
+  async #read(start: ReadStart, health: StoreHealth | undefined): Promise<void> {
+    const before = this.#latest;
     const latest = await this.#store.read({ signal: this.#host.over, health }, before).then((latest) => {
       this.#trouble.recover(this.#host.clock.now(), "Jobs take commands again");
       return latest;
@@ -327,15 +364,22 @@ export class CommandWatch {
       this.#trouble.fail(this.#host.clock.now(), { text: `Jobs take no commands. ${error.message}` });
       return before;
     });
-    this.#noteRead(latest, { sentAt, notices });
+    this.#noteRead(latest, before, start);
   }
 
-  #noteRead(latest: Commands, start: ReadStart): void {
-    const [before, version] = [this.#latest, versionOf(latest)];
-    if (before === undefined || version !== this.#version) this.#adopt(latest, before);
-    this.#version = version;
-    this.#lastRead = start;
-    this.#confirmedAt = start.sentAt;
+  /** Takes the answer to a read. `before` is what `#latest` was when that read was sent. */
+  #noteRead(answer: Commands, before: Commands | undefined, start: ReadStart): void {
+    const [known, version] = [this.#latest, versionOf(answer)];
+    // A store may serve overlapping reads in either order, so only the serials show which answer is the newer.
+    const isBehind = known !== before && serialOf(answer) < serialOf(known!);
+    if (known === undefined || (version !== this.#version && !isBehind)) {
+      this.#version = version;
+      this.#adopt(answer, known);
+    }
+    if (start.number > this.#lastRead.number) {
+      this.#lastRead = start;
+      this.#confirmedAt = start.sentAt;
+    }
     for (const own of this.#jobs.values()) if (own.isUnknown && own.job.current) this.#lookUpDuringRun(own);
   }
 

@@ -94,7 +94,7 @@ export function retriesToKeep(control: Control, record: JobRecord | undefined): 
 }
 
 /** Returns the serial of the latest change, or 0. */
-function serialOf({ entries }: Commands): number {
+export function serialOf({ entries }: Commands): number {
   return entries.at(-1)?.serial ?? 0;
 }
 

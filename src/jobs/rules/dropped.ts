@@ -12,17 +12,19 @@ import type { Span } from "../records/commands.ts";
 import { type JobRecord, NO_RUN } from "../records/record.ts";
 import { type Calendar, owedSince } from "./calendar.ts";
 import { Firings } from "./firings.ts";
-import { pausesIn } from "./pauses.ts";
+import { outsidePauses, pausesIn } from "./pauses.ts";
 
 /** Firings that a write passes over. */
 export interface Dropped {
   readonly kind: "dropped";
   /** A change of the time zone counts as one of the pattern. */
   readonly cause: "pause" | "pattern" | "removal";
-  /** The pattern that had them. After a change, the new pattern may still run some of the firings in `span`. */
+  /** The pattern that had them. */
   readonly firings: Firings;
   /** It has at least one firing. */
   readonly span: Span;
+  /** After a change of the pattern, whether a firing in `span` is lost. Without it, all are. */
+  readonly isLost?: (at: number) => boolean;
 }
 
 /** Returns what is dropped by a write that replaces `stored`, and has this member's plan with the time `since`. */
@@ -44,7 +46,7 @@ function inPauses(calendar: Calendar, stored: JobRecord | undefined, since: numb
 }
 
 function ofFormerPlan(calendar: Calendar, stored: JobRecord | undefined): Dropped[] {
-  const { timetable: { starts: { firings: own } }, inChargeSince = 0, since, now } = calendar;
+  const { timetable, timetable: { starts: { firings: own } }, control, inChargeSince = 0, now } = calendar;
   const { plan, isRemoved, reported = Infinity } = stored ?? NO_RUN;
   if (plan === null || (!isRemoved && own.isOf(plan))) return [];
   // If this release cannot read the former pattern, its own is the best guess at what was due.
@@ -52,9 +54,18 @@ function ofFormerPlan(calendar: Calendar, stored: JobRecord | undefined): Droppe
   // A removal moves the plan to its own time, and leaves in `reported` how far the job had got.
   if (isRemoved) return [{ kind: "dropped", cause: "removal", firings, span: [reported, plan.since] }];
   const from = Math.max(plan.since, inChargeSince);
-  // The former pattern's next firing is lost too, even if it is not due yet, unless the new pattern fires by then. That
-  // happens when a job of 03:00 is moved to 02:00 at 02:30: neither pattern runs it on that day.
+  // The new pattern's firings in a pause count as owed here, because the line about that pause reports them.
+  const since = owedSince(timetable, stored, {}, inChargeSince);
+  const isLost = (at: number): boolean => {
+    // A firing has only moved if the new pattern owes one within half of the former pattern's period.
+    const reach = (firings.after(at) - at) / 2;
+    const earliest = Math.max(0, Math.floor(at - reach));
+    if (own.after(Math.max(since, earliest)) < at + reach) return false;
+    // A firing that is not due yet is lost only if it has moved to a time that has passed, as when a job of 03:00 is moved
+    // to 02:00 at 02:30. Otherwise the new pattern is just rarer, which its author intends.
+    return at <= now || own.after(earliest) <= since;
+  };
   const upcoming = firings.after(from);
-  const to = upcoming < own.after(since) ? Math.max(now, upcoming) : now;
-  return [{ kind: "dropped", cause: "pattern", firings, span: [from, to] }];
+  return outsidePauses(firings, control, [from, upcoming < Infinity ? Math.max(now, upcoming) : now])
+    .map((span) => ({ kind: "dropped", cause: "pattern", firings, span, isLost }));
 }

@@ -115,8 +115,8 @@ export class Once implements Agenda {
     const commands = this.#commands ??= this.#watchCommands();
     // Only the leader can take this run over, so this member has nothing to decide.
     if (job.isFollower() && takeoverAfter(record, false) === Infinity) return;
-    const readSince = this.#staysPaused(record) ? -Infinity : clock.now();
-    const { after, done } = this.#learning ??= { after: version, done: commands.learn(job, readSince) };
+    const needsNewRead = !this.#leavesPauseToPoll(record);
+    const { after, done } = this.#learning ??= { after: version, done: commands.learn(job, needsNewRead) };
     const isAnswered = await endsWithin(done, timeout + ANSWERS_FOR_COMMANDS * health.latency.read, clock);
     if (isAnswered) {
       this.#learning = undefined;
@@ -142,14 +142,18 @@ export class Once implements Agenda {
     return this.#commands?.controlOf(this.#job.name) ?? this.#lastControl;
   }
 
-  /** Whether a pause has held up the last step, and nothing that is known suggests another next step. */
-  #staysPaused(record: JobRecord | undefined): boolean {
-    return this.#pause !== undefined && this.#control.isPaused === true && !isRunning(record);
+  /**
+   * Whether a pause has held up the last step, nothing that is known suggests another next step, and a poll will show a
+   * resume. A fake does not poll, so its calls keep reading.
+   */
+  #leavesPauseToPoll(record: JobRecord | undefined): boolean {
+    const isPolled = this.#job.host.waits.upkeep(PAUSED_POLL) < Infinity;
+    return isPolled && this.#pause !== undefined && this.#control.isPaused === true && !isRunning(record);
   }
 
   readsIn(record: JobRecord | undefined): number {
     const { timeout } = this.#job.host.settings;
-    return this.#staysPaused(record) ? Math.max(PAUSED_READ, timeout) : timeout;
+    return this.#leavesPauseToPoll(record) ? Math.max(PAUSED_READ, timeout) : timeout;
   }
 
   factsFor(record: JobRecord | undefined): Pick<Situation, "control" | "isNewCall"> {

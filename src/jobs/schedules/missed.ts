@@ -53,23 +53,33 @@ export function reportGap(job: Job, span: Span, firings: Firings, control: Contr
 }
 
 /** Warns of firings that a schedule with `catchUp: "all"` does not make up, and counts them. */
-export function reportDropped(job: Job, { cause, firings, span }: Dropped, { timetable, since }: Calendar): void {
+export function reportDropped(job: Job, { cause, firings, span, isLost }: Dropped, calendar: Calendar): void {
+  const { timetable, control, since, now } = calendar;
   const own = timetable.starts.firings;
   const times = timesIn(firings, span, DROPPED_COUNTED);
   const hasMore = times.length > DROPPED_COUNTED;
-  // A firing that both patterns have still runs.
-  const dropped = times.slice(0, DROPPED_COUNTED).filter((at) => at <= since || own.after(at - 1) !== at);
+  const dropped = times.slice(0, DROPPED_COUNTED).filter((at) => isLost?.(at) ?? true);
   if (dropped.length === 0) return;
   const patternOf = ({ pattern, timezone }: Firings): string => `${describe(pattern)} in ${timezone}`;
   const next = own.after(since);
+  const outlook = control.isPaused
+    ? "It is paused"
+    : next === Infinity
+    ? "It has no further firing"
+    : `It goes on with the firing of ${timeText(next)}`;
   const why = {
     pause: 'it was paused then. Even with catchUp "all", the firings of a pause are not made up',
     removal: 'it was removed in the meantime. Even with catchUp "all", a job begins anew after a removal',
-    pattern: `its pattern has changed from ${patternOf(firings)} to ${patternOf(own)}. ` +
-      (next === Infinity ? "It has no further firing" : `It goes on with the firing of ${timeText(next)}`),
+    pattern: `its pattern has changed from ${patternOf(firings)} to ${patternOf(own)}. ${outlook}`,
   }[cause];
   const last = hasMore ? firings.last(...span)! : dropped.at(-1)!;
-  warnOfSkipped(job, { first: dropped[0]!, last, count: dropped.length, hasMore }, why);
+  warnOfSkipped(job, {
+    first: dropped[0]!,
+    last,
+    count: dropped.length,
+    hasMore,
+    isAhead: cause === "pattern" && last > now,
+  }, why);
 }
 
 function reportSpan(job: Job, span: Span, firings: Firings, why: string): void {
@@ -84,14 +94,19 @@ interface Skipped {
   readonly last: number;
   readonly count: number;
   readonly hasMore: boolean;
+  /** Whether they are not due yet. */
+  readonly isAhead?: boolean;
 }
 
-function warnOfSkipped(job: Job, { first, last, count, hasMore }: Skipped, why: string): void {
+function warnOfSkipped(job: Job, { first, last, count, hasMore, isAhead }: Skipped, why: string): void {
   job.counts.skipped += count;
   const which = first === last
     ? `its firing of ${timeText(first)}`
     : `${hasMore ? "more than " : ""}${count} firings, from ${timeText(first)} to ${timeText(last)}`;
-  job.warn("firing-skipped", `has skipped ${which}, because ${why}`, { at: timeText(first), count });
+  job.warn("firing-skipped", `${isAhead ? "will skip" : "has skipped"} ${which}, because ${why}`, {
+    at: timeText(first),
+    count,
+  });
 }
 
 /** Warns that the firings in a span are made up. A job that comes back under an old name would repeat them. */
