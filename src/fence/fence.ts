@@ -8,12 +8,11 @@ import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { type Holder, holderOf } from "../host/holder.ts";
 import type { LeadContext } from "../host/work/lead_tasks.ts";
 import { type RunStatement, transactionOf } from "./adapters.ts";
-import { conflictOf } from "./conflicts.ts";
-import { FENCE, FencedError, SAVE } from "./errors.ts";
+import { FENCE, FencedError, hasCode, SAVE } from "./errors.ts";
 import { MYSQL_FENCE } from "./mysql.ts";
 import { POSTGRES_FENCE } from "./postgres.ts";
 import { checkProgress, evictedIn, formatSaved, parseSaved, progressIn, type Saved, withProgress } from "./progress.ts";
-import type { HeldRow, RowValues, Transaction } from "./row.ts";
+import { type HeldRow, IDLE_TIMEOUT, type RowValues, type Transaction } from "./row.ts";
 import { describeHolder, Waiter } from "./waiter.ts";
 
 const FENCE_TABLES = { postgres: POSTGRES_FENCE, mysql: MYSQL_FENCE };
@@ -30,6 +29,8 @@ const NO_GUARD =
   "from another branch of a Promise.all. Pass the object that your library gives to the callback of a transaction, " +
   "and not a wrapper. If you do, the fence does not know this version or driver, so await each statement in turn";
 const NO_IDLE_LIMIT = 2 ** 31 - 1;
+/** Prisma's codes for a transaction that has timed out, as while it waits for the row, and for a conflict. */
+const LIBRARY_CONFLICTS: readonly string[] = ["P2028", "P2034"];
 
 /** Options for {@linkcode fence}. */
 export interface FenceOptions {
@@ -38,7 +39,7 @@ export interface FenceOptions {
    * the row. Lower it where a successor cannot end the session of a frozen process, as under Kysely or a function. A
    * stricter `idle_in_transaction_session_timeout` stays. MySQL has no such option.
    *
-   * A job's run that finds the row locked is repeated for this time and 30 s more, before it uses up an attempt.
+   * A job's run that finds the row locked is repeated for this time and 30 s more, even if it has no attempt left.
    *
    * @default 300_000
    */
@@ -173,9 +174,10 @@ async function takeRow(
     return row;
   } catch (error) {
     if (signal.aborted && error === signal.reason) await table.fail(tx);
-    const conflict = conflictOf(error, table, waiter, options.idleTimeout);
+    // The transaction that has the row is probably of the same work, and so has the same idle limit.
+    holder.failedFence = { lockLimit: options.idleTimeout ?? IDLE_TIMEOUT, hasMetRival: waiter.hasMetRival };
     // The error stays as it is, for an application that retries its transactions.
-    if (conflict !== undefined) holder.setConflict?.(error, waiter.awaitsTable, conflict);
+    if (hasCode(error, [...table.conflicts, ...LIBRARY_CONFLICTS])) holder.setConflict?.(error, waiter.awaitsTable);
     throw error;
   }
 }

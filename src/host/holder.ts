@@ -45,11 +45,11 @@ export interface Firing {
 }
 
 /** What the fence knows when it has failed to get its row. */
-export interface Conflict {
+export interface FailedFence {
   /** The ms for which a frozen process can keep the row locked. */
   readonly lockLimit: number;
-  /** False if the error may also have a cause other than the locked row, as a driver's own time limit may. */
-  readonly isCertain: boolean;
+  /** Whether it has seen another transaction hold the row. Without that, the database may only be slow or away. */
+  readonly hasMetRival: boolean;
 }
 
 /** One leadership, or one run of a job. */
@@ -69,11 +69,13 @@ export interface Holder {
   readonly removedAt?: number;
   /** Of its last fenced transaction. `since` is on the machine's monotonic clock. */
   idleLimit?: { readonly ms: number; readonly since: number };
+  /** Of its last `fence` that has not got the row. */
+  failedFence?: FailedFence;
   hasLease(): boolean;
   /** `remedy` is for a holder whose lease still holds. There is none if a higher token would not help. */
   onRefused(error: Error, remedy?: string): void;
   /** Called with the error if another transaction kept this holder from its row, and without once it has the row. */
-  setConflict?(error?: unknown, awaitsTable?: boolean, conflict?: Conflict): void;
+  setConflict?(error?: unknown, awaitsTable?: boolean): void;
 }
 
 /** Names the idle limit if it may be why the work has thrown. Most drivers only say that their connection is gone. */

@@ -238,10 +238,10 @@ const SCENES = {
     assert(errors.length > 0 && errors.length <= 6, `${errors.length} errors`);
   },
 
-  async "an unknown error of the driver in a wait for the row is a conflict, and without a wait is none"(db) {
+  async "an unknown error of the driver in a wait for the row is known to be behind a rival, and without a wait is not"(
+    db,
+  ) {
     const [former, current] = await leads(2);
-    const conflicts = [];
-    holderOf(current).setConflict = (_error, _awaitsTable, conflict) => conflicts.push(conflict);
     await db.commit(former);
     for (const isLocked of [true, false]) {
       await using rival = await db.begin();
@@ -253,8 +253,8 @@ const SCENES = {
           ? Promise.reject(new Error("deadline exceeded"))
           : tx.query(sql, values);
       await assertRejects(() => fence(run, current, { idleTimeout: 7000 }), Error, "deadline exceeded");
+      assertEquals(holderOf(current).failedFence, { lockLimit: 7000, hasMetRival: isLocked });
     }
-    assertEquals(conflicts, [{ lockLimit: 7000, isCertain: false }]);
   },
 
   async "a library's timeout in the wait for the table uses up no attempt"(db) {

@@ -1,9 +1,7 @@
 /** Runs that another transaction keeps from the fence's row. The database is a function, and time is virtual. */
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { conflictOf } from "../../src/fence/conflicts.ts";
 import { fence } from "../../src/fence/mod.ts";
-import { POSTGRES_FENCE } from "../../src/fence/postgres.ts";
 import { holderOf } from "../../src/host/holder.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
@@ -17,12 +15,23 @@ const errorWith = (fields, message = "no row") => Object.assign(new Error(messag
 const LOCK_TIMEOUT = errorWith({ code: "55P03" });
 const DRIVER_TIMEOUT = new Error("Query read timeout");
 
+/** Calls `fence` on a MariaDB whose first try finds the row locked, and whose second ends in `error`. */
+function fenceBehindRival(run, error) {
+  const errors = [errorWith({ errno: 1205 }), error];
+  const query = (sql) =>
+    sql.includes("INSERT") ? Promise.reject(errors.shift()) : Promise.resolve([{ settings: "50 0 MariaDB" }]);
+  return fence(query, run, { dialect: "mysql" });
+}
+
 /** Members whose work waits for the row for `wait` s, and then gets `error`, until the row is free. Times are in s. */
 class LockedRow {
   freeAt = Infinity;
   wait = 5;
   error = LOCK_TIMEOUT;
   options = {};
+  hasRival = false;
+  /** What the work does with the error of `fence`. */
+  onCaught = (error) => Promise.reject(error);
   runs = [];
   events = [];
   network = memoryNetwork();
@@ -51,7 +60,9 @@ class LockedRow {
     this.runs.push(entry);
     if (this.now >= this.freeAt) return void (entry.isPaid = true);
     await this.network.sleep(this.wait * SECOND);
-    await fence(() => Promise.reject(this.error), run, this.options);
+    await (this.hasRival
+      ? fenceBehindRival(run, this.error)
+      : fence(() => Promise.reject(this.error), run, this.options)).catch(this.onCaught);
   };
 
   pass(seconds) {
@@ -143,29 +154,78 @@ Deno.test("a trigger does not wait for a long-blocked firing, and both keep thei
 
 Deno.test("without rerun, a blocked run is the firing's last, and a driver's time limit stays a failure", async () => {
   for (const [error, runs] of [[LOCK_TIMEOUT, 1], [DRIVER_TIMEOUT, 2]]) {
-    await using row = new LockedRow({ error });
+    await using row = new LockedRow({ error, hasRival: true });
     await triggered(row, { rerun: false, retries: 1, backoff: SECOND });
     await row.pass(60);
     assertEquals(row.runs.length, runs);
   }
 });
 
-Deno.test("a driver's time limit is first taken for a locked row, and then reported as a failure", async () => {
-  await using row = new LockedRow({ error: DRIVER_TIMEOUT, options: { idleTimeout: 20_000 } });
+Deno.test("without a rival, a driver's time limit is an ordinary failure", async () => {
+  await using row = new LockedRow({ error: DRIVER_TIMEOUT });
   const errors = [];
-  await triggered(row, { onError: (error) => errors.push([error, row.runs.length]) });
-  await row.pass(130);
-  assertEquals([errors, row.runs.length], [[[DRIVER_TIMEOUT, 4]], 4]);
+  await triggered(row, { retries: 1, backoff: 50 * SECOND, onError: (error) => errors.push(error) });
+  await row.pass(120);
+  assertEquals([errors, row.runs.length, row.span], [[DRIVER_TIMEOUT, DRIVER_TIMEOUT], 2, 55]);
+});
+
+Deno.test("behind a rival, failures keep their backoff, and the last is repeated until the lock must have ended", async () => {
+  await using row = new LockedRow({ error: DRIVER_TIMEOUT, hasRival: true });
+  let errors = 0;
+  await triggered(row, { retries: 2, backoff: 10 * SECOND, onError: () => errors++ });
+  await row.pass(450);
+  const gaps = row.runs.slice(1).map(({ from }, index) => from - row.runs[index].from - row.wait);
+  assertEquals([gaps.slice(0, 4).map((gap) => Math.round(gap / 10) * 10), errors, row.runs.length], [
+    [10, 20, 30, 30],
+    13,
+    13,
+  ]);
+});
+
+Deno.test("a failure behind a rival does not begin the firing's blocked time anew", async () => {
+  await using row = new LockedRow({ hasRival: true });
+  await triggered(row, { retries: 1, backoff: SECOND });
+  await row.pass(290);
+  row.error = DRIVER_TIMEOUT;
+  await row.pass(200);
+  assert(row.span > 320 && row.span < 365, `${row.span} s`);
+});
+
+Deno.test("a failure behind a rival costs a frequent schedule no firing and no call of onError", async () => {
+  await using row = new LockedRow({ error: DRIVER_TIMEOUT, hasRival: true, wait: 1 });
+  const reported = [];
+  row.join(firing("*/10 * * * * *"), { onError: (_, at) => reported.push((at - EPOCH) / SECOND) });
+  await row.pass(55);
+  assertEquals([row.runs.map(({ from }) => from), reported], Array(2).fill([10, 20, 30, 40, 50]));
+});
+
+Deno.test("work that catches a driver's time limit and returns has succeeded", async () => {
+  for (const hasRival of [false, true]) {
+    await using row = new LockedRow({ error: DRIVER_TIMEOUT, hasRival, onCaught() {} });
+    const { result } = row.join(once);
+    await row.pass(10);
+    assertEquals([result.state, row.runs.length], ["resolved", 1]);
+  }
+});
+
+Deno.test("a firing outlasts a rival even if a failed rollback replaces the fence's error", async () => {
+  const onCaught = () => Promise.reject(new Error("ROLLBACK - Connection terminated unexpectedly"));
+  await using row = new LockedRow({ error: errorWith({ errno: 1927 }), hasRival: true, onCaught, freeAt: 60 });
+  await triggered(row);
+  await row.pass(80);
+  assertEquals(row.runs.map(({ isPaid }) => isPaid), [undefined, undefined, true]);
 });
 
 Deno.test("work that is in its own way gets three runs", async () => {
-  await using row = new LockedRow();
-  const { work } = row;
-  // The fence says so once one of the work's transactions has the row.
-  row.work = (run) => (holderOf(run).setConflict(), work(run));
-  const { result } = row.join(once);
-  await row.pass(60);
-  assertEquals([row.runs.length, result.state instanceof JobError], [3, true]);
+  for (const error of [LOCK_TIMEOUT, DRIVER_TIMEOUT]) {
+    await using row = new LockedRow({ error, hasRival: true });
+    const { work } = row;
+    // The fence says so once one of the work's transactions has the row.
+    row.work = (run) => (holderOf(run).setConflict(), work(run));
+    const { result } = row.join(once);
+    await row.pass(70);
+    assertEquals([row.runs.length, result.state instanceof JobError], [3, true]);
+  }
 });
 
 Deno.test("a fake member, which skips all waits, gives a blocked job three runs", async () => {
@@ -186,35 +246,18 @@ Deno.test("every report of a wait for the row is known, however a library wraps 
   const reports = [
     ["postgres", true, codes("40001", "40P01", "55P03", "57014", "P2028", "P2034")],
     ["mysql", true, codes(1020, 1205, 1213, "P2028")],
-    ["postgres", false, [...codes("25P04", "P1008"), DRIVER_TIMEOUT, errorWith({ code: "08P01" }, "query_timeout")]],
-    ["mysql", false, codes(1969, 3024, 1317, "PROTOCOL_SEQUENCE_TIMEOUT")],
-    ["mysql", false, [new Error("Defined query timeout of 500ms exceeded when running query.")]],
-    ["postgres", undefined, codes("ECONNRESET", "ETIMEDOUT", "42601")],
+    ["postgres", false, [...codes("25P04", "ECONNRESET", "42601"), DRIVER_TIMEOUT]],
   ];
   await using fake = new FakeDemocracy({ logger: quiet });
   await fake.elect();
   await fake.lead(async (lead) => {
-    for (const [dialect, isCertain, errors] of reports) {
+    for (const [dialect, isConflict, errors] of reports) {
       for (const error of errors.flatMap((each) => wrappers.map((wrap) => wrap(each)))) {
-        let found;
-        holderOf(lead).setConflict = (_error, _awaitsTable, conflict) => found = conflict;
+        let found = false;
+        holderOf(lead).setConflict = () => found = true;
         assertEquals(await assertRejects(() => fence(() => Promise.reject(error), lead, { dialect })), error);
-        assertEquals(
-          found,
-          isCertain === undefined ? undefined : { isCertain, lockLimit: 300_000 },
-          Deno.inspect(error),
-        );
+        assertEquals(found, isConflict, Deno.inspect(error));
       }
     }
   });
-});
-
-Deno.test("once a wait has met another transaction, any error of the driver may be its time limit", () => {
-  const waiter = { hasMetRival: true, signal: AbortSignal.abort() };
-  const errors = [new Error("deadline exceeded"), new TypeError("not in a transaction"), waiter.signal.reason];
-  assertEquals(errors.map((error) => conflictOf(error, POSTGRES_FENCE, waiter)?.isCertain), [
-    false,
-    undefined,
-    undefined,
-  ]);
 });

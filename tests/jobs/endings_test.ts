@@ -32,7 +32,7 @@ const ENDINGS = [
 
 Deno.test("each ending of a run counts against one limit at most", () => {
   for (const [kind, interruption, expected] of ENDINGS) {
-    const ending = { kind, error: "broken", lockLimit: 300_000 };
+    const ending = { kind, error: "broken", lockLimit: kind === "blocked" ? 300_000 : undefined };
     const ended = { run: RUN, attempt: ATTEMPT, ending, interruption, now: 5000 };
     const { state, run, tally, lostAt } = judgeRun(ended, { rerun: true, lossWait: 30_000 });
     const counted = Object.keys(tally).filter((name) => tally[name] > 0);

@@ -122,14 +122,14 @@ export function excusesBlock(blockedFor: number, lockLimit: number, { rerun, los
  * Whether a blocked firing has had as many runs as one that crashes gets. Until then it goes first, as any lost firing
  * does. From then on it makes way as a failed one does, or a locked row would hold up later firings for minutes.
  */
-export function isLongBlocked({ blocked, tally }: Firing): boolean {
-  return blocked !== undefined && tally.losses + blocked.runs >= MOST_LOSSES;
+export function isLongBlocked({ run, blocked, tally }: Firing): boolean {
+  return run.outcome === "lost" && blocked !== undefined && tally.losses + blocked.runs >= MOST_LOSSES;
 }
 
 /** Returns the ms between a firing's failed or blocked run and its next attempt. `isHolding` says that another one waits. */
-export function backoffOf({ tally, blocked }: Firing, rules: AttemptRules, isHolding: boolean): number {
+export function backoffOf({ run, tally, blocked }: Firing, rules: AttemptRules, isHolding: boolean): number {
   const { backoff, growth, lossWait } = rules;
-  if (blocked !== undefined) {
+  if (run.outcome === "lost" && blocked !== undefined) {
     // A first conflict is often over at once, as a serialization failure or a deadlock is.
     if (tally.losses + blocked.runs <= 1 || lossWait === 0) return 0;
     return Math.min(Math.max(lossWait, Math.floor(blocked.ms * BLOCKED_BACKOFF_PART)), LONGEST_BLOCKED_BACKOFF);

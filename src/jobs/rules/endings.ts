@@ -9,6 +9,7 @@ import {
   asCancelled,
   type Firing,
   lastFiring,
+  MOST_LOSSES,
   retriableIn,
   waitingIn,
   withEnded,
@@ -31,15 +32,18 @@ import type { Draft, Due, GivenUpBy, Report, Situation } from "./step.ts";
 /** How a run's work has ended. `error` is the text for the record. */
 export type Ending =
   | { readonly kind: "succeeded" }
-  /** The work has thrown, or was aborted at its time limit or by a cancel. */
-  | { readonly kind: "failed"; readonly error: string; readonly thrown: unknown }
+  /**
+   * The work has thrown, or was aborted at its time limit or by a cancel. `lockLimit` is set if its last `fence` has failed
+   * behind another transaction, which may or may not be the cause.
+   */
+  | { readonly kind: "failed"; readonly error: string; readonly thrown: unknown; readonly lockLimit?: number }
   /** Without `wasAborted`, the work has ended by itself, with an error of the fence. */
   | { readonly kind: Loss; readonly error: string; readonly wasAborted?: true }
   /**
    * Another transaction has kept the run from the fence's row, which can stay locked for `lockLimit` ms. Once the firing
-   * has been blocked for longer, the run counts as `otherwise` says.
+   * has been blocked for longer, the run counts as "hindered".
    */
-  | { readonly kind: "blocked"; readonly error: string; readonly lockLimit: number; readonly otherwise: Ending };
+  | { readonly kind: "blocked"; readonly error: string; readonly lockLimit: number };
 
 /** Why a run was lost while its runner lived. */
 export type Loss =
@@ -83,25 +87,30 @@ export function judgeRun(ended: EndedRun, rules: AttemptRules): Firing {
   // A run that is lost during a hand-over is not the work's fault, so it uses up no attempt.
   const lost = interruption === "hand-over" ? { ...firing, tally } : firing;
   const lostAt = Math.floor(now);
+  // The time stays in the record after a blocked run that counts, or the next one would begin it anew.
+  const blocked = { runs: attempt.blocked?.runs ?? 0, ms: (attempt.blocked?.ms ?? 0) + claimed.duration! };
   switch (ending.kind) {
-    case "failed":
-      return { ...firing, tally: { ...tally, failures: tally.failures + 1 } };
+    case "failed": {
+      const failed = { ...firing, tally: { ...tally, failures: tally.failures + 1 } };
+      if (ending.lockLimit === undefined) return failed;
+      // The cause is uncertain, so `retries` and `backoff` apply. Only the failure that would end the firing is excused.
+      if (hasAttemptLeft(failed, rules) || !excusesBlock(blocked.ms, ending.lockLimit, rules)) {
+        return { ...failed, blocked: attempt.blocked && blocked };
+      }
+      // It counts as long blocked at once, so that it holds up no firing that would have run after the failure.
+      const runs = Math.max(blocked.runs + 1, MOST_LOSSES);
+      return { ...firing, run: { ...run, outcome: "lost" }, lostAt, tally, blocked: { ...blocked, runs } };
+    }
     case "store away":
       return { ...firing, tally: { ...tally, outages: tally.outages + 1 } };
     case "aborted":
       return lost;
     case "hindered":
       return { ...lost, lostAt };
-    case "blocked": {
-      const { runs = 0, ms = 0 } = attempt.blocked ?? {};
-      const blocked = { runs, ms: ms + claimed.duration! };
-      if (excusesBlock(blocked.ms, ending.lockLimit, rules)) {
-        return { ...firing, lostAt, tally, blocked: { ...blocked, runs: runs + 1 } };
-      }
-      // The time stays in the record, or the next blocked run would begin it anew.
-      const after = judgeRun({ ...ended, ending: ending.otherwise }, rules);
-      return after.run.outcome === "lost" ? { ...after, blocked } : after;
-    }
+    case "blocked":
+      return excusesBlock(blocked.ms, ending.lockLimit, rules)
+        ? { ...firing, lostAt, tally, blocked: { ...blocked, runs: blocked.runs + 1 } }
+        : { ...lost, lostAt, blocked };
     case "refused for good":
       return { ...lost, lostAt, state: "given up" };
     case "awaited table":

@@ -183,8 +183,8 @@ class Run {
       callOff?.();
       const run = { ...claim.last!, duration: Math.round(clock.now() - startedAt) };
       const firing = judgeRun({ run, attempt, ending, interruption: this.#interruption, now: clock.wall() }, rules);
-      const hasFailed = firing.run.outcome === "failed";
-      const err = hasFailed ? thrownIn(ending) : undefined;
+      const hasFailed = ending.kind === "failed";
+      const err = hasFailed ? ending.thrown : undefined;
       // The cause of an abort has had its own warning.
       const isReported = hasFailed ? this.#task.onError(err) : "wasAborted" in ending;
       const isExcused = (firing.blocked?.runs ?? 0) > (attempt.blocked?.runs ?? 0);
@@ -276,7 +276,7 @@ class Run {
     if (block !== undefined) return block;
     if (thrown === undefined) return { kind: "succeeded" };
     explainFailure(holder, thrown.error);
-    return { kind: "failed", error: recordedError(thrown.error), thrown: thrown.error };
+    return { kind: "failed", error: recordedError(thrown.error), thrown: thrown.error, lockLimit: holder.lockLimit() };
   }
 
   /** Calls the work. Aborts it at the time limit or at a cancel, and stops waiting for it one `patience` later. */
@@ -323,12 +323,6 @@ class Run {
       this.fields,
     );
   }
-}
-
-/** Returns what the work of a failed run has thrown. */
-function thrownIn(ending: Ending): unknown {
-  if (ending.kind === "blocked") return thrownIn(ending.otherwise);
-  return ending.kind === "failed" ? ending.thrown : undefined;
 }
 
 /** Returns a run's token. Only one runner's runs can share one. */

@@ -6,14 +6,14 @@
 
 import { errorsIn } from "../../base/error_code.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
-import type { Conflict, Firing, Holder, Identity } from "../../host/holder.ts";
+import type { FailedFence, Firing, Holder, Identity } from "../../host/holder.ts";
 import { lastFiring, resumableIn } from "../records/firing.ts";
 import { type JobRecord, recordedError } from "../records/record.ts";
 import type { Ending, Loss } from "../rules/endings.ts";
 import type { RunLease } from "./run_lease.ts";
 
 /** The errors of `fence` that another transaction has caused. */
-const FENCE_CONFLICTS = new WeakMap<object, Conflict | undefined>();
+const FENCE_CONFLICTS = new WeakSet<object>();
 
 /** Names a run to the fence, and takes its verdicts. */
 export class RunHolder implements Holder {
@@ -25,12 +25,14 @@ export class RunHolder implements Holder {
   readonly resumable: readonly Firing[];
   evicted?: readonly Firing[];
   readonly removedAt?: number;
+  failedFence?: FailedFence;
   /** What the fence has done to the run, which decides how an abort counts. */
   lossAtAbort: Exclude<Loss, "store away"> = "aborted";
   readonly #handle: ElectionHandle;
   readonly #runLease: RunLease;
   /** The error of the run's last `fence`, if another transaction has caused it. */
   #conflict: unknown;
+  /** A run that has had the row is probably in its own way, and every repetition would be too. */
   #hasHadRow = false;
 
   /** `record` is the one that has claimed the run. */
@@ -60,10 +62,10 @@ export class RunHolder implements Holder {
     if (remedy !== undefined) this.#handle.resignRefused(error, remedy);
   }
 
-  setConflict(error?: unknown, awaitsTable: boolean = false, conflict?: Conflict): void {
+  setConflict(error?: unknown, awaitsTable: boolean = false): void {
     this.#conflict = error;
     if (error === undefined) this.#hasHadRow = true;
-    else FENCE_CONFLICTS.set(Object(error), conflict);
+    else FENCE_CONFLICTS.add(Object(error));
     if (this.lossAtAbort === "refused for good") return;
     if (awaitsTable) this.lossAtAbort = "awaited table";
     else if (error !== undefined || this.lossAtAbort === "awaited table") this.lossAtAbort = "hindered";
@@ -74,15 +76,16 @@ export class RunHolder implements Holder {
     const cause = thrown ? errorsIn(thrown.error).find((error) => FENCE_CONFLICTS.has(error)) : this.#conflict;
     if (cause === undefined) return undefined;
     const error = recordedError(`another transaction was in the way of its fence: ${recordedError(cause)}`);
-    const conflict = FENCE_CONFLICTS.get(Object(cause));
-    // An error that may have another cause stays a failure in the end, so that `retries` and `onError` still apply.
-    const isFailure = thrown !== undefined && conflict?.isCertain === false;
-    if (!isFailure && this.lossAtAbort === "awaited table") return { kind: "awaited table", error };
-    const otherwise: Ending = isFailure
-      ? { kind: "failed", error: recordedError(thrown.error), thrown: thrown.error }
-      : { kind: "hindered", error };
-    // A run that has had the row is probably in its own way, and every repetition would be too.
-    if (this.#hasHadRow || conflict === undefined) return otherwise;
-    return { kind: "blocked", error, lockLimit: conflict.lockLimit, otherwise };
+    if (this.lossAtAbort === "awaited table") return { kind: "awaited table", error };
+    if (this.#hasHadRow || this.failedFence === undefined) return { kind: "hindered", error };
+    return { kind: "blocked", error, lockLimit: this.failedFence.lockLimit };
+  }
+
+  /**
+   * Returns the ms for which the row can stay locked, if the run's last `fence` has failed behind another transaction.
+   * The work's error cannot show that: each driver words its time limit differently, and a failed ROLLBACK replaces it.
+   */
+  lockLimit(): number | undefined {
+    return this.failedFence?.hasMetRival && !this.#hasHadRow ? this.failedFence.lockLimit : undefined;
   }
 }

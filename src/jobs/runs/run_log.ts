@@ -37,7 +37,7 @@ export function logOutcome(job: Job, run: RunInfo, details: OutcomeDetails): voi
   if (run.outcome === "succeeded") {
     job.log("info", "run-succeeded", `has succeeded${firing} in ${secondsOf(run.duration!)}`, fields);
   } else if (run.outcome === "lost") {
-    const excuse = isExcused ? ". That uses up no attempt yet, since the row may still be freed" : "";
+    const excuse = isExcused ? ". That uses up no attempt yet, since the fence's row may still be freed" : "";
     job.log(level, "run-lost", `has lost a run${firing}, because ${run.error}${excuse}`, {
       ...fields,
       reason: run.error,
