@@ -25,7 +25,15 @@ import {
 } from "./records/commands.ts";
 import type { JobAdminOptions, JobOperations } from "./controls.ts";
 import { asCancelled, type Firing, type Retriable, roomForRetries } from "./records/firing.ts";
-import { AdminError, firingToCancel, firingToRetry, replacedRun, showsRun, timeIn } from "./refusals.ts";
+import {
+  AdminError,
+  checkRetryIsKept,
+  firingToCancel,
+  firingToRetry,
+  replacedRun,
+  showsRun,
+  timeIn,
+} from "./refusals.ts";
 import { Checks } from "../base/checks.ts";
 import { withCancel } from "./records/cancel.ts";
 import { type Caller, StoreClient } from "./records/client.ts";
@@ -192,15 +200,24 @@ class Admin {
   async retry(name: string, options: unknown = {}): Promise<GivenUpFiring> {
     const at = await explained(`retry the job ${describe(name)}`, () => Promise.resolve(timeIn(options)));
     let firing: Retriable | undefined;
+    /** The store, unless the retry was among its commands already. */
+    let changed: StoreClient | undefined;
     await this.command("retry", name, async (control, _, { client }) => {
       const record = await readRecord(client, this.#cluster, name, OPERATOR);
+      const room = roomForRetries(client.witness);
       // It is chosen once, because a swap whose answer was lost may have been stored, and even carried out.
-      const { id } = firing ??= firingToRetry(record, at, control);
+      const { id } = firing ??= firingToRetry(record, at, control, room);
+      if (!control.retries?.includes(id)) changed = client;
       const others = retriesToKeep(control, record).filter((other) => other !== id);
-      if (others.length >= roomForRetries(client.witness)) {
+      if (others.length >= room) {
         throw new AdminError("refused", `${others.length} retries have yet to run`);
       }
       return { ...control, retries: [...others, id] };
+    });
+    await explained(`retry the job ${describe(name)}`, async () => {
+      if (changed === undefined) return;
+      const record = await readRecord(changed, this.#cluster, name, OPERATOR);
+      checkRetryIsKept(record, firing!, roomForRetries(changed.witness));
     });
     return { at: firing!.at, isTriggered: firing!.isTriggered, isRetried: true };
   }

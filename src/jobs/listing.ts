@@ -10,7 +10,7 @@ import { CommandStore, type Control, pendingRetries, pendingTrigger, runIdOf } f
 import type { Timetable } from "./rules/calendar.ts";
 import { Firings } from "./rules/firings.ts";
 import { readNames } from "./records/names.ts";
-import { retriableIn, waitingIn } from "./records/firing.ts";
+import { offeredIn, roomForRetries, waitingIn } from "./records/firing.ts";
 import { isFinished, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
 import { pastPauses } from "./rules/pauses.ts";
 import { Starts } from "./rules/starts.ts";
@@ -20,11 +20,11 @@ import type { JobStatus } from "./status.ts";
 /** The records that are read at once. */
 const LISTING_READS = 8;
 
-/** Returns a job's status without its schedule. */
-export function statusFrom(name: string, record: JobRecord | undefined, control: Control): JobStatus {
+/** Returns a job's status without its schedule. `room` is that of `roomForRetries`, of which a `runOnce` needs none. */
+export function statusFrom(name: string, record: JobRecord | undefined, control: Control, room: number = 0): JobStatus {
   const { failures = 0, last = null } = record ?? {};
   const [[waiting], retried] = [waitingIn(record), pendingRetries(control, record).map(({ id }) => id)];
-  const givenUp = retriableIn(record).map(({ id, at, isTriggered }) => ({
+  const givenUp = offeredIn(record, room, retried).map(({ id, at, isTriggered }) => ({
     at,
     isTriggered,
     isRetried: retried.includes(id),
@@ -51,6 +51,8 @@ interface ListedSchedule {
   readonly catchUp: Timetable["catchUp"] | undefined;
   /** The firings after this time have not begun. */
   readonly since: number;
+  /** The `roomForRetries` of its store. */
+  readonly room: number;
 }
 
 /** Returns a schedule's status at `now`. */
@@ -58,13 +60,13 @@ export function scheduleStatus(
   name: string,
   record: JobRecord | undefined,
   control: Control,
-  { starts, catchUp, since }: ListedSchedule,
+  { starts, catchUp, since, room }: ListedSchedule,
   now: number,
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
   const undone = countUndone(record, control, { firings, needsEachFiring: catchUp === "all" }, now);
   const status: JobStatus = {
-    ...statusFrom(name, record, control),
+    ...statusFrom(name, record, control, room),
     pattern,
     timezone,
     ...undone > 0 && { undone },
@@ -95,6 +97,7 @@ export async function listJobs(
   if (names.length === 0) return [];
   const commands = new CommandStore(client, cluster);
   const latest = await commands.read(caller);
+  const room = roomForRetries(client.witness);
   const statusOf = async (name: string): Promise<JobStatus | undefined> => {
     const now = wall();
     const record = await readRecord(client, cluster, name, caller);
@@ -103,8 +106,9 @@ export async function listJobs(
     if (!record?.plan) return statusFrom(name, record, control);
     const { pattern, timezone, since, jitter = 0, catchUp } = record.plan;
     const firings = Firings.of(record.plan);
-    if (firings === undefined) return { ...statusFrom(name, record, control), pattern, timezone };
-    return scheduleStatus(name, record, control, { starts: new Starts(firings, name, jitter), catchUp, since }, now);
+    if (firings === undefined) return { ...statusFrom(name, record, control, room), pattern, timezone };
+    const starts = new Starts(firings, name, jitter);
+    return scheduleStatus(name, record, control, { starts, catchUp, since, room }, now);
   };
   const jobs: JobStatus[] = [];
   for (let from = 0; from < names.length; from += LISTING_READS) {

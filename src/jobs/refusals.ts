@@ -8,12 +8,14 @@ import { describe, JobError } from "../base/errors.ts";
 import type { Control } from "./records/commands.ts";
 import {
   asCancelled,
+  endedIn,
   endingOf,
   type Firing,
   isIdAt,
-  lastFiring,
+  offeredIn,
   type Retriable,
   retriableIn,
+  unfinishedIn,
   waitingIn,
 } from "./records/firing.ts";
 import { isTime } from "./records/format.ts";
@@ -65,8 +67,13 @@ export function replacedRun(): AdminError {
 }
 
 /** Returns the firing of the time `at`, or the latest one. A scheduled and a triggered one of one time take turns. */
-export function firingToRetry(record: JobRecord | undefined, at: number | undefined, { retries }: Control): Retriable {
-  const [all, unfinished] = [retriableIn(record), unfinishedIn(record)];
+export function firingToRetry(
+  record: JobRecord | undefined,
+  at: number | undefined,
+  { retries }: Control,
+  room: number,
+): Retriable {
+  const [all, unfinished] = [offeredIn(record, room, retries), unfinishedIn(record)];
   const matches = all.filter((firing) => firing.at === (at ?? all[0]!.at));
   const firing = matches.find(({ id }) => !retries?.includes(id)) ?? matches[0];
   // A command that is given twice must not go on to an older firing.
@@ -74,7 +81,6 @@ export function firingToRetry(record: JobRecord | undefined, at: number | undefi
     ? unfinished.find(({ run }) => retries?.some((id) => isIdAt(id, run.at)))
     : undefined;
   if (firing !== undefined && retried === undefined) return firing;
-  const timeOf = (ms: number): string => new Date(ms).toISOString();
   const busy = retried ?? unfinished.find(({ run }) => run.at === (at ?? run.at));
   if (busy !== undefined) {
     const state = busy.state === "waiting"
@@ -82,9 +88,32 @@ export function firingToRetry(record: JobRecord | undefined, at: number | undefi
       : "is still running";
     throw new AdminError("refused", `its firing of ${timeOf(busy.run.at!)} ${state}`);
   }
+  const refused = endedIn(record).find((each) => each.isRefused && each.at === (at ?? each.at));
+  if (refused !== undefined) {
+    throw new AdminError(
+      "refused",
+      `the fence no longer keeps the progress of its firing of ${
+        timeOf(refused.at)
+      }. Check the data, and finish the work by hand`,
+    );
+  }
   const which = at === undefined ? "no firing" : `no firing of ${timeOf(at)}`;
   const others = all.length === 0 ? "" : `. These are: ${all.map((each) => timeOf(each.at)).join(", ")}`;
   throw new AdminError("refused", `${which} is recorded as given up or cancelled${others}`);
+}
+
+/**
+ * Throws if later firings have filled the `room` of a record that was read after a retry was stored. A member may then
+ * have decided to drop the firing before it could read the command.
+ */
+export function checkRetryIsKept(record: JobRecord | undefined, { at }: Retriable, room: number): void {
+  if (record?.last?.at === at || endedIn(record).filter((other) => other.at > at).length < room) return;
+  throw new AdminError(
+    "refused",
+    `later firings have just taken the place of its firing of ${
+      timeOf(at)
+    }, which may not run. Check the job's history`,
+  );
 }
 
 /** Returns the option `at` of a retry in ms. A slip must not choose the latest firing instead. */
@@ -99,6 +128,6 @@ export function timeIn(options: unknown): number | undefined {
   throw new AdminError("refused", `"at" must be a valid Date, or ms since the Unix epoch, got ${describe(at)}`);
 }
 
-function unfinishedIn(record: JobRecord | undefined): Firing[] {
-  return isRunning(record) ? [lastFiring(record)!, ...waitingIn(record)] : waitingIn(record);
+function timeOf(ms: number): string {
+  return new Date(ms).toISOString();
 }

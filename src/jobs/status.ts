@@ -39,8 +39,8 @@ export interface JobStatus {
   /** The firings that `retry` can run again, the latest first, if there are any. */
   readonly givenUp?: readonly GivenUpFiring[];
   /**
-   * How many of those are undone, if any: given up within the last week, and neither cancelled nor retried. Unless
-   * `catchUp` is `"all"`, a firing counts only until the second firing after its last attempt is due.
+   * How many firings are undone, if any: given up within the last week, and neither cancelled, retried nor replaced by a
+   * later run. It includes those that `givenUp` omits because the fence would refuse them.
    */
   readonly undone?: number;
   /** Set if the schedule has this option. Runs on members of 0.5.0 or earlier do not record it for `list()`. */

@@ -100,7 +100,7 @@ const SCENES = {
   },
 
   async "a firing whose progress was evicted is refused"(db) {
-    const { runs, runs: [run], warnings, errors, end } = await heldSchedule();
+    const { democracy, runs, runs: [run], warnings, errors, end } = await heldSchedule();
     await db.commit(run);
     await db.rows(
       `UPDATE ${db.table} SET progress = '{"democracy-fence":1,"scheduled":{"kept":[],"evicted":${+run.at}}}'`,
@@ -109,6 +109,8 @@ const SCENES = {
     await end(undefined, 5000);
     assertEquals([runs.length, warnings.length, errors], [1, 1, []]);
     assertStringIncludes(warnings[0], "for good");
+    const [{ givenUp, undone }] = await jobAdmin(democracy).list();
+    assertEquals([givenUp, undone], [undefined, 1]);
   },
 
   async "a retry finishes its firing after many later ones have committed, whatever it had saved"(db) {
@@ -147,6 +149,8 @@ const SCENES = {
     assertEquals(await offered(), [+runs[2].at]);
     assertEquals(warnings.length, 1);
     for (const { at } of runs.slice(0, 2)) assertStringIncludes(warnings[0], at.toISOString());
+    await assertRejects(() => admin.retry("report", { at: runs[1].at }), Error, "the fence no longer keeps");
+    assertEquals(holderOf(runs[4]).resumable.map(({ at }) => at), [+runs[2].at]);
     // A cancelled firing is usually offered, but not once the fence has refused it.
     await evictUpTo(runs[4]);
     await admin.cancel("report");

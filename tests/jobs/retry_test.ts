@@ -2,6 +2,7 @@
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { holderOf } from "../../src/host/holder.ts";
+import { jobHostOf } from "../../src/host/job_host.ts";
 import { withTraits } from "../../src/options/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
@@ -33,6 +34,12 @@ function minutely(options, fails = () => true) {
   };
   job.declare();
   return job;
+}
+
+function storeWith(traits) {
+  const texts = {};
+  const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
+  return withTraits({ read: (key) => Promise.resolve(texts[key]), swap }, traits);
 }
 
 Deno.test("firings that are made up keep their retries and their order, and are announced once", async () => {
@@ -101,14 +108,52 @@ Deno.test("a postponed firing cannot be cancelled beside a run, which would brin
 
 Deno.test("a record keeps 16 firings for a retry, and 4 in a Lease", async () => {
   for (const [traits, room] of [[{}, 16], [LEASE_TRAITS, 4]]) {
-    const texts = {};
-    const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
-    await using job = minutely({ store: withTraits({ read: (key) => Promise.resolve(texts[key]), swap }, traits) });
+    const store = storeWith(traits);
+    await using job = minutely({ store });
     await job.ranIn(20 * MINUTE);
-    job.fails = () => false;
+    for (const [{ givenUp }] of [jobsOf(job.fake), await job.list()]) {
+      assertEquals(givenUp.map(({ at }) => 20 - at / MINUTE), [...Array(room).keys()]);
+    }
+    await assertRejects(() => job.retry("a", { at: (20 - room) * MINUTE }), JobError, "no firing of");
     await job.ranIn(MINUTE);
-    assertEquals(jobsOf(job.fake)[0].givenUp.map(({ at }) => 20 - at / MINUTE), [...Array(room).keys()]);
+    assertEquals(JSON.parse(await store.read("democracy/jobs/a")).givenUp.length, room + 1);
   }
+});
+
+Deno.test("a retry from outside runs, although later firings fill the record before the next poll", async () => {
+  // With retries, one claim both gives up the waiting firing and drops the oldest one.
+  for (const [retries, seconds] of [[0, 1], [9, 30]]) {
+    await using scene = await cluster(1);
+    const [store, runs] = [storeWith(LEASE_TRAITS), []];
+    const work = ({ at }) => (runs.push(+at), Promise.reject(new Error("broken")));
+    const [member] = scene.members();
+    const declare = () => schedule(member, "a", `*/${seconds} * * * * *`, work, { store, retries });
+    const untilNext = () => jobsOf(member)[0].next - jobHostOf(member).clock.wall();
+    const first = declare();
+    await scene.run(6 * seconds * SECOND);
+    if (retries > 0) {
+      // A member whose own run has failed reads again before it claims. A new leader does not.
+      await scene.run(untilNext() + 25 * SECOND);
+      await first.stop();
+      declare();
+      await scene.run(SECOND);
+    }
+    await scene.run(untilNext() - 10);
+    const admin = jobAdmin({ cluster: "billing", store });
+    const { at } = await admin.retry("a", (await admin.list())[0].givenUp.at(-1));
+    runs.length = 0;
+    await scene.run(30 * SECOND);
+    assertEquals([retries, runs.includes(at)], [retries, true]);
+  }
+});
+
+Deno.test("a retry rejects if its firing is dropped before the command is stored", async () => {
+  const store = storeWith({});
+  await using job = minutely({ store });
+  await job.ranIn(16 * MINUTE);
+  const slow = { read: store.read, swap: (...call) => job.ranIn(2 * MINUTE).then(() => store.swap(...call)) };
+  const admin = jobAdmin({ cluster: "democracy", store: slow });
+  await assertRejects(() => admin.retry("a", { at: MINUTE }), JobError, "have just taken the place");
 });
 
 Deno.test("later failures do not push out a firing whose retry is pending", async () => {
@@ -123,9 +168,10 @@ Deno.test("later failures do not push out a firing whose retry is pending", asyn
 
 Deno.test("at most 16 retries are pending", async () => {
   await using job = minutely();
-  await job.ranIn(17 * MINUTE);
+  await job.ranIn(16 * MINUTE);
   await job.pause("a");
   for (let minute = 1; minute <= 16; minute++) await job.retry("a", { at: minute * MINUTE });
+  await job.trigger("a").then(() => job.ranIn(SECOND));
   await assertRejects(() => job.retry("a"), JobError, "16 retries");
 });
 

@@ -4,6 +4,7 @@ import { assertEquals } from "@std/assert";
 import { jobLines } from "../../src/cli/job_lines.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
+import { endedIn, withoutRetriable } from "../../src/jobs/records/firing.ts";
 import { Firings } from "../../src/jobs/rules/firings.ts";
 import { countUndone } from "../../src/jobs/rules/undone.ts";
 import { PrometheusText } from "../../src/metrics/mod.ts";
@@ -65,8 +66,10 @@ Deno.test("last: later firings take the place of those that were given up", asyn
   await using job = await minutely({});
   assertEquals([job.gauge(), (await job.list())[0].givenUp.length], [0, 2]);
   await job.retry("a");
+  await job.fake.advance(5000);
+  assertEquals(job.gauge(), 1);
   await job.fake.advance(MINUTE);
-  assertEquals([job.gauge(), await job.page()], [1, ["All is well", "ok"]]);
+  assertEquals([job.gauge(), await job.page()], [0, ["All is well", "ok"]]);
 });
 
 Deno.test("a firing counts for a week, or without all until the second firing after its last attempt", () => {
@@ -80,5 +83,39 @@ Deno.test("a firing counts for a week, or without all until the second firing af
   ) {
     const countAt = (now) => countUndone(record, {}, { firings: new Firings(pattern), needsEachFiring }, now);
     assertEquals([pattern, countAt(endsAt - 1), countAt(endsAt)], [pattern, 1, 0]);
+  }
+});
+
+Deno.test("a firing whose progress the fence has dropped still counts, unless it was cancelled", () => {
+  const record = { givenUp: [[HOUR, 1, HOUR], [2 * HOUR, 1, 2 * HOUR, true], [3 * HOUR, 1, 3 * HOUR, 0, 1]] };
+  const schedule = { firings: new Firings("0 * * * *"), needsEachFiring: true };
+  assertEquals(countUndone(withoutRetriable(record, endedIn(record)), {}, schedule, DAY), 2);
+});
+
+Deno.test("which later successes take the place of a firing that was given up", async () => {
+  // Each step is the next firing, or a trigger. The clock starts on a Thursday at 00:00.
+  for (
+    const [pattern, catchUp, steps, expected] of [
+      ["0 * * * *", "last", "fails succeeds", "1 0"],
+      ["50,55 17 * * 4", "last", "fails succeeds", "1 0"],
+      ["0 3 * * *", "last", "fails succeeds succeeds", "1 1 0"],
+      ["0 3 * * *", "last", "fails trigger-succeeds succeeds", "1 0 0"],
+      ["0 3 * * *", "last", "trigger-fails succeeds", "1 0"],
+      ["0 * * * *", "all", "fails succeeds trigger-succeeds", "1 1 1"],
+      ["0 * * * *", "all", "trigger-fails succeeds trigger-fails trigger-succeeds succeeds", "1 1 2 0 0"],
+    ]
+  ) {
+    await using fake = new FakeDemocracy({ now: 0, logger: quiet });
+    const [admin, counts] = [jobAdmin(fake), []];
+    let step;
+    schedule(fake, "a", pattern, () => step.endsWith("fails") && Promise.reject(new Error("broken")), { catchUp });
+    await fake.advance(MINUTE);
+    for (step of steps.split(" ")) {
+      if (step.startsWith("trigger")) await admin.trigger("a");
+      else await fake.advance((await admin.list())[0].next - jobHostOf(fake).clock.wall());
+      await fake.advance(MINUTE);
+      counts.push((await admin.list())[0].undone ?? 0);
+    }
+    assertEquals([pattern, steps, counts.join(" ")], [pattern, steps, expected]);
   }
 });

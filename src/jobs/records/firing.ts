@@ -8,7 +8,15 @@
 
 import { traitsOf } from "../../options/store_traits.ts";
 import type { Witness } from "../../host/witness.ts";
-import { errorWithin, isSameRun, type JobRecord, type RunInfo, type StoredEnd, type StoredFiring } from "./record.ts";
+import {
+  errorWithin,
+  isRunning,
+  isSameRun,
+  type JobRecord,
+  type RunInfo,
+  type StoredEnd,
+  type StoredFiring,
+} from "./record.ts";
 
 /** The lost runs after which every release gives a firing up. */
 export const MOST_LOSSES = 3;
@@ -17,6 +25,8 @@ export const MOST_LOSSES = 3;
  * blocked run's error makes room for the field `blocked`, and still says "another transaction was in the way".
  */
 const SHORT_ERROR_BYTES = { postponed: 60, last: 114, blocked: 36 } as const;
+/** The last element of a {@linkcode StoredEnd}. */
+const MARK = { cancelled: 1, refused: 2 } as const;
 
 /** Where a firing stands. */
 export type FiringState =
@@ -74,6 +84,8 @@ export interface Retriable {
   readonly startedAt: number;
   /** False also if a release up to 0.5.0 has recorded the cancel. */
   readonly isCancelled: boolean;
+  /** Whether the fence has dropped its progress, and would refuse a retry. It is listed only to count as undone. */
+  readonly isRefused: boolean;
 }
 
 /** Returns the firing of a record's last run. */
@@ -87,26 +99,45 @@ export function waitingIn(record: JobRecord | undefined): Firing[] {
     .filter((firing): firing is Firing => firing?.state === "waiting");
 }
 
-/** Returns the firings that an operator can retry, the latest first. */
-export function retriableIn(record: JobRecord | undefined): Retriable[] {
+/** Returns the firings that were given up or cancelled, the latest first. */
+export function endedIn(record: JobRecord | undefined): Retriable[] {
   return (record?.givenUp ?? [])
     .map((end): Retriable => {
-      const [at, attempt, startedAt, triggered, cancelled] = end;
+      const [at, attempt, startedAt, triggered, mark] = end;
       return {
         id: end.join("-"),
         at,
         attempt,
         startedAt,
         isTriggered: triggered === true,
-        isCancelled: cancelled === 1,
+        isCancelled: mark === MARK.cancelled,
+        isRefused: mark === MARK.refused,
       };
     })
     .sort((one, other) => other.at - one.at);
 }
 
+/** Returns those of them that the fence is not known to refuse. */
+export function retriableIn(record: JobRecord | undefined): Retriable[] {
+  return endedIn(record).filter(({ isRefused }) => !isRefused);
+}
+
+/**
+ * Returns the firings that an operator can retry, the latest first. The next claim drops an entry beyond the `room`,
+ * unless its id is among the `retries` in the job's commands, so such an entry is no longer offered.
+ */
+export function offeredIn(record: JobRecord | undefined, room: number, retries: readonly string[] = []): Retriable[] {
+  return endedIn(record).filter(({ id, isRefused }, index) => !isRefused && (index < room || retries.includes(id)));
+}
+
+/** Returns the firings that run or wait for another attempt. */
+export function unfinishedIn(record: JobRecord | undefined): Firing[] {
+  return isRunning(record) ? [lastFiring(record)!, ...waitingIn(record)] : waitingIn(record);
+}
+
 /** Returns the firing that was given up or cancelled after this run, if the record lists it. */
 export function endingOf(record: JobRecord | undefined, run: RunInfo): Retriable | undefined {
-  return retriableIn(record).find(({ at, attempt, startedAt }) =>
+  return endedIn(record).find(({ at, attempt, startedAt }) =>
     at === run.at && attempt === run.attempt && startedAt === run.startedAt
   );
 }
@@ -130,10 +161,23 @@ export function roomForRetries(store: Witness): number {
   return traitsOf(store).maxRetriable ?? 16;
 }
 
-/** Returns the record in which some firings can no longer be retried. */
-export function withoutRetriable(record: JobRecord, dropped: readonly Retriable[]): JobRecord {
+/** Returns the record that no longer lists some firings that were given up or cancelled. */
+export function withoutEnded(record: JobRecord, dropped: readonly Retriable[]): JobRecord {
   const others = record.givenUp?.filter((end) => !dropped.some(({ id }) => id === end.join("-")));
   return { ...record, givenUp: others?.length ? others : undefined };
+}
+
+/**
+ * Returns the record in which some firings can no longer be retried, because the fence would refuse them. Those that
+ * were given up stay listed, since their work is still undone.
+ */
+export function withoutRetriable(record: JobRecord, refused: readonly Retriable[]): JobRecord {
+  const marked = refused.filter(({ isCancelled }) => !isCancelled)
+    .map((
+      { at, attempt, startedAt, isTriggered },
+    ): StoredEnd => [at, attempt, startedAt, isTriggered || 0, MARK.refused]);
+  const others = withoutEnded(record, refused);
+  return marked.length === 0 ? others : { ...others, givenUp: [...others.givenUp ?? [], ...marked] };
 }
 
 /** Returns the record in which one of its firings is given up or cancelled, and can be retried. */
@@ -143,7 +187,7 @@ export function withEnded(record: JobRecord, firing: Firing): JobRecord {
   const ended = isLast ? withFiring(record, firing) : withPostponed(record, undefined);
   if (at === null) return ended;
   let end: StoredEnd = isTriggered ? [at, attempt, startedAt, true] : [at, attempt, startedAt];
-  if (firing.state === "cancelled") end = [at, attempt, startedAt, isTriggered || 0, 1];
+  if (firing.state === "cancelled") end = [at, attempt, startedAt, isTriggered || 0, MARK.cancelled];
   return { ...ended, givenUp: [...record.givenUp ?? [], end] };
 }
 

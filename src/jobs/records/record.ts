@@ -97,7 +97,8 @@ export type StoredEnd = readonly [
   attempt: number,
   startedAt: number,
   isTriggered?: true | 0,
-  isCancelled?: 1,
+  /** 1 if it was cancelled, and 2 if the fence would refuse its retry. */
+  mark?: 1 | 2,
 ];
 
 /** One job's record. Earlier versions drop the fields that they do not know when they write. */
@@ -117,7 +118,7 @@ export interface JobRecord extends StoredFiring {
   readonly trigger?: number;
   /** A firing that waits for another attempt while the last run belongs to another. */
   readonly postponed?: StoredFiring;
-  /** The latest firings that an operator can retry. */
+  /** The latest firings that were given up or cancelled. */
   readonly givenUp?: readonly StoredEnd[];
   /** Set while missed firings are made up, once that has been reported. */
   readonly isCatchingUp?: true;

@@ -7,13 +7,15 @@
 import { pendingRetries, runIdOf } from "../records/commands.ts";
 import {
   asCancelled,
+  endedIn,
+  endingOf,
   type Firing,
   lastFiring,
   MOST_LOSSES,
-  retriableIn,
   waitingIn,
   withEnded,
   withFiring,
+  withoutEnded,
   withoutRetriable,
   withPostponed,
 } from "../records/firing.ts";
@@ -124,6 +126,11 @@ export function judgeRun(ended: EndedRun, rules: AttemptRules): Firing {
  */
 export function withOutcome(record: JobRecord, firing: Firing, rules: AttemptRules): JobRecord {
   if (firing.state === "cancelled") return withEnded(record, firing);
+  if (firing.state === "given up") {
+    const ended = withEnded(record, firing);
+    const entry = endingOf(ended, firing.run);
+    return entry === undefined ? ended : withoutRetriable(ended, [entry]);
+  }
   if (firing.state !== "waiting" || hasAttemptLeft(firing, rules)) return withFiring(record, firing);
   return withEnded(record, { ...firing, state: "given up" });
 }
@@ -175,10 +182,10 @@ export function makeRoom({ cause, attempt }: Due, draft: Draft, { control, rules
     else if (!isOwn(firing.run.at, firing.isTriggered)) kept = firing;
   }
   const retried = pendingRetries(control, draft.record).map(({ id }) => id);
-  const dropped = retriableIn(draft.record).filter(({ id, at, isTriggered }, index) =>
+  const dropped = endedIn(draft.record).filter(({ id, at, isTriggered }, index) =>
     isOwn(at, isTriggered) || (index >= rules.retriable && !retried.includes(id))
   );
-  return { record: withoutRetriable(withPostponed(draft.record, kept), dropped), reports: draft.reports };
+  return { record: withoutEnded(withPostponed(draft.record, kept), dropped), reports: draft.reports };
 }
 
 /** Unless all firings are made up, the retries of a scheduled one end when the next is due, even if that is skipped. */

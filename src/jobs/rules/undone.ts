@@ -7,18 +7,21 @@
  */
 
 import { type Control, pendingRetries } from "../records/commands.ts";
-import { retriableIn } from "../records/firing.ts";
+import { endedIn, type Retriable, unfinishedIn } from "../records/firing.ts";
 import type { JobRecord } from "../records/record.ts";
 import type { Firings } from "./firings.ts";
 
 /** A firing that nobody retries stops counting this many ms after its last attempt began, so that its alert ends. */
 const UNDONE_FOR = 7 * 86_400_000;
+/** The firings of a job that runs daily or less often are at least this many ms apart, also when the clocks change. */
+const DAILY_GAP = 20 * 3_600_000;
 
 /**
  * Counts the firings that were given up, and that no operator has cancelled or retried.
  *
- * Unless every firing matters, later firings take the place of one that was given up. It then counts for one to two
- * periods of its schedule: long enough to notice a lost night, and too short for one failure of a frequent job to alert.
+ * Unless every firing matters, a later run that succeeds takes the place of one that was given up, and so does the second
+ * firing after it. The next night's success does not hide a lost night, or an operator might never see that.
+ * If every firing matters, only a triggered one can be replaced, by a later trigger that succeeds.
  */
 export function countUndone(
   record: JobRecord | undefined,
@@ -26,14 +29,37 @@ export function countUndone(
   { firings, needsEachFiring }: { readonly firings: Firings; readonly needsEachFiring: boolean },
   now: number,
 ): number {
+  if (record?.givenUp === undefined) return 0;
   const retried = pendingRetries(control, record).map(({ id }) => id);
-  const starts = retriableIn(record).filter(({ id, isCancelled }) => !isCancelled && !retried.includes(id))
-    .map(({ startedAt }) => startedAt).sort((one, other) => other - one);
-  const isReplaced = (startedAt: number): boolean => {
-    const next = firings.after(startedAt);
+  const givenUp = endedIn(record).filter(({ id, isCancelled }) => !isCancelled && !retried.includes(id))
+    .sort((one, other) => other.startedAt - one.startedAt);
+  const hasExpired = ({ startedAt }: Retriable): boolean => {
+    if (now >= startedAt + UNDONE_FOR) return true;
+    const next = needsEachFiring ? Infinity : firings.after(startedAt);
     return next <= now && firings.after(next) <= now;
   };
-  // The latest come first, so each scrape asks the pattern about only one of those that no longer count.
-  const expired = starts.findIndex((time) => now >= time + UNDONE_FOR || (!needsEachFiring && isReplaced(time)));
-  return expired < 0 ? starts.length : expired;
+  const trigger = succeededTrigger(record) ?? -Infinity;
+  const isReplaced = ({ at, startedAt, isTriggered }: Retriable): boolean => {
+    if (trigger > startedAt && (isTriggered || !needsEachFiring)) return true;
+    // Only a success resets `failures`, and the field outlasts the claim of the next run.
+    return !needsEachFiring && record.failures === 0 && (isTriggered || !isDailyOrRarer(firings, at));
+  };
+  // The latest come first, so each scrape asks the pattern about only one of those that have expired.
+  const expired = givenUp.findIndex(hasExpired);
+  return givenUp.slice(0, expired < 0 ? undefined : expired).filter((firing) => !isReplaced(firing)).length;
+}
+
+/** Returns the time of the triggered firing that has run last, if it has succeeded. The record lists any other outcome. */
+function succeededTrigger(record: JobRecord): number | undefined {
+  const others = [
+    ...endedIn(record),
+    ...unfinishedIn(record).map(({ run: { at }, isTriggered }) => ({ at, isTriggered })),
+  ];
+  return others.some(({ at, isTriggered }) => isTriggered && at === record.trigger) ? undefined : record.trigger;
+}
+
+/** It looks at two gaps, because a frequent job with office hours has one long gap each night. */
+function isDailyOrRarer(firings: Firings, at: number): boolean {
+  const next = firings.after(at);
+  return next - at >= DAILY_GAP && (next === Infinity || firings.after(next) - next >= DAILY_GAP);
 }

@@ -13,7 +13,7 @@ import { scheduleStatus } from "../listing.ts";
 import type { CommandWatch } from "../member/command_watch.ts";
 import { MOST_AHEAD } from "../member/peer_clocks.ts";
 import type { Control } from "../records/commands.ts";
-import { waitingIn } from "../records/firing.ts";
+import { endedIn, unfinishedIn, waitingIn } from "../records/firing.ts";
 import { isRunning, isSameRun, type JobRecord, MISSED_AFTER, type RunInfo, unlessRemoved } from "../records/record.ts";
 import { type AttemptRules, rulesOf } from "../rules/attempts.ts";
 import { isPlanOf, owedSince, type Timetable } from "../rules/calendar.ts";
@@ -81,7 +81,8 @@ export class Scheduler implements Agenda {
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
     const [{ starts, catchUp }, record] = [this.#terms, known?.record];
-    return scheduleStatus(name, record, this.#control, { starts, catchUp, since: this.#sinceIn(record) }, clock.wall());
+    const schedule = { starts, catchUp, since: this.#sinceIn(record), room: this.rules.retriable };
+    return scheduleStatus(name, record, this.#control, schedule, clock.wall());
   }
 
   async #repeat(): Promise<void> {
@@ -113,6 +114,11 @@ export class Scheduler implements Agenda {
     const job = this.#job;
     const { record, readAt } = job.store.known!;
     const { starts } = this.#terms;
+    // The next claim may drop the oldest firing that was given up, and an operator may have retried it since the last poll.
+    if (
+      record?.givenUp !== undefined && !job.isFollower() &&
+      endedIn(record).length + unfinishedIn(record).length > this.rules.retriable
+    ) return this.#commands.prepare(job, job.host.clock.now());
     // The leader may have left a firing because of a pause of which this member has not heard.
     const mayStepIn = this.#job.isFollower() && !isRunning(record) &&
       starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner <= job.host.clock.wall();

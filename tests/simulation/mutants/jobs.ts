@@ -128,7 +128,7 @@ export const JOBS: readonly Mutant[] = [
   },
   {
     bug: "a retry is carried out again and again",
-    changes: [{ of: "withoutRetriable", instead: "(real, record) => record" }],
+    changes: [{ of: "withoutEnded", instead: "(real, record) => record" }],
     search: { only: "jobs", check: "repeat" },
   },
   {
