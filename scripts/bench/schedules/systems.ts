@@ -30,8 +30,7 @@ const PACKAGES = [
 const BOSS_NODE = "22";
 const MINUTE = 60_000;
 /**
- * The ms that the start and the rebalancing are expected to take, and those from each burst to the next. A runner's last
- * read follows after 7 s.
+ * The ms that the start and the rebalancing are expected to take, and those from each burst to the next. A runner's last read follows after 7 s at most.
  */
 const PACE = { first: 20_000, perSchedule: 4, between: 10_000 } as const;
 const BURSTS = 3;

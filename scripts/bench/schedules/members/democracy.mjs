@@ -6,7 +6,6 @@ export async function join({ module, database, url, source, folder, isPooled, na
   const driver = load(database.driver);
   const client = isPooled ? new driver.Pool({ connectionString: url }) : url;
   const witness = witnesses[database.witness](client, { driver, directory: folder });
-  // A witness loses its thread if a call is replaced, but one with a `driver` has none.
   for (const method of ["read", "swap"]) {
     const call = witness[method].bind(witness);
     witness[method] = (key, expected, ...rest) => {
@@ -20,6 +19,8 @@ export async function join({ module, database, url, source, folder, isPooled, na
       return answer;
     };
   }
+  // A store loses some traits if a call is replaced. These calls only count, and must cost what the store's own do.
+  Object.assign(witness[Symbol.for("@polis/democracy/store-traits")], { read: witness.read, swap: witness.swap });
   const warn = (message) => tally.warnings.push(message);
   const leads = new Set();
   // Only the log has the events of a job's election.
