@@ -55,6 +55,17 @@ Deno.test("all: the gauge and the page count firings that were given up, until a
   assertEquals([counts, await job.page()], [[2, 2, 1, 0], ["All is well", "ok"]]);
 });
 
+Deno.test("all: the page counts what an earlier release has given up, without waiting for the next firing", async () => {
+  await using job = await minutely({ catchUp: "all" });
+  await job.handle.stop();
+  const { store, settings: { cluster }, over } = jobHostOf(job.fake);
+  const text = await store.read(`${cluster}/jobs/a`, over);
+  assertEquals(await store.swap(`${cluster}/jobs/a`, text, text.replace(',"catchUp":"all"', ""), over), true);
+  job.declare();
+  await job.fake.advance(5000);
+  assertEquals((await job.page())[0], "2 firings are undone");
+});
+
 Deno.test("all: a pause hides no undone firing, and a retry that waits for its end counts as given", async () => {
   await using job = await minutely({ catchUp: "all" });
   await job.pause("a");

@@ -171,10 +171,13 @@ function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, n
   const reported = Math.max(since, record.reported ?? 0);
   const skips = timetable.catchUp === "none" && !control.isPaused;
   const tooLate = skips ? lastOwed(calendar, reported, now - MISSED_AFTER) : undefined;
+  // A listing needs `catchUp` to count the firings that were given up, and earlier releases do not record it.
+  const lacksCatchUp = record.givenUp !== undefined && timetable.catchUp === "all" && record.plan!.catchUp !== "all";
   // Members without a leader would take turns at replacing each other's pattern.
-  const isOutdated = isLeader && (record.plan!.since < inChargeSince! || !isPlanOf(timetable, record.plan!) ||
-    // The firings of a pause are reported as it ends. The next firing, whose write would do that too, may be months away.
-    (since > record.plan!.since && droppedBy(calendar, stored, since).length > 0));
+  const isOutdated = isLeader &&
+    (lacksCatchUp || record.plan!.since < inChargeSince! || !isPlanOf(timetable, record.plan!) ||
+      // The firings of a pause are reported as it ends. The next firing, whose write would do that too, may be months away.
+      (since > record.plan!.since && droppedBy(calendar, stored, since).length > 0));
   if (record === stored && tooLate === undefined && !isOutdated) return draft;
   return {
     record: { ...record, plan: planOf(timetable, since), isRestored: undefined, reported: tooLate ?? record.reported },

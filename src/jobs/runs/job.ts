@@ -60,6 +60,8 @@ export class Job {
   onEnd: (() => void) | undefined;
   #history: History | undefined;
   readonly #ended = new AbortController();
+  /** The same as `signal.aborted`, which is slow in Node 20. */
+  #hasEnded = false;
   readonly #callOff: () => void;
   /** Whatever keeps this member from running the job. It then leads only while no other member can. */
   #obstacles: readonly object[] = NO_OBSTACLES;
@@ -109,7 +111,7 @@ export class Job {
 
   /** Whether no run may begin any more. */
   isEnding(): boolean {
-    return this.signal.aborted || this.host.isLeaving();
+    return this.#hasEnded || this.host.isLeaving();
   }
 
   /** Stands in the election. Throws if its name is taken, or the member has closed. */
@@ -233,7 +235,7 @@ export class Job {
     const wakes = this.#wakes;
     return (ms) =>
       new Promise((resolve) => {
-        if (wakes !== this.#wakes || this.signal.aborted) return resolve();
+        if (wakes !== this.#wakes || this.#hasEnded) return resolve();
         this.shared.throttle.leave(this);
         const end = (): void => {
           cancel();
@@ -256,6 +258,7 @@ export class Job {
     if (this.signal.aborted) return;
     this.wake();
     this.onEnd?.();
+    this.#hasEnded = true;
     this.#ended.abort(reason);
   }
 }

@@ -11,6 +11,9 @@ import { LOSS_WAIT } from "../rules/attempts.ts";
 import type { Job } from "./job.ts";
 import { CancelledRun } from "../context.ts";
 
+/** The last time that was written out. The runs of a burst all have the same, and formatting it is slow. */
+let lastTime = { at: NaN, text: "" };
+
 /** What the record does not say of an outcome. */
 export interface OutcomeDetails {
   /** Such as "2 of 3", if the job has retries. */
@@ -25,7 +28,7 @@ export interface OutcomeDetails {
 
 /** Returns the fields that identify a run. */
 export function runFields({ at, attempt, token }: RunInfo): Fields {
-  return { ...at !== null && { at: new Date(at).toISOString() }, attempt, token };
+  return { ...at !== null && { at: timeText(at) }, attempt, token };
 }
 
 /** Logs a run that has ended on this member. */
@@ -90,5 +93,10 @@ export function warnOfShutdowns(job: Job, count: number): void {
 }
 
 function forFiring({ at }: RunInfo): string {
-  return at === null ? "" : ` for ${new Date(at).toISOString()}`;
+  return at === null ? "" : ` for ${timeText(at)}`;
+}
+
+function timeText(at: number): string {
+  if (at !== lastTime.at) lastTime = { at, text: new Date(at).toISOString() };
+  return lastTime.text;
 }

@@ -101,8 +101,10 @@ async function settle(send: Send, given: readonly Waiting[]): Promise<void> {
 /** Sends nothing more once no call waits. */
 async function sendTogether(send: Send, calls: readonly Waiting[]): Promise<Map<string, string | null>> {
   const controller = new AbortController();
-  let left = calls.length;
-  const callOffs = calls.map(({ signal }) => onAbort(signal, () => --left === 0 && controller.abort(signal.reason)));
+  // The writes of a member's jobs all have one signal.
+  const signals = new Set(calls.map(({ signal }) => signal));
+  let left = signals.size;
+  const callOffs = [...signals].map((signal) => onAbort(signal, () => --left === 0 && controller.abort(signal.reason)));
   try {
     return new Map(Object.entries(JSON.parse(await send(calls[0]!.action, calls, controller.signal) ?? "{}")));
   } finally {
