@@ -58,8 +58,8 @@ export class WitnessRelay {
   /** As `peek`, after these writes. It finds nothing if one is refused. */
   finish(writes: readonly LastWrite[], answer: (text: string | undefined) => void): void {
     const use = async (store: CheckedStore): Promise<string | undefined> => {
-      const stored = await Promise.all(writes.map(async ({ key, expected, next }) => {
-        for (const text of expected) if (await store.swap(key, text, next)) return true;
+      const stored = await Promise.all(writes.map(async ({ key, swaps }) => {
+        for (const { expected, next } of swaps) if (await store.swap(key, expected, next)) return true;
         return false;
       }));
       return stored.includes(false) ? undefined : store.read(this.#key);

@@ -4,11 +4,10 @@
  * @module
  */
 
-/** A write that an exit would cut off. `expected` has the texts that it may replace, the oldest first. */
+/** A write that an exit would cut off. `swaps` has one for each text that may be stored, the oldest first. */
 export interface LastWrite {
   readonly key: string;
-  readonly expected: readonly string[];
-  readonly next: string;
+  readonly swaps: readonly { readonly expected: string; readonly next: string }[];
 }
 
 /** Says that the application's thread will never run another task. Each buffer is that of a `Latch`. */

@@ -5,6 +5,7 @@ import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
+import { JobStore } from "../../src/jobs/records/store.ts";
 import { cluster, logged, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
 
 const FOR_EVER = 1e7;
@@ -190,3 +191,18 @@ Deno.test("commands that cannot be read do not hold up the takeover of a runOnce
   await scene.kill([runs[0].member]);
   await scene.until(() => runs.length === 2, 5 * SECOND);
 });
+
+for (const [outcome, isCancelled] of [["succeeded", undefined], ["failed", true]]) {
+  Deno.test(`an exit records a run that has ${outcome}, although it has not read the mark of a cancel`, async () => {
+    await using scene = await running("once");
+    const host = jobHostOf(scene.runs[0].member);
+    const client = new StoreClient(host, scene.jobs);
+    const store = new JobStore(host, client, client.healthFor({ host, signal: host.over }), "a");
+    const { record } = await store.read(host.over);
+    await scene.outside.cancel("a");
+    const { key, swaps } = store.lastWrite({ ...record, last: { ...record.last, outcome }, thrown: 1 });
+    for (const { expected, next } of swaps) await scene.jobs.swap(key, expected, next);
+    const { last } = await recordOf(scene, "a");
+    assertEquals([last.outcome, last.isCancelled], [outcome, isCancelled]);
+  });
+}

@@ -186,6 +186,25 @@ Deno.test("a call overtakes a poll that hangs, and the late answer does not undo
   assertEquals(scene.runs, []);
 });
 
+Deno.test("a late answer does not undo the pause, although another job's command is from a clock that is ahead", async () => {
+  await using scene = await withOpenPoll((scene) => scene.outside.resume("a"));
+  const withOther = (text) => {
+    const commands = JSON.parse(text);
+    return JSON.stringify({ ...commands, entries: [...commands.entries, { name: "other", serial: 8e15 }] });
+  };
+  const before = await scene.jobs.read(COMMANDS);
+  scene.onCommands = undefined;
+  await scene.outside.pause("a");
+  const paused = await scene.jobs.read(COMMANDS);
+  await scene.jobs.swap(COMMANDS, paused, withOther(paused));
+  scene.call();
+  await scene.run(1.5 * SECOND);
+  scene.answer(withOther(before));
+  scene.onCommands = UNREADABLE.hang;
+  await scene.run(5 * SECOND);
+  assertEquals(scene.runs, []);
+});
+
 Deno.test("a call whose read hangs obeys a pause that its member knows", async () => {
   await using scene = await withOpenPoll();
   scene.call();

@@ -60,17 +60,20 @@ Deno.test("a job whose key fails for a while does not queue behind keys that fai
   }
 });
 
-Deno.test("an outcome does not queue behind the calls of jobs that have begun to fail with it", async () => {
-  await using scene = await failing(undefined);
-  let hasRun = false;
-  const work = () => void (hasRun = true, scene.fault = scene.other = refusal);
-  schedule(scene.leader(), "report", "2 * * * * *", work, { store: scene.store });
-  await scene.until(() => hasRun);
-  await scene.run(12 * SECOND);
-  // Only the outcome's own write can end the wait.
-  scene.other = (_, key) => key.endsWith("/report") ? undefined : refusal();
+Deno.test("an outcome does not queue behind the outcomes of keys that fail for good", async () => {
+  await using scene = await cluster(1, { interval: 300 });
+  let [runs, fails] = [0, (_key) => false];
+  const store = through(scene, (_, [key]) => fails(key) ? refusal() : undefined);
+  for (let n = 0; n < JOBS; n++) {
+    schedule(scene.leader(), `job${n}`, "10 0 * * * *", () => (runs++, scene.network.sleep(SECOND)), { store });
+  }
+  await scene.until(() => runs === JOBS);
+  fails = () => true;
+  await scene.run(8 * SECOND);
+  fails = (key) => !key.endsWith("/job7");
   await scene.run(2 * SECOND);
-  assertEquals((await recordOf(scene, "report")).last.outcome, "succeeded");
+  assertEquals((await recordOf(scene, "job7")).last.outcome, "succeeded");
+  fails = () => false;
 });
 
 Deno.test("jobs that cannot list their names make few calls, and begin once they can", async () => {
@@ -104,14 +107,11 @@ function counted(store) {
   return { sent, client: new StoreClient(host, { read: relay("read"), swap: relay("swap") }) };
 }
 
-Deno.test("the backoff holds for local(), and never holds back a lease's renewal", async () => {
+Deno.test("the backoff holds for local()", async () => {
   const file = await Deno.makeTempFile();
   const { client, sent } = counted(folderWitness(`${file}/state`));
-  const write = (priority) => assertRejects(() => client.put("shop/jobs/a", undefined, "text", { signal, priority }));
-  for (let n = 0; n < 50; n++) await write("job");
-  assertLessOrEqual(sent.length, 22);
-  sent.length = 0;
-  for (let n = 0; n < 5; n++) await write("lease");
-  assertEquals(sent.length, 2 * 5);
+  for (let n = 0; n < 50; n++) await assertRejects(() => client.put("shop/jobs/a", undefined, "text", { signal }));
+  // The first write and ten free repeats, each with the read that follows it.
+  assertEquals(sent.length, 22);
   await Deno.remove(file);
 });

@@ -113,7 +113,7 @@ Deno.test("which later successes take the place of a firing that was given up", 
       ["0 3 * * *", "last", "fails trigger-succeeds succeeds", "1 0 0"],
       ["0 3 * * *", "last", "trigger-fails succeeds", "1 0"],
       ["0 * * * *", "all", "fails succeeds trigger-succeeds", "1 1 1"],
-      ["0 * * * *", "all", "trigger-fails succeeds trigger-fails trigger-succeeds succeeds", "1 1 2 0 0"],
+      ["0 * * * *", "all", "trigger-fails succeeds trigger-fails trigger-succeeds succeeds", "1 1 2 2 2"],
     ]
   ) {
     await using fake = new FakeDemocracy({ now: 0, logger: quiet });

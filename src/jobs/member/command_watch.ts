@@ -31,9 +31,9 @@ import {
   type Control,
   type ControlChange,
   type Entry,
+  isStoredIn,
   pendingRetries,
   pendingTrigger,
-  serialOf,
   versionOf,
 } from "../records/commands.ts";
 import type { StoreHealth } from "../records/health.ts";
@@ -371,7 +371,7 @@ export class CommandWatch {
   #noteRead(answer: Commands, before: Commands | undefined, start: ReadStart): void {
     const [known, version] = [this.#latest, versionOf(answer)];
     // A store may serve overlapping reads in either order, so only the serials show which answer is the newer.
-    const isBehind = known !== before && serialOf(answer) < serialOf(known!);
+    const isBehind = known !== before && known!.entries.some((entry) => !isStoredIn(answer, entry));
     if (known === undefined || (version !== this.#version && !isBehind)) {
       this.#version = version;
       this.#adopt(answer, known);

@@ -31,14 +31,12 @@ type Change = (text: string | undefined) => string | undefined | Promise<string 
 export interface Caller {
   /** The call rejects once this aborts. */
   readonly signal: AbortSignal;
-  /** The default is `"job"`. The backoff never holds back a `"lease"`. */
+  /** The default is `"job"`. */
   readonly priority?: Priority;
   /** That of the job that waits for the call. */
   readonly health?: StoreHealth;
   /** Set if something else bounds the repeats. An operator's request, for one, must see the store as it is now. */
   readonly skipsBackoff?: true;
-  /** Set for the write of a run's outcome. */
-  readonly isOutcome?: boolean;
 }
 
 /** One read or swap. Times are in monotonic ms. */
@@ -67,16 +65,8 @@ export class StoreClient {
   /** For the writes to the commands and the lists of names. */
   readonly sharedWrites: WriteQueue = new WriteQueue();
   readonly #host: CallHost;
-  /**
-   * Locked rows and histories can fail for long in a store that works, so each has a backoff of its own. So have outcomes,
-   * because work is repeated if its runner dies while its outcome waits.
-   */
-  readonly #backoffs = {
-    locked: new SharedBackoff(),
-    history: new SharedBackoff(),
-    outcome: new SharedBackoff(),
-    other: new SharedBackoff(),
-  };
+  /** Locked rows and histories can fail for long in a store that works, so each has a backoff of its own. */
+  readonly #backoffs = { locked: new SharedBackoff(), history: new SharedBackoff(), other: new SharedBackoff() };
   readonly #allBackoffs = Object.values(this.#backoffs);
   #waiting: WaitingJobs | undefined;
 
@@ -172,9 +162,9 @@ export class StoreClient {
   /** Returns a rejection with the key's last error, if a backoff keeps this call from the store. */
   #holdBack(action: Action, key: string, caller: Caller): Promise<never> | undefined {
     if (caller.signal.aborted) return Promise.reject(caller.signal.reason);
-    if (!mayHoldBack(caller)) return undefined;
+    if (caller.skipsBackoff) return undefined;
     const now = this.clock.now();
-    for (const backoff of caller.isOutcome ? [this.#backoffs.outcome] : this.#allBackoffs) {
+    for (const backoff of this.#allBackoffs) {
       const failure = backoff.holdBack(key, action, now);
       if (failure === undefined) continue;
       caller.health?.noteFailure(action, now, failure.error);
@@ -262,13 +252,8 @@ export class StoreClient {
 
   /** Returns the backoff that a failure counts for, if any. */
   #backoffOf(caller: Caller, error: unknown): SharedBackoff | undefined {
-    if (!mayHoldBack(caller)) return undefined;
-    if (caller.isOutcome) return this.#backoffs.outcome;
+    if (caller.skipsBackoff) return undefined;
     if (kindOf(error) === "locked") return this.#backoffs.locked;
     return caller.priority === "history" ? this.#backoffs.history : this.#backoffs.other;
   }
-}
-
-function mayHoldBack({ priority, skipsBackoff }: Caller): boolean {
-  return priority !== "lease" && !skipsBackoff;
 }

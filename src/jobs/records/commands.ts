@@ -93,8 +93,13 @@ export function retriesToKeep(control: Control, record: JobRecord | undefined): 
   return [...new Set(pendingRetries(control, record).map(({ id }) => id).concat(claimed ?? []))];
 }
 
+/** Whether a text of commands has this change or a later one of its job, or has moved that to the job's own key. */
+export function isStoredIn({ entries, moved }: Commands, { name, serial }: Entry): boolean {
+  return serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
+}
+
 /** Returns the serial of the latest change, or 0. */
-export function serialOf({ entries }: Commands): number {
+function serialOf({ entries }: Commands): number {
   return entries.at(-1)?.serial ?? 0;
 }
 
@@ -171,12 +176,9 @@ export class CommandStore {
   }
 
   async #restored(stored: Commands, remembered: Commands, caller: Caller): Promise<Commands> {
-    const { entries, moved } = stored;
-    const isStored = ({ name, serial }: Entry): boolean =>
-      serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
-    const lost = remembered.entries.filter((entry) => !isStored(entry));
+    const lost = remembered.entries.filter((entry) => !isStoredIn(stored, entry));
     if (lost.length === 0) return stored;
-    return await this.#with({ ...stored, moved: Math.max(moved, remembered.moved) }, lost, caller);
+    return await this.#with({ ...stored, moved: Math.max(stored.moved, remembered.moved) }, lost, caller);
   }
 
   /** Adds entries, which replace their jobs' earlier ones. Moves the oldest until the text fits. */

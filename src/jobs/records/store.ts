@@ -8,7 +8,7 @@ import { describe, JobError } from "../../base/errors.ts";
 import type { Priority } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
-import { keepingCancel } from "./cancel.ts";
+import { keepingCancel, withCancel } from "./cancel.ts";
 import type { Caller, StoreClient } from "./client.ts";
 import { lastFiring, retriableIn } from "./firing.ts";
 import type { StoreHealth } from "./health.ts";
@@ -127,7 +127,8 @@ export class JobStore {
 
   /**
    * Tries once to write a later state of this member's run. Returns false if another member has taken the job over, and
-   * rejects if the outcome is unknown.
+   * rejects if the outcome is unknown. The backoff holds back neither a renewal nor an outcome, because another member
+   * repeats the work if either comes late. Their number is bounded by the runs in progress.
    */
   async amend(record: JobRecord, signal: AbortSignal, priority?: Priority): Promise<boolean> {
     let next = formatJob(record);
@@ -137,7 +138,7 @@ export class JobStore {
       const kept = isOwn ? keepingCancel(base.record!, record) : record;
       if (kept !== record) next = formatJob(record = kept);
       const replaced = base;
-      base = await this.#put(base, next, { signal, priority, health: this.#health, isOutcome: !isRunning(record) });
+      base = await this.#put(base, next, { signal, priority, health: this.#health, skipsBackoff: true });
       if (!isOwn && base.text === next) this.#warnOfLoss(replaced);
     }
     return true;
@@ -145,11 +146,14 @@ export class JobStore {
 
   /** As `amend`, for another thread to carry out. Returns undefined if no text of this run can be stored. */
   lastWrite(record: JobRecord): LastWrite | undefined {
-    const expected = [this.known?.text, this.#unanswered].filter((text): text is string =>
+    const own = [this.known?.text, this.#unanswered].filter((text): text is string =>
       text !== undefined && showsRunOf(parseJob(text, this.#key), record)
     );
-    if (expected.length === 0) return undefined;
-    return { key: this.#key, expected, next: formatJob(keepingCancel(parseJob(expected[0]!, this.#key), record)) };
+    // An operator may have marked a cancel in the record, which this member has not read yet.
+    const marked = own.map((text) => formatJob(withCancel(parseJob(text, this.#key), record.last!)));
+    const swaps = [...new Set([...own, ...marked])]
+      .map((expected) => ({ expected, next: formatJob(keepingCancel(parseJob(expected, this.#key), record)) }));
+    return swaps.length === 0 ? undefined : { key: this.#key, swaps };
   }
 
   async #put(base: Version, next: string, caller: Caller): Promise<Version> {

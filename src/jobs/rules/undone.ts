@@ -21,7 +21,6 @@ const DAILY_GAP = 20 * 3_600_000;
  *
  * Unless every firing matters, a later run that succeeds takes the place of one that was given up, and so does the second
  * firing after it. The next night's success does not hide a lost night, or an operator might never see that.
- * If every firing matters, only a triggered one can be replaced, by a later trigger that succeeds.
  */
 export function countUndone(
   record: JobRecord | undefined,
@@ -39,10 +38,10 @@ export function countUndone(
     return next <= now && firings.after(next) <= now;
   };
   const trigger = succeededTrigger(record) ?? -Infinity;
-  const isReplaced = ({ at, startedAt, isTriggered }: Retriable): boolean => {
-    if (trigger > startedAt && (isTriggered || !needsEachFiring)) return true;
+  const isReplaced = ({ at, isTriggered }: Retriable): boolean => {
+    if (needsEachFiring) return false;
     // Only a success resets `failures`, and the field outlasts the claim of the next run.
-    return !needsEachFiring && record.failures === 0 && (isTriggered || !isDailyOrRarer(firings, at));
+    return trigger > at || (record.failures === 0 && (isTriggered || !isDailyOrRarer(firings, at)));
   };
   // The latest come first, so each scrape asks the pattern about only one of those that have expired.
   const expired = givenUp.findIndex(hasExpired);
