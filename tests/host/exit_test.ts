@@ -74,6 +74,8 @@ Deno.test("a last write counts only if it has replaced one of its texts", async 
   const witness = { read: () => Promise.resolve("voters"), swap: (_key, text) => Promise.resolve(text === "stored") };
   const relay = new WitnessRelay(witness, { cluster: "a", timeout: 1000 }, SYSTEM_CLOCK);
   const finish = (...expected) =>
-    new Promise((resolve) => relay.finish([{ key: "job", expected, next: "last" }], resolve));
+    new Promise((resolve) =>
+      relay.finish([{ key: "job", swaps: expected.map((text) => ({ expected: text, next: "last" })) }], resolve)
+    );
   assertEquals([await finish("old", "stored"), await finish("old")], ["voters", undefined]);
 });
