@@ -5,7 +5,7 @@
  */
 
 import { assert } from "@std/assert";
-import { cpSync } from "node:fs";
+import { cpSync, existsSync } from "node:fs";
 import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { bundle } from "../../scripts/npm/bundle.ts";
@@ -129,7 +129,9 @@ export class Stage implements AsyncDisposable {
     let found: Found | undefined | false;
     await until(what, () => Boolean(found = find()), STEP_LIMIT, POLL).catch((error) => {
       const told = [...this.all("failed"), ...this.all("warning"), ...this.all("status").slice(-8)];
-      throw new Error([error.message, this.#output, ...told.map((event) => JSON.stringify(event))].join("\n"));
+      // Programs under Wine cannot use a pipe, and write their errors to this file.
+      const errors = existsSync(`${this.log}.errors`) ? Deno.readTextFileSync(`${this.log}.errors`) : "";
+      throw new Error([error.message, this.#output + errors, ...told.map((event) => JSON.stringify(event))].join("\n"));
     });
     return found as Found;
   }
