@@ -73,9 +73,9 @@ const JOB_DIFFERENCES: typeof DIFFERENCES = {
   "5: the lead counts until the answer": inRenewal("(lease) => this.#writing === undefined || needsWinner(lease)"),
   "5: the lease counts until the answer": [{ of: "RunLease.#write", without: ["#lease", "undefined"] }],
   "6: any later lead counts": [{ of: "RunLease.#leftOfElection", without: ["token", "#lead"] }],
-  "6: a run without a lease goes on": [{ of: "RunLease.review", without: ["#expire"] }],
+  "6: a run without a lease goes on": [{ of: "RunLease.review", without: ["expire"] }],
   "7: two runners share a token": [{ of: "tokenAfter", without: ["runner", "last"] }],
-  "8: an outcome replaces any text": [{ of: "JobStore.amend", swap: ["isSameRun", "(() => true)"] }],
+  "8: an outcome replaces any text": [{ of: "showsRunOf", swap: ["isSameRun", "(() => true)"] }],
 };
 
 /** Throws unless the traces in a folder pass on the real code, and fail with each difference. */
