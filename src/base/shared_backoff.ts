@@ -25,7 +25,7 @@ const MOST_KEYS = 65_536;
 export type Action = "read" | "swap";
 
 /** The last failure of a key. */
-export interface Failure {
+export interface KeyFailure {
   readonly action: Action;
   readonly error: unknown;
   /** When the key first failed in this fault. */
@@ -33,7 +33,7 @@ export interface Failure {
 }
 
 interface Fault {
-  readonly keys: Map<string, Failure>;
+  readonly keys: Map<string, KeyFailure>;
   /** When each budget has room for the next repeat. */
   readonly repeatsAt: Record<"earlier" | "latest", Record<Action, number>>;
   /** When the last key began to fail. */
@@ -46,7 +46,7 @@ export class SharedBackoff {
   #fault: Fault | undefined;
 
   /** Returns the failure that a call gets again. Otherwise the call may be sent, and is counted. */
-  holdBack(key: string, action: Action, now: number): Failure | undefined {
+  holdBack(key: string, action: Action, now: number): KeyFailure | undefined {
     const fault = this.#faultAt(now);
     const failure = fault?.keys.get(key);
     if (fault === undefined || failure === undefined) return undefined;
@@ -91,6 +91,6 @@ function fullBudget(): Record<Action, number> {
   return { read: -Infinity, swap: -Infinity };
 }
 
-function isLatest({ since }: Failure, { latestSince }: Fault): boolean {
+function isLatest({ since }: KeyFailure, { latestSince }: Fault): boolean {
   return since > latestSince - ONE_CAUSE;
 }

@@ -18,6 +18,7 @@ import {
   unfinishedIn,
   waitingIn,
 } from "./records/firing.ts";
+import { timeText } from "./records/time_text.ts";
 import { isTime } from "./records/format.ts";
 import { isRunning, isSameRun, type JobRecord, type RunInfo } from "./records/record.ts";
 
@@ -86,19 +87,19 @@ export function firingToRetry(
     const state = busy.state === "waiting"
       ? "waits for another attempt. To run it now, cancel it first"
       : "is still running";
-    throw new AdminError("refused", `its firing of ${timeOf(busy.run.at!)} ${state}`);
+    throw new AdminError("refused", `its firing of ${timeText(busy.run.at!)} ${state}`);
   }
   const refused = endedIn(record).find((each) => each.isRefused && each.at === (at ?? each.at));
   if (refused !== undefined) {
     throw new AdminError(
       "refused",
       `the fence no longer keeps the progress of its firing of ${
-        timeOf(refused.at)
+        timeText(refused.at)
       }. Check the data, and finish the work by hand`,
     );
   }
-  const which = at === undefined ? "no firing" : `no firing of ${timeOf(at)}`;
-  const others = all.length === 0 ? "" : `. These are: ${all.map((each) => timeOf(each.at)).join(", ")}`;
+  const which = at === undefined ? "no firing" : `no firing of ${timeText(at)}`;
+  const others = all.length === 0 ? "" : `. These are: ${all.map((each) => timeText(each.at)).join(", ")}`;
   throw new AdminError("refused", `${which} is recorded as given up or cancelled${others}`);
 }
 
@@ -111,7 +112,7 @@ export function checkRetryIsKept(record: JobRecord | undefined, { at }: Retriabl
   throw new AdminError(
     "refused",
     `later firings have just taken the place of its firing of ${
-      timeOf(at)
+      timeText(at)
     }, which may not run. Check the job's history`,
   );
 }
@@ -126,8 +127,4 @@ export function timeIn(options: unknown): number | undefined {
   const ms = tagOf(at) === "[object Date]" ? at.getTime() : at;
   if (ms === undefined || isTime(ms)) return ms;
   throw new AdminError("refused", `"at" must be a valid Date, or ms since the Unix epoch, got ${describe(at)}`);
-}
-
-function timeOf(ms: number): string {
-  return new Date(ms).toISOString();
 }

@@ -67,6 +67,7 @@ export interface WatchedJob {
   readonly current: { cancel(id: string): void } | undefined;
   readonly log: Log;
   leader(): string | undefined;
+  isLeader(): boolean;
   wake(): void;
 }
 
@@ -430,7 +431,7 @@ export class CommandWatch {
       ? stored
       : { ...stored, pausedAt: began, resumedAt: ended };
     // Only the job's leader logs the change, so that the cluster logs it once.
-    if (isPaused !== own.control.isPaused && own.job.leader() === this.#host.settings.id) {
+    if (isPaused !== own.control.isPaused && own.job.isLeader()) {
       own.job.log("info", isPaused ? "job-paused" : "job-resumed", isPaused ? "is paused" : "is resumed");
     }
     Object.assign(own, { control, isUnknown: false, stored });

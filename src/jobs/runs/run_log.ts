@@ -7,12 +7,10 @@
 import { type Fields, secondsOf } from "../../base/log/events.ts";
 import type { Retriable } from "../records/firing.ts";
 import type { RunInfo } from "../records/record.ts";
+import { timeText } from "../records/time_text.ts";
 import { LOSS_WAIT } from "../rules/attempts.ts";
 import type { Job } from "./job.ts";
 import { CancelledRun } from "../context.ts";
-
-/** The last time that was written out. The runs of a burst all have the same, and formatting it is slow. */
-let lastTime = { at: NaN, text: "" };
 
 /** What the record does not say of an outcome. */
 export interface OutcomeDetails {
@@ -62,7 +60,7 @@ export function logCancel(job: Job, run: RunInfo): void {
 
 /** Names the firings that can no longer be retried, because the fence has dropped their progress. */
 export function warnOfEvicted(job: Job, firings: readonly Retriable[]): void {
-  const times = firings.map(({ at }) => new Date(at).toISOString());
+  const times = firings.map(({ at }) => timeText(at));
   job.warn(
     "firing-given-up",
     `has given up its ${times.length === 1 ? "firing" : "firings"} of ${times.join(", ")} for good, because the ` +
@@ -94,9 +92,4 @@ export function warnOfShutdowns(job: Job, count: number): void {
 
 function forFiring({ at }: RunInfo): string {
   return at === null ? "" : ` for ${timeText(at)}`;
-}
-
-function timeText(at: number): string {
-  if (at !== lastTime.at) lastTime = { at, text: new Date(at).toISOString() };
-  return lastTime.text;
 }

@@ -12,6 +12,7 @@ import { type Firings, LONGEST_SLEEP } from "../rules/firings.ts";
 import type { Job } from "../runs/job.ts";
 import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
 import type { Control, Span } from "../records/commands.ts";
+import { timeText } from "../records/time_text.ts";
 import { outsidePauses, pastPauses, pausesIn } from "../rules/pauses.ts";
 import { attemptsOf, type Firing, retriableIn } from "../records/firing.ts";
 import { type AttemptRules, MOST_OUTAGES } from "../rules/attempts.ts";
@@ -212,8 +213,4 @@ function remedyFor({ host, terms }: Job): string {
   return terms.timeLimit === undefined
     ? '; if it hangs, cancel the run, and give the job a "timeLimit"'
     : " or runs out of time";
-}
-
-function timeText(time: number): string {
-  return new Date(time).toISOString();
 }
