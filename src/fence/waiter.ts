@@ -7,7 +7,7 @@
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import { secondsOf } from "../base/log/events.ts";
-import { WarningLimit } from "../base/rate_limit.ts";
+import { EVERY_TEN_MINUTES, WarningLimiter } from "../base/log/warning_limiter.ts";
 import type { Holder, Identity } from "../host/holder.ts";
 import { JOB_PREFIX } from "../host/seams.ts";
 
@@ -27,7 +27,7 @@ export interface Rival {
 interface Blockage {
   readonly pid: number | undefined;
   readonly since: number;
-  readonly errors: WarningLimit;
+  readonly errors: WarningLimiter;
   seenAt: number;
   wasEnded?: boolean;
 }
@@ -106,7 +106,7 @@ export class Waiter {
     const blockages = BLOCKAGES.get(identity) ?? new Map<string | undefined, Blockage>();
     const last = blockages.get(election);
     const isSame = last !== undefined && last.pid === pid && (pid !== undefined || now - last.seenAt < SAME_BLOCKAGE);
-    const blockage = isSame ? last : { pid, since: now, seenAt: now, errors: new WarningLimit() };
+    const blockage = isSame ? last : { pid, since: now, seenAt: now, errors: new WarningLimiter(EVERY_TEN_MINUTES) };
     blockage.seenAt = now;
     BLOCKAGES.set(identity, blockages.set(election, blockage));
     if (blockages.size > MOST_BLOCKAGES) blockages.delete(blockages.keys().next().value);

@@ -7,6 +7,7 @@
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { messagesIn } from "../base/error_code.ts";
 import { type Log, secondsOf } from "../base/log/events.ts";
+import { warnOnceTo } from "../base/log/warning_limiter.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 
 /** A member, as the fence's table names it. */
@@ -17,6 +18,7 @@ export interface Identity {
   /** Whether nobody chose the cluster's name, so that another service may have the same. */
   readonly isUnnamed: boolean;
   readonly log: Log;
+  /** Logs a `configuration` warning, unless this member's fences have already logged the same text. */
   warnOnce(text: string): void;
 }
 
@@ -25,16 +27,12 @@ export function newIdentity(
   { cluster, isUnnamed, scope }: Pick<Identity, "cluster" | "isUnnamed"> & { readonly scope: string | undefined },
   log: Log,
 ): Identity {
-  const warned = new Set<string>();
   return {
     cluster: scope === undefined ? cluster : `${cluster} (test ${scope})`,
     member: randomBoot(),
     isUnnamed: isUnnamed && scope === undefined,
     log,
-    warnOnce(text): void {
-      if (!warned.has(text)) log("warn", "configuration", text);
-      warned.add(text);
-    },
+    warnOnce: warnOnceTo(log),
   };
 }
 

@@ -33,6 +33,7 @@ import { WitnessRelay } from "./witness_relay.ts";
 import { planThread, type ThreadPlan } from "./witness_thread/plan.ts";
 import { explainWorkerFailure } from "./worker_failure.ts";
 import type { Log } from "../base/log/events.ts";
+import { warnOnceTo } from "../base/log/warning_limiter.ts";
 import { retraced } from "../base/tracing.ts";
 
 /** The loop's reports, excluding those that the host handles itself. */
@@ -123,16 +124,11 @@ export class Host {
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
     const log = retraced(start.log);
-    // A store may give the same warning here and on the witness's thread.
-    const warned = new Set<string>();
     this.user = {
       timeout: settings.timeout,
       signal: this.#ended.signal,
-      warn(text): void {
-        if (warned.has(text)) return;
-        warned.add(text);
-        log("warn", "configuration", text);
-      },
+      // A store may give the same warning on this thread and on the witness's thread.
+      warn: warnOnceTo(log),
       silentPeers: handlers.silentPeers,
       mayLead: handlers.mayLead,
       onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),

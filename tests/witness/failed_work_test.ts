@@ -81,8 +81,12 @@ Deno.test("a member that was cut off from the database gets its share of the sha
 
 Deno.test("each cause of failed work is a warning once in two minutes, and so are five at most", () => {
   let now = 0;
-  const log = foldWorkFailures((level) => level, () => now);
-  const warns = (message) => log("warn", "work-failed", "", { err: new Error(message) }) === "warn";
+  const levels = [];
+  const log = foldWorkFailures((level) => levels.push(level), () => now);
+  const warns = (message) => {
+    log("warn", "work-failed", "", { err: new Error(message) });
+    return levels.pop() === "warn";
+  };
   assertEquals(["port 1", "port 2", ..."aabcde"].filter(warns), ["port 1", ..."abcd"]);
   now = 120 * SECOND;
   assertEquals([..."aea"].filter(warns), [..."ae"]);

@@ -5,25 +5,27 @@
  */
 
 import type { Log } from "../../base/log/events.ts";
+import { WarningLimiter, type WarningRules } from "../../base/log/warning_limiter.ts";
 
-/** A cause is a warning once in this many ms. By default, no lead outlasts its witness for longer. */
-const QUIET_PERIOD = 120_000;
-const CAUSES_PER_PERIOD = 5;
+/**
+ * Each cause gets one warning in two minutes. By default, a leader keeps its lead for no longer than that while its
+ * witness is unreachable, so work that fails because the same database is down is reported once.
+ */
+const FAILURE_WARNINGS: WarningRules = { quietPeriod: 120_000, mostAtOnce: 5 };
 
-/** Returns a log that has the repetitions of `work-failed` at debug. `now` is in monotonic ms. */
+/** Returns a log that lowers repeated `work-failed` lines to the level debug. `now` is in monotonic ms. */
 export function foldWorkFailures(log: Log, now: () => number): Log {
-  const warnedAt = new Map<string, number>();
-  const isNews = (cause: string): boolean => {
-    for (const [each, at] of warnedAt) if (now() - at >= QUIET_PERIOD) warnedAt.delete(each);
-    if (warnedAt.has(cause) || warnedAt.size >= CAUSES_PER_PERIOD) return false;
-    warnedAt.set(cause, now());
-    return true;
+  const limiter = new WarningLimiter(FAILURE_WARNINGS);
+  return (level, event, text, fields) => {
+    const keepsLevel = event !== "work-failed" || limiter.allows(now(), causeOf(fields?.err));
+    log(keepsLevel ? level : "debug", event, text, fields);
   };
-  return (level, event, text, fields) =>
-    log(event !== "work-failed" || isNews(causeOf(fields?.err)) ? level : "debug", event, text, fields);
 }
 
-/** Numbers vary with each shard and call. Work may throw anything, and a log must not throw. */
+/**
+ * Returns the error's message without its numbers, which vary with each shard and call. Work may throw a value that
+ * cannot be turned into a string, and a log must not throw.
+ */
 function causeOf(error: unknown): string {
   try {
     return String(Object(error).message ?? error).replaceAll(/\d+/gu, "");

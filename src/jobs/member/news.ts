@@ -5,6 +5,7 @@
  * @module
  */
 
+import { warnOnceTo } from "../../base/log/warning_limiter.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { Witness } from "../../host/witness.ts";
@@ -37,10 +38,11 @@ export class News {
   readonly #watches = new Map<Witness, CommandWatch>();
   /** The texts that are still to be told, by job. */
   readonly #untold = new Map<string, string>();
-  #hasWarned = false;
+  readonly #warnOnce: (text: string) => void;
 
   constructor(host: JobHost) {
     this.#host = host;
+    this.#warnOnce = warnOnceTo(host.log);
     this.clocks = new PeerClocks(host);
     host.subscribe((value, from) => this.#hear(Object(value), from));
     host.onAdvance = () => this.#watches.forEach((watch) => void watch.reread());
@@ -50,11 +52,8 @@ export class News {
   follow(job: FollowedJob, poll: number): CommandWatch {
     const { name } = job;
     const watch = this.watch(job, poll);
-    if (this.#watches.size > USUAL_STORES && !this.#hasWarned) {
-      this.#hasWarned = true;
-      this.#host.log(
-        "warn",
-        "configuration",
+    if (this.#watches.size > USUAL_STORES) {
+      this.#warnOnce(
         'Many schedules have a "store" object of their own, and each is polled. Create one, and give it to all',
       );
     }

@@ -8,7 +8,7 @@ import { clearInterval, setInterval } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
 import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { WarningLimit } from "../../base/rate_limit.ts";
+import { EVERY_TEN_MINUTES, WarningLimiter } from "../../base/log/warning_limiter.ts";
 import { soon } from "../../base/soon.ts";
 import {
   type CallTerms,
@@ -51,7 +51,7 @@ export class PooledCalls<Opened extends PoolLink> {
   readonly #clock: Clock;
   readonly #share: Omit<ConnectionOptions, "clock">;
   /** The members that have not closed, by their signals, and when each may hear of a refusal again. */
-  readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimit }>();
+  readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimiter }>();
   readonly #warnings = new Set<string>();
   #loaded: { readonly connector: Connector<Opened>; readonly pool: Pool } | undefined;
   #loading: Promise<Connector<Opened>> | undefined;
@@ -75,7 +75,7 @@ export class PooledCalls<Opened extends PoolLink> {
   /** Counts a member as a user until it closes. */
   async join(member: StoreUser): Promise<void> {
     const known = this.#members.get(member.signal);
-    this.#members.set(member.signal, { denials: new WarningLimit(), ...known, ...member });
+    this.#members.set(member.signal, { denials: new WarningLimiter(EVERY_TEN_MINUTES), ...known, ...member });
     this.#isDeserted = false;
     onAbort(member.signal, () => {
       this.#members.delete(member.signal);

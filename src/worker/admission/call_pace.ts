@@ -14,10 +14,10 @@ export class CallPace {
   #isOpen = false;
   #nextAt = -Infinity;
 
-  /** Returns whether a call may begin, and if so notes it. After `patience` ms it may be repeated. */
-  begin(now: number, patience: number): boolean {
+  /** Returns whether a call may begin, and if so notes it. After `retryAfter` ms it may be repeated. */
+  begin(now: number, retryAfter: number): boolean {
     if (now < this.#nextAt) return false;
-    this.#nextAt = now + (this.#isOpen ? Math.max(patience, LIMITS.storeCallTimeout) : patience);
+    this.#nextAt = now + (this.#isOpen ? Math.max(retryAfter, LIMITS.storeCallTimeout) : retryAfter);
     this.#isOpen = true;
     return true;
   }

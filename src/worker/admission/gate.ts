@@ -9,6 +9,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
+import { warnOnceTo } from "../../base/log/warning_limiter.ts";
 import { remember } from "../../base/remembered.ts";
 import type { Boot } from "../../core/message/message.ts";
 import { isKnownProcess } from "../../core/step.ts";
@@ -49,12 +50,13 @@ export class AdmissionGate {
   /** It outlasts a peer's removal, because the store may be away when that peer returns. */
   readonly #admitted = new Map<Boot, true>();
   readonly #waiting = new Map<Boot, Waiting>();
-  #hasWarned = false;
+  readonly #warnOnce: (text: string) => void;
 
   /** `pass` gets a packet that has had to wait. */
   constructor(link: AdmissionLink, pass: (packet: Packet, source: string) => void) {
     this.#link = link;
     this.#pass = pass;
+    this.#warnOnce = warnOnceTo(link.log);
   }
 
   /** Whether a packet may go on. If not, its sender is asked for a proof. */
@@ -109,10 +111,7 @@ export class AdmissionGate {
   takeResult({ sender, nonce, outcome }: NonceResult): void {
     const waiting = this.#waiting.get(sender);
     if (waiting === undefined) return;
-    if (outcome === "unsupported" && !this.#hasWarned) {
-      this.#hasWarned = true;
-      this.#link.log("warn", "configuration", UNSUPPORTED);
-    }
+    if (outcome === "unsupported") this.#warnOnce(UNSUPPORTED);
     if (outcome === "present" || outcome === "unsupported") return this.#open(sender);
     const [now, { timeout }] = [this.#link.now(), this.#link.member.context.config];
     waiting.looks.end(Math.max(waiting.asksFrom, now + timeout));

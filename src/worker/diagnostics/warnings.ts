@@ -17,12 +17,17 @@ import { type DropContext, hasHint, hintOf } from "./hints.ts";
 import { IgnoredVoters } from "./ignored_voters.ts";
 import { mismatchText, noticeText, type OwnSettings, refusalText } from "./mismatches.ts";
 import { QuorumWatch } from "./quorum_watch.ts";
-import { RecentProblems } from "./recent_problems.ts";
 import { QuorumReporter } from "./quorum_reporter.ts";
 import { SlowStart } from "./slow_start.ts";
 import { Starvation } from "./starvation.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 import type { Line, Log } from "../../base/log/events.ts";
+import { WarningLimiter } from "../../base/log/warning_limiter.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { fullBucket, takeToken } from "../../core/util/bucket.ts";
+
+/** A problem is over once it has not occurred for this many ms. */
+const OVER_AFTER = 60_000;
 
 /** A log line or a report on the quorum. */
 export type WarningReport =
@@ -33,7 +38,7 @@ export type WarningReport =
 export class Warnings {
   readonly starvation: Starvation = new Starvation();
   readonly #own: OwnSettings;
-  readonly #problems: RecentProblems;
+  readonly #problems: WarningLimiter;
   readonly #quorum: QuorumWatch;
   readonly #ignored: IgnoredVoters;
   readonly #reporter: QuorumReporter;
@@ -50,7 +55,13 @@ export class Warnings {
     this.#ignored = new IgnoredVoters(own.timeout);
     this.#reporter = new QuorumReporter(this.#ignored, (quorum) => report({ type: "quorum", quorum }));
     this.#start = new SlowStart(own.timeout, now);
-    this.#problems = new RecentProblems(now);
+    // Each source address is a problem of its own, so without a shared budget a stranger could flood the log.
+    const budget = fullBucket(LIMITS.warnings, now);
+    this.#problems = new WarningLimiter({
+      quietPeriod: OVER_AFTER,
+      restartsOnRepeat: true,
+      takeFromBudget: (at) => takeToken(budget, LIMITS.warnings, at),
+    });
     this.#witness = new TroubleLog(this.#log, "witness");
   }
 
@@ -70,12 +81,12 @@ export class Warnings {
   #overflowed(reason: DropReason, text: string, now: number): void {
     const onOver = (): void =>
       this.#log("info", "datagrams-recovered", `Messages are no longer being dropped (${reason})`, { reason });
-    if (this.#problems.isNews(reason, now, onOver)) this.#log("warn", "datagrams-failed", text, { reason });
+    if (this.#problems.allows(now, reason, onOver)) this.#log("warn", "datagrams-failed", text, { reason });
   }
 
   /** Warns of a mismatch between two members. */
   mismatch(mismatch: Mismatch, now: number): void {
-    if (!this.#problems.isNews(`${mismatch.what} ${mismatch.member.source}`, now)) return;
+    if (!this.#problems.allows(now, `${mismatch.what} ${mismatch.member.source}`)) return;
     this.#log("warn", "configuration", mismatchText(mismatch, this.#own), { source: mismatch.member.source });
   }
 
@@ -88,7 +99,7 @@ export class Warnings {
   }
 
   #isNewDrop(way: "from" | "to", reason: DropReason, source: string | undefined, now: number): boolean {
-    return this.#problems.isNews(`${way} ${reason} ${source}`, now, () => {
+    return this.#problems.allows(now, `${way} ${reason} ${source}`, () => {
       const text = `Datagrams ${way} ${source ?? "peers"} are no longer being dropped (${reason})`;
       this.#log("info", "datagrams-recovered", text, { reason, source });
     });
@@ -139,7 +150,7 @@ export class Warnings {
 
   /** Warns that peers reported this member as dead or departed. */
   refuted(left: boolean, now: number): void {
-    if (!this.#problems.isNews("refuted", now)) return;
+    if (!this.#problems.allows(now, "refuted")) return;
     this.#log(
       "warn",
       "refuted",
