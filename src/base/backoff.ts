@@ -10,11 +10,11 @@ import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 export class Backoff {
   readonly #first: number;
   readonly #longest: number;
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, "jitter">;
   #failures = 0;
 
   /** Delays start at about `first` and are capped at `longest`. */
-  constructor(first: number, longest: number, clock: Clock = SYSTEM_CLOCK) {
+  constructor(first: number, longest: number, clock: Pick<Clock, "jitter"> = SYSTEM_CLOCK) {
     this.#clock = clock;
     this.#first = first;
     this.#longest = longest;

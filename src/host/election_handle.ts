@@ -22,6 +22,7 @@ import { Work } from "./work/work.ts";
 import type { Log } from "../base/log/events.ts";
 import { EVENT_TEXTS } from "./events/event_lines.ts";
 import { JOB_PREFIX } from "./seams.ts";
+import { StandAside } from "./stand_aside.ts";
 
 /** Reports whether the member leads. */
 export interface LeadView {
@@ -119,8 +120,8 @@ export class ElectionHandle {
   #resignation: Resignation | undefined;
   /** The successor that the loop has asked for during a job's run. */
   #deferred: string | undefined;
-  /** When the fence last refused a lead here, and for how many ms the member then stood aside. */
-  #refused: { readonly at: number; readonly aside: number } | undefined;
+  /** The times for which the member stands aside after the fence has refused its work. Created at the first refusal. */
+  #refused: StandAside | undefined;
   #hasQuit = false;
   #isIdle = false;
   #hasObstacle = false;
@@ -262,14 +263,14 @@ export class ElectionHandle {
 
   /** Handles the fence's refusal of work whose lease holds. Only a new lead has a higher token. */
   resignRefused({ message }: Error, remedy: string): void {
-    const { firstBackoff, longestBackoff } = DEFAULTS;
-    const [at, last] = [this.#owner.clock.now(), this.#refused];
+    const { clock } = this.#owner;
+    const refused = this.#refused ??= StandAside.exact(DEFAULTS.firstBackoff, DEFAULTS.longestBackoff, clock);
+    const now = clock.now();
     // A job runs without the lead while its member stands aside.
-    if (this.token === null && last !== undefined && at - last.at < last.aside) return;
+    if (this.token === null && now < refused.endsAt) return;
     this.#owner.log("error", "fence-refused", `${message}. ${remedy}`);
-    const isRepeated = last !== undefined && at - last.at < last.aside + longestBackoff;
-    const aside = isRepeated ? Math.min(2 * last.aside, longestBackoff) : firstBackoff;
-    this.#refused = { at, aside };
+    if (now >= refused.endsAt + refused.longest) refused.reset();
+    const aside = refused.fail();
     if (this.token !== null) void this.giveAway({ reason: "failed", aside });
   }
 

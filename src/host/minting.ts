@@ -5,11 +5,11 @@
  */
 
 import { onAbort } from "../base/abort.ts";
-import { Backoff } from "../base/backoff.ts";
 import type { Clock } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Fencing, MintRequest } from "./fencing.ts";
+import { StandAside } from "./stand_aside.ts";
 import { TroubleLog } from "../base/log/trouble.ts";
 import type { Log } from "../base/log/events.ts";
 
@@ -41,10 +41,10 @@ export class Minter {
     this.#deadline = fencing.mintTimeout ?? Math.max(DEADLINE.least, DEADLINE.timeouts * timeout);
   }
 
-  /** Returns the waits after failures. None is below the two timeouts that follow every resignation. */
-  newBackoff(): Backoff {
+  /** Returns one election's times aside after failed mints. None is below the two timeouts after any resignation. */
+  newStandAside(): StandAside {
     const first = 4 * this.#timeout;
-    return new Backoff(first, Math.max(first, LONGEST_ASIDE), this.clock);
+    return new StandAside(first, Math.max(first, LONGEST_ASIDE), this.clock);
   }
 
   /** Returns a token, or rejects when the request is cancelled or late. The first deadline is doubled `doublings` times. */
@@ -101,7 +101,7 @@ export class Minting {
   readonly #minter: Minter;
   readonly #for: Pick<MintRequest, "id" | "election">;
   readonly #handlers: MintingHandlers;
-  readonly #backoff: Backoff;
+  readonly #aside: StandAside;
   #current: AbortController | undefined;
   #term: number | undefined;
   #failure: { readonly text: string; readonly cancel: () => void } | undefined;
@@ -110,7 +110,7 @@ export class Minting {
     this.#minter = minter;
     this.#for = leader;
     this.#handlers = handlers;
-    this.#backoff = minter.newBackoff();
+    this.#aside = minter.newStandAside();
   }
 
   /** The term of the pending request. */
@@ -131,10 +131,10 @@ export class Minting {
     const { signal } = this.#current = new AbortController();
     try {
       // A member that leads as the last resort holds up nobody, so a slow `fencing` gets more time.
-      const token = await this.#minter.mint({ ...this.#for, term, signal }, this.#failure ? this.#backoff.failures : 0);
+      const token = await this.#minter.mint({ ...this.#for, term, signal }, this.#failure ? this.#aside.failures : 0);
       if (signal.aborted) return;
       this.#term = undefined;
-      this.#backoff.reset();
+      this.#aside.reset();
       this.#forgive();
       this.#handlers.onToken(term, token);
     } catch (error) {
@@ -149,12 +149,12 @@ export class Minting {
   }
 
   #fail(term: number, error: unknown): void {
-    const ms = Math.min(AS_LAST_RESORT.first * 2 ** this.#backoff.failures, AS_LAST_RESORT.longest);
+    const ms = Math.min(AS_LAST_RESORT.first * 2 ** this.#aside.failures, AS_LAST_RESORT.longest);
     const text = error instanceof Error ? error.message : describe(error);
     this.#term = undefined;
     this.#failure?.cancel();
     this.#failure = { text, cancel: this.#minter.clock.after(ms, () => this.#forgive()) };
-    this.#handlers.onFailure(term, error, Math.ceil(this.#backoff.next()));
+    this.#handlers.onFailure(term, error, this.#aside.fail());
     this.#handlers.onChange();
   }
 

@@ -5,13 +5,13 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
-import { Backoff } from "../../base/backoff.ts";
 import { Checks } from "../../base/checks.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { ClosedError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { explainFailure, type Holder, setHolder } from "../holder.ts";
+import { StandAside } from "../stand_aside.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
 import { watchForStuck } from "./stuck_work.ts";
@@ -74,13 +74,6 @@ export interface WorkContext {
   /** Runs the work so that hand-overs wait for it. A shard does that for each of its handlers. */
   readonly running?: Pick<RunningWork, "run">;
   readonly log: Log;
-}
-
-/** The backoff after failed work, in ms. */
-interface StandAside {
-  readonly waits: Backoff;
-  readonly longest: number;
-  failedAt: number;
 }
 
 /** Runs a member's leader-only work. */
@@ -234,19 +227,17 @@ export class Work {
     standAside: StandAside,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    const { waits, longest } = standAside;
     const startedAt = this.#context.clock.now();
     let hasExpired = false;
     try {
       await this.#run(this.#watchingEnd(work, signal), token, signal, () => hasExpired = true);
-      waits.reset();
+      standAside.reset();
     } catch (error) {
       // Aborted work may throw, which is not a failure.
       if (!hasExpired && this.#office.token() === token && signal?.aborted !== true) {
-        const now = this.#context.clock.now();
-        if (now - startedAt >= longest || this.#pardonedAt > standAside.failedAt) waits.reset();
-        standAside.failedAt = now;
-        const ms = Math.ceil(waits.next());
+        const hasRunLong = this.#context.clock.now() - startedAt >= standAside.longest;
+        if (hasRunLong || this.#pardonedAt > standAside.failedAt) standAside.reset();
+        const ms = standAside.fail();
         this.#context.log(
           "warn",
           "work-failed",
@@ -327,7 +318,7 @@ export class Work {
 function readBackoff(clock: Clock, { first, longest }: NonNullable<WhileLeadingOptions["backoff"]> = {}): StandAside {
   const most = checkWait("backoff.longest", longest ?? Math.max(DEFAULTS.longestBackoff, first ?? 0));
   const least = checkWait("backoff.first", first ?? Math.min(DEFAULTS.firstBackoff, most));
-  if (least <= most) return { waits: new Backoff(least, most, clock), longest: most, failedAt: -Infinity };
+  if (least <= most) return new StandAside(least, most, clock);
   throw LEAD.outOfRange("backoff.first", `at most "backoff.longest" (${most})`, least);
 }
 
