@@ -1,5 +1,9 @@
 /**
- * Which members are within reach, and which of them should vote.
+ * Which members are within reach, and which of them should vote. The result is a set for the witness's record: its
+ * voters, and its outage, which is how long leases last without the witness (see `outage.ts`).
+ *
+ * A nominee is a member that could vote. A failure domain is a zone or a machine. To trim a set is to leave out voters
+ * until no domain holds most of them. The member that tends the record, normally the leader, writes the choice.
  *
  * @module
  */
@@ -20,20 +24,20 @@ import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./
 /** The number of members from which on a cluster has the most voters. */
 const MANY_MEMBERS = 7;
 /**
- * Timeouts for which a member must have run before it displaces a voter. That is longer for a while after the loss of a
- * voter, which may have been the same program in a crash loop.
+ * Timeouts for which a member must have run before it displaces a voter. `afterLoss` applies for `memory` timeouts
+ * after a voter was lost, because the newcomer may be the same program in a crash loop.
  */
 const PROBATION = { usual: 15, afterLoss: 120, memory: 1200 };
 
 /** Returns the ms of silence after which a member with a lease gives up a peer. */
 export function silenceOf({ context: { config } }: WitnessState): number {
-  // Half of a short timeout passes whenever a heartbeat is late.
+  // The wait is at least two intervals, because with a short timeout one late heartbeat would exceed half of it.
   return Math.max(config.timeout / 2, 2 * config.interval);
 }
 
 /**
- * Whether datagrams pass to a peer and back. A member with a lease gives up sooner, to replace its voters before that
- * ends. Other members of a large cluster seldom ping a given peer, and rely on gossip.
+ * Whether datagrams pass to a peer and back. A member with a lease gives a peer up sooner, so that it can replace its
+ * voters before the lease ends. Other members of a large cluster seldom ping a given peer, and rely on gossip.
  */
 export function reachesPeer(self: WitnessState, peer: Peer): boolean {
   const { election, membership, context: { now, config } } = self;
@@ -75,7 +79,8 @@ export function stayingPeers(self: WitnessState): Peer[] {
   return [...membership.byBoot.values()].filter((peer) => {
     const { isLeaving = false, lineage = "" } = statusOf(self, peer) ?? {};
     const isListed = config.sealed || voters.discovered?.has(peer.address) === true;
-    // A new lineage follows a blank, which members of the old one wait for.
+    // A peer whose record has another lineage, and so another origin, is left out. After the loss of the record,
+    // members keep their old version until the new record has voters, so they still count each other meanwhile.
     const isForeign = lineage !== "" && lineage !== record?.lineage;
     return isListed && !isLeaving && !isForeign && !ended.has(peer.boot) && peer.suspicion?.left !== true;
   });
@@ -91,8 +96,8 @@ function finishingPeers(self: WitnessState): Peer[] {
 }
 
 /**
- * Returns this member's turn among those within reach that stay or, if it is leaving, that are finishing too. They go in
- * the order of their addresses.
+ * Returns how many reachable peers write before this member, in the order of their addresses. A staying member counts
+ * the staying peers. A leaving member counts the leaving peers that still hold a lease.
  */
 export function turnAmongPeers(self: WitnessState): number {
   const { address } = self.context.config;
@@ -101,8 +106,8 @@ export function turnAmongPeers(self: WitnessState): number {
 }
 
 /**
- * Returns the set that this member would append. It prefers the current voters, and then the oldest members. A choice
- * that finds most members new prolongs the damping of the long outage, even if it is never written.
+ * Returns the set that this member would append. It prefers the current voters, and then the oldest members. As a side
+ * effect, finding most members new keeps the outage short for longer (see `damping.ts`), even if no write follows.
  */
 export function chooseSet(self: WitnessState): NewSet {
   const { config, election, context: { now, config: { timeout } } } = self;
@@ -113,9 +118,11 @@ export function chooseSet(self: WitnessState): NewSet {
     timeout;
   const able = nomineesAmong(self, staying, zonesOf(self, staying));
   const nominees = inDomains(withoutTerminating(self, staying, able), zoneProbation(self, probation));
-  // Any other member would wait for the usual number of voters, or write it back.
+  // All members must accept a trimmed set. A member that does not would wait for the usual number of voters before it
+  // is ready, or write that number back.
   const mayTrim = config.isAdaptive === true && staying.every((peer) => statusOf(self, peer)?.acceptsFewer !== false);
-  // Without a leader every member tends the set, and one that names no machine may want no even one.
+  // Without a leader every member tends the record, so all must agree on an even number of voters. A member that names
+  // no machine may want an odd number, and would overwrite the choice.
   const mayBeEven = mayTrim || leadIn(election) !== undefined ||
     nominees.every(({ machine }) => machine !== UNKNOWN_MACHINE);
   const usual = config.isAdaptive ? spreadVoters(nominees, count, { probation, mayBeEven }) : nominees.slice(0, count);
@@ -125,8 +132,8 @@ export function chooseSet(self: WitnessState): NewSet {
 }
 
 /**
- * Returns the ms for which a member must have run before it brings a new zone. Until it is settled, that zone would give
- * the set the short outage. So a set that has the long one waits until then.
+ * Returns the ms for which a member must have run before its zone counts as a new failure domain. A zone with only new
+ * members would give the set the short outage. So under the long outage, the member must first cease to be new.
  */
 function zoneProbation({ config, recorded: { record } }: WitnessState, probation: number): number {
   const isLong = record !== undefined && currentOf(record).outage > config.shortOutage;
@@ -160,7 +167,7 @@ export interface OutageCause {
 
 /**
  * Returns why the current set has its outage. The record holds no reason, so this member chooses the outage again.
- * Returns undefined if it comes to another one, or misses a voter that it would need to tell.
+ * Returns undefined if that gives a different outage, or if the choice depends on a voter that is out of reach.
  */
 export function explainOutage(self: WitnessState, current: RecordedSet): OutageCause | undefined {
   const staying = stayingPeers(self);
@@ -171,7 +178,11 @@ export function explainOutage(self: WitnessState, current: RecordedSet): OutageC
   return outage === current.outage ? { reason, domain } : undefined;
 }
 
-/** Fewer voters need the witness to outlive a crash, so only a settled cluster pays that price. */
+/**
+ * Returns the trimmed voters if the cluster is settled, and otherwise the usual ones. A trimmed set may survive a crash
+ * only by a write to the witness, so a cluster of mostly new members keeps the usual number. A member that does not
+ * decide the durations keeps whichever of the two is current.
+ */
 function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: readonly number[]): readonly Nominee[] {
   const trimmed = trimVoters(usual);
   const isCurrent = (voters: readonly Nominee[]): boolean =>
@@ -180,17 +191,26 @@ function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: r
   return kept ?? (isSettled(trimmed, uptimes, trimsAfter(self.config.outage)) ? trimmed : usual);
 }
 
-/** Returns the uptime from which voters are trimmed. A longer outage must not put that off, since it raises the stakes. */
+/**
+ * Returns the uptime, in ms, from which voters are trimmed. An outage above the default does not put that off: the loss
+ * of a domain with most voters costs a whole outage, so trimming matters all the more.
+ */
 function trimsAfter(outage: number): number {
   return Math.min(outage, DEFAULTS.outage);
 }
 
-/** Only one member's durations count, or members with different options would overwrite each other forever. */
+/**
+ * Whether this member's `timeout` and `outage` are the ones to record: it leads, or is first in turn to write. If every
+ * member recorded its own, members with different options would overwrite each other forever.
+ */
 export function decidesDurations(self: WitnessState): boolean {
   return leadIn(self.election) !== undefined || turnAmongPeers(self) === 0;
 }
 
-/** Whether the current set is so small that a newcomer will be added. A pair that may have been trimmed is not. */
+/**
+ * Whether the current set is so small that a newcomer will be added to it. Two voters do not count as too few if they
+ * may be the result of trimming.
+ */
 export function lacksVoters(self: WitnessState): boolean {
   const { config, membership, recorded: { record }, context: { voters: { role } } } = self;
   if (record === undefined) return true;
@@ -216,7 +236,8 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[], zones: Zone
   const able: (Nominee & { readonly since: number })[] = [];
   const nominate = (peer: Peer): void => {
     const status = reachesPeer(self, peer) ? statusOf(self, peer) : undefined;
-    // A member without the record cannot vote, and one with another witness never gets it.
+    // A peer must have adopted the stored record. It cannot vote without it, and never gets it if it has another
+    // witness.
     if (status === undefined || (base === record && status.lineage !== record?.lineage)) return;
     able.push({
       voter: { address: peer.address, boot: peer.boot },
@@ -228,7 +249,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[], zones: Zone
     });
   };
   staying.forEach(nominate);
-  // Work that is still ending needs its lease even if everybody is leaving. Then those that have such work vote.
+  // Work that is still ending needs its lease even if all members are leaving. The members with such work then vote.
   const isLast = isLeaving(self) && able.length === 0;
   if (isLast) finishingPeers(self).forEach(nominate);
   if (isLast || !isLeaving(self)) {

@@ -1,6 +1,8 @@
 /**
- * Keeps the outage from flapping. Under an autoscaler, most members are new again and again, and each change of the
- * outage costs two writes. From the second time on, the outage therefore stays short until the members have rested.
+ * Keeps the outage from flapping. The outage is how long leases last without the witness, and voters get the short one
+ * while most members are new (see `outage.ts`). Under an autoscaler that happens again and again, and each change of
+ * the outage costs two writes. From the second time on, the outage therefore stays short for an extra time, the
+ * damping, which starts anew whenever most members are new.
  *
  * @module
  */
@@ -8,7 +10,7 @@
 import { areMostNew } from "./outage.ts";
 import type { WitnessState } from "./state.ts";
 
-/** How long the members must rest, in long outages: at first, and at most. It doubles each time. */
+/** The length of the damping, in long outages: at first, and at most. It doubles each time. */
 const DAMPING = { first: 2, most: 10 };
 
 /** Whether the outage has to stay short although the cluster may be settled. */
@@ -17,8 +19,8 @@ export function isDamped({ dampedUntil, context: { now } }: WitnessState): boole
 }
 
 /**
- * Notes that the current set has a shorter outage than the one before. That counts only if new members are the cause. A
- * cut or a drain should not cost the long outage for longer than it lasts.
+ * Notes that the current set has a shorter outage than the set before. That leads to damping only if new members are
+ * the cause. A network cut or a node's drain should not cost the long outage for longer than it lasts.
  */
 export function noteShortened(self: WitnessState, uptimes: readonly number[]): void {
   const { config: { outage }, context: { now } } = self;
@@ -29,7 +31,7 @@ export function noteShortened(self: WitnessState, uptimes: readonly number[]): v
   self.dampedUntil = now + self.damping;
 }
 
-/** Starts the rest anew if most members are new while it runs. */
+/** Starts a running damping anew if most members are new. */
 export function prolongDamping(self: WitnessState, uptimes: readonly number[]): void {
   if (isDamped(self) && areMostNew(uptimes, self.config.outage)) self.dampedUntil = self.context.now + self.damping;
 }

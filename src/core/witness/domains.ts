@@ -11,7 +11,7 @@ import type { Process } from "../voters/mod.ts";
 /** A member that could vote. */
 export interface Nominee {
   readonly voter: Process;
-  /** See `RecordStatus`. */
+  /** A hash of the name of its machine, or `UNKNOWN_MACHINE`. */
   readonly machine: number;
   /** Its zone, if that is known. See {@linkcode inDomains}. */
   readonly zone?: string;
@@ -21,7 +21,10 @@ export interface Nominee {
   readonly votes: boolean;
 }
 
-/** The voters of a cluster in two domains. A set outlives the loss of half of its voters, but not of more. */
+/**
+ * The number of voters in a cluster with two domains, two in each. The others can replace lost voters at once if half
+ * of the set is left, but not if less is.
+ */
 const TWO_ON_EACH = 4;
 
 /** Returns the host of an `ip:port`. */
@@ -40,8 +43,9 @@ function isSameDomain(one: Nominee, other: Nominee): boolean {
 }
 
 /**
- * Returns the nominees with their zones if those are the failure domains, and otherwise without. A nominee in its
- * `probation` brings no new zone, or one in a crash loop would change the domains at each start.
+ * Returns the nominees with their zones if zones are the failure domains, and otherwise without. The zone of a
+ * non-voter that has run for less than `probation` ms does not count, or a crash loop would change the domains at each
+ * start.
  */
 export function inDomains(nominees: readonly Nominee[], probation: number): readonly Nominee[] {
   const zones = new Set(provenAmong(nominees, probation).flatMap(({ zone }) => zone ?? []));
@@ -74,12 +78,15 @@ export function isInOneDomain(voters: readonly Nominee[]): boolean {
   return voters.every((each) => isSameDomain(voters[0]!, each));
 }
 
-/** Whether one domain holds more than half of the voters, so that its loss costs an outage. */
+/**
+ * Whether one domain holds more than half of the voters. Its loss then leaves no leader until the option `outage` has
+ * passed.
+ */
 export function isLopsided(voters: readonly Nominee[]): boolean {
   return voters.some((each) => isInMajority(each, voters));
 }
 
-/** Leaves out the last voters of a domain that holds more than half, if that is a remedy. */
+/** Leaves out the last voters of a domain until no domain holds more than half. If all are in one domain, all stay. */
 export function trimVoters(voters: readonly Nominee[]): readonly Nominee[] {
   const kept = [...voters];
   while (isLopsided(kept)) kept.splice(kept.findLastIndex((each) => isInMajority(each, kept)), 1);

@@ -1,5 +1,6 @@
 /**
- * What the host proves about other members. One that is gone has left as surely as if it had said so.
+ * Applies the host's proof that other processes on this machine are gone: they have ended, and nothing uses their
+ * leases. Such a peer is removed at once, as if it had announced its leave.
  *
  * @module
  */

@@ -21,10 +21,10 @@ import { isLeaving, type PeerStatus, statusOf, type WitnessState } from "./state
 
 /** Intervals between two copies of one record to a peer. */
 const RESEND = 1 / 4;
-/** Timeouts for which a peer with another record counts as heard. */
+/** Timeouts for which a peer with another record is taken to be running after its last message. */
 const STILL_HEARD = 2;
 
-/** Whether a sender with a witness adds its status to such a message. */
+/** Whether the message is of a kind to which a sender with a witness adds its `RecordStatus`. */
 export function mayHaveStatus(
   message: Message,
 ): message is Extract<Message, { kind: "ping" | "ack" | "claims" | "votes" }> {
@@ -33,8 +33,9 @@ export function mayHaveStatus(
 }
 
 /**
- * Drops a message if only one of its sender and this member has a witness, and returns whether it did. They could not
- * count each other's votes. A member without one answers as earlier versions do, so that the other hears of it.
+ * Drops a message if either its sender or this member has a witness and the other has none, and returns whether it did.
+ * The two could not count each other's votes. A member without a witness still answers a ping, as releases without
+ * witnesses do, so that the sender learns of the mismatch.
  */
 export function dropsOtherKind(self: WitnessState | undefined, membership: Membership, message: Message): boolean {
   if (!mayHaveStatus(message) || (message.witness === undefined) === (self === undefined)) return false;
@@ -56,7 +57,10 @@ export function dropsOtherKind(self: WitnessState | undefined, membership: Membe
   return true;
 }
 
-/** Handles what a verified peer says about the record. Returns whether the election may go by the message. */
+/**
+ * Handles what a verified peer says about the record. Returns false if the election must ignore the message, because
+ * the two members do not have records of the same lineage.
+ */
 export function hear(self: WitnessState, { peer, message, isNews }: Heard): boolean {
   const { recorded, election, context, context: { now } } = self;
   if (message.kind === "leave") takeTerm(self, message.highestTerm ?? 0);
@@ -77,8 +81,8 @@ export function hear(self: WitnessState, { peer, message, isNews }: Heard): bool
 }
 
 /**
- * Whether a ping's sender has missed this member's last confirmation. It can take that only from an answer, and pings
- * that cross get none otherwise.
+ * Whether a ping needs an ack because its sender has missed the witness's latest confirmation of the record. A member
+ * can take a confirmation only from an answer, and a ping that crosses this member's own normally gets no ack.
  */
 export function owesConfirmation(self: WitnessState, { message }: Heard): boolean {
   const { recorded, context } = self;
@@ -90,7 +94,11 @@ function takeTerm({ recorded, election }: WitnessState, term: number): void {
   if (!isAbsurd(election.lease, term)) raiseFloor(recorded, term);
 }
 
-/** The record was deleted, or the peer has another witness. In the latter case it goes on being confirmed. */
+/**
+ * Notes that a peer has a record which this member's witness does not hold, and how long the peer may have a lease
+ * under it. If that record was deleted, the lease ends an outage after its last confirmation. If the peer uses another
+ * witness, confirmations go on, and each of its messages prolongs the time.
+ */
 function noteOtherRecord(self: WitnessState, { lineage, age }: RecordStatus): void {
   const { now, config: { drift, timeout } } = self.context;
   const left = Math.min(leaseLength(self.config.outage, drift) - age, STILL_HEARD * timeout);
@@ -99,7 +107,10 @@ function noteOtherRecord(self: WitnessState, { lineage, age }: RecordStatus): vo
   self.otherRecordUntil = Math.max(self.otherRecordUntil, now + left);
 }
 
-/** A first record comes from a peer only while the witness is silent. Only the witness can tell that it is this cluster's. */
+/**
+ * Whether this member may adopt a record that a peer sends. Only the witness can tell that a record is this cluster's,
+ * so the first record is taken from a peer only if the witness has not answered within a timeout of the start.
+ */
 export function acceptsRecord({ recorded, election, context: { now, config } }: WitnessState): boolean {
   const isSilent = recorded.base === undefined && now >= election.lease.startedAt + config.timeout;
   return recorded.record !== undefined || isSilent;
@@ -134,7 +145,7 @@ function remember(self: WitnessState, peer: Peer, status: RecordStatus): PeerSta
   return known;
 }
 
-/** Sends a peer this member's record, unless that is on its way. */
+/** Sends a peer this member's record, unless the same version was sent to it a moment ago. */
 export function tell(self: WitnessState, peer: Peer, known: PeerStatus): void {
   const { membership, recorded: { record, adoptions }, context: { now, config } } = self;
   if (record === undefined || cookieTo(peer) === NO_COOKIE) return;
@@ -144,7 +155,10 @@ export function tell(self: WitnessState, peer: Peer, known: PeerStatus): void {
   send(membership, peer, { kind: "record", record });
 }
 
-/** Adds this member's status to the messages of a step. It is as of the step's end, so no vote in them is newer. */
+/**
+ * Adds this member's status to the messages of a step. Call it at the step's end, so that no vote in those messages was
+ * given under a newer record than the status shows.
+ */
 export function sayRecordStatus(self: WitnessState): void {
   const { recorded, election, context: { effects, pool: { recordStatus: status } } } = self;
   sayRecord(recorded, status);

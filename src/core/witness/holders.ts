@@ -1,6 +1,7 @@
 /**
- * When a member with a lease in a named election replaces the voters itself. The default election's leader does that for
- * all, but it may be the one that has died or closed, and the next one would come too late.
+ * When a member with a lease in a named election replaces the voters itself. Normally the default election's leader
+ * does that for all members. But that leader may be the one that has died or closed, and its successor would come after
+ * the lease has ended.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { currentOf } from "../message/record.ts";
 import { isGoing, reaches, reachesAll, reachesPeer, silenceOf } from "./choice.ts";
 import { isLeaving, type WitnessState } from "./state.ts";
 
-/** Whether this member holds a lease, and no leader of the default election is within reach to look after it. */
+/** Whether this member is untended: it holds a lease, and reaches no default leader that would replace lost voters. */
 function isUntended(self: WitnessState): boolean {
   const { election, election: { leader }, membership, recorded } = self;
   if (recorded.record === undefined || !holdsLease(election) || leadIn(election) !== undefined) return false;
@@ -20,11 +21,12 @@ function isUntended(self: WitnessState): boolean {
   return peer === undefined || !reachesPeer(self, peer);
 }
 
-/** Whether such a member has just lost its quorum. */
+/** Whether this member is untended and has just lost its quorum. */
 export function isLosingQuorum(self: WitnessState): boolean {
   const { membership, recorded: { record, ended }, currentSince } = self;
   if (!isUntended(self) || reachesAll(self, record!.sets)) return false;
-  // Whoever chose voters that this member did not reach even then would choose them again, and so on without end.
+  // Only a voter that has ended, or went out of reach after it was chosen, counts. If it was out of this member's reach
+  // all along, the member that chose it would choose it again, and the two would overwrite each other without end.
   return currentOf(record!).voters.some((voter) => {
     const heardAt = membership.byBoot.get(voter.boot)?.lastHeardBy ?? -Infinity;
     return ended.has(voter.boot) || (!reaches(self, voter) && heardAt + silenceOf(self) > currentSince);
@@ -32,8 +34,8 @@ export function isLosingQuorum(self: WitnessState): boolean {
 }
 
 /**
- * Whether such a member is leaving, and its voters may go before it: one is leaving that holds no lease, or all are
- * leaving and there is room for this member among them.
+ * Whether this member is untended and leaving, and its voters may exit before its work ends. That is so if a leaving
+ * voter holds no lease that keeps it running, or if all voters are leaving and the set has room for this member.
  */
 export function isOutstayingVoters(self: WitnessState): boolean {
   const { election, recorded: { record }, context: { config } } = self;
@@ -44,7 +46,7 @@ export function isOutstayingVoters(self: WitnessState): boolean {
   return hasRoom || going.some(({ boot }) => !isHolder(election, boot));
 }
 
-/** Returns when a member with a lease gives up the next voter, unless it hears from it. */
+/** Returns the next time at which a silent voter will count as out of reach. Infinity if this member holds no lease. */
 export function nextSilenceDue(self: WitnessState): number {
   const { election, membership: { voterPeers: { items } }, context: { now } } = self;
   if (!holdsLease(election)) return Infinity;

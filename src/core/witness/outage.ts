@@ -1,10 +1,11 @@
 /**
- * Which outage a set gets, and why. The long one outlasts more of the witness's absence, but is also the wait after the
- * voters have vanished together. So a set gets it only if that is unlikely.
+ * Which outage a set of voters gets, and why. The outage is two times in one: how long a leader goes on without the
+ * witness, and how long the others wait before they replace voters that have vanished together. So a set gets the long
+ * outage only if its voters are unlikely to vanish together, and otherwise the short one.
  *
- * The two times cannot differ. A member that is cut off from everything sees only a witness that is away, so whoever
- * replaces it must wait for as long as it may go on leading. Recovery takes up to a third longer if the voters had
- * just come back from an earlier silence.
+ * The two times cannot differ. A leader that is cut off from everything sees only a witness that is away, so whoever
+ * replaces it must wait for as long as it may go on leading. Recovery takes up to a third longer if the voters had just
+ * come back from an earlier silence, because members pause between two attempts to replace them.
  *
  * Each rule here changes a cell of `tests/events/table.txt`.
  *
@@ -22,9 +23,9 @@ export interface Circumstances {
   readonly uptimes: readonly number[];
   /** The addresses of the members that the platform is about to kill. */
   readonly terminating: readonly string[];
-  /** See `cut_off.ts`. */
+  /** Whether a peer reaches the witness but has not reached the voters for a while. See `cut_off.ts`. */
   readonly isPeerCutOff: boolean;
-  /** See `damping.ts`. */
+  /** Whether most members have been new so often that the outage stays short for now. See `damping.ts`. */
   readonly isDamped: boolean;
 }
 

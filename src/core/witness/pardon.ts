@@ -1,6 +1,7 @@
 /**
- * Work often uses the database that is also the witness. If it has failed while that was away, the failure says nothing
- * about the work or this member, so its penalties end when the witness returns.
+ * A leader whose work fails resigns, and as a penalty stands aside for a while. But the work often uses the database
+ * that is also the witness. If the work failed while that database was away, the failure says nothing about the work or
+ * this member. So the penalty is lifted when the witness returns.
  *
  * @module
  */
@@ -22,12 +23,18 @@ export function noteResignation(self: WitnessState, { election = DEFAULT_ELECTIO
   evictOldest(self.failedWork, LIMITS.elections + 1);
 }
 
-/** Whether to find out if the witness has failed too. An outage may fit between two ordinary reads. */
+/**
+ * Whether to read now, to find out if the witness has failed together with the work. A short absence of the witness
+ * could fall between two regular reads.
+ */
 export function isInquiryDue({ failedWork, askedAt, context: { now, config } }: WitnessState): boolean {
   return failedWork.size > 0 && now - askedAt >= INQUIRY_PAUSE * config.timeout;
 }
 
-/** Takes an answer, before it is counted. A witness that was only slow, or failed for a moment, excuses nothing. */
+/**
+ * Lifts the penalties if this answer ends an absence of the witness. A witness that was only slow, or failed for a
+ * moment, excuses nothing. Call it before `answeredAt` and `unanswered` are updated for the answer.
+ */
 export function judgeFailedWork(self: WitnessState, { sentAt }: Ticket): void {
   const wasAway = isSilent(self) && self.failedAt > self.answeredAt;
   for (const [election, failedAt] of self.failedWork) {

@@ -17,8 +17,9 @@ export function followsPlatform({ zones, terminating }: WitnessState): boolean {
 }
 
 /**
- * Whether this member's choice may go by the platform. Without a leader, every member tends the set. One that is older,
- * or has another discovery, would then write its own choice back, and the two would overwrite each other for ever.
+ * Whether this member's choice may go by the platform. Without a leader, every member may write its choice of voters. A
+ * peer of an older release, or with another discovery, would choose differently, and the two would overwrite each other
+ * forever.
  */
 function mayFollowPlatform(self: WitnessState, staying: readonly Peer[]): boolean {
   if (!followsPlatform(self)) return false;
@@ -32,9 +33,9 @@ export function zonesOf(self: WitnessState, staying: readonly Peer[]): Zones | u
 }
 
 /**
- * Leaves out the nominees that are terminating, unless all are. A kill without a signal would otherwise take most voters
- * by surprise. Where fewer than three stay, one terminating member fills a vacancy: the set outlives its kill, and until
- * then it helps to outlive a crash.
+ * Leaves out the nominees that are terminating, unless all are. Otherwise a kill without a signal could take most
+ * voters at once. If fewer than three members stay, one terminating member votes too: the set survives its kill, and
+ * until then its vote helps the set to survive a crash.
  */
 export function withoutTerminating(
   self: WitnessState,

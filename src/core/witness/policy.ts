@@ -1,6 +1,16 @@
 /**
- * Decides what to write. The leader keeps the voters up to date. Other members append a set only when nobody leads, or
- * to keep a lease of their own.
+ * Decides what to write to the witness's record. The leader of the default election tends the record: it keeps the
+ * voters up to date. Other members do so only when nobody leads, or to keep a lease of their own. A write can:
+ *
+ * - Found a cluster, if the witness has no record.
+ * - Replace a lost record by a blank, which has no voters and must stand for an outage before it gets any.
+ * - Append a set of voters. It becomes current, and the earlier sets become outgoing.
+ * - Drop outgoing sets that have lapsed, which means that no lease can rest on them any more.
+ * - Add a notice, which lets silent voters lapse one outage later, or remove a notice because the voters run.
+ * - Record that a voter has ended.
+ *
+ * `record` is the version that this member has adopted, and `base` is what the witness was last seen to hold. A set's
+ * outage is how long a lease may outlast the witness's last confirmation.
  *
  * @module
  */
@@ -29,15 +39,21 @@ import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
 const OTHER_KIND = 3;
-/** Timeouts for which a request for the nonce shows that its sender runs. */
+/** Timeouts for which a peer counts as running after it has asked for this member's proof. See `awaitsAdmission`. */
 const STILL_ASKED = 2;
-/** The least time between two notices, the share that a member may add to it, and how rare a small share is. */
+/**
+ * The pause between two notices is at least `outages` outages and `timeouts` timeouts. Each member adds a share of up
+ * to `jitter` to it. The higher `skew` is, the fewer members add only a small share.
+ */
 const NOTICE_PAUSE = { outages: 1 / 5, timeouts: 3, jitter: 1 / 3, skew: 4 };
 /** Timeouts for which a member must have led before it replaces a voter that only others reach. */
 const STEADY_LEAD = 15;
 /** Timeouts after which better voters are appended although they have not voted for all of this member's leads. */
 const LONGEST_CATCH_UP = 30;
-/** Timeouts for which learners go on after this member has ceased to tend the record. The next one likely chooses them. */
+/**
+ * Timeouts for which this member goes on claiming votes from its chosen future voters after it has ceased to tend the
+ * record. The member that tends the record next is likely to choose the same ones.
+ */
 const STALE_CHOICE = 5;
 
 /** Whether the record lists a voter whose end only this member may know. */
@@ -57,22 +73,28 @@ function hearsRival(self: WitnessState): boolean {
 }
 
 /**
- * Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. A Job's pod
- * counts only once it has shown that it runs a member.
+ * Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. The pod of
+ * a Kubernetes Job counts only once it has shown that it runs a member.
  */
 export function unheard(self: WitnessState): string[] {
   const { membership, context: { voters: { discovered = new Set<string>() } } } = self;
-  // No member had a lease just before the record was found missing, so the silent ones are old pods.
+  // During a migration, pods of the old program hold a lock of their own, and no member has a lease meanwhile. If that
+  // was so just before the record was found missing, the silent addresses are those old pods, and not members.
   if (self.recorded.baseAt - (self.election.witnessNews.lockedOutAt ?? -Infinity) < self.config.outage) return [];
   return [...discovered].filter((address) => {
     const peer = membership.peers.get(address)!;
     if (peer.boot === UNKNOWN_BOOT && membership.listing.jobPods.has(address)) return false;
-    // Gossip does not say whether a member has a record. In a large cluster those that met it would have that record.
+    // In a small cluster, a peer that is known only from gossip counts as unheard, because gossip does not say whether
+    // it has a record. In a large cluster gossip is enough: the members that have met the peer would have its record
+    // too.
     return !peer.alive || (isMeshed(membership) && statusOf(self, peer) === undefined);
   });
 }
 
-/** A new member listens first, so that it chooses among all that run. One that started alone knows that none does. */
+/**
+ * Returns until when a new member only listens, so that it then chooses the voters among all members that run. A member
+ * need not wait if its host has proved that it started alone.
+ */
 export function listensUntil({ recorded, election: { lease }, context: { config } }: WitnessState): number {
   return lease.startedAt + (recorded.predecessors === undefined ? config.timeout : 0);
 }
@@ -100,7 +122,7 @@ export function awaitsBlank({ config, recorded }: WitnessState): boolean {
   return recorded.base?.sets.length === 0 && !(config.founding === "quick" && knowsNoCluster(recorded));
 }
 
-/** Handles a witness that does not hold this member's record. */
+/** Returns the write that is due when the witness holds no record, a blank, or another record than the adopted one. */
 function chooseStart(self: WitnessState): Draft | undefined {
   const { config, recorded, recorded: { record }, context: { now } } = self;
   if (awaitsBlank(self)) {
@@ -113,6 +135,7 @@ function chooseStart(self: WitnessState): Draft | undefined {
   return now < foundsAt(self) ? undefined : { found: chooseSet(self) };
 }
 
+/** Returns the write that is due when the witness holds the adopted record. */
 function chooseChange(self: WitnessState, record: WitnessRecord): Change | undefined {
   const { recorded, election, context: { now, config } } = self;
   forgetStaleChoice(self);
@@ -130,11 +153,12 @@ function chooseChange(self: WitnessState, record: WitnessRecord): Change | undef
   if (isStuck || rescues || (tends && isAppendDue(self, record, isQuorate))) {
     const append = chooseSet(self);
     const isNew = !isSameChoice(append, current) && keep.length < LIMITS.recordedSets;
-    // A copy of a store parts from its original.
+    // A member that peers have refused uses a copy of their store. A new lineage makes the copy a cluster of its own.
     const renews = self.isRefused && mayRenew(recorded);
     if (isNew && keep.every((set) => hasHalf(self, set))) return { keep, append, notice: false, renews };
   }
-  // A write that only drops a set would make those that wait for the notice begin again.
+  // While a notice stands, the only other write is its removal by a member that hears a quorum. A write that merely
+  // dropped a set would make a new version, and the members that wait for the notice would have to begin again.
   if (record.notice) return isQuorate ? { keep: rest, notice: false } : undefined;
   if (rest.length < record.sets.length) return { keep: rest, notice: false };
   const mayAnnounce = now >= announcesFrom(self, current) && !awaitsAdmission(self);
@@ -142,8 +166,9 @@ function chooseChange(self: WitnessState, record: WitnessRecord): Change | undef
 }
 
 /**
- * Whether the voters are silent only because the store is slow with this member's nonce. A notice would slow it further.
- * The wait has an end, because voters that have lost the store ask forever.
+ * Whether the voters seem silent only because they have yet to admit this member. They wait for a nonce that it writes
+ * to the store, and a notice would slow that store further. The wait is limited, because voters that have lost the
+ * store ask for the nonce forever.
  */
 function awaitsAdmission({ admission, isRefused, context: { now, config } }: WitnessState): boolean {
   if (admission === undefined || isRefused) return false;
@@ -152,25 +177,29 @@ function awaitsAdmission({ admission, isRefused, context: { now, config } }: Wit
 
 /**
  * Returns from when this member may write a notice. New voters need a moment to answer, and a member that reaches only
- * the witness must not disturb them all the time. Each has its own pause, or those that started together would always
- * write together.
+ * the witness must not disturb them all the time. Each member has a pause of its own length, or members that started
+ * together would always write together.
  */
 export function announcesFrom(self: WitnessState, { outage }: RecordedSet): number {
   const { boot, timeout } = self.context.config;
   const least = Math.max(NOTICE_PAUSE.outages * outage, NOTICE_PAUSE.timeouts * timeout);
-  // Short pauses are rare, so that one member is well ahead even among many.
+  // Few members get a short pause, so that even among many members the first is well ahead of the second.
   const share = Math.max(0, 1 + Math.log(hashOf(boot) / 2 ** 32) / NOTICE_PAUSE.skew);
   const pause = least * (1 + NOTICE_PAUSE.jitter * share);
   return Math.max(self.currentSince + timeout, self.noticeAt + pause);
 }
 
-/** Whether half of a set answers or has moved on, so that it blocks no lease once it is outgoing. */
+/**
+ * Whether half of a set is within reach, has ended or has adopted a later set. A lease needs half of each outgoing set
+ * that has not lapsed, so appending voters helps only if this holds.
+ */
 function hasHalf(self: WitnessState, set: RecordedSet): boolean {
   const { recorded } = self;
   const settled = set.voters.filter((voter) => reaches(self, voter) || recorded.ended.has(voter.boot));
   return outvotedAt(recorded, set) < Infinity || settled.length >= halfOf(set.voters.length);
 }
 
+/** Whether a peer within reach has lately said that it knows a leader or hears a quorum. */
 function hasQuorumNearby(self: WitnessState): boolean {
   const { membership, recorded: { record }, context: { now, config } } = self;
   for (const peer of membership.byBoot.values()) {
@@ -208,16 +237,17 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
 }
 
 /**
- * Whether a member that is not first in turn may append better voters. Members can get different lists from the platform,
- * and would overwrite each other. So it then only mends what all agree on, in case the first one has lost the witness.
+ * Whether a member that is not first in turn to write may append better voters. Members can get different zones and
+ * terminating members from the platform, and would overwrite each other's choices. So a member that uses those only
+ * mends what all agree on, a lone or an unreachable voter, in case the first in turn has lost the witness.
  */
 function mayImprove(self: WitnessState, { voters }: RecordedSet): boolean {
   return !followsPlatform(self) || voters.length === 1 || voters.some((voter) => !reaches(self, voter));
 }
 
 /**
- * Whether a voter is beyond this member's reach but seems to run, and this member is no steady leader. The next one to
- * tend the set may reach that voter and put it back, and so on without end.
+ * Whether to keep a voter that this member cannot reach but nobody suspects. The next member to tend the record may
+ * reach that voter and put it back, and so on without end. Only a member that has led for long replaces it.
  */
 function defersToPeers(self: WitnessState, { voters }: RecordedSet): boolean {
   const { election, membership, context: { now, config } } = self;

@@ -1,6 +1,7 @@
 /**
- * Decides when to read the record. One member reads six times in an outage, and the others take its confirmation from
- * its answers. A member that hears of no read does it itself.
+ * Decides when to read the record. A read confirms that the record still holds, and a lease ends one `outage` after the
+ * last confirmation. One member, the reader, reads six times in an outage. The others learn of each confirmation from
+ * its messages, and read for themselves only if that news is overdue.
  *
  * @module
  */
@@ -16,7 +17,7 @@ import type { WitnessState } from "./state.ts";
 
 /** How much later than the reader a voter reads, in ms. A store that is slow should not get more reads for it. */
 const LEAST_GRACE = 2000;
-/** Timeouts before a member asks again whose answer has confirmed nothing, because it was for an older record. */
+/** Timeouts before a member repeats a read that confirmed nothing, because it returned an outdated record. */
 const REREAD = 1 / 4;
 
 /** Returns the ms between two reads. */
@@ -31,27 +32,36 @@ export function isReadDue(self: WitnessState): boolean {
   return (isOnItsOwn(self) || isTurnToRead(self)) && mayReadAgain(self);
 }
 
-/** Whether a peer has shown another lineage since the last request, and that request is no longer recent. */
+/**
+ * Whether to read because a peer has shown a record of another lineage: the stored record may have been replaced. Such
+ * reads keep a distance from the last request.
+ */
 function doubtsLineage(self: WitnessState): boolean {
   const { otherLineageAt, askedAt, context: { now, config } } = self;
   return otherLineageAt > askedAt && now - askedAt >= Math.min(periodOf(self), config.timeout);
 }
 
-/** Whether this member votes, leads, or has been on its own without a leader for a timeout. */
+/** Whether this member needs a fresh record: it votes, leads, or is on its own and has had no leader for a timeout. */
 function needsRecord(self: WitnessState): boolean {
   const { election, vacantSince, context: { now, voters, config } } = self;
   if (voters.role !== "none" || leadIn(election) !== undefined) return true;
   return isOnItsOwn(self) && now - (vacantSince ?? now) >= config.timeout;
 }
 
-/** Whether a member that needs no record should read, only to tell why the voters have had no answer. */
+/**
+ * Whether a member that needs no record should read all the same, because no peer has reported a confirmation for two
+ * periods. The read only serves to report what is wrong with the witness.
+ */
 function missesReports(self: WitnessState): boolean {
   const { election, askedAt, context } = self;
   const period = periodOf(self);
   return context.now - askedAt >= period && reportedAge(election.witnessNews, context) >= 2 * period;
 }
 
-/** Whether only the record shows what the other members do: there is no quorum, or the witness holds another record. */
+/**
+ * Whether this member can learn only from the witness what the others do: it hears no quorum, or the witness does not
+ * hold the record that it has adopted.
+ */
 function isOnItsOwn({ hasQuorum, recorded: { base, record } }: WitnessState): boolean {
   return !hasQuorum || base !== record;
 }
@@ -61,13 +71,17 @@ function isTurnToRead(self: WitnessState): boolean {
   const { election, recorded, context } = self;
   const period = periodOf(self);
   const age = ageOf(recorded.confirmedAt, context);
-  // A report takes time to arrive. A voter needs the confirmation too, because the reader may die.
+  // The reader's report takes time to arrive, so the others allow it a grace. A mere report does not confirm the record
+  // for this member, which needs its own confirmation in case the reader dies. So it also reads if that is too old.
   const grace = Math.min(period, Math.max(context.config.timeout, LEAST_GRACE));
   const isOverdue = reportedAge(election.witnessNews, context) >= period + grace || age >= 2 * period + grace;
   return age >= period && (isOverdue || isReader(self));
 }
 
-/** Whether the last read is a period old, or has confirmed nothing although the next one could. */
+/**
+ * Whether enough time has passed for another read. That is a period, or less if the confirmation is still old after the
+ * last read and the next read could renew it.
+ */
 function mayReadAgain(self: WitnessState): boolean {
   const { recorded: { base, record, confirmedAt }, readAt, askedAt, context, context: { now, config } } = self;
   const period = periodOf(self);

@@ -1,5 +1,6 @@
 /**
- * Applies an adopted record, and reacts to elapsed time.
+ * Brings the rest of the member in line with a newly adopted record of the witness, and reviews after each input
+ * whether a request is due. It also says how long a closing member must stay. `state.ts` defines the terms.
  *
  * @module
  */
@@ -38,8 +39,9 @@ const CROSSING = 1 / 8;
 const LATE_WRITE = 2;
 
 /**
- * Catches up with the voters after an adoption or a new boot. Returns whether there was one.
- * `isNews` means that no peer has sent the record, so they may all lack it.
+ * Updates membership and the election after the kernel has adopted a record, or this member has got a new boot. Returns
+ * whether there was anything to apply. `isNews` means that the record came from the witness and not from a peer. The
+ * peers may then all lack it, and are sent a copy.
  */
 export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   const { recorded, recorded: { record }, membership, election, context: { now, voters, config: { boot } } } = self;
@@ -52,7 +54,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   for (const voter of record.sets.flatMap(({ voters }) => voters)) {
     if (isDisplaced(recorded, voter)) oweEnd(self, voter.boot);
   }
-  // The peer was only ahead, as a founder is.
+  // The peer with the "other" record had only seen this one first, as the founder of a cluster does. It is no rival.
   if (record.lineage === self.otherLineage) {
     self.otherRecordUntil = -Infinity;
     if (self.applied === undefined) forgetMismatch(election.witnessNews);
@@ -85,14 +87,17 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   return true;
 }
 
-/** Notes what the choice of later sets goes by. */
+/** Notes whether a new current set has shortened the outage or replaced a lost voter. Later choices depend on both. */
 function noteChange(self: WitnessState, before: RecordedSet, next: RecordedSet): void {
   if (next.outage < before.outage) noteShortened(self, uptimesOf(self, stayingPeers(self)));
   const isLost = (voter: RecordedVoter): boolean => !lists([next], voter.boot) && !reaches(self, voter);
   if (before.voters.some(isLost)) self.voterLostAt = self.context.now;
 }
 
-/** Whether a new version shows that the voters run. Only a member that hears a quorum writes just to remove a notice. */
+/**
+ * Whether a new version shows that the voters run, although this member does not hear them. That is so if the version
+ * changes nothing except to remove a notice, because only a member that hears a quorum makes such a write.
+ */
 function isTendedAfar(
   { currentSince, hasQuorum, context }: WitnessState,
   before: WitnessRecord,
@@ -102,7 +107,7 @@ function isTendedAfar(
   return isSameRecord({ ...before, version: record.version, notice: false }, record);
 }
 
-/** Notes that a member which seems silent runs, and has yet to admit this one. */
+/** Notes that a peer has asked for proof that this member uses its store. The peer runs, although it seems silent. */
 export function noteAsked(self: WitnessState): void {
   const { now } = self.context;
   self.admission = { since: self.admission?.since ?? now, askedAt: now };
@@ -114,12 +119,14 @@ export function notePlatform(self: WitnessState, { terminating = [], zones }: Li
   self.zones = zones;
 }
 
-/** Notes that a member with another store has refused this one. */
+/** Notes that a peer has refused to admit this member, because one of their two stores is a copy. */
 export function noteRefusal(self: WitnessState): void {
   self.isRefused = true;
 }
 
-/** Sees to it that the record learns of the end of this member, or of an earlier holder of its address. */
+/**
+ * Schedules the write which records that the process `boot` has ended: this member, or an earlier one at its address.
+ */
 export function oweEnd(self: WitnessState, boot: string): void {
   if (lists(self.recorded.record?.sets ?? [], boot) || boot === self.context.config.boot) self.ownEnds.add(boot);
   // A member that ends has no time to back off after earlier failures.
@@ -127,7 +134,10 @@ export function oweEnd(self: WitnessState, boot: string): void {
   self.dueAt = self.context.now;
 }
 
-/** Runs after every input. Datagrams come too often to think anew after each, unless a record is changing. */
+/**
+ * Runs after every input: sends the request that is due, and sets `dueAt`. Datagrams come too often for a full review
+ * after each. They get one only if it is due, a leader has come or gone, or the record has not exactly one set.
+ */
 export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   const { recorded, recorded: { record }, election, context: { now, voters } } = self;
   const isLed = election.leader !== undefined;
@@ -139,12 +149,13 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   setLacksVoters(election.witnessNews, lacksVoters(self));
   self.hasQuorum = isLed || (record !== undefined && reachesAll(self, record.sets));
   if (self.hasQuorum) setCutOff(election.witnessNews, false);
-  // Then the voters use this member's store, and the refusal came from a member on a copy.
+  // In both cases the voters use this member's store. So any refusal came from a peer that is itself on a copy.
   if (self.hasQuorum || election.witnessNews.isCutOff) self.isRefused = false;
   if (!election.joined) setWaiting(election.witnessNews, isOnlyWaiting(self));
   let due = sooner(sooner(Infinity, considerAsking(self), now), listensUntil(self), now);
   if (record !== undefined) { for (const set of record.sets) due = sooner(due, lapsesAt(recorded, set), now); }
-  // All members have their heartbeats at the same moments.
+  // A notice gets a timer of its own. Members have their heartbeats at the same moments, so if they waited for the next
+  // heartbeat, they would write together despite their different pauses.
   if (election.witnessNews.isCutOff) due = sooner(due, announcesFrom(self, currentOf(record!)), now);
   self.dueAt = Math.min(due, nextSilenceDue(self));
 }
@@ -160,8 +171,8 @@ export function isVoteNeeded(self: WitnessState): boolean {
 }
 
 /**
- * Returns until when a member that began to close at `since` may yet become a voter, by a write that is under way. A set
- * that it had left by then could cost a peer its lease.
+ * Returns until when a member that began to close at `since` should stay, because a write that is under way may yet
+ * make it a voter. If it left earlier, the new set could lack a majority, and a peer would lose its lease.
  */
 export function mayBeChosenUntil(self: WitnessState, since: number): number {
   const { membership, election, recorded: { record }, context: { config: { interval, timeout } } } = self;
@@ -170,7 +181,10 @@ export function mayBeChosenUntil(self: WitnessState, since: number): number {
   return since + (currentOf(record).voters.some((voter) => isGoing(self, voter)) ? timeout : CROSSING * interval);
 }
 
-/** Whether a lone voter had known this member for long enough to choose it. It has no majority without those it adds. */
+/**
+ * Whether the only voter has had time to choose this member as a further voter. The new set would have no majority
+ * without the voters that it adds.
+ */
 function wasAboutToVote(self: WitnessState, since: number): boolean {
   const { currentSince, recorded: { record }, context: { voters, config: { timeout } } } = self;
   return voters.role === "none" && currentOf(record!).voters.length === 1 && since - currentSince >= timeout;
@@ -182,7 +196,10 @@ export function mayBeListedAsLive(self: WitnessState): boolean {
   return isEndUnrecorded(self) || (record !== undefined && lists(record.sets, boot) && !record.ended.includes(boot));
 }
 
-/** Whether the record lists this ended member as a live voter, or a write of its own whose outcome is unknown may. */
+/**
+ * Whether the end of this member has yet to be written. That is so if the record lists it as a live voter, or if one of
+ * its own writes lists it and may have been stored without an answer.
+ */
 export function isEndUnrecorded(self: WitnessState): boolean {
   const { recorded: { record }, context: { config: { boot } } } = self;
   return owesEnd(self) || (self.readAt < self.listedAt && record?.ended.includes(boot) !== true);

@@ -1,6 +1,16 @@
 /**
- * The policy of a member with a witness: whom to choose as voters, and when to read and write. Nothing here can make a
- * second leader; the rules for that are in `../voters` and `../lease`.
+ * The state of a member's policy towards its witness: whom to choose as voters, and when to read and write. Nothing
+ * here can make a second leader. The rules for that are in `../voters` and `../lease`.
+ *
+ * The witness is a store with one record, defined in `../message/record.ts`. These terms are used throughout the
+ * folder:
+ *
+ * - The record lists sets of voters. The last set is current, and the others are outgoing.
+ * - A lineage is the series of versions since a record was created. A member adopts a version by taking its sets as the
+ *   voters.
+ * - A set's outage is how long a lease may outlast the witness's last confirmation of the record.
+ * - A notice is a flag in the record. It announces that silent voters will be dropped one outage later.
+ * - A boot is the id of one process. A process has ended once it will never vote again.
  *
  * @module
  */
@@ -15,111 +25,172 @@ import { UNKNOWN_MACHINE, type WitnessRecord } from "../message/record.ts";
 import { hashOf } from "../util/hash.ts";
 import type { Recorded, Role, VoterSet } from "../voters/mod.ts";
 
-/** Timeouts without an answer after which the witness is away. */
+/** Timeouts without an answer after which the witness counts as silent. */
 const AWAY = 2;
 
 /** The names of the members' zones, by address. */
 export type Zones = Readonly<Record<string, string>>;
 
-/** What one process last said about the record. */
+/** What a peer's process last said about the record and itself. See `RecordStatus`. Times are monotonic ms. */
 export interface PeerStatus {
   readonly boot: Boot;
+  /** The lineage of the peer's record, or "" if it has none. */
   lineage: string;
   machine: number;
   isLeaving: boolean;
   hasQuorum: boolean;
   readonly acceptsFewer: boolean;
   followsPlatform: boolean;
+  /** When the peer's newest status arrived. */
   heardAt: number;
   /** When this member sent the latest ping that the process answered while it was not leaving. */
   stayedAt: number;
-  /** The number of this member's adoption whose record it was last sent, and when. */
+  /** The value of `adoptions` when the peer was last sent this member's record, and the time of that. */
   told: number;
   toldAt: number;
 }
 
-/** Notices whose writer may still be cut off. See `cut_off.ts`. */
+/** The notices in the record that seem to come from a peer which is cut off from the voters. See `cut_off.ts`. */
 export interface PeerNotices {
-  /** From when they shorten the outage. */
+  /** From this time on the cut counts as lasting, and new sets get the short outage. */
   readonly countFrom: number;
-  /** When the last one was seen, and the peers that were out of reach then. */
+  /** When the latest notice was seen, and the peers that were out of reach at that time. */
   readonly lastAt: number;
   readonly unreached: readonly Peer[];
 }
 
-/** Times are monotonic ms. */
+/** Times are monotonic ms. The time of an event is `-Infinity` until the event first happens. */
 export interface WitnessState {
+  /** The member's clocks, options and voters, and the effects of the current step. */
   readonly context: Context;
+  /** The options for the witness, such as the long and the short outage. */
   readonly config: WitnessConfig;
+  /** Which peers are alive, and when each was last heard. */
   readonly membership: Membership;
+  /** Who leads, and which leases this member holds. */
   readonly election: ElectionState;
+  /** The adopted version of the record, and what the witness was last seen to hold. Only `../voters` changes it. */
   readonly recorded: Recorded;
-  /** See `RecordStatus`. */
+  /** A hash of the name of this member's machine, or `UNKNOWN_MACHINE`. Peers use it to spread the voters. */
   readonly machine: number;
+  /** Each peer's last status. An entry may be that of an earlier process at the address, so read it with `statusOf`. */
   readonly statuses: WeakMap<Peer, PeerStatus>;
-  /** The ended processes whose end only this member may know: itself, and those that held its address before. */
+  /**
+   * The ended processes whose end only this member may know, and must therefore write to the record: its own boots, and
+   * the voters that held its address before it. Entries stay after they are written.
+   */
   readonly ownEnds: Set<Boot>;
-  /** The boot and the number of adoptions that the policy has caught up with, and the voters and the role that they gave. */
+  /** This member's boot when `applyRecord` last ran. A clock jump gives the member a new boot, and the two differ. */
   boot: Boot;
+  /** The value of `recorded.adoptions` when `applyRecord` last ran. It lags while a record has yet to be applied. */
   adoptions: number;
+  /** The voter set of the last applied record. The next set is compared with it, to report whose vote has changed. */
   voterSet: VoterSet;
+  /** Where this member's own vote counted as of the last applied record. It is kept for the same comparison. */
   role: Role;
-  /** The record of that adoption, and since when this member has known its current set. */
+  /** The record that `applyRecord` last applied. Undefined until the first adoption. */
   applied: WitnessRecord | undefined;
+  /** When this member first applied a record with the present current set. Before any record, the member's start. */
   currentSince: number;
-  /** When the witness last answered, and when the newest request was sent. */
+  /** When the latest answer of the witness arrived. A write that lost to another write is answered too. */
   answeredAt: number;
+  /** When the newest request was sent, whether a read or a write. */
   askedAt: number;
-  /** When the newest request that it answered was sent. */
+  /** When the newest answered request was sent, whether a read or a write. It never falls, and is at most `askedAt`. */
   readAt: number;
-  /** No request is sent before this time. */
+  /**
+   * No read is sent before this time, and no write either unless the only unanswered request is a read. Sending a
+   * request sets it at least a timeout ahead. The request's answer ends the wait, and its failure sets the backoff.
+   */
   busyUntil: number;
-  /** Requests since the last answer, and when the first of them was sent. */
+  /** The number of requests sent since the last answer, whether they have failed or are still in flight. */
   unanswered: number;
+  /** When the first of the `unanswered` requests was sent. It means nothing while there are none. */
   unansweredSince: number;
-  /** When a request last failed. */
+  /** When a request last failed. It is above `answeredAt` while the latest outcome is a failure. */
   failedAt: number;
-  /** When the work of each election failed here, until the witness's next answer. */
+  /**
+   * By election, when this member resigned because the application's work had failed. An entry stays until an answer
+   * shows whether the witness was away at that time too. See `pardon.ts`.
+   */
   readonly failedWork: Map<ElectionName, number>;
-  /** Writes in a row that neither succeeded nor lost to another, and when to try the next. */
+  /**
+   * The writes in a row that have had no effect, including one in flight. It returns to 0 when a write succeeds or
+   * loses to another member's, when no write is needed any more, and when the witness returns from an absence.
+   */
   failedWrites: number;
+  /** No write is chosen or sent before this time. It is the backoff for `failedWrites`, and holds back no read. */
   writesFrom: number;
-  /** The newest write is in flight until then, unless it is answered. */
+  /** Until this time the newest write counts as in flight. It is `-Infinity` once that write is answered or fails. */
   writingUntil: number;
-  /** When this member last sent a write that lists it as a voter. */
+  /**
+   * When this member last sent a write that lists it as a voter. While `readAt` is lower, the witness may hold that
+   * write without this member knowing.
+   */
   listedAt: number;
-  /** Since when a write has been due. */
+  /**
+   * Since when a write has been needed. This member's turn to write counts from that time. Undefined while no write is
+   * needed, and once the write is sent.
+   */
   dueSince: number | undefined;
-  /** When a peer last showed another lineage, and when a listed member without a witness was last heard. */
+  /**
+   * When a peer last showed a record whose lineage this member has not adopted. That prompts a read, and delays the
+   * founding of a cluster.
+   */
   otherLineageAt: number;
+  /** When a member that runs without a witness was last heard. It counts only if it is listed or knows the secret. */
   otherKindAt: number;
-  /** Until then a peer may have a lease under a record that this member's witness does not hold. */
+  /**
+   * Until this time a peer may have a lease under a record that this member's witness does not hold. Meanwhile this
+   * member does not replace silent voters, because new ones could elect a second leader.
+   */
   otherRecordUntil: number;
-  /** The lineage of that record. */
+  /** The lineage that last prolonged `otherRecordUntil`, or "". Adopting a record of this lineage ends that wait. */
   otherLineage: string;
-  /** When this member last saw a notice appear. */
+  /**
+   * When this member last saw a notice, or a version which shows that a notice was removed. It writes a notice of its
+   * own only after a pause from that time.
+   */
   noticeAt: number;
+  /** The notices of a peer that may be cut off. Undefined once that peer is back, or the notices have stopped. */
   peerNotices: PeerNotices | undefined;
-  /** See `List`. */
+  /** The addresses of the members that the platform is about to kill, as of the latest discovery. */
   terminating: readonly string[];
+  /** The members' zones as of the latest discovery. Undefined if the discovery knows no zones. */
   zones: Zones | undefined;
-  /** How long the cluster must be calm before it gets the long outage back, in ms, and when that will be over. */
+  /**
+   * For how many ms most members must have ceased to be new before the long outage returns. It is 0 at first, and grows
+   * up to a limit if new members soon shorten the outage again. See `damping.ts`.
+   */
   damping: number;
+  /** Until this time new sets get the short outage. It is `damping` after most members were last found to be new. */
   dampedUntil: number;
-  /** When a voter that was out of reach last left the current set. */
+  /** When an unreachable voter was last replaced. For a while after, new members wait longer to displace a voter. */
   voterLostAt: number;
-  /** Whether a member with another store has refused this one since it last heard a quorum. */
+  /**
+   * Whether a peer has refused to admit this member, because one of their two stores is a copy of the other. It is
+   * cleared once this member hears a quorum, or sees running voters write to its store.
+   */
   isRefused: boolean;
-  /** When this member was first and last asked for its nonce. */
+  /**
+   * When a peer first and last asked this member to prove that both use the same store, by writing a nonce there. The
+   * peer answers nothing else until it finds the nonce. Undefined until the first request, and never cleared.
+   */
   admission: { readonly since: number; readonly askedAt: number } | undefined;
-  /** Since when no leader is known. */
+  /** Since when this member has known no leader of the default election. Undefined while it knows one. */
   vacantSince: number | undefined;
-  /** Whether it knows a leader or hears a quorum. */
+  /** Whether this member knew a leader or reached a quorum at the last review. Its status tells the peers. */
   hasQuorum: boolean;
-  /** Since when other voters would be better, and when to compare them again. */
+  /**
+   * Since when this member's choice of a set has differed from the current set. Undefined while the two agree, and
+   * after each change of the current set. The choice is written only once it has differed for a timeout.
+   */
   betterSince: number | undefined;
+  /** When to compare this member's choice with the current set again. That happens at most twice in a timeout. */
   choosesAt: number;
-  /** When the policy next needs a review, apart from heartbeats. */
+  /**
+   * When `reviewWitness` must run next, apart from heartbeats. Code that needs a review in this step sets it to now.
+   */
   dueAt: number;
 }
 
@@ -193,7 +264,7 @@ export function isSilent({ unanswered, unansweredSince, context: { now, config }
   return unanswered > 0 && now - unansweredSince >= AWAY * config.timeout;
 }
 
-/** Whether this member should not be a voter. */
+/** Whether this member is closing or has been taken off the list of members, and so should not be a voter. */
 export function isLeaving({ election, membership }: WitnessState): boolean {
   return election.closing || membership.listing.isDelisted;
 }

@@ -1,5 +1,7 @@
 /**
- * Reports the contact with the witness, and what the record keeps the cluster waiting for.
+ * Reports the contact with the witness, and what its record keeps the cluster waiting for. In the record, a notice
+ * announces that silent voters will be dropped, and a blank stands in for a lost record. Both take one outage, which is
+ * how long a lease lasts without the witness.
  *
  * @module
  */
@@ -13,7 +15,7 @@ import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { periodOf } from "./reads.ts";
 import { isSilent, type WitnessState } from "./state.ts";
 
-/** Tries of one write that are not worth a warning. */
+/** Failed writes in a row that are not yet worth a warning. */
 const FEW_FAILURES = 2;
 /** Timeouts within which running peers show that they have another secret, record or store. */
 const MISMATCH_SHOWS = 3;
@@ -35,14 +37,19 @@ export type Wait =
       /** The last answer of the witness is too old for a lease. */
       | "unconfirmed";
   }
-  /** A blank stands. `isLost` if a member knew of an earlier record; otherwise this may be a patient first start. */
+  /**
+   * The witness holds a blank. `isLost` is true if a member knew of an earlier record. Otherwise this may be a first
+   * start that is configured to wait for an outage.
+   */
   | { readonly reason: "blank"; readonly isLost: boolean }
   /** A peer has a record that the witness does not hold. `isSplit` if the witness says so itself. */
   | { readonly reason: "other-record"; readonly isSplit?: true }
   /**
-   * A notice stands, because these voters are silent. The likely `cause` is that other processes hold all their
-   * addresses now, or that this member's store is a copy of theirs. `seemGone` if discovery lists none of them any
-   * more, nothing has shown that they run, and a cluster without a record would be founded at once.
+   * The record has a notice, because the voters at these addresses are silent. The likely `cause` is `"restart"` if
+   * other processes hold all those addresses, and `"copy"` if this member's store is a copy of the voters' store.
+   *
+   * `seemGone` is true if the voters are replaced or unlisted, nothing has shown that they run, and the members would
+   * found a new cluster at once if the record were deleted.
    */
   | {
     readonly reason: "notice";
@@ -52,33 +59,38 @@ export type Wait =
   }
   /** There is no record, and these listed members are silent. */
   | { readonly reason: "unheard"; readonly addresses: readonly string[] }
-  /** These voters run and tend the record, but this member does not reach them. */
+  /** These voters run and write to the record, but this member does not reach them. */
   | { readonly reason: "unreachable"; readonly addresses: readonly string[] };
 
 /** The outage of the current set. Times are in ms. */
 export interface OutageStatus {
   readonly length: number;
-  /** How long a leader stays without the witness, if that goes away just before the next read. */
+  /** How long a leader goes on leading if the witness goes away just before the next read. */
   readonly outlasts: number;
   /** How long a member counts as new. */
   readonly settlesAfter: number;
-  /** Undefined if this member cannot tell. */
+  /** Why the set has this outage. Undefined if this member cannot tell. */
   readonly cause: OutageCause | undefined;
 }
 
-/** Times are monotonic ms, or infinite if there is none. */
+/** The witness as this member sees it. Times are monotonic ms, or infinite if there is no such time. */
 export interface WitnessStatus {
-  /** Whether it fails all requests, or all writes. */
+  /** Whether the witness fails all requests, or all writes. */
   readonly isAway: boolean;
-  /** Whether it fails all requests. */
+  /** Whether the witness fails all requests. */
   readonly isSilent: boolean;
-  /** The tries of a write that is still due. */
+  /** How often a write that is still needed has been tried. */
   readonly failedWrites: number;
+  /** When the witness last answered this member, or confirmed the record to a peer. */
   readonly lastContact: number;
+  /** When leases end unless the witness confirms the record again. */
   readonly lastsUntil: number;
   readonly version: number | undefined;
   /** Undefined while there is no record. */
   readonly outage: OutageStatus | undefined;
+  /**
+   * Why nobody can be elected, and when that wait ends. Undefined if there is a leader, or the record is not the cause.
+   */
   readonly wait: Wait | undefined;
   readonly waitsUntil: number;
 }
@@ -105,8 +117,8 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
 }
 
 /**
- * Whether only the passing of an outage keeps this member from electing, and the wait has stood for so long that a wrong
- * setting would have shown. The witness must have answered the latest request, because a refusal can come late.
+ * Whether only the passing of an outage keeps this member from electing, and the wait has lasted so long that a wrong
+ * setting would have shown. The latest request must not have failed, because the witness's refusal can come late.
  */
 export function isOnlyWaiting(self: WitnessState): boolean {
   const { election, recorded: { baseAt }, context: { now, config } } = self;
@@ -141,12 +153,13 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
     const addresses = config.founding === "when-heard" ? unheard(self) : [];
     return [addresses.length > 0 ? { reason: "unheard", addresses } : { reason: "founding" }, foundsAt(self)];
   }
-  // A confirmation follows new voters by a round trip.
+  // After a change of voters, the confirmation takes a round trip to arrive. That is not reported as a wait.
   const isFresh = now - self.currentSince < self.context.config.timeout;
   if (self.hasQuorum) return isConfirmed || isFresh ? [] : [{ reason: "unconfirmed" }];
   const blocking = record.sets.filter((set) => !reachesAll(self, [set]));
   const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
-  // Running voters remove a notice after their next read.
+  // Running voters remove a notice after their next read. If it has stood for two periods of reading, they have
+  // stopped.
   const isOver = record.notice ? self.readAt - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
   const silent = blocking.flatMap(({ voters }) => voters).filter((voter) => !reaches(self, voter));
   const addresses = [...new Set(silent.map(({ address }) => address))];

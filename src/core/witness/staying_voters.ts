@@ -1,10 +1,11 @@
 /**
- * Tells an exiting member whether a majority of the voters stays. Those voters then replace it in the record, so it
- * need not wait for the store.
+ * Tells an exiting member whether a majority of the voters stays. Those voters then replace it in the witness's record,
+ * so it need not wait for a write of its own.
  *
  * The last heartbeats cannot tell: if all members exit together, each has last heard that the others stay. So only an
- * ack counts, to a ping that was sent after this member began to leave. The voters that are the last to leave then
- * find no majority behind them, and record their ends. They are a majority themselves, which lets the set lapse.
+ * ack counts, to a ping that was sent after this member began to leave. The last voters to leave then find no staying
+ * majority, and write their ends to the record. They are a majority themselves, so those ends let the next members drop
+ * the set without a long wait.
  *
  * @module
  */
