@@ -19,7 +19,7 @@ import {
   stepDown,
   withdraw,
 } from "./election/commands.ts";
-import { type QuorumStatus as VotersStatus, quorumStatusOf as electionQuorumStatus } from "./election/quorum_status.ts";
+import { type ElectionQuorumStatus, quorumStatusOf as electionQuorumStatus } from "./election/quorum_status.ts";
 import { awaitsReleases } from "./election/releases.ts";
 import { nextDue, review, reviewCandidacy } from "./election/review.ts";
 import { postpone } from "./election/standing.ts";
@@ -69,7 +69,7 @@ export type { VoterStatus } from "./election/quorum_status.ts";
 export type { MemberState } from "./state.ts";
 
 /** The state of the voters, and of the witness if there is one. */
-export type QuorumStatus = VotersStatus & { readonly witness?: WitnessStatus };
+export type QuorumStatus = ElectionQuorumStatus & { readonly witness?: WitnessStatus };
 
 /** The handlers of the events that carry no data, and that only a member with a witness gets. */
 const WITNESS_EVENTS = { "asked": noteAsked, "refused": noteRefusal, "ping-voters": pingVoters };
@@ -90,12 +90,13 @@ export function step(self: MemberState, input: Input): readonly Effect[] {
 }
 
 /**
- * Takes the outcome of the `save` that leads the last step's effects, and returns the effects to apply in their place.
- * After a failure the member withholds its vote, and saves again with every heartbeat.
+ * Takes the outcome of the effect `save`, which is the first of the last step's effects, and returns the effects to
+ * apply instead of that step's. After a failure the member withholds its vote, and saves again with every heartbeat.
  */
 export function afterSave(self: MemberState, isSaved: boolean): readonly Effect[] {
   const { election, context: { effects } } = self;
-  // A member that withheld its vote during the step has promised nothing in it, so further failures change nothing.
+  // The effects stand if the outcome is the same as that of the save before. In particular, a member whose saves were
+  // already failing has withheld its vote during the step, so there is nothing to take back.
   if (!noteSave(self.lease, fact(isSaved))) return effects;
   if (!isSaved) {
     retractStep(self.lease);
@@ -207,7 +208,10 @@ export function wakeAt(self: MemberState): number {
   return self.dueAt;
 }
 
-/** Whether the next step will notice a clock jump. Until then the driver must seal nothing. */
+/**
+ * Whether the next step will notice a clock jump. If so, the driver must encrypt nothing until that step has run,
+ * because a machine that was restored from a snapshot would repeat nonces.
+ */
 export function hasClockJumped(self: MemberState, at: Instant): boolean {
   return hasJumped(self.lease, at);
 }
@@ -267,7 +271,9 @@ export function isNamed(self: MemberState, address: string): boolean {
   return self.context.voters.proposal.members.has(address);
 }
 
-/** Whether the input `mismatched` about that address would matter. */
+/**
+ * Whether the input `mismatched` about that address would matter. It only keeps a member with a witness from joining.
+ */
 export function heedsMismatch(self: MemberState, address: string): boolean {
   return self.witness !== undefined && !self.election.joined && isNamed(self, address);
 }
@@ -282,7 +288,10 @@ export function isKnownProcess({ membership, context: { voters } }: MemberState,
   return membership.byBoot.has(boot) || lists(voters.recorded?.record?.sets ?? [], boot);
 }
 
-/** Returns 16 hex digits that no other process can draw, and this one only at that monotonic time. */
+/**
+ * Returns a nonce of 16 hex digits. It differs for each process and for each monotonic time `now`, and cannot be
+ * predicted without this member's secret key.
+ */
 export function drawNonceText({ membership, context }: MemberState, now: number): string {
   return cookieOf(membership.nonces.cookieKey, `nonce ${now}`, context.config.boot);
 }
@@ -318,7 +327,8 @@ function begin(self: MemberState, input: Input): void {
   reviewCandidacy(election);
   reviewBoot(self);
   const { interval, timeout } = context.config;
-  // Packets that arrived while this member was paused may still be unread.
+  // This step is far overdue, so the member was paused. Packets from a leader may still be unread, so it does not stand
+  // for an interval.
   if (context.now - self.dueAt > timeout / 2) postpone(election, interval);
 }
 

@@ -1,5 +1,6 @@
 /**
- * What a candidate makes of its voters' answers, apart from counting them.
+ * A candidate's reaction to its voters' answers. The kernel counts the votes. This file releases votes that are not
+ * wanted, reports differences in settings and clocks, and gives up a term that cannot win.
  *
  * @module
  */
@@ -31,7 +32,7 @@ export function takeAnswer(self: ElectionState, peer: Peer, answer: Answer): voi
   noteChanged(self, peer, countReceived(self.lease));
 }
 
-/** Handles the answers that were held back. */
+/** Handles the answers of a restarted voter, which `changeover.ts` has held back until they were complete. */
 export function takeHeld(self: ElectionState, peer: Peer, held: HeldAnswers): void {
   takeVotes(self, peer, [...held.votes.values()]);
   noteChanged(self, peer, countHeld(self.lease, held));
@@ -51,7 +52,8 @@ function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, li
   const candidacy = candidacyIn(self, election);
   if (candidacy?.term !== term) {
     if (refusal !== undefined) return;
-    // The term may have been taken back because another voter's clock is far behind.
+    // The vote is for a term that this member does not stand for, so it is released. The kernel may have taken that
+    // term back because another voter's clock is far behind. Noting the term ends it, which a release requires.
     if (!hasEnded(self.lease, election, term) && !isAbsurd(self.lease, term)) noteTerm(self.lease, election, term);
     releaseGrant(self, peer, election, term);
     return;
@@ -66,7 +68,8 @@ function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, li
   }
   if (refusal === "held" && shouldConcede(self, candidacy)) return giveUp(self, candidacy);
   if (refusal !== "forgotten" && refusal !== "stale-term") return;
-  // Heartbeats tell the terms promised in the default election.
+  // `limit` is the term that the next claim must exceed. In the default election, the voter's heartbeats already carry
+  // the term that it has promised, so only "forgotten" adds anything.
   if (refusal === "forgotten" || election !== DEFAULT_ELECTION) {
     if (isAbsurd(self.lease, limit)) drop(self.context, "absurd-term");
     else noteTerm(self.lease, election, limit);

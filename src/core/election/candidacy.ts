@@ -1,6 +1,9 @@
 /**
- * Standing, and what follows when a candidacy wins or ends. The default election and the named ones differ in how
- * their claims, releases and leaders travel: the first at once and with heartbeats, the others in batches.
+ * The start and the end of this member's candidacies. A candidacy is one term, first as a candidate and then, once it
+ * is `elected`, as the leader. When it ends, its votes are released.
+ *
+ * In the default election, claims, releases and the news of the leader go out at once or with heartbeats. Named
+ * elections send theirs in batches.
  *
  * @module
  */
@@ -23,7 +26,10 @@ import { candidacyIn, type ElectionState, isNamedParticipation, isQuorum, partic
 
 /** What the peers are told about the end of a term. */
 export interface Ending {
-  /** Only the release of a named election tells whether it was `chosen`. */
+  /**
+   * The process that should stand next. `chosen` says that the application picked it, and is sent only in a named
+   * election.
+   */
   readonly successor?: Pick<Successor, "boot" | "chosen">;
   /** Whether no quorum answered the candidacy. */
   readonly unanswered?: boolean;
@@ -83,7 +89,10 @@ export function stepBack(self: ElectionState, candidacy: Candidacy | undefined):
   finish(self, candidacy, {});
 }
 
-/** Acts on a change of `isLastResort` or `yields`. */
+/**
+ * Acts on a change of `isLastResort` or `yields`, which both mean that this member leads only while no other can. Such
+ * a member ends a candidacy that has not won. In a named election, it also tells its peers and reviews its leads.
+ */
 export function applyLastResort(self: ElectionState, participation: Participation): void {
   if (standsLast(participation)) stepBack(self, candidacyIn(self, participation.election));
   if (!isNamedParticipation(participation)) return;
@@ -106,8 +115,9 @@ export function noteAbort(self: ElectionState, candidacy: Candidacy, cause: Resi
 }
 
 /**
- * If a quorum answered, rivals held the votes, so the member retries soon. Otherwise votes or claims are being lost, so
- * it roughly doubles its wait each time to give other candidates a chance.
+ * Ends a failed candidacy, and sets when this member may stand again. If a quorum answered, rivals held the votes, so
+ * the member retries soon. Otherwise votes or claims are being lost, so it roughly doubles its wait each time to give
+ * other candidates a chance.
  */
 function backOff(self: ElectionState, candidacy: Candidacy): void {
   const { now, random } = self.context;
@@ -125,7 +135,8 @@ function finish(self: ElectionState, candidacy: Candidacy, ending: Ending): void
   const participation = participationIn(self, election)!;
   const { successor, unanswered = false, isLeaving = false } = ending;
   if (elected) announce(self, candidacy, false);
-  // Every claim is released: a grant whose answer was lost would otherwise last as long as the support.
+  // The release goes to every voter that was asked, even one that has not answered. Its answer may have been lost, and
+  // its vote would then stay in force for as long as this member renews any lease.
   const claimed = [...participation.claimed.keys()];
   participation.claimed.clear();
   participation.answered.clear();

@@ -1,12 +1,12 @@
 /**
- * Moving from a voter's old process to its new one, if the voter has restarted with its saved state.
+ * Moves a leader's votes from a voter's old process to its new one, after the voter has restarted with its saved state.
  *
- * The first answer of the new process would void all votes of the old one, and end the leases that need them. The old
- * promise still holds, however. So the candidate claims everything again, and holds the answers back until they are
- * complete.
+ * Counting the first answer of the new process would void all votes of the old one, and end the leases that need them.
+ * But the old process promised its votes for a timeout, and that promise still holds. So this member claims every vote
+ * again, and holds the answers back until they cover all of its leads.
  *
- * All of it has to fit into the rest of the old promise. So the candidate does not wait for heartbeats: it asks as soon
- * as the new process votes.
+ * This changeover must finish before the old promise expires. So the member does not wait for its next heartbeat, and
+ * asks as soon as the new process can vote.
  *
  * @module
  */
@@ -21,7 +21,10 @@ import { oweAtOnce, settleClaim } from "./claims.ts";
 import { ask, requestTo } from "./requests.ts";
 import { candidacyIn, type ElectionState, hasNamedCandidacy, namedCandidacies, recordOf } from "./state.ts";
 
-/** Handles the news that a process has begun to vote. If it replaces a voter of named leads, its answer begins the changeover. */
+/**
+ * Handles the news that a peer has begun to vote: claims the votes that it still owes. If the peer replaces a process
+ * whose promise still holds, it is asked at once, because its answer begins the changeover.
+ */
 export function noteVoting(self: ElectionState, peer: Peer): void {
   oweAtOnce(self, peer, [...self.named.owed.get(peer.address) ?? []]);
   if (hasNamedCandidacy(self) && hasOldPromise(self, peer, peer.boot)) askNow(self, peer);
@@ -32,7 +35,10 @@ function askNow(self: ElectionState, peer: Peer): void {
   ping(self.membership, peer).request = requestTo(self, peer);
 }
 
-/** Takes an answer that belongs to a changeover, and returns whether it does. The last one has them all counted. */
+/**
+ * Holds an answer back if it belongs to a changeover, and returns whether it does. All held answers are counted
+ * together once they cover every lead, or once the old promise has expired.
+ */
 export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answer: Answer): boolean {
   const record = recordOf(self, peer);
   const mayWait = answer.epoch > 0 && record.voting && hasOldPromise(self, peer, from);
@@ -45,12 +51,13 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
   const held = record.changeover = holdAnswer(self.lease, record.changeover);
   noteVotes(self, peer, answer);
   if (mayWait && !hasAllVotes(self, held)) {
-    // The ping claims the vote in the default election.
+    // Named claims are already queued. The vote in the default election can only be claimed with a ping.
     if (isFirst && hasNamedCandidacy(self)) askNow(self, peer);
     return true;
   }
   record.changeover = undefined;
-  // Those that it has refused are claimed again.
+  // A held answer stopped its claim even if it was a refusal. So all votes are marked as missing again, and `takeHeld`
+  // then settles those that were granted.
   oweAll(self, peer);
   takeHeld(self, peer, held);
   return true;

@@ -1,5 +1,15 @@
 /**
- * The claims of named elections: which votes are missing, and when to ask for them.
+ * The claims of named elections: which votes are missing, and when to ask for them. A claim asks one voter for its vote
+ * in one candidacy of this member. For each voter, a claim is in one of these states:
+ *
+ * - Queued: it waits in `claims` of the voter's congestion window (`window.ts`) until there is room.
+ * - In flight: it was sent, and its datagram is in the window's `flights`. If the datagram is lost, it is queued again.
+ * - Refused: the voter has answered without a vote. `repeatClaims` queues it again in a later round of pings.
+ * - Settled: the voter has granted the vote, or the candidacy has ended.
+ *
+ * In the first three states the voter _owes_ the vote, which `named.owed` records. A vote is owed again if it becomes
+ * void, as when the voter restarts. A _learner_ is a peer that is about to become a voter. It is asked like a voter,
+ * but its votes do not count yet.
  *
  * @module
  */
@@ -13,12 +23,15 @@ import { CLAIM_BYTES } from "../message/size.ts";
 import { candidacyIn, type ElectionState, namedCandidacies, participationIn, windowTo } from "./state.ts";
 import { type SendWindow, takePage, WINDOW } from "./window.ts";
 
-/** Whether this member's requests go to that peer. */
+/** Whether this member asks the peer for votes, because it is a voter or a learner. */
 export function isAsked({ membership, named }: ElectionState, peer: Peer): boolean {
   return isVoter(membership, peer) || named.learners.includes(peer);
 }
 
-/** Lets future voters catch up, as Raft's learners do, if this member has too many leads to claim at once. */
+/**
+ * Makes the `future` voters learners, as in Raft, if this member has more leads than a new window holds. It could not
+ * claim all their votes in time if it began only when they become voters.
+ */
 export function prepareVoters(self: ElectionState, future: readonly Peer[]): void {
   const { named, membership, lease: { proposer } } = self;
   const learners = proposer.candidacies.size > WINDOW.initial
@@ -30,7 +43,7 @@ export function prepareVoters(self: ElectionState, future: readonly Peer[]): voi
   for (const candidacy of namedCandidacies(self)) for (const peer of learners) reviewOwed(self, peer, candidacy);
 }
 
-/** Whether the votes that the learners still owe can be claimed at once. */
+/** Whether each learner owes so few votes that one window of the initial size holds their claims. */
 export function haveCaughtUp({ named: { learners, owed } }: ElectionState): boolean {
   return learners.every(({ address }) => (owed.get(address)?.size ?? 0) <= WINDOW.initial);
 }
@@ -55,7 +68,10 @@ function owe(self: ElectionState, peer: Peer, candidacy: Candidacy): void {
   claimAgain(self, peer, [candidacy]);
 }
 
-/** Claims votes that leads need before their lease ends. They count as renewals, and so begin with the largest window. */
+/**
+ * Queues claims that are urgent, because a lead ends with its lease unless it gets these votes. If any of the
+ * candidacies leads, the voter's window therefore opens fully.
+ */
 export function oweAtOnce(self: ElectionState, peer: Peer, candidacies: readonly Candidacy[]): void {
   for (const candidacy of candidacies) owe(self, peer, candidacy);
   if (candidacies.some(({ elected }) => elected)) windowTo(self, peer).widen();
@@ -75,7 +91,7 @@ export function reviewOwed(self: ElectionState, peer: Peer, candidacy: Candidacy
   else owe(self, peer, candidacy);
 }
 
-/** Handles a change of the voters. */
+/** Handles a change of the voters: claims from each voter the votes that it has not granted. */
 export function reviewAllOwed(self: ElectionState): void {
   const candidacies = namedCandidacies(self);
   for (const peer of self.membership.voterPeers.items) {
@@ -83,7 +99,10 @@ export function reviewAllOwed(self: ElectionState): void {
   }
 }
 
-/** Queues those of the claims that a voter still owes, unless they are on their way, until `most` wait. */
+/**
+ * Queues a claim for each of the candidacies whose vote the peer still owes, unless that claim is in flight. Stops once
+ * `most` claims are queued.
+ */
 export function claimAgain(self: ElectionState, peer: Peer, candidacies: Iterable<Candidacy>, most = Infinity): void {
   const owed = self.named.owed.get(peer.address);
   if (owed === undefined || owed.size === 0) return;
@@ -99,7 +118,10 @@ function isInFlight(self: ElectionState, { peer, flights }: SendWindow, { electi
   return flights.some((flight) => flight.kind === "claims" && flight.sequence === sequence);
 }
 
-/** Repeats the claims that were refused. They may stay futile, so they get only half of a window in each round. */
+/**
+ * Queues refused claims again. The voter may go on refusing them, so they fill at most half of its window in each round
+ * of pings, which leaves room for new claims.
+ */
 export function repeatClaims(self: ElectionState): void {
   if (self.named.owed.size === 0) return;
   for (const [address, owed] of self.named.owed) {
@@ -110,7 +132,10 @@ export function repeatClaims(self: ElectionState): void {
   }
 }
 
-/** Sends up to `room` queued claims as parts of the newest request. Its part 0 rides on a ping. */
+/**
+ * Sends up to `room` queued claims. Each datagram is a numbered part of the newest request. The numbers begin at 1,
+ * because part 0 is the one that a ping carries.
+ */
 export function sendClaims(self: ElectionState, window: SendWindow, room: number): void {
   const { lease, membership, named, context: { now, config } } = self;
   const { peer, claims } = window;
@@ -120,7 +145,7 @@ export function sendClaims(self: ElectionState, window: SendWindow, room: number
     const owed = named.owed.get(peer.address)!;
     for (const candidacy of candidacies) {
       participationIn(self, candidacy.election)!.claimed.set(peer, request.sequence);
-      // Refused claims take turns.
+      // Moves the claim to the end of `owed`. `repeatClaims` takes from the front, so every refused claim gets a turn.
       if (owed.delete(candidacy)) owed.add(candidacy);
     }
     window.add({ kind: "claims", sentAt: now, sequence: request.sequence, candidacies });
@@ -129,7 +154,10 @@ export function sendClaims(self: ElectionState, window: SendWindow, room: number
   }
 }
 
-/** Forgets the claims to members that are not voters. Those that live are still sent the releases. */
+/**
+ * Drops the learners, and stops claiming from peers that are not voters. Such a peer stays in `claimed` while it is
+ * alive, so that it still gets the release when the candidacy ends.
+ */
 export function forgetClaims(
   { default: own, named, windows, membership: { voterPeers }, context: { voters } }: ElectionState,
 ): void {

@@ -81,7 +81,10 @@ export function resign(self: ElectionState, resignation: Resignation): void {
   handOver(self, lead, reason, { to });
 }
 
-/** Lets a failure at `failedAt` cost no more than a resignation. */
+/**
+ * Shortens the time for which this member stands aside after its work failed at `failedAt`, to that of an ordinary
+ * resignation. The witness was unreachable at that time, so the fault probably did not lie with this member.
+ */
 export function pardon(self: ElectionState, election: ElectionName, failedAt: number): void {
   const { named, context: { config, effects } } = self;
   const participation = participationIn(self, election);
@@ -93,7 +96,10 @@ export function pardon(self: ElectionState, election: ElectionName, failedAt: nu
   if (participation.isShard) forgetFailures(self);
 }
 
-/** Handles an external token that has reached `term`. A leader at or below that term stands for a newer one at once. */
+/**
+ * Handles the news that an external fencing token has reached `term`, which this member's token must exceed. A leader
+ * at or below that term stands for a higher one at once.
+ */
 export function advanceTerm(self: ElectionState, election: ElectionName, term: number): void {
   const { lease, context: { config, voters } } = self;
   noteTerm(lease, election, term);
@@ -102,7 +108,7 @@ export function advanceTerm(self: ElectionState, election: ElectionName, term: n
   if (!candidacy.elected) return stepBack(self, candidacy);
   if (!voters.kind.hasVotes) return overtake(self, candidacy, term);
   if (isWithholding(lease) || !mayLead(self)) return handOver(self, candidacy, "outweighed");
-  // As its own successor it keeps a higher-ranked member from taking the lead in between.
+  // The leader names itself as its successor, so that no higher-ranked member takes the lead between the two terms.
   const participation = participationIn(self, election)!;
   leaveOffice(self, candidacy, "outweighed", { successor: { boot: config.boot } });
   participation.successor &&= { ...participation.successor, chosen: participation.chosen };
@@ -118,7 +124,10 @@ export function setLastResort(self: ElectionState, election: ElectionName, isLas
   applyLastResort(self, participation);
 }
 
-/** Ends all candidacies, and hands over every lead except those in `keep`. See `Ending` for `isLeaving`. */
+/**
+ * Ends all candidacies, and hands over every lead except those in `keep`. `isLeaving` means that this step also sends
+ * the leave message, which makes the releases of named elections and changes of the election list unnecessary.
+ */
 export function standDown(
   self: ElectionState,
   reason: ResignReason,

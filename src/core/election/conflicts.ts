@@ -12,7 +12,10 @@ import { precedesSelf } from "./named/rank.ts";
 import { outranks } from "./rank.ts";
 import { type ElectionState, leadIn } from "./state.ts";
 
-/** Handles the news that a peer leads in `term`. The lower-ranked leader yields, and the other takes a term above both. */
+/**
+ * Handles the news that a peer leads in `term` while this member leads too. The lower-ranked leader resigns, and the
+ * other takes a term above both.
+ */
 export function settleConflict(self: ElectionState, peer: Peer, election: ElectionName, term: number): void {
   const { config, voters } = self.context;
   const lead = !voters.kind.hasVotes && term > 0 ? leadIn(self, election) : undefined;

@@ -12,12 +12,15 @@ export function mayLead({ context: { config }, membership, stalled, isSplit, clo
   return config.eligible && !stalled && !isSplit && !closing && !membership.listing.isDelisted;
 }
 
-/** Whether it may stand in the default election. */
+/** Whether this member may stand in the default election. After resigning, it stands aside until `retiredUntil`. */
 export function isEligible(self: ElectionState): boolean {
   return mayLead(self) && self.context.now >= self.default.retiredUntil;
 }
 
-/** Whether peers should wait for it, or hand over to it, in the default election. They know this as `eligible`. */
+/**
+ * Whether peers should wait for this member to stand in the default election, and hand over to it. Its status sends
+ * this as `eligible`.
+ */
 export function isWilling(self: ElectionState): boolean {
   return isEligible(self) && !standsLast(self.default);
 }

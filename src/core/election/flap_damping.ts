@@ -1,5 +1,9 @@
 /**
- * Tracks how long recent leaders held office, so leadership is not repeatedly handed to a member that cannot keep it.
+ * Flap damping for the option `preempt`: keeps the lead from being handed again and again to a member that cannot keep
+ * it.
+ *
+ * A member has a _failure_ if its time in office was short, or if it was offered the lead and another member took it.
+ * After a failure it is _held back_: it gets no offers, and no member waits for it to stand.
  *
  * @module
  */
@@ -8,15 +12,15 @@ import { LIMITS } from "../../base/limits.ts";
 import { evictOldest } from "../util/small_set.ts";
 import { outranks } from "./rank.ts";
 
-/** Identifies a leader. A restarted process has a new boot but often keeps one of these fields. */
-export interface Holder {
+/** Identifies a leader across restarts. A restarted process has a new boot, but often keeps its id or its address. */
+export interface LeaderIdentity {
   readonly id: string;
   readonly address: string;
   readonly weight: number;
 }
 
 interface Office {
-  readonly holder: Holder;
+  readonly holder: LeaderIdentity;
   readonly since: number;
 }
 
@@ -36,13 +40,14 @@ const LONGEST_HOLD = 64;
 
 /** The history of leaderships that a member has observed. Times are monotonic ms. */
 export class FlapDamping {
+  /** The members that have failed. Each record is stored twice: under the member's id and under its address. */
   readonly #records = new Map<string, Hold>();
   readonly #timeout: number;
   #current: Office | undefined;
   /** When the current office ended, as far as this member knows. */
   #endedAt: number | undefined;
   /** The member that was offered leadership and has not taken it yet. */
-  #offered: Holder | undefined;
+  #offered: LeaderIdentity | undefined;
 
   /** `timeout` in ms. */
   constructor(timeout: number) {
@@ -50,12 +55,12 @@ export class FlapDamping {
   }
 
   /** Records that leadership was offered to `holder`. */
-  offer(holder: Holder): void {
+  offer(holder: LeaderIdentity): void {
     this.#offered = keep(holder);
   }
 
   /** Records that `holder` became leader at `now`. */
-  begin(holder: Holder, now: number): void {
+  begin(holder: LeaderIdentity, now: number): void {
     const offered = this.#offered;
     this.#offered = undefined;
     if (offered !== undefined && offered.address !== holder.address) this.#fail(offered, now);
@@ -63,7 +68,7 @@ export class FlapDamping {
     const endedAt = this.#endedAt ?? now;
     const isSame = before?.holder.id === holder.id && before.holder.address === holder.address;
     this.#endedAt = undefined;
-    // This is the same process under a new term. A restart would have taken longer.
+    // The same process goes on under a new term, so its office continues. A restart would have left a longer gap.
     if (isSame && now - endedAt < this.#timeout / 2) return;
     if (before !== undefined) {
       // Yielding to a heavier member is not a failure.
@@ -79,12 +84,13 @@ export class FlapDamping {
   }
 
   /** Returns the time until which the peer is not offered leadership and no member waits for it to stand. */
-  heldBackUntil(peer: Holder): number {
+  heldBackUntil(peer: LeaderIdentity): number {
     if (this.#records.size === 0 && this.#endedAt === undefined) return -Infinity;
     const { id, address } = peer;
     const current = this.#current;
     const isOut = this.#endedAt !== undefined && (current?.holder.id === id || current?.holder.address === address);
-    // The last leader may have crashed and restarted, and would then be the first to stand again.
+    // The last leader's office has ended early, but its failure is recorded only when the next one begins. It counts
+    // already, because that member may have crashed and restarted, and would then be the first to stand again.
     if (current !== undefined && isOut && this.#isShort(current)) return this.#next(peer, this.#endedAt!).until;
     return Math.max(this.#records.get(id)?.until ?? -Infinity, this.#records.get(address)?.until ?? -Infinity);
   }
@@ -101,14 +107,14 @@ export class FlapDamping {
   }
 
   /** Returns a member's record after one more failure. */
-  #next({ id, address }: Holder, now: number): Hold {
+  #next({ id, address }: LeaderIdentity, now: number): Hold {
     const known = this.#records.get(id) ?? this.#records.get(address);
     const failures = (known?.failures ?? 0) + 1;
     const timeouts = Math.min(FIRST_HOLD * 2 ** (failures - 1), LONGEST_HOLD);
     return { failures, until: now + timeouts * this.#timeout };
   }
 
-  #fail(holder: Holder, now: number): void {
+  #fail(holder: LeaderIdentity, now: number): void {
     const { id, address } = holder;
     const record = this.#next(holder, now);
     for (const key of [id, address]) {
@@ -119,6 +125,6 @@ export class FlapDamping {
   }
 }
 
-function keep({ id, address, weight }: Holder): Holder {
+function keep({ id, address, weight }: LeaderIdentity): LeaderIdentity {
   return { id, address, weight };
 }

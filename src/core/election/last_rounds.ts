@@ -1,6 +1,7 @@
 /**
- * Faster retries just before a missing answer would cost a lease or a voter. A retry fails if either of two datagrams is
- * lost, so the usual ones are too few when no other voter can answer instead.
+ * The _last rounds_: faster retries of the pings to a voter, just before its missing answer would end a lease, or would
+ * make this member replace the voter in the witness's record. A retry fails if either the ping or its answer is lost,
+ * so the usual retries are too few when no other voter can complete the quorum.
  *
  * @module
  */
@@ -9,13 +10,16 @@ import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { type ElectionState, isQuorum } from "./state.ts";
 
-/** At 20 % loss, this many all fail once in 200 000 times. More could exceed `LIMITS.outstandingPings`. */
+/**
+ * The number of last rounds. At 20 % loss, all of them fail once in 200 000 times. More rounds could exceed
+ * `LIMITS.outstandingPings`.
+ */
 const LAST_ROUNDS = 12;
 const ROUNDS_PER_INTERVAL = 16;
 
 /**
- * Returns the earliest time for one of these rounds, if the previous round was at `last`. They lead up to the end of the
- * first lease, or to `givesUpAt` if that is sooner.
+ * Returns the earliest time for the next of the last rounds, given that the previous round of pings was at `last`. The
+ * rounds lead up to the earliest end of a lease, or to `givesUpAt`, when a silent voter is replaced, if that is sooner.
  */
 export function nextLastRound(self: ElectionState, last: number, givesUpAt: number): number {
   const { lease: { proposer: { leases } }, context: { now, config } } = self;
@@ -29,8 +33,9 @@ export function nextLastRound(self: ElectionState, last: number, givesUpAt: numb
 }
 
 /**
- * Returns from when a voter is asked in these rounds, which is once its answer has taken `wait` ms. Returns Infinity if it
- * is slow, or if the other voters that have heard this member within a timeout are a quorum.
+ * Returns the time from which a voter is pinged in the last rounds, which is when its answer has been missing for
+ * `wait` ms. Returns Infinity if the voter is dead or slow, or if it is not needed because the other voters that have
+ * heard this member within a timeout are a quorum.
  */
 export function overdueAt(self: ElectionState, voter: Peer, wait: number): number {
   const { lease: { proposer }, membership, askedAt, context: { now, config: { interval, timeout } } } = self;
@@ -38,7 +43,8 @@ export function overdueAt(self: ElectionState, voter: Peer, wait: number): numbe
   if (isQuorum(self, (peer) => peer !== voter && peer.alive && now - peer.lastHeardBy < timeout)) return Infinity;
   const answered = proposer.acknowledgements.get(voter.address)?.sentAt;
   if (answered === undefined) return -Infinity;
-  // The next request went out an interval later. Unless that was urgent, its answer may wait for the voter's heartbeat.
+  // The first unanswered request went out an interval after the last answered one. Unless it was urgent, the voter may
+  // keep its answer for its own next heartbeat, which takes up to another interval.
   const intervals = askedAt > answered.now ? 1 : 2;
   return answered.now + answered.backdated + intervals * interval + wait;
 }

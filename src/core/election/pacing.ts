@@ -1,5 +1,17 @@
 /**
- * Sends claims and releases as the peers' windows allow, and queues them again when they are lost.
+ * Paces the claims and releases of named elections, so that thousands of them do not delay the heartbeats. A claim asks
+ * a voter for its vote, and a release frees that vote.
+ *
+ * Each peer has a congestion window (`window.ts`). A claim or release is first _queued_ there. When the window has
+ * room, it is sent in a datagram, which is then _in flight_. A flight ends in one of three ways:
+ *
+ * - Answered: its room is free again.
+ * - Overtaken: the peer has answered a later datagram first. The flight counts as lost, and its content is queued
+ *   again.
+ * - Expired: it has had no answer for a timeout. Its content is queued again, and the window shrinks.
+ *
+ * The windows also limit in how many vacant elections this member stands at once, because a candidacy whose claims wait
+ * in a queue would time out.
  *
  * @module
  */
@@ -15,13 +27,22 @@ import { type Flight, type SendWindow, WINDOW } from "./window.ts";
 
 /** Timeouts after which the size of an unused window is out of date. */
 const UNUSED_FOR = 5;
-/** The longest that named elections wait for the default one, in timeouts. Its candidates may be unable to win. */
+/**
+ * The longest time, in timeouts, for which congested named elections wait while the default election is vacant. The
+ * wait has a limit because the default election may have no candidate that can win.
+ */
 const DEFAULT_FIRST = 5;
-/** The longest that thousands of vacancies wait for new voters, in timeouts. The store may be away. */
+/**
+ * The longest time, in timeouts, for which thousands of vacant elections wait until a new member becomes a voter. The
+ * wait has a limit because the witness, which records the voters, may be unreachable.
+ */
 const VOTERS_FIRST = 10;
-/** The rest of a lease, in timeouts, below which its renewal is overdue. */
+/** A lease's renewal is overdue once less than this is left of the lease, in timeouts. */
 const LOW_LEASE = 0.4;
-/** The further turns for which lower ranks wait under congestion, because a closed window delays the top rank. */
+/**
+ * The additional turns for which lower-ranked candidates wait under congestion, because a closed window may be delaying
+ * the top-ranked one. A turn is the head start of one rank over the next.
+ */
 const CONGESTED_TURNS = 4;
 
 /** Returns in how many more named elections this member may stand: as many as it can claim from a quorum at once. */
@@ -31,20 +52,29 @@ export function roomToStand(self: ElectionState): number {
   return ofQuorum(self, ({ spare }) => spare);
 }
 
-/** Whether newcomers are about to be recorded as voters. All leads that begin before that must be counted again. */
+/**
+ * Whether the witness is about to record new members as voters. Standing waits for that, because every lead that began
+ * earlier would have to claim the votes of the new voters too.
+ */
 function expectsVoters({ membership, witnessNews, context: { now, config, voters } }: ElectionState): boolean {
   const staying = [...membership.byBoot.values()].filter(({ eligible }) => eligible);
   return witnessNews.lacksVoters && voters.set.current.size <= staying.length &&
     staying.some(({ aliveSince }) => now < aliveSince + VOTERS_FIRST * config.timeout);
 }
 
-/** Whether the default election is vacant, or a renewal is overdue. */
+/**
+ * Whether something needs the network more than new named candidacies do: the default election has recently fallen
+ * vacant, or the renewal of a lease is overdue.
+ */
 function hasUrgentWork({ default: { vacantSince }, lease, context: { now, config } }: ElectionState): boolean {
   return now < (vacantSince ?? -Infinity) + DEFAULT_FIRST * config.timeout ||
     lease.proposer.leases.some((each) => each !== undefined && each.deadline - now < LOW_LEASE * config.timeout);
 }
 
-/** Returns the turns that a peer may need to stand in all vacant elections, if its windows are like this member's. */
+/**
+ * Returns the turns that a higher-ranked peer may need to stand in all vacant elections, at one batch per turn. It
+ * assumes that the peer's windows are as large as this member's.
+ */
 export function turnsToFill(self: ElectionState): number {
   return self.named.open.size / batchSize(self) + (isCongested(self) ? CONGESTED_TURNS : 0);
 }
@@ -57,7 +87,10 @@ function batchSize(self: ElectionState): number {
   return Math.max(WINDOW.least, ofQuorum(self, ({ size }) => size));
 }
 
-/** Returns the highest value that the windows of a quorum reach, or 0. A lone voter has only the limit of a step. */
+/**
+ * Measures each live voter's window, and returns the highest value that a quorum of them reaches, or 0. A member that
+ * is a quorum by itself needs no window, and gets `LIMITS.electionsPerStep`.
+ */
 function ofQuorum(self: ElectionState, measure: (window: SendWindow) => number): number {
   const voters = self.membership.voterPeers.items.filter(({ alive }) => alive);
   const values = new Map(voters.map((peer) => [peer, measure(windowTo(self, peer))]));
@@ -65,10 +98,13 @@ function ofQuorum(self: ElectionState, measure: (window: SendWindow) => number):
   return Math.max(0, ...[LIMITS.electionsPerStep, ...new Set(values.values())].filter(isReached));
 }
 
-/** Sends what the windows have room for. `hasAsked` if the caller has just begun a request that claims can be part of. */
+/**
+ * Sends the queued releases and claims that the windows have room for. Claims travel as parts of a request, so this
+ * begins one, unless `hasAsked` says that the caller just has.
+ */
 export function sendQueued(self: ElectionState, hasAsked = false): void {
   const { named, windows, context: { now } } = self;
-  // A request also gives new candidacies this member's own vote.
+  // A new candidacy needs a request even if no claim can be sent, because this member votes for itself as it asks.
   if (!hasAsked && (named.hasStood || (windows.size > 0 && [...windows.values()].some(hasClaimsToSend)))) {
     named.claimedAt = now;
     hasAsked = ask(self, false);
@@ -90,11 +126,15 @@ function isReachable({ peer, boot }: SendWindow): boolean {
   return peer.alive && peer.boot === boot;
 }
 
-/** Frees the room of the claims that a voter has answered, and of all that this answer has overtaken. */
+/**
+ * Handles a voter's answer to claims. Frees the room of the answered datagram, and queues the content of earlier
+ * unanswered datagrams again, because they are lost.
+ */
 export function acknowledgeClaims(self: ElectionState, peer: Peer, from: Boot, { sequence, votes }: Answer): void {
   const window = self.windows.get(peer);
   if (window?.boot !== from || window.flights.length === 0) return;
-  // An answer does not say which part of the request it belongs to, and one that refuses support names no request.
+  // An answer does not say which part of the request it belongs to, so the datagram is found by its first election. A
+  // voter that refuses the whole request answers with sequence 0.
   const flight = window.flights.find((each) =>
     each.kind === "claims" && (each.sequence === sequence || sequence === 0) &&
     each.candidacies[0]!.election === votes[0]?.election
@@ -104,7 +144,10 @@ export function acknowledgeClaims(self: ElectionState, peer: Peer, from: Boot, {
   refill(self, window, asked === undefined ? [] : window.takeOvertaken(asked.now + asked.backdated));
 }
 
-/** Does the same for the release with this nonce, if there is one. */
+/**
+ * Handles an ack whose nonce may be that of a release. If it is, frees the room of that datagram, and queues the
+ * content of earlier unanswered datagrams again.
+ */
 export function acknowledgeRelease(self: ElectionState, from: Boot, nonce: number): void {
   if (self.windows.size === 0) return;
   for (const window of self.windows.values()) {
@@ -116,7 +159,10 @@ export function acknowledgeRelease(self: ElectionState, from: Boot, nonce: numbe
   }
 }
 
-/** Offers the room that has become free to the `lost` datagrams, and then to the vacancies. */
+/**
+ * Queues the content of the `lost` datagrams again. If room is left after that, has the vacant elections reviewed,
+ * because this member may be able to stand in more of them.
+ */
 function refill(self: ElectionState, window: SendWindow, lost: readonly Flight[]): void {
   for (const flight of lost) {
     if (flight.kind === "claims") claimAgain(self, window.peer, flight.candidacies);
@@ -125,7 +171,10 @@ function refill(self: ElectionState, window: SendWindow, lost: readonly Flight[]
   if (self.named.open.size > 0 && window.spare > 0) self.named.isDirty = true;
 }
 
-/** Handles the datagrams that have had no answer, and drops the windows that have served. Call it on every heartbeat. */
+/**
+ * Queues the content of expired datagrams again, repeats releases, and drops the windows that are not needed any more.
+ * Call it on every heartbeat.
+ */
 export function reviewWindows(self: ElectionState): void {
   const { windows, membership, context: { now, config } } = self;
   if (windows.size === 0) return;
@@ -133,9 +182,10 @@ export function reviewWindows(self: ElectionState): void {
     const expired = window.takeExpired();
     const isIdle = window.queued + window.flights.length + expired.length === 0 &&
       now >= window.usedAt + UNUSED_FOR * config.timeout;
-    // A new process at that address has promised nothing.
+    // If another process has taken the peer's address, it holds none of the votes that this window deals with.
     const isGone = peer.boot !== window.boot || membership.peers.get(peer.address) !== peer;
-    // A voter is never given up, because its vote would last as long as its support.
+    // Releases to a voter are retried however long it is silent. Without the release, its vote would stay in force for
+    // as long as this member renews any lease.
     const isGivenUp = !isAsked(self, peer) && (window.isSilent || !peer.alive);
     if (isIdle || isGone || isGivenUp) windows.delete(peer);
     else if (expired.length > 0) refill(self, window, expired);
@@ -143,7 +193,10 @@ export function reviewWindows(self: ElectionState): void {
   }
 }
 
-/** Handles the expiry of a lease, which is the plainest sign of congestion. */
+/**
+ * Shrinks every voter's window to the least size. Call it when a lease has expired, which is a clear sign of
+ * congestion.
+ */
 export function shrinkWindows(self: ElectionState): void {
   for (const peer of self.membership.voterPeers.items) windowTo(self, peer).shrink();
 }

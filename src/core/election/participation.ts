@@ -15,43 +15,58 @@ export interface Successor {
   readonly until: number;
   /** Whether the application chose it. */
   readonly chosen?: boolean;
-  /** When this member names a second one unless it has answered. */
+  /** Set on the former leader: when it names a second successor, unless `boot` has acknowledged the release by then. */
   answerDue?: number;
 }
 
 /** What decides when this member stands, and how its latest candidacy fared. Times are monotonic ms. */
 export interface Participation {
   readonly election: ElectionName;
-  /** When this member first saw the vacancy. Failed candidacies do not reset it. */
+  /**
+   * When this member first saw that the election has no leader, or undefined while it has one. Failed candidacies do
+   * not reset it.
+   */
   vacantSince: number | undefined;
   /** A random number in [0, 1) that spreads out members that would otherwise stand together. */
   lot: number;
   /** This member does not stand before this time. */
   notBefore: number;
-  /** After resigning on request, it stands aside until this time. */
+  /** After resigning on request, this member does not stand until this time. */
   retiredUntil: number;
-  /** Whether the application wants it to lead only while no other member can. */
+  /** Whether the application wants this member to lead only while no other member can. */
   isLastResort: boolean;
-  /** Whether it leaves the election to a listed member. See `unlisted.ts`. */
+  /**
+   * Whether this member leaves the election to peers, because discovery lists them and not this member. See
+   * `unlisted.ts`.
+   */
   yields: boolean;
-  /** How often it has won although it yields, since a listed member last led, and when it last did. */
+  /** How often this member has won while `yields` was set. It is reset when a listed member leads. */
   winsWhileYielding: number;
+  /** When the latest of those wins in `winsWhileYielding` happened. */
   wonWhileYieldingAt: number;
   /** Consecutive candidacies that no quorum answered. */
   failures: number;
+  /** The successor that the last leader named. Cleared when a new leader is known. */
   successor: Successor | undefined;
   /** The voters that were sent the candidacy's claim, with the sequence of the last request that carried it. */
   readonly claimed: Map<Peer, number>;
-  /** The addresses of those that have answered, granted or not, unless they found the term far ahead. */
+  /**
+   * The addresses of the voters that have answered the claim, with a vote or a refusal. A refusal because the term is
+   * too far ahead of the voter's clock does not count.
+   */
   readonly answered: Set<string>;
   /** Whether the application chose this member for the candidacy, so that rebalancing leaves the lead here. */
   chosen: boolean;
 }
 
-/** A time in which this member cannot stand in these elections. See `noteBlocked`. */
+/**
+ * Tracks for how long this member has been unable to stand, so that `noteBlocked` in `recovery.ts` can end its backoffs
+ * once it is able to again.
+ */
 export interface Blocked {
-  /** Since when it has been unable to stand. Undefined while it is able to. */
+  /** Since when this member has been unable to stand. Undefined while it is able to. */
   since: number | undefined;
+  /** The elections whose backoffs then end. */
   readonly participations: Iterable<Participation>;
 }
 
@@ -62,7 +77,8 @@ export function standsLast({ isLastResort, yields }: Participation): boolean {
 
 /** Returns the successor `boot`, which a leader has just named. */
 export function newSuccessor({ now, config }: Context, boot: Boot, released: TermId, chosen?: boolean): Successor {
-  // The application's choice must outlast a wait for room in the windows.
+  // A successor ranks first for an interval. One that the application chose does so for a whole timeout, because its
+  // claims may have to wait for room in the congestion windows.
   return { boot, released, until: now + (chosen ? config.timeout : config.interval), chosen };
 }
 

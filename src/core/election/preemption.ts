@@ -1,7 +1,10 @@
 /**
- * With `preempt`, the leader hands over to a heavier member once that member has been healthy long enough. A member
- * whose earlier leaderships were short gets fewer offers. A leader of last resort hands over to any member, and
- * one that yields to a listed member.
+ * Decides when the leader of the default election hands over although it could go on. There are three cases:
+ *
+ * - With `preempt`, it hands over to a heavier member that has been healthy long enough. A member whose earlier
+ *   leaderships were short gets fewer offers.
+ * - A leader of last resort, which should lead only while no other member can, hands over to any member.
+ * - A leader that discovery does not list hands over to a listed member. See `unlisted.ts`.
  *
  * @module
  */
@@ -27,7 +30,10 @@ export function considerHandOver(self: ElectionState): void {
   if (successor !== undefined) self.context.effects.push({ kind: "relocate", to: successor.id });
 }
 
-/** Records that this member yields to the member `to`. */
+/**
+ * Records that the lead is offered to the member with the id `to`. If another takes it, `to` is passed over for a
+ * while.
+ */
 export function noteOffer({ damping, membership, context: { config } }: ElectionState, to: string | undefined): void {
   const successor = to === undefined ? undefined : membership.byId.get(to);
   if (config.preemptAfter !== undefined && successor !== undefined) damping.offer(successor);

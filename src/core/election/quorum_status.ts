@@ -34,7 +34,7 @@ export interface VoterStatus {
 }
 
 /** The state of the voters as one member sees it. */
-export interface QuorumStatus {
+export interface ElectionQuorumStatus {
   /** Whether enough voters respond to elect a leader. */
   readonly isQuorum: boolean;
   /** Whether nobody leads, and a quorum would need voters whose answers come late. */
@@ -53,7 +53,7 @@ export interface QuorumStatus {
 }
 
 /** The quorum status that a leader could count on now. */
-export function quorumStatusOf(self: ElectionState): QuorumStatus {
+export function quorumStatusOf(self: ElectionState): ElectionQuorumStatus {
   const { membership, membership: { byBoot, voterPeers }, context: { voters: { set, role, own } } } = self;
   const { addresses, boots } = set.current;
   const isReplaced = ({ address, boot }: Peer): boolean => (boots?.[addresses.indexOf(address)] ?? boot) !== boot;
@@ -77,7 +77,8 @@ export function quorumStatusOf(self: ElectionState): QuorumStatus {
 
 function isQuorumLate(self: ElectionState): boolean {
   const isVoting = (peer: Peer): boolean => stateOf(self, peer) === "votes";
-  // A candidate that backs off gets no acks, so its last one counts for the whole vacancy.
+  // `isSlow` forgets a late ack after a while, and a candidate that backs off gets no new acks. So a late ack also
+  // counts until the vacancy ends.
   const isLate = (peer: Peer): boolean =>
     isSlow(self.membership, peer)
       ? stateOf(self, peer) !== "quarantined"
@@ -86,7 +87,7 @@ function isQuorumLate(self: ElectionState): boolean {
     isQuorum(self, (peer) => isVoting(peer) || isLate(peer));
 }
 
-/** A recorded voter that this member has not met, or whose address another process has taken. */
+/** Returns the status of a recorded voter that this member has not met, or whose address another process has taken. */
 function silentAt(address: string): VoterStatus {
   return { address, id: "", self: false, state: "silent", since: -Infinity, until: undefined };
 }
@@ -120,9 +121,10 @@ function stateOf(self: ElectionState, peer: Peer): VoterState {
   if (!peer.alive) return "silent";
   const { default: { vacantSince }, context: { now, config: { interval, timeout } } } = self;
   const isUnheard = now - Math.max(vacantSince ?? now, peer.lastHeardBy, peer.aliveSince) > timeout;
-  // A member of a large cluster pings the voters only when its turn comes in a vacancy.
+  // Silence shows a one-way link only if a ping has gone unanswered. In a large cluster, a member does not ping the
+  // voters until its turn to stand comes.
   if (isUnheard && peer.pings.hasBetween(peer.lastHeardBy, now - interval)) return "one-way";
-  // Gossip does not say whether a peer can vote.
+  // Only a peer's own status says whether it can vote. A peer that is known to be alive only by gossip is assumed to.
   const isToldByItself = peer.lastHeard >= peer.aliveSince && now - peer.lastHeard <= timeout;
   return isToldByItself && !recordOf(self, peer).voting ? "quarantined" : "votes";
 }

@@ -77,7 +77,8 @@ function takeStatus(self: ElectionState, peer: Peer, status: Status): void {
 function takeTerms(self: ElectionState, { highestTerm }: Status): void {
   if (isAbsurd(self.lease, highestTerm)) return drop(self.context, "absurd-term");
   noteTerm(self.lease, DEFAULT_ELECTION, highestTerm);
-  // With quorum "none", the other leader may have yielded before this one learned of it.
+  // With quorum "none", a second leader may have resigned before this member heard of it. Only its term is left to see,
+  // and this member's token must still exceed that.
   const lead = leadIn(self);
   if (highestTerm !== lead?.term) overtake(self, lead, highestTerm);
 }
@@ -103,7 +104,9 @@ function takeLeave(self: ElectionState, peer: Peer, from: Boot): void {
   forgetProcess(self, peer, from);
 }
 
-/** Forgets what a process that has left was waiting for, and that it led. */
+/**
+ * Handles a process that has left: forgets the answer and the deferred vote that it was waiting for, and that it led.
+ */
 export function forgetProcess(self: ElectionState, peer: Peer, from: Boot): void {
   if (peer.boot === from) recordOf(self, peer).awaitsAnswer = false;
   forgetDeferred(self, from, Infinity);
@@ -142,7 +145,10 @@ function takeDefaultEnd(self: ElectionState, peer: Peer, { term, successor, unan
   self.default.successor = newSuccessor(context, successor, { term, boot: peer.boot });
 }
 
-/** Whether a repeated release names this member in place of a successor that has not stood. */
+/**
+ * Whether a repeated release names this member as a second successor, because the first has not stood. See
+ * `succession.ts`.
+ */
 function namesSecond({ default: { successor }, lease, context }: ElectionState, term: number, named?: Boot): boolean {
   const isNew = named === context.config.boot && successor?.released.term === term && successor.boot !== named;
   return isNew && lease.terms.seen <= term;

@@ -1,5 +1,6 @@
 /**
- * Ends the backoff after unanswered candidacies once the links are good again. It would otherwise outlive the fault.
+ * Ends a candidate's backoff early. A member whose candidacies get no answers waits longer after each one, for up to
+ * many timeouts. Once its links are good again, that wait would keep an election vacant for no reason.
  *
  * @module
  */
@@ -12,7 +13,9 @@ import { type ElectionState, isQuorum } from "./state.ts";
 /** Heartbeats within which a voter on a good link shows that it hears this member. */
 const PROMPT_BEATS = 1.5;
 
-/** Ends all backoffs if a quorum has missed no heartbeat for a timeout. Call it on every heartbeat. */
+/**
+ * Ends all backoffs once a quorum has heard every heartbeat of this member for a timeout. Call it on every heartbeat.
+ */
 export function reviewBackoffs(self: ElectionState): void {
   const { named, context: { now, config } } = self;
   const since = now - PROMPT_BEATS * paceOf(self.membership) * config.interval;
@@ -28,8 +31,8 @@ export function reviewBackoffs(self: ElectionState): void {
 }
 
 /**
- * Records whether this member is unable to stand, and ends the backoffs once it can after a full timeout. Earlier
- * failures say nothing about its current links.
+ * Records whether this member is unable to stand. When it becomes able again after a timeout or more, its backoffs end,
+ * because failures from before that time say nothing about its current links.
  */
 export function noteBlocked(self: ElectionState, blocked: Blocked, isBlocked: boolean): void {
   const { now, config } = self.context;
@@ -46,7 +49,9 @@ function endBackoffs({ context: { now } }: ElectionState, participations: Iterab
   }
 }
 
-/** Whether a quorum is alive, not known to be slow, and has heard this member `since` then. */
+/**
+ * Whether a quorum of voters is alive, is not known to be slow, and has heard this member at or after the time `since`.
+ */
 export function hasPromptQuorum(self: ElectionState, since = -Infinity): boolean {
   return isQuorum(self, (peer) => peer.alive && peer.lastHeardBy >= since && !isSlow(self.membership, peer));
 }

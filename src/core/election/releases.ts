@@ -1,5 +1,7 @@
 /**
- * Releases terms to the voters that may have granted them, and retries until they acknowledge.
+ * Releases. A release tells the voters that a term has ended, which frees their votes before they expire, and may name
+ * a successor. It is repeated until it is acknowledged. Releases of named elections wait for room in the peer's
+ * congestion window (`window.ts`), and that of the default election does not.
  *
  * @module
  */
@@ -20,19 +22,24 @@ export function releaseTerm(self: ElectionState, released: ReleasedTerm, claimed
   const next = released.successor === undefined ? undefined : membership.byBoot.get(released.successor);
   const successor = next === undefined ? [] : [next];
   if (released.election !== DEFAULT_ELECTION) {
-    // Votes end with their support. If a delayed request has kept one in force, its voter sends a reminder.
+    // A vote expires a timeout after the last request, so the voters of a member that has sent none for that long need
+    // no release. If a delayed request has kept a vote in force, its voter sends a reminder (`reminders.ts`).
     const isSupported = now < lease.proposer.lastAt + config.timeout;
     for (const peer of [...successor, ...isSupported ? claimed : []]) queueRelease(self, peer, released);
     return;
   }
-  // The successor comes first, because it has the most to do. The release also tells followers of the vacancy.
-  // A fleet that shrinks may close the successor and all voters at once, so the members that stay must hear it too.
+  // The successor is told first, because it has the most to do. The release also tells followers of the vacancy. With a
+  // witness, a scale-down may close the successor and all voters at once. So a closing leader tells every peer, to
+  // reach the members that stay.
   const mayShrink = closing && voters.kind.votesByProcess && next !== undefined;
   const followers = mayShrink ? membership.byBoot.values() : audience(membership);
   for (const peer of new Set([...successor, ...followers, ...claimed])) queueRelease(self, peer, released);
 }
 
-/** Releases a vote for a term that this member has given up. There is none in an election that it never entered. */
+/**
+ * Releases a vote that a peer has granted for a term that this member has given up. A named election that is not in
+ * this member's election list is skipped, because the member never asked for a vote in it.
+ */
 export function releaseGrant(self: ElectionState, peer: Peer, election: ElectionName, term: number): void {
   if (election !== DEFAULT_ELECTION && !self.named.list.entries.has(election)) return;
   queueRelease(self, peer, { election, term, successor: undefined, unanswered: false });
@@ -41,7 +48,7 @@ export function releaseGrant(self: ElectionState, peer: Peer, election: Election
 /** Tells a peer that a term has ended: at once in the default election, and otherwise when its window has room. */
 export function queueRelease(self: ElectionState, peer: Peer, released: ReleasedTerm): void {
   const { election, term } = released;
-  // A voter may name a term that this member has yet to use.
+  // The term may come from a voter's answer, and be one that this member could still use. It must not be released.
   if (!hasEnded(self.lease, election, term) || !(peer.alive || isVoter(self.membership, peer))) return;
   const window = windowTo(self, peer);
   if (term <= pendingTerm(window, election)) return;
@@ -83,11 +90,13 @@ export function sendReleases(self: ElectionState, window: SendWindow, room: numb
 }
 
 function tell({ membership, lease, context }: ElectionState, window: SendWindow, page: readonly ReleasedTerm[]): void {
-  // A term that was taken back while its release waited may be used again.
+  // The kernel takes terms back if they are far ahead of a voter's clock, and may then use them again. That can have
+  // happened while a release was queued, so each term is checked again.
   const terms = page.filter(({ election, term }) => hasEnded(lease, election, term));
   if (terms.length === 0) return;
   const message = releaseWith(lease, nextNonce(membership, window.peer), terms);
-  // A release replaces one of the same election alone. Those of the default election need no room, and would pile up.
+  // An unanswered datagram that releases only this election is superseded, so it stops being tracked. Releases of the
+  // default election are sent without regard to room, and would otherwise pile up in `flights`.
   const before = window.flights.findIndex((flight) => releasesOnly(flight, terms[0]!.election));
   if (before >= 0) window.flights.splice(before, 1);
   window.add({ kind: "release", sentAt: context.now, message });
@@ -95,8 +104,9 @@ function tell({ membership, lease, context }: ElectionState, window: SendWindow,
 }
 
 /**
- * Repeats the default election's release and the last datagram's, because nothing may follow whose answer would show their
- * loss. If the peer is slow, they more likely wait in its queue.
+ * Sends two unanswered releases again: that of the default election, and the newest datagram if it is a release. A loss
+ * usually shows when a later datagram is answered, but none may follow these. Nothing is repeated to a slow peer,
+ * because the datagrams more likely wait in its queue.
  */
 export function repeatReleases({ membership, context }: ElectionState, window: SendWindow): void {
   const { peer, flights, isSilent } = window;

@@ -1,6 +1,7 @@
 /**
- * Frees votes that their holder no longer knows of. Such a vote lasts as long as its holder renews any other lead, and could keep
- * an election vacant for good. The voter repeats the grant, and a candidate releases every grant that it does not want.
+ * Frees votes that their holder, the candidate that got them, does not know of. A vote stays in force as long as its
+ * holder renews any other lead, so it could keep an election vacant for good. The voter therefore sends the vote again
+ * as a _reminder_, and a candidate releases every vote that it does not want.
  *
  * @module
  */
@@ -14,10 +15,13 @@ import { DEFAULT_ELECTION, type ElectionName, type Vote } from "../message/messa
 import { CLAIM_BYTES, textBytes } from "../message/size.ts";
 import type { ElectionState } from "./state.ts";
 
-/** Timeouts for which the release of a slow holder may wait for room in its window. */
+/**
+ * Timeouts before a slow holder gets a reminder in a named election. Its release may still be waiting for room in its
+ * congestion window.
+ */
 const SLOW_RELEASE = 5;
 
-/** Checks the vacant elections. A member cannot stand in one while a peer holds its vote. */
+/** Sends reminders for the vacant elections, because this member cannot stand in one while a peer holds its vote. */
 export function remindOfVacancies(self: ElectionState): void {
   const { leader, named: { open }, context: { now } } = self;
   if (leader === undefined || now >= leader.until) remindHolders(self, [DEFAULT_ELECTION]);
@@ -25,8 +29,8 @@ export function remindOfVacancies(self: ElectionState): void {
 }
 
 /**
- * Repeats the grants that have blocked these elections for a timeout, one datagram's worth at most. No candidacy lasts that long,
- * so ordinary elections cost nothing.
+ * Sends reminders for the votes that have blocked these elections for a timeout, at most as many as fit into a
+ * datagram. No candidacy lasts that long, so ordinary elections cause no reminders.
  */
 export function remindHolders(self: ElectionState, blocked: readonly ElectionName[]): void {
   const { membership, lease, lease: { acceptor: { supports } }, context: { now, config } } = self;

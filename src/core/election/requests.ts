@@ -1,5 +1,6 @@
 /**
- * Requests to the voters. They ride on pings, and so does the claim in the default election.
+ * Requests to the voters. A request asks a voter to renew its support for this member, and with that all its votes and
+ * this member's leases. It travels on a ping, which also carries the claim for the vote in the default election.
  *
  * @module
  */
@@ -46,8 +47,8 @@ export function noteShorterLease(self: ElectionState, peer: Peer, timeout: numbe
 }
 
 /**
- * Whether the answers to a heartbeat may ride on the voters' next heartbeats, so that named leads cost no packets. They
- * may while every lease has half of its time left, and would keep that with answers that are an interval late.
+ * Whether the voters may keep their answers for their own next heartbeats, so that named leads cost no extra packets.
+ * They may while every lease has half of its time left, and if answers that come an interval late still keep it so.
  */
 function mayWait(self: ElectionState, length: number): boolean {
   const { lease: { proposer }, membership, context: { now, config } } = self;
@@ -85,7 +86,11 @@ export function owesAnswer(self: ElectionState, peer: Peer): boolean {
   return (proposer.acknowledgements.get(address)?.sentAt.now ?? -Infinity) < self.askedAt;
 }
 
-/** Returns the round-trip time of an answer to the leader, in ms. Answers to others may have waited for a heartbeat. */
+/**
+ * Returns the round-trip time in ms of the request that this answer is for, or undefined unless this member sent it as
+ * the default election's leader. Voters answer that leader at once, but may keep other answers for their next
+ * heartbeat.
+ */
 export function roundTripOf(self: ElectionState, { sequence }: Answer): number | undefined {
   const { lease: { proposer }, context: { now, config } } = self;
   const sentAt = proposer.sent.get(sequence)?.now;

@@ -33,14 +33,21 @@ import { reviewYielding } from "./unlisted.ts";
 import { isVoteFree, reviewDeferred } from "./voting.ts";
 import { reviewVote } from "./wasted_votes.ts";
 
-/** Gives up a candidacy in the default election that is too old to win, or whose own vote another may get next. */
+/**
+ * Gives up a candidacy in the default election that is too old to win. A voter also gives up once its vote for itself
+ * has expired, because a rival may get that vote next.
+ */
 export function reviewCandidacy(self: ElectionState): void {
   const candidacy = candidacyIn(self);
   if (candidacy?.elected !== false) return;
   if (isOutdated(self.lease, candidacy) || (votes(self.membership) && isVoteFree(self))) abandon(self, candidacy);
 }
 
-/** Forgets a silent leader, answers a waiting claim, and stands when due. */
+/**
+ * Does all that is due after an input: forgets a silent leader, answers a waiting claim, stands, and sends what is
+ * queued. `anew` says whether to compute this member's rank again, which is too expensive for each packet in a large
+ * cluster.
+ */
 export function review(self: ElectionState, anew: boolean): void {
   if (reviewVoters(self.lease)) reviewAllOwed(self);
   reviewDelisting(self);
@@ -59,8 +66,9 @@ export function review(self: ElectionState, anew: boolean): void {
 }
 
 /**
- * Whether the leader has left or fallen silent. One that has this member's vote is remembered as long: its latest
- * status predates the renewal that the vote gave it, and no other candidate can get the vote meanwhile.
+ * Whether the leader has left or fallen silent. A leader that has this member's vote is remembered for as long as the
+ * vote is in force. Its latest status was sent before that vote renewed its lease, and no other candidate can get the
+ * vote meanwhile.
  */
 function isGone({ lease, membership, context }: ElectionState, { address, boot, term, until }: KnownLeader): boolean {
   if (membership.peers.get(address)?.departed === boot) return true;
@@ -73,7 +81,8 @@ function reviewQuarantine(self: ElectionState): void {
   const { lease, membership } = self;
   if (isQuarantined(lease)) shortenQuarantine(lease, aliveSince.bind(undefined, self));
   if (!reviewFloor(lease) || self.leader !== undefined || !votes(membership)) return;
-  // A candidate may need only this vote, so it does not wait for the next heartbeat.
+  // This member's quarantine has just ended, so it can vote. A candidate may lack only this vote, so the peers are told
+  // at once instead of with the next heartbeat.
   for (const peer of audience(membership)) ping(membership, peer);
 }
 

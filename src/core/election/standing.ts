@@ -1,6 +1,8 @@
 /**
- * Decides when to stand. The member of rank r waits r intervals. The heaviest member therefore wins uncontested, and a
- * member without a quorum does not block the rest.
+ * Decides when to stand in the default election. A member's rank is the number of members that go before it: the
+ * heavier ones, and the successor that the last leader has named. The member of rank r waits r intervals from the start
+ * of the vacancy. The heaviest member therefore wins uncontested, and a member without a quorum does not block the
+ * rest.
  *
  * @module
  */
@@ -27,7 +29,10 @@ import { isVoteFree } from "./voting.ts";
  * second window of the same length.
  */
 const RANKS = 4;
-/** Turns for which a member of a lower rank looks for a quorum, and the most for which it then pauses. */
+/**
+ * In a large cluster, a low-ranked member pings the voters for `SEARCH` turns, and then pauses for up to `PAUSE` turns.
+ * A turn is an interval or a round trip, whichever is longer.
+ */
 const SEARCH = 2;
 const PAUSE = 20;
 
@@ -86,9 +91,12 @@ export function isAboutToStand(self: ElectionState): boolean {
 }
 
 /**
- * Whether a member of a large cluster pings the voters, `waited` ms into a vacancy. The highest ranks persist once their
- * turn has come. The others would swamp the voters together. While a quorum answers promptly, voters persist and
- * non-voters take turns until they reach it. Otherwise voters take turns and non-voters wait.
+ * Whether a member of a large cluster should ping the voters to find a quorum, `waited` ms into a vacancy. The highest
+ * ranks do so all the time once their turn has come. If all others did, they would overload the voters, so:
+ *
+ * - While a quorum answers promptly, voters ping all the time. Non-voters alternate between pings and pauses until they
+ *   have reached a quorum.
+ * - Otherwise voters alternate between pings and pauses, and non-voters do not ping.
  */
 export function isSearchDue(self: ElectionState, rank: number, lot: number, waited: number): boolean {
   const isVoting = votes(self.membership);
@@ -139,7 +147,7 @@ function rankOf(self: ElectionState): number {
   return Math.max(heavier.length, awaitsSuccessor(self, self.default) ? 1 : 0);
 }
 
-/** Returns the intervals by which the heaviest member may learn of a vacancy later, because gossip takes time. */
+/** Returns how many intervals after this member the heaviest may learn of a vacancy, because gossip takes time. */
 function hearingOf({ membership }: ElectionState): number {
   return gossipIntervals(membership.byBoot.size) - 1;
 }
@@ -150,12 +158,16 @@ function standingAt(self: ElectionState, vacantSince: number): number {
   const rank = waitOf(self.rank, self.default.lot);
   const inTurn = vacantSince + (rank + hearingOf(self)) * interval;
   const staggered = (self.readySince ?? now) + rank * STAGGER * interval;
-  // The listed members may have been waiting for the same quorum.
+  // A member that yields to listed members (`unlisted.ts`) counts its wait from when it became able to stand. They may
+  // have lacked the same quorum until then, and must still get their chance first.
   const from = self.default.yields ? self.readySince ?? now : vacantSince;
   return Math.max(inTurn, staggered, lastResortAt(self, self.default, from), self.default.notBefore);
 }
 
-/** Returns when a member of last resort may stand, counting `from` then. Other members need not wait. */
+/**
+ * Returns the earliest time at which a member of last resort, which leads only while no other can, may stand. Its wait
+ * begins at `from`. Returns `-Infinity` for any other member.
+ */
 export function lastResortAt(
   { context: { config } }: ElectionState,
   participation: Participation,
@@ -175,7 +187,7 @@ export function isSuccessor(
   { context: { config, now, voters } }: ElectionState,
   { successor }: Participation,
 ): boolean {
-  // A release can arrive before the first record does.
+  // With a witness, the release can arrive before this member has its first record, and so before it knows whom to ask.
   const knowsVoters = !voters.kind.votesByProcess || voters.recorded?.record !== undefined;
   return successor?.boot === config.boot && now < successor.until && knowsVoters;
 }
@@ -194,8 +206,8 @@ export function rivals(self: ElectionState): Peer[] {
 }
 
 /**
- * Returns the listed peers that are not suspected, or were heard recently despite a suspicion. Excludes peers rumored to
- * have left.
+ * Returns the listed peers that are not suspected, or were heard recently despite a suspicion. Excludes peers rumored
+ * to have left.
  */
 export function healthyPeers(
   { membership, context: { now, voters, config: { interval, timeout } } }: ElectionState,

@@ -12,12 +12,15 @@ import type { Peer } from "../membership/peer.ts";
 import type { Membership } from "../membership/state.ts";
 import { type Boot, DEFAULT_ELECTION, type ElectionName } from "../message/message.ts";
 import { FlapDamping } from "./flap_damping.ts";
-import { createNamed, type Named, type NamedParticipation } from "./named/state.ts";
+import { createNamed, type NamedParticipation, type NamedState } from "./named/state.ts";
 import { type Blocked, newParticipation, type Participation } from "./participation.ts";
 import { SendWindow } from "./window.ts";
 import type { WitnessNews } from "./witness_news.ts";
 
-/** The newest claim in the default election that was refused. It is answered if the vote is free while it is fresh. */
+/**
+ * A claim in the default election that this member has refused for now, because its vote was held or in quarantine. The
+ * claim is answered again if the vote becomes free within an interval.
+ */
 export interface DeferredClaim {
   readonly claim: PeerClaim;
   readonly nonce: number;
@@ -30,7 +33,7 @@ export interface KnownLeader {
   readonly address: string;
   readonly boot: Boot;
   readonly term: number;
-  /** The beat of its newest status. */
+  /** The sequence number of the leader's newest known status. */
   beat: number;
   /** When its lease ends, according to its newest status. */
   leaseEnd: number;
@@ -38,12 +41,12 @@ export interface KnownLeader {
   until: number;
 }
 
-/** The known state of one process as a voter, candidate and leader. */
+/** What this member knows of one peer process as a voter, candidate and leader. */
 export interface PeerRecord {
   boot: Boot;
   /** Whether it can vote, according to its latest status. */
   voting: boolean;
-  /** Its answers since a restart, which are held back until it has voted again in all elections. */
+  /** The peer's answers since its restart, held back until it has voted again for all leads. See `changeover.ts`. */
   changeover: HeldAnswers | undefined;
   /** The longest lease in ms that it grants; Infinity until it has refused one. */
   longestLease: number;
@@ -53,58 +56,72 @@ export interface PeerRecord {
   endedTerm: number;
   /** Term and beat of the newest report that it leads, direct or gossiped. */
   leading: { term: number; beat: number } | undefined;
-  /** Consecutive votes from this member that failed to elect it, and when the last one ended. */
+  /** How many votes of this member in a row have failed to elect the peer. See `wasted_votes.ts`. */
   wasted: number;
+  /** When the latest wasted vote was counted. */
   wastedAt: number;
-  /** When its current run of claims for this member's vote began, and when it last claimed. */
+  /** When the peer began to claim this member's vote in the default election. A pause of a timeout starts it anew. */
   asksSince: number;
+  /** When the peer last claimed that vote. Reset to `-Infinity` when it gets the vote. */
   askedAt: number;
 }
 
-/** Times are monotonic ms. */
+/** The state of all elections on this member. Times are monotonic ms. */
 export interface ElectionState {
   readonly context: Context;
-  /** The policy reads these two, and changes them only through their functions. */
+  /** The policy reads `membership` and `lease`, and changes them only through their own functions. */
   readonly membership: Membership;
   readonly lease: LeaseState;
   readonly records: WeakMap<Peer, PeerRecord>;
+  /** This member's part in the default election. */
   readonly default: Participation;
-  readonly named: Named;
-  /** When this member last asked all voters to answer at once, and whether its newest request does. */
+  readonly named: NamedState;
+  /** When this member last asked all voters to answer at once. */
   askedAt: number;
+  /** Whether this member's newest request asks for an answer at once, instead of with the voter's next heartbeat. */
   isUrgent: boolean;
-  /** The peers that were recently sent claims or releases, or are owed some. */
+  /** The congestion window of each peer that was recently sent claims or releases, or has some queued. */
   readonly windows: Map<Peer, SendWindow>;
   deferred: DeferredClaim | undefined;
-  /** Whether the vote in the default election has neither elected its holder nor been recorded as wasted. */
+  /**
+   * Whether this member's latest vote in the default election has neither elected its candidate nor been counted as
+   * wasted.
+   */
   isUndecided: boolean;
+  /** The default election's leader, which may be this member. Undefined while none is known. */
   leader: KnownLeader | undefined;
   /** The last leader event, kept to suppress duplicates. */
   announced: LeaderInfo | undefined;
-  /** How many members may stand in the default election before this one, as of `standsAt`. */
+  /** How many members may stand in the default election before this one. It is computed together with `standsAt`. */
   rank: number;
-  /** Since when it has had a free vote and a reachable quorum in this vacancy. */
+  /**
+   * Since when this member has had a free vote and a reachable quorum in this vacancy. Undefined while it lacks either.
+   */
   readySince: number | undefined;
   /** When this member will stand, if it is ready by then. Undefined while there is a leader or it may not stand. */
   standsAt: number | undefined;
-  /** For how long it has reached no quorum in this vacancy. */
+  /** Since when this member has reached no quorum in this vacancy of the default election. */
   readonly blocked: Blocked;
   /** Since when a quorum has missed no heartbeat while this member backs off. See `recovery.ts`. */
   steadySince: number | undefined;
   readonly damping: FlapDamping;
   readonly witnessNews: WitnessNews;
+  /** Whether the application's thread is blocked. The member leads nothing meanwhile. */
   stalled: boolean;
   /** Whether the witness knows of members with another record of this cluster. */
   isSplit: boolean;
   /** Whether this member has begun to close. */
   closing: boolean;
-  /** Whether a quorum has recognized this member. */
+  /** Whether the voters have recognized this member, which it needs to be ready. Never cleared. See `readiness.ts`. */
   joined: boolean;
   /** The readiness last reported. */
   ready: boolean;
-  /** Whether it was delisted at the last review. */
+  /** Whether this member had been removed from the list of members at the last review. */
   wasDelisted: boolean;
-  /** When `unlisted.ts` next looks at the peers, if this member is unlisted, and how many changes it has seen. */
+  /**
+   * For `unlisted.ts`: when its next review is due, which is undefined while this member is listed, and the count of
+   * changes at its last review.
+   */
   readonly yielding: { reviewAt: number | undefined; seenChanges: number };
 }
 

@@ -26,12 +26,13 @@ const ANSWER_TRIPS = 1.5;
 /** The minimum wait for that answer, in ms. A healthy process can wait this long for a CPU or its garbage collector. */
 const LEAST_WAIT = 50;
 
-/** Who may succeed. */
+/** The options of a hand-over. */
 interface Choice {
-  /** The id of the only member that may. It is never replaced by a second one. */
+  /** The id of the only member that may succeed. No second successor is named if it does not answer. */
   readonly to?: string;
   /** The result of `rankedRivals`, if the caller hands over many named leads. */
   readonly rivals?: readonly Rival[];
+  /** Whether this step also sends the leave message, which releases all votes for this member. */
   readonly isLeaving?: boolean;
 }
 

@@ -1,7 +1,8 @@
 /**
  * A member that the platform has never listed, such as a debugging copy of a pod, can become a voter through the
- * witness. It _yields_ each election that a listed member may lead: it acts as a last resort there, which peers of any
- * release understand. In all other elections it is a member like any other.
+ * witness, but should not keep a lead. So it _yields_ each election that a listed member may lead: it leads there only
+ * while no other member can. To its peers it looks like a candidate of last resort, which every release understands. In
+ * all other elections it is a member like any other.
  *
  * @module
  */
@@ -29,8 +30,8 @@ export function reviewYielding(self: ElectionState): void {
 }
 
 /**
- * Returns the healthy peers that discovery lists and that hear this member. With `preempt`, the application has said that
- * the heavier member should lead, so lighter peers are left out.
+ * Returns the healthy peers that discovery lists and that hear this member. With `preempt`, the application has said
+ * that the heavier member should lead, so lighter peers are left out.
  */
 export function listedPeers(self: ElectionState): Peer[] {
   const { config, voters: { discovered } } = self.context;

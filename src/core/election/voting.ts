@@ -79,7 +79,8 @@ function refuseAll({ lease, context }: ElectionState, peer: Peer, request: Reque
   let { claims } = request;
   if (refusal === "longer-lease") {
     context.effects.push({ kind: "mismatch", what: "longer-timeout", member: nameOf(peer), value: request.lease });
-    // A leader that only renews has to learn this voter's timeout, too.
+    // The refusal of a claim carries this voter's timeout. A leader that only renews its lease sends no claim, so it
+    // gets the refusal of an empty one.
     if (claims.length === 0) claims = [NO_CLAIM];
   }
   return answerWith(lease, undefined, claims.map((claim) => refusalTo(lease, claim, refusal)));
@@ -92,7 +93,7 @@ function takeClaim(self: ElectionState, claim: PeerClaim, asker: Asker): Vote {
   const bar = findBar(self, peer, claim);
   if (bar !== undefined) return refusalTo(lease, claim, bar);
   const own = candidacyIn(self, election);
-  // Yielding to a claim that is refused anyway would end both candidacies.
+  // This member gives up its own candidacy only for a claim that it could then grant. Otherwise both would fail.
   const isWorthIt = own?.elected === false && (inOffice || term > stateIn(lease, election).promisedTerm);
   if (isWorthIt && prevails(self, claim, asker)) stepBack(self, own);
   if (election !== DEFAULT_ELECTION) return vote(lease, claim);
@@ -102,7 +103,10 @@ function takeClaim(self: ElectionState, claim: PeerClaim, asker: Asker): Vote {
   return answer;
 }
 
-/** Returns the reason to refuse a claim before it changes anything, and reports a mistake behind it. */
+/**
+ * Returns the reason to refuse a claim whoever holds the vote, or undefined if there is none. If the reason is a wrong
+ * clock or a differing list of voters, it also reports that.
+ */
 function findBar(self: ElectionState, peer: Peer, claim: Claim): Refusal | undefined {
   const { lease, membership, context: { effects, wall } } = self;
   const bar = barTo(lease, peer.address, claim);
@@ -141,8 +145,9 @@ function voteByDefault(self: ElectionState, peer: Peer, claim: PeerClaim): Vote 
 }
 
 /**
- * Whether a rival with an outdated term should give up. Two candidates that wait for each other's vote would block until
- * they time out. This applies to a rival that wasted votes, and to the heavier of two successors, which never yields.
+ * Whether to tell a rival that its term is outdated, so that it gives up instead of waiting for this member's vote. Two
+ * candidates that wait for each other's vote would block until they time out. A rival is told if it has wasted votes,
+ * or if both are successors and the rival is the heavier, because the heavier candidate never gives way by itself.
  */
 function isInTheWay(self: ElectionState, rival: Peer, { succeeds }: Claim): boolean {
   const own = candidacyIn(self);

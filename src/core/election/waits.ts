@@ -21,14 +21,17 @@ const LONGEST_WAIT = 32;
 const LONGEST_FIRST_WAIT = 30;
 /** Timeouts that a member stands aside after resigning on request. */
 export const RETIREMENT = 2;
-/** Timeouts for which a candidate of last resort leaves a vacancy to the others. */
+/**
+ * Timeouts for which a candidate of last resort, which leads only while no other can, leaves a vacancy to the others.
+ */
 export const LAST_RESORT = 2;
-/** Timeouts for which a new member keeps its leads although it is not listed. The platform may only be late. */
+/** Timeouts for which a new member keeps its leads although discovery does not list it. The list may just be late. */
 const TIME_TO_LIST = 10;
 
 /**
- * Returns from when a member that yields hands its lead to a listed one. Each win shows that the listed members could not
- * lead, as when they are cut off from the voters, and quadruples the wait.
+ * Returns the time from which a member that discovery does not list hands its lead to a listed one (`unlisted.ts`).
+ * Each time this member wins nevertheless, the listed members have shown that they could not lead, as when they are cut
+ * off from the voters. So each win quadruples the wait.
  */
 export function handsOverFrom(self: ElectionState, { winsWhileYielding, wonWhileYieldingAt }: Participation): number {
   const { lease, membership, context: { config: { timeout } } } = self;

@@ -1,6 +1,7 @@
 /**
- * A candidate whose answers get lost can take the votes again and again without ever winning. So a voter lets a candidate
- * that has wasted its vote in the default election wait for its rivals.
+ * A vote is _wasted_ if it ends without electing its candidate. A candidate that does not receive the voters' answers
+ * can take their votes again and again, and keep every rival from winning. So in the default election, a voter makes a
+ * candidate that has wasted its vote wait, which lets the rivals go first.
  *
  * @module
  */
@@ -12,7 +13,10 @@ import { type ElectionState, type PeerRecord, recordOf } from "./state.ts";
 /** Timeouts after which a wasted vote is forgiven. */
 const FORGIVEN = 10;
 
-/** Handles a new vote, which replaces that of `replaced`. */
+/**
+ * Handles a new vote of this member. `replaced` is the candidate that had the previous vote, which is counted as wasted
+ * unless it has elected that candidate.
+ */
 export function noteVote(self: ElectionState, election: ElectionName, replaced: Holder | undefined): void {
   if (election !== DEFAULT_ELECTION) return;
   if (self.isUndecided && replaced !== undefined) blame(self, replaced);
@@ -50,7 +54,10 @@ export function noteAsking({ context: { now, config } }: ElectionState, record: 
   record.askedAt = now;
 }
 
-/** Whether the candidate has to keep asking for longer. The wait doubles with each wasted vote, up to one timeout. */
+/**
+ * Whether a candidate that has wasted votes must go on asking before it gets this member's vote. The wait doubles with
+ * each wasted vote, up to one timeout.
+ */
 export function comesLater(self: ElectionState, record: PeerRecord): boolean {
   const { now, config } = self.context;
   if (!isWasteful(self, record)) return false;

@@ -1,7 +1,12 @@
 /**
- * The congestion window: how many claims and releases may be on their way to one peer. Heartbeats wait in the same queues,
- * so without a bound, elections that fail for late answers would keep the answers late. Prompt answers double the window,
- * and a late one halves it. A loss leaves it alone, because queues grow long before they overflow.
+ * The congestion window: how many claims and releases may be on their way to one peer. Heartbeats wait in the same
+ * socket and CPU queues as those. Without a bound, late answers would make elections fail, and their retries would keep
+ * the answers late.
+ *
+ * Prompt answers double the window in each round trip, and a late answer halves it. A single loss leaves it alone,
+ * because under congestion the queues grow long before they overflow. A timeout without an answer shrinks it to its
+ * least size. A round trip has two parts: the _distance_, which it takes with empty queues, and the _queueing_ beyond
+ * that.
  *
  * @module
  */
@@ -14,17 +19,30 @@ import type { Membership } from "../membership/state.ts";
 import type { Boot, ElectionName, Release, ReleasedTerm } from "../message/message.ts";
 import { textBytes } from "../message/size.ts";
 
-/** The sizes of a window, in elections. A datagram counts as `least` or more, so the smallest window holds one. */
+/**
+ * The sizes of a window, in elections. Each datagram uses at least `least`, so the smallest window holds one datagram.
+ */
 export const WINDOW = { least: 8, initial: 128, most: 512 } as const;
-/** A prompt answer waits in queues for `queueing` at most, or takes `trip` in all. Both are parts of a late ack's time. */
+/**
+ * An answer is prompt if its queueing is at most `queueing`, or its whole round trip at most `trip`. Both are fractions
+ * of the time after which an ack is late (`lateAfter`).
+ */
 const PROMPT_ANSWER = { queueing: 1 / 4, trip: 2 / 5 };
-/** After a late answer, the smallest window closes for this many times its wait, so that the queues drain. */
+/**
+ * After a late answer, a window of the least size closes for this multiple of the queueing, so that the queues drain.
+ */
 const DRAINING = 2;
-/** The part of that wait that counts as distance from then on, because the route may have changed. */
+/**
+ * When a window closes, this fraction of the queueing is added to the distance. The route may have become longer, and
+ * every answer would otherwise look late from then on.
+ */
 const AGEING = 1 / 8;
 /** The longest round trip that may be due to distance alone, in timeouts. */
 const FARTHEST = 1 / 3;
-/** Intervals by which a datagram may overtake another that is not lost. */
+/**
+ * The allowance for reordering, in intervals. An unanswered datagram counts as lost once the peer has answered one that
+ * was sent at least this much later.
+ */
 const REORDERING = 1 / 40;
 
 /** A datagram that has not been answered. */
@@ -42,14 +60,18 @@ export class SendWindow {
   /** The claims and releases that wait for room. */
   readonly claims: Map<ElectionName, Candidacy> = new Map();
   readonly releases: Map<ElectionName, ReleasedTerm> = new Map();
-  /** Oldest first. */
+  /** The unanswered datagrams, oldest first. */
   readonly flights: Flight[] = [];
+  /** How many claims and releases may be unanswered at once. See `WINDOW`. */
   size: number;
   /** Whether a datagram has timed out since the last answer. */
   isSilent = false;
+  /** When the last datagram was sent, or the window was created. */
   usedAt: number;
   readonly #membership: Membership;
+  /** The window is closed, and has no room, before this time. */
   #opensAt = -Infinity;
+  /** When the window last shrank. */
   #shrunkAt = -Infinity;
   /** The round trip without queues, in ms. */
   #distance: number;
@@ -71,7 +93,10 @@ export class SendWindow {
     return used > this.size / 2 || this.flights.length > LIMITS.requestParts / 2 ? 0 : this.size - used;
   }
 
-  /** Whether no further datagram may be sent. Long names would otherwise fill the peer's socket buffer. */
+  /**
+   * Whether so many datagrams are unanswered that no further one may be sent, whatever the `room`. With long election
+   * names, a window's claims take so many datagrams that they could otherwise fill the peer's socket buffer.
+   */
   get isFull(): boolean {
     return this.flights.length >= LIMITS.requestParts - 1;
   }
@@ -81,7 +106,7 @@ export class SendWindow {
     return this.claims.size + this.releases.size;
   }
 
-  /** The room that is left once those are sent. */
+  /** The room that is left once the queued claims and releases are sent. Negative if they do not fit. */
   get spare(): number {
     return this.room - this.queued;
   }
@@ -102,7 +127,8 @@ export class SendWindow {
     if (queueing <= PROMPT_ANSWER.queueing * late || trip <= PROMPT_ANSWER.trip * late) {
       this.size = Math.min(this.size + countOf(flight), WINDOW.most);
     } else if (flight.sentAt >= this.#shrunkAt) {
-      // The late answers to one burst count once.
+      // Only a datagram that was sent since the last shrinking counts, so a burst of late answers halves the window
+      // once.
       if (this.size === WINDOW.least) {
         this.#opensAt = now + DRAINING * queueing;
         this.#distance += AGEING * queueing;
@@ -145,7 +171,10 @@ export class SendWindow {
   }
 }
 
-/** Removes and returns the first items of a queue: at most `most`, and as many as fit into a datagram of `bytes`. */
+/**
+ * Removes and returns the first items of a queue, for one datagram: at most `most`, and as many as fit into
+ * `bytes.room`. An item takes `bytes.each` plus its election's name.
+ */
 export function takePage<Item>(
   queue: Map<ElectionName, Item>,
   most: number,

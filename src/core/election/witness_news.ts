@@ -1,5 +1,6 @@
 /**
- * What a member hears about its witness that tells when to stand and when it is ready. No lease rests on it.
+ * What the election needs to know about the witness, the store that records who the voters are. It decides when this
+ * member stands and when it is ready. No lease rests on it.
  *
  * @module
  */
@@ -8,17 +9,29 @@ import type { Context } from "../context.ts";
 import type { Instant } from "../input.ts";
 import { ageOf } from "../voters/mod.ts";
 
-/** Stays as it begins in a cluster without a witness. */
+/** The witness's policy writes these fields. Without a witness, they keep their initial values. */
 export interface WitnessNews {
-  /** The latest confirmation of the record that any peer has reported. It may be too late by a datagram's delay. */
+  /**
+   * When the witness last confirmed the record to a peer, by that peer's report. The true time is earlier by the delay
+   * of the report's datagram.
+   */
   reportedAt: Instant | undefined;
-  /** Whether a member that hears a quorum has written the record since this one last heard a quorum. */
+  /**
+   * Whether the voters run beyond this member's reach: a member that hears a quorum has written the record since this
+   * member last heard one.
+   */
   isCutOff: boolean;
-  /** When it last asked while an old pod held the former lock, in monotonic ms. */
+  /**
+   * When this member last sent a request that found the former lock held, in monotonic ms. That is the lock which the
+   * application used before this library, and which a pod of its previous version may still hold.
+   */
   lockedOutAt?: number;
-  /** Whether only the passing of an outage keeps it from electing. Not kept up to date once it has joined. */
+  /**
+   * Whether this member could elect a leader once it has waited out the option `outage`, and lacks nothing else. It is
+   * not kept up to date once the member has joined.
+   */
   isWaiting: boolean;
-  /** When a peer last showed another record, or settings that keep the two apart. */
+  /** When a peer last showed another record, or settings such as another secret that keep it apart from this member. */
   mismatchAt: number;
   /** Whether the voters are so few that a newcomer will be added. */
   lacksVoters: boolean;
@@ -34,7 +47,7 @@ export function reportedAge({ reportedAt }: WitnessNews, context: Context): numb
   return Math.min(ageOf(context.voters.recorded?.confirmedAt, context), ageOf(reportedAt, context));
 }
 
-/** Records that a request which was sent then has found an old pod in the former lock. */
+/** Records that the request sent at `sentAt` has found the former lock held by a pod of the previous version. */
 export function noteLockedOut(self: WitnessNews, sentAt: number): void {
   self.lockedOutAt = sentAt;
 }
@@ -44,17 +57,17 @@ export function setCutOff(self: WitnessNews, isCutOff: boolean): void {
   self.isCutOff = isCutOff;
 }
 
-/** Records whether only the passing of an outage keeps this member from electing. */
+/** Records whether this member only has to wait out `outage` before it can elect a leader. */
 export function setWaiting(self: WitnessNews, isWaiting: boolean): void {
   self.isWaiting = isWaiting;
 }
 
-/** Records that a peer's datagrams arrive, and show a mismatch. */
+/** Records that a peer's datagrams arrive, but show another record or other settings. */
 export function noteMismatch(self: WitnessNews, now: number): void {
   self.mismatchAt = now;
 }
 
-/** Records that what looked like a mismatch was none. A true one shows again with the peer's next datagram. */
+/** Forgets a mismatch that has turned out to be none. A true mismatch shows again with the peer's next datagram. */
 export function forgetMismatch(self: WitnessNews): void {
   self.mismatchAt = -Infinity;
 }

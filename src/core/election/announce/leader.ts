@@ -19,8 +19,9 @@ import { outranks } from "../rank.ts";
 import { type ElectionState, type KnownLeader, leadIn, recordOf } from "../state.ts";
 
 /**
- * The part of the drift allowance by which a follower forgets a leader before the votes expire. With all of it, one late
- * ping would make a member that has not voted for a healthy leader forget it.
+ * How long before the votes expire a follower forgets a silent leader, in timeouts. The lease itself ends earlier, by
+ * the option `drift`. If followers went by the lease, one late ping would make a member that has not voted for a
+ * healthy leader forget it.
  */
 const FOLLOWED_DRIFT = 0.01;
 
@@ -93,7 +94,8 @@ function follow(self: ElectionState, peer: Peer, { term, remaining }: Lead, beat
   }
   const leaseEnd = now + Math.min(remaining, config.timeout);
   const grace = remaining > 0 ? Math.max(0, config.drift - FOLLOWED_DRIFT) * config.timeout : 0;
-  // A voter remembers its leader for as long as its vote, and a non-voter should be no quicker to forget.
+  // A voter that hears the leader in every interval can go by the lease, because `isGone` in `../review.ts` keeps the
+  // leader for as long as the vote lasts. Other members wait for a full timeout, so that they forget no sooner.
   const followsLease = isMeshed(self.membership) && (votes(self.membership) || remaining === 0);
   const until = Math.min(followsLease ? leaseEnd + grace : Infinity, now + config.timeout);
   if (until <= now) return;

@@ -1,6 +1,10 @@
 /**
- * Election lists. Each member publishes a versioned list of the elections that it stands in and leads. A peer with an older
- * version requests the changes since then (Scuttlebutt: R. van Renesse et al., LADIS 2008).
+ * Election lists. Each member publishes a versioned list of the named elections that it stands in and leads. That is
+ * how its peers learn the candidates and the leaders.
+ *
+ * Every change of an entry raises the version. The member sends its changes once, and its heartbeats advertise the
+ * version. A peer with an older version requests the changes since then (Scuttlebutt: R. van Renesse et al., LADIS
+ * 2008).
  *
  * @module
  */
@@ -59,8 +63,9 @@ export function updateEntry(self: ElectionState, participation: NamedParticipati
 }
 
 /**
- * Tells peers whether this member stands in named elections although its status says that it is not eligible. The entry
- * without a name carries that, which release 0.1 ignores.
+ * Tells peers whether this member stands aside from the default election only. Its status then says that it is not
+ * eligible, so peers would pass it over in named elections too. The list's entry with the empty name carries this flag,
+ * and release 0.1 ignores that entry.
  */
 export function tellAside(self: ElectionState): void {
   const { participations, list } = self.named;
@@ -70,8 +75,9 @@ export function tellAside(self: ElectionState): void {
 }
 
 /**
- * Whether peers in a large cluster may have missed the last change of this member's election list. They learn of it only by direct
- * contact. Rounds of pings are shuffled, so it takes two to meet every peer.
+ * Whether peers in a large cluster may have missed the last change of this member's election list. They learn of it
+ * only by direct contact. The order of pings is shuffled for each round, so it takes two rounds to be sure to meet
+ * every peer.
  */
 export function isListNews({ named, membership, context: { now, config } }: ElectionState): boolean {
   const peers = membership.orders.credible.size;
@@ -79,8 +85,8 @@ export function isListNews({ named, membership, context: { now, config } }: Elec
 }
 
 /**
- * Compacts the election list by dropping elections that this member has left. Peers that are behind receive the remaining
- * entries again.
+ * Compacts the election list by dropping elections that this member has left. Peers that are behind receive the
+ * remaining entries again.
  */
 function forgetWithdrawals(list: OwnList): void {
   if (list.entries.size <= 2 * LIMITS.elections) return;
@@ -91,8 +97,8 @@ function forgetWithdrawals(list: OwnList): void {
 }
 
 /**
- * Sends election list changes to the peers that hear from this member every interval. A peer that misses them requests them.
- * Rapid changes are batched, because an application may enter a thousand elections one by one.
+ * Sends election list changes to the peers that hear from this member every interval. A peer that misses them requests
+ * them. Rapid changes are batched, because an application may enter a thousand elections one by one.
  */
 export function tellChanges(self: ElectionState): void {
   const { named: { list }, context: { now } } = self;
@@ -105,7 +111,10 @@ export function tellChanges(self: ElectionState): void {
   for (const peer of audience(self.membership)) for (const message of lists) send(self.membership, peer, message);
 }
 
-/** Returns the version for this step's heartbeats. They go out ahead of its changes, which peers would then request too. */
+/**
+ * Returns the list version that this step's heartbeats advertise. They are sent before this step's changes, so they
+ * leave those out. Otherwise peers would request changes that are already on their way.
+ */
 export function advertisedVersion({ named: { list }, context: { now } }: ElectionState): number {
   return list.toldAt === now ? list.toldBefore : list.told;
 }
@@ -119,7 +128,8 @@ export function nextTelling({ named: { list }, context: { config } }: ElectionSt
 export function answerListRequest(self: ElectionState, peer: Peer, known: number): void {
   const { list } = self.named;
   const since = known < list.floor || known > list.version ? 0 : known;
-  // A page counts as one election, because a peer with a stale list makes futile claims, which cost more.
+  // The peer's congestion window limits the reply. A whole page counts only as much as one claim there, because a peer
+  // with a stale list makes futile claims, which cost more than the pages.
   const pages = Math.min(LIMITS.listPages, windowTo(self, peer).size);
   for (const message of changesSince(self, since, pages)) send(self.membership, peer, message);
 }
@@ -224,7 +234,10 @@ function askForMore(self: ElectionState, peer: Peer, list: PeerList): void {
   send(self.membership, peer, { kind: "list-request", known: list.known });
 }
 
-/** Whether an answer takes so many datagrams that it must not be requested again while they may be on their way. */
+/**
+ * Whether so many of a peer's changes are missing that its reply takes many datagrams. The request is then repeated
+ * less often, because those datagrams may still be on their way.
+ */
 export function isFarBehind({ known, newest }: PeerList): boolean {
   return newest - known > LIMITS.unpacedElections;
 }
@@ -248,7 +261,10 @@ function listOf({ named: { lists }, context: { now } }: ElectionState, boot: Boo
   return list;
 }
 
-/** Discards the election lists of removed peers. */
+/**
+ * Discards the election lists of removed peers. Also notes when each peer left, so that rebalancing can wait longer for
+ * one that keeps leaving.
+ */
 export function forgetGone(self: ElectionState): void {
   const { named: { lists, departures }, membership: { byBoot }, context: { now, config } } = self;
   for (const [boot, list] of lists) {
@@ -265,12 +281,15 @@ export function forgetGone(self: ElectionState): void {
 /** How long a departure is remembered, in timeouts. */
 const MEMORY = 10;
 
-/** Schedules a rebalance within a timeout. It never postpones one, because the changes may never stop. */
+/**
+ * Schedules a rebalance within a timeout. An earlier one stays scheduled, or constant changes would put it off for
+ * ever.
+ */
 export function scheduleRebalance({ named, context: { now, config } }: ElectionState): void {
   named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
 }
 
-/** Has the targets of the shards computed again, and the shards moved there. */
+/** Marks the shards' targets, the members where they belong, as out of date, and schedules a rebalance. */
 function reviewTargets(self: ElectionState): void {
   const { placement } = self.named;
   if (placement.shards.size === 0) return;

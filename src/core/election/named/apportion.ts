@@ -11,9 +11,9 @@ import type { ElectionName } from "../../message/message.ts";
 import { affinity, type Ranked } from "./rank.ts";
 
 /**
- * Returns the shards that need a new owner, and who gets each. No member then has more than one above another.
- * `owners` has `undefined` for a shard that none of the members owns. There must be a member, and their order must be
- * the same for every caller.
+ * Returns the shards that need a new owner, and who gets each. After those moves, the members' counts differ by at most
+ * one. `owners` has `undefined` for a shard that none of the members owns. `members` must not be empty, and every
+ * member of the cluster must pass them in the same order.
  */
 export function apportion<Member extends Pick<Ranked, "key">>(
   members: readonly Member[],
@@ -41,7 +41,7 @@ export function apportion<Member extends Pick<Ranked, "key">>(
   return moves;
 }
 
-/** Sorts in target, so that the shards that a member keeps come first. */
+/** Sorts `shards` in place by their rendezvous hash for the member `key`, so that those it should keep come first. */
 function byAffinity(shards: ElectionName[], key: string): ElectionName[] {
   const scores = new Map(shards.map((shard) => [shard, affinity(shard, key)]));
   return shards.sort((left, right) => scores.get(right)! - scores.get(left)! || (left < right ? -1 : 1));

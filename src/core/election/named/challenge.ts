@@ -1,6 +1,10 @@
 /**
- * Tests the leads that a peer held when it fell out of touch. Its election list no longer arrives, so only the voters
- * know whether it still leads. They refuse the candidacy if it does.
+ * Challenges _stale leads_: those that a peer held when it fell out of touch (`reach.ts`). The peer's election list
+ * does not arrive, so only the voters know whether it still leads. This member finds out by standing in those
+ * elections. The voters refuse if the peer still leads.
+ *
+ * Challenges come in rounds. The first few are _quick_, a timeout apart, and the later ones are _slow_. A change in the
+ * number of stale leads begins the quick rounds again.
  *
  * @module
  */
@@ -13,15 +17,18 @@ import { isInTouch } from "./reach.ts";
 import { standDespiteLeader } from "./standing.ts";
 import type { NamedParticipation } from "./state.ts";
 
-/** Rounds that follow each other within a timeout. Each admits one more rank, and the later ones admit all. */
+/**
+ * The number of quick rounds. Only the top-ranked member stands in the first, and one more rank in each of the next. In
+ * the slow rounds, all ranks stand.
+ */
 const QUICK_ROUNDS = 3;
-/** The most timeouts between the later rounds. */
+/** The longest time between two slow rounds, in timeouts. */
 const SLOW_ROUND = 10;
 
 /** Stands against the leaders that are out of touch, if a round is due. Call it on every heartbeat. */
 export function challengeStaleLeads(self: ElectionState): void {
   const { named: { challenge }, context: { now, config, random, voters } } = self;
-  // With quorum "none" no voter would refuse.
+  // With quorum "none", no voter would refuse, so a challenge would always win and make a second leader.
   if (now < challenge.reviewAt || !voters.kind.hasVotes) return;
   challenge.reviewAt = now + config.timeout;
   const stale = reviewStaleLeads(self);
@@ -34,7 +41,10 @@ export function challengeStaleLeads(self: ElectionState): void {
   challenge.slowAt = now + SLOW_ROUND * config.timeout * (1 + nextRandom(random)) / 2;
 }
 
-/** Forgets the stale leads that another has replaced, and returns the elections of the rest that this member could win. */
+/**
+ * Returns this member's elections whose known leader is out of touch. Also forgets the stale leads that a higher term
+ * has replaced.
+ */
 function reviewStaleLeads(self: ElectionState): NamedParticipation[] {
   const { named: { lists, leads, participations }, membership } = self;
   const stale: NamedParticipation[] = [];
@@ -45,7 +55,8 @@ function reviewStaleLeads(self: ElectionState): NamedParticipation[] {
     for (const { election, term } of entries.values()) {
       const lead = leads.get(election);
       if (term === 0 || lead === undefined) continue;
-      // Otherwise the old lead would count again as soon as the newer one is handed over.
+      // A newer lead has replaced this one. If the old lead stayed in the peer's list, it would count as the leader
+      // again as soon as the newer one ends.
       if (term < lead.term) noteReleased(self, boot, election, term);
       const participation = participations.get(election);
       if (participation !== undefined && lead.boot === boot) stale.push(participation);

@@ -1,7 +1,12 @@
 /**
- * Decides where each shard belongs, from the election lists. Shards with the same candidates are divided evenly among
- * them. A shard is ranked like any other election while one of its candidates does not list it as a shard, as release
- * 0.1 never does: that member would move it back to the top rank.
+ * Decides where each shard belongs. A shard is a named election that is placed so that all members lead equally many.
+ * Its leader is its _owner_, and the member where it belongs is its `target`. Every member computes the same targets
+ * from the election lists, in which members say what they stand in and lead. A shard is in one of three states:
+ *
+ * - Grouped: shards with the same candidates form a group, which `apportion.ts` divides evenly among them.
+ * - On probation: a member whose shards have failed (`probation.ts`) keeps those that it owns, and may get one to try.
+ * - Ranked: some peer lists the election without the shard flag, as release 0.1 always does. That peer would move the
+ *   lead back to the top-ranked member, so the shard has no target, and goes by rank like any other election.
  *
  * @module
  */
@@ -30,8 +35,8 @@ interface Group {
 }
 
 /**
- * Brings the `target` of every shard up to date. Without `isExact`, targets that were computed a moment ago for the same
- * members will do, because the caller may run in every step.
+ * Brings the `target` of every shard up to date. `others` are the peers that may lead. The caller may run in every
+ * step, so unless `isExact` is set, targets that were computed a moment ago for the same members are kept.
  */
 export function placeShards(self: ElectionState, others: readonly Rival[], isExact = false): void {
   const { named, named: { placement, participations }, context: { now, config } } = self;
@@ -50,6 +55,7 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
   for (const { candidates, owners } of groupsOf(self, members, ranked)) {
     const moves = apportion(candidates, owners);
     for (const [shard, taker] of moves) {
+      // A member gets one owned shard fewer for each shard that it declines. See `countDeclined`.
       if (owners.get(shard) === undefined || declined.get(taker) === 0) continue;
       declined.set(taker, declined.get(taker)! - 1);
       moves.delete(shard);
@@ -61,8 +67,9 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
 }
 
 /**
- * Leaves a member on probation the shards that it owns, and gives it the one that it wants to try, as far as that keeps
- * the counts even. As a group of their own, those shards would be divided among all members.
+ * Sets the targets for members on probation. Such a member keeps the shards that it owns, and gets the one that it
+ * wants to try, unless that would make the counts uneven. Without this, those shards would form a group of their own,
+ * because they have one more candidate than the rest, and that group would be divided among all members.
  */
 function placeOnProbation(self: ElectionState, members: readonly Member[], ranked: ReadonlySet<ElectionName>): void {
   const { participations, leads } = self.named;
@@ -98,8 +105,9 @@ function countOwned({ entries }: Member): number {
 }
 
 /**
- * Returns how many shards a member stands aside from. It gets no others in their place, or one whose work or mints all
- * fail would interrupt every shard in turn.
+ * Returns how many shards a member lists but does not stand for, as after their work has failed there. The member is
+ * given no other shards to make up for them. Otherwise a member on which all work fails would take over and interrupt
+ * every shard in turn.
  */
 function countDeclined({ entries }: Member): number {
   let count = 0;
@@ -134,7 +142,10 @@ function groupsOf(self: ElectionState, members: readonly Member[], ranked: Reado
   return groups.values();
 }
 
-/** Suspected peers count too, or each suspicion would switch between the two ways of placing a shard. */
+/**
+ * Returns the elections that some peer lists without the shard flag. Suspected peers count too, or each suspicion would
+ * switch a shard between placement by rank and placement by count.
+ */
 function rankedByPeers({ named: { lists } }: ElectionState): Set<ElectionName> {
   const ranked = new Set<ElectionName>();
   for (const { entries } of lists.values()) {
@@ -144,8 +155,8 @@ function rankedByPeers({ named: { lists } }: ElectionState): Set<ElectionName> {
 }
 
 /**
- * Returns the candidate that should take over a placed shard: the one where it belongs if this member may not lead any
- * more, and otherwise the one with the fewest shards.
+ * Returns which of the `able` peers should take over a shard from this member. If this member may not lead any more,
+ * the targets already leave it out, so the shard's target is chosen. Otherwise it is the peer with the fewest shards.
  */
 export function successorFor(
   self: ElectionState,
@@ -161,12 +172,18 @@ export function successorFor(
   });
 }
 
-/** Counts a shard for its successor before that one has announced it. */
+/**
+ * Adds a shard that is being handed over to its successor's count at once. Otherwise a series of hand-overs would all
+ * choose the same peer, whose election list does not show its new shards yet.
+ */
 export function noteSuccessor({ named: { placement: { counts } } }: ElectionState, successor: Boot): void {
   counts.set(successor, (counts.get(successor) ?? 0) + 1);
 }
 
-/** Returns how many shards each peer owns. A run of hand-overs counts them only once. */
+/**
+ * Returns how many shards each peer owns. The counts are reused for an interval, so that a series of hand-overs counts
+ * once, and keeps what `noteSuccessor` has added.
+ */
 function countShards(
   { named: { placement, leads, lists }, context: { now, config } }: ElectionState,
 ): Map<Boot, number> {

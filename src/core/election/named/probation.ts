@@ -1,7 +1,14 @@
 /**
- * Probation. Only a try shows whether a member can start a shard, and each try interrupts the shard on a healthy member.
- * So a member that has failed a shard that it was handed stands only for those that it owns. After a wait it stands for
- * one more, and for all once it has kept that one.
+ * Probation keeps a member on which shards fail from taking them from healthy members again and again. Only a try shows
+ * whether a member can run a shard, and each try interrupts that shard's work. A shard _fails_ when its work throws, or
+ * when no fencing token can be minted for it. A member is in one of these states:
+ *
+ * - Healthy (`trialAt` is undefined): it stands for all shards. If a shard fails soon after a peer handed it over, and
+ *   that peer still stands for it, the member begins to wait.
+ * - Waiting (before `trialAt`): it stands only for the shards that it owns.
+ * - On trial (from `trialAt` on): it also stands for one more shard, `trial`. If that shard fails, the member waits
+ *   again, twice as long. It is healthy again once it has kept the shard for `trialLength`, if it is owed no shard, or
+ *   if the shard does not arrive.
  *
  * @module
  */
@@ -13,16 +20,27 @@ import { standsLast } from "../participation.ts";
 import { affinity, ownRank } from "./rank.ts";
 import type { NamedParticipation } from "./state.ts";
 
-/** Timeouts before a trial. The wait doubles with each failure. */
+/** The wait before a trial, in timeouts. It doubles with each failure. */
 const WAIT = { first: 8, longest: 480 };
-/** Timeouts for which the member must keep the shard, or for twice as long as the last one took to fail. */
+/**
+ * The least time, in timeouts, for which the member must keep the trial shard. The trial lasts twice as long as the
+ * last shard took to fail, if that is longer.
+ */
 const TRIAL = 10;
-/** Timeouts after which it stops waiting for the shard. Earlier releases do not hand over a shard for a trial. */
+/**
+ * Timeouts after which the probation ends although the trial shard has not arrived. An owner that runs an earlier
+ * release never hands a shard over for a trial.
+ */
 const TRIAL_OVERDUE = 30;
-/** Timeouts after which a hand-over is not to blame for a failure, and after which an ended probation is forgotten. */
+/**
+ * A shard's failure starts a probation only within this many timeouts of the shard's hand-over. The count of failures
+ * is also forgotten this many timeouts after a probation has ended.
+ */
 const BLAME = 60;
 
-/** Handles the failure of an election's work or mint. Call it before the hand-over. */
+/**
+ * Handles the failure of an election's work, or of minting its token. Call it before this member hands the lead over.
+ */
 export function noteFailure(self: ElectionState, participation: NamedParticipation): void {
   if (participation.isShard !== true) return;
   const { named: { probation }, context: { now, config } } = self;
@@ -47,19 +65,25 @@ export function forgetFailures(self: ElectionState): void {
   if (probation.trialAt !== undefined) endProbation(self);
 }
 
-/** A shard that its last owner has given up too says nothing about this member. */
+/**
+ * Clears `handedBy` if the peer that handed the shard over does not stand for it any more. The shard may have failed
+ * there too, so a failure here would say nothing about this member.
+ */
 function reviewGiver({ named: { lists } }: ElectionState, shard: NamedParticipation): void {
   if (shard.handedBy === undefined || lists.get(shard.handedBy.boot)?.entries.get(shard.election)?.stands) return;
   shard.handedBy = undefined;
 }
 
-/** Begins a trial that is due, and ends the probation once it has no more use. Call it on every heartbeat. */
+/**
+ * Begins a trial that is due, and ends the probation when the trial is passed or needless. Call it on every heartbeat.
+ */
 export function reviewProbation(self: ElectionState): void {
   const { named: { probation }, context: { now, config } } = self;
   const { trialAt, trial } = probation;
   if (now < probation.reviewAt || self.named.placement.shards.size === 0) return;
   probation.reviewAt = now + config.timeout;
-  // The last owner stands aside for two timeouts, and a slow failure can come later than that.
+  // A peer that gave a shard up stands for it again after two timeouts, and the shard may fail here later than that. So
+  // this check cannot wait for the failure.
   for (const shard of self.named.placement.shards) reviewGiver(self, shard);
   if (trialAt === undefined || now < trialAt) return;
   if (trial !== undefined && leadIn(self, trial.election) !== undefined) {
@@ -73,7 +97,7 @@ export function reviewProbation(self: ElectionState): void {
   const surplus = surplusOf(self);
   if (surplus.length === 0) return endProbation(self);
   probation.trial = bestTrial(self, surplus);
-  // The wait for a shard begins when there is one to stand for.
+  // No shard can be tried yet. Moving `trialAt` keeps this time from counting towards `TRIAL_OVERDUE`.
   if (probation.trial === undefined) probation.trialAt = now;
   for (const shard of [trial, probation.trial]) {
     if (shard !== undefined && self.named.placement.shards.has(shard)) updateEntry(self, shard);
@@ -84,7 +108,10 @@ function isOnItsWay(self: ElectionState, shard: NamedParticipation): boolean {
   return self.named.open.has(shard) || candidacyIn(self, shard.election) !== undefined;
 }
 
-/** Returns the shards of the peers that own the most, if this member is owed one. The others stay even without it. */
+/**
+ * Returns the shards from which to choose a trial: those of the peers that own the most, so that the peers' counts stay
+ * even when one is taken. Returns none if no peer owns at least two more than this member.
+ */
 function surplusOf({ named: { placement, leads }, context: { config } }: ElectionState): NamedParticipation[] {
   const owned = new Map<Boot, NamedParticipation[]>([[config.boot, []]]);
   for (const shard of placement.shards) {
@@ -98,7 +125,10 @@ function surplusOf({ named: { placement, leads }, context: { config } }: Electio
   return [...owned.values()].filter(({ length }) => length === most).flat();
 }
 
-/** Prefers the shard that has not failed here for longest, because the fault may lie with one shard. */
+/**
+ * Chooses the shard to try. It prefers the one whose last failure on this member is longest ago, because the fault may
+ * lie with a single shard.
+ */
 function bestTrial(self: ElectionState, shards: readonly NamedParticipation[]): NamedParticipation | undefined {
   const { key } = ownRank(self);
   let best: NamedParticipation | undefined;

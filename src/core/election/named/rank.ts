@@ -1,6 +1,7 @@
 /**
- * Ranks members for spread elections by rendezvous hashing (D. Thaler, C. Ravishankar, 1998). Each election orders the
- * members differently, so leaderships spread evenly and few move when a member joins or leaves.
+ * Ranks the members in a named election. Unless the election goes by weight, this uses rendezvous hashing (D. Thaler,
+ * C. Ravishankar, 1998). Each election then orders the members differently, so leaderships spread evenly and few move
+ * when a member joins or leaves.
  *
  * @module
  */
@@ -30,7 +31,10 @@ export function precedes({ election, byWeight }: NamedParticipation, left: Ranke
   return first !== second ? first > second : left.id > right.id;
 }
 
-/** Whether a peer comes before this member. Undefined if it has sent no election list, which has its key. */
+/**
+ * Whether a peer ranks above this member in the election. Undefined if the peer's election list, which carries the key
+ * for its rank, has not arrived.
+ */
 export function precedesSelf(
   self: ElectionState,
   election: ElectionName,

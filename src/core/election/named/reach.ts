@@ -1,6 +1,11 @@
 /**
- * Partial partitions. Peers vouch for a member that only some of them reach, so it stays alive although it cannot take a
- * lead, and although its election list no longer arrives.
+ * Named elections in a partial partition. A member that only some peers reach stays alive for all, because those peers
+ * vouch for it. Two states deal with that:
+ *
+ * - A peer is _out of touch_ if it has not heard this member for a while. It is handed no leads, and its election list
+ *   may be stale.
+ * - This member is _cut off_ if it has reached no quorum for a timeout while only its peers lead. It then lists itself
+ *   as standing in no election.
  *
  * @module
  */
@@ -11,27 +16,30 @@ import { updateEntry } from "../announce/lists.ts";
 import { reachesQuorum } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
 
-/** Timeouts for which a peer has not heard this member before it is out of touch. */
+/** A peer is out of touch once it has not heard this member for this many timeouts. */
 export const OUT_OF_TOUCH = 3;
 
 /** Whether a peer can be handed a lead, and its election list can be believed. */
 export function isInTouch({ membership, context: { now, config } }: ElectionState, peer: Peer): boolean {
   const since = Math.max(peer.lastHeardBy, peer.aliveSince);
   if (now - since < OUT_OF_TOUCH * config.timeout) return true;
-  // Members of a large cluster rarely meet, so only repeated pings without an answer tell.
+  // Members of a large cluster rarely ping each other, so silence alone means nothing. There, a peer is out of touch
+  // only if repeated pings have had no answer.
   return !isMeshed(membership) && !peer.pings.hasBetween(since, Math.min(peer.lastPing, now - config.interval));
 }
 
 /**
- * Stands aside from all named elections while this member lacks the quorum that a peer has. Each offer would stop that
- * peer's work in vain. Call it on every heartbeat.
+ * Updates whether this member is cut off, and its election list with that. A peer that handed a lead to a member
+ * without a quorum would stop its own work in vain. Call it on every heartbeat.
  */
 export function reviewReach(self: ElectionState): void {
   const { named, named: { reach }, membership, context: { now, config } } = self;
   if (named.participations.size === 0 || reachesQuorum(self)) reach.missedSince = undefined;
-  // A member of a large cluster meets the voters only when it has a reason to.
+  // In a large cluster, a member pings the voters only when it wants their votes. Without a candidacy, a missing quorum
+  // therefore shows no fault.
   else if (isMeshed(membership) || named.candidates > 0) reach.missedSince ??= now;
-  // If nobody has a quorum, all stay candidates, so that they agree on the targets when it returns.
+  // If no member has a quorum, nobody leads and nobody counts as cut off. All then stay candidates, so that they agree
+  // on where the shards belong when the quorum returns.
   const isCutOff = now - (reach.missedSince ?? now) >= config.timeout && leadOnlyPeers(self);
   if (isCutOff === reach.isCutOff) return;
   reach.isCutOff = isCutOff;

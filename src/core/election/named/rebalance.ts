@@ -1,6 +1,9 @@
 /**
- * Rebalancing. Leaderships move a few at a time to the top-ranked member, and shards to the member where they belong,
- * once it has been healthy for a while.
+ * Rebalancing. Leaderships of named elections move to the top-ranked member, and shards to their `target`
+ * (`placement.ts`), once that member has been healthy for a while. They move a few at a time.
+ *
+ * This file only asks for a move, with the effect `relocate`. The application ends its work and then resigns. A pass
+ * runs at `rebalanceAt`, and schedules the next one if any lead has to wait.
  *
  * @module
  */
@@ -34,13 +37,14 @@ export function considerRebalance(self: ElectionState): void {
   reviewReach(self);
   challengeStaleLeads(self);
   reviewProbation(self);
-  // Learners need their windows to catch up.
+  // Future voters (learners) are still being asked for their votes. Moves would take room in their congestion windows.
   if (now < named.rebalanceAt || !haveCaughtUp(self)) return;
   named.rebalanceAt = Infinity;
-  // A suspected member is passed over, and nothing tells when it has refuted the suspicion.
+  // A suspected peer gets no leads in this pass. No event triggers a pass when it refutes the suspicion, so one is
+  // scheduled.
   if (self.membership.suspects.size > 0) scheduleRebalance(self);
   const others = rankedRivals(self);
-  // Nor does anything tell when a member hears this one again.
+  // A peer that does not hear this member gets no leads either, and no event reports when it hears this member again.
   if (named.participations.size > 0 && !healthyPeers(self).every((peer) => isInTouch(self, peer))) {
     scheduleRebalance(self);
   }
@@ -61,7 +65,8 @@ export function considerRebalance(self: ElectionState): void {
     else named.rebalanceAt = Math.min(named.rebalanceAt, now + config.timeout);
   }
   const most = Math.min(Math.max(PACE.least, Math.ceil(moves.length * PACE.part)), PACE.most);
-  // A lead is vacant from its release on, so it stays until the successor's window has room for that.
+  // An election has no leader from the resignation until the successor gets the release. So a lead moves only when the
+  // congestion window to its successor has room to send the release at once.
   const rooms = new Map<Rival, number>();
   const fitting = moves.filter(({ successor }) => {
     const room = rooms.get(successor) ?? windowTo(self, successor.peer).spare;
@@ -72,14 +77,20 @@ export function considerRebalance(self: ElectionState): void {
   if (moves.length > fitting.length) named.rebalanceAt = Math.min(named.rebalanceAt, now + config.interval);
 }
 
-/** The successor may be gone by the time the application answers, so the request is repeated later. */
+/**
+ * Asks the application to hand a lead over. The successor may be gone by the time the application resigns, so a later
+ * pass checks the lead again.
+ */
 function move(self: ElectionState, participation: NamedParticipation, { id }: Rival): void {
   const { named, context: { effects, now, config } } = self;
   effects.push({ kind: "relocate", election: participation.election, to: id });
   named.rebalanceAt = Math.min(named.rebalanceAt, now + STEADY * config.timeout);
 }
 
-/** Whether a new member's election list is still arriving or growing. Its first part would split the shards into two groups. */
+/**
+ * Whether a new member's election list is still arriving or growing. Shards must not move by a partial list: it would
+ * split them into those with and those without the new candidate, and each group would be divided separately.
+ */
 function awaitsList({ named: { lists }, context: { now, config } }: ElectionState, others: readonly Rival[]): boolean {
   return others.some(({ peer }) => {
     const { known, newest, since, grewAt } = lists.get(peer.boot)!;

@@ -1,6 +1,8 @@
 /**
- * Ends split votes. Once every rank's turn has come, candidates that wait for each other's votes take each vote as soon as
- * it is freed, and none gets a quorum. So only the top-ranked one waits. The others concede, and take turns again.
+ * Ends split votes in named elections. Once every rank's turn to stand has come, several candidates may each hold some
+ * votes and wait for the rest. They take each vote as soon as it is freed, and none gets a quorum. So only the
+ * top-ranked candidate or a successor waits. The others _concede_: they release their votes, and wait for their rank's
+ * turn again.
  *
  * @module
  */
@@ -24,7 +26,10 @@ export function retryAt(self: ElectionState, participation: NamedParticipation):
   return participation.notBefore + waitOf(rankInSplit(self, participation), participation.lot) * turnOf(self);
 }
 
-/** Members that stand aside do not count each other, so each of them may rank first. */
+/**
+ * Returns this member's rank for settling a split vote. A member that lists itself as not standing ranks last. Such
+ * members leave each other out of their ranks, so several of them could otherwise rank first, and none would concede.
+ */
 function rankInSplit({ named: { list } }: ElectionState, { election, rank }: NamedParticipation): number {
   return list.entries.get(election)?.stands ? rank.before : Infinity;
 }

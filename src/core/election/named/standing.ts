@@ -1,6 +1,14 @@
 /**
- * Decides when to stand in a named election. The member of rank r waits r intervals, so the top-ranked member wins
- * uncontested.
+ * Decides when to stand in a named election. For this member, an election that it has entered is in one of three
+ * states:
+ *
+ * - Led: a leader is known. Only `challenge.ts` stands against it.
+ * - Open: there is no leader, and this member is no candidate. The election is in `named.open`.
+ * - Contested: this member is a candidate. If it fails, the election is open again.
+ *
+ * A _pass_ looks at the open elections, and stands in those that are due. The member of rank r waits r _turns_, each an
+ * interval or a round trip, so the top-ranked member wins uncontested. A _successor_, which the last leader has named,
+ * does not wait. The congestion windows (`../pacing.ts`) limit how many candidacies begin at once.
  *
  * @module
  */
@@ -33,13 +41,19 @@ import { retryAt } from "./split_vote.ts";
 import { isUnfitFor, type NamedParticipation } from "./state.ts";
 
 /**
- * Intervals that a new member is given to report which elections it stands in. The long wait is for thousands, of which
- * as many are vacant: most leads that began meanwhile would have to move, and to be claimed again from new voters.
+ * Intervals for which this member does not stand while a new peer's election list is arriving. The long wait applies if
+ * that list has thousands of entries and thousands of elections are vacant. Most leads that began without the list
+ * would have to move to the new peer, or be claimed again from new voters.
  */
 const INTRODUCTION = { usual: 3, long: 25 };
-/** Turns that a successor without its own vote waits before it relies on the old leader's. */
+/**
+ * Turns for which a successor lets a rival go first, if the rival holds the successor's own vote. See `deferredUntil`.
+ */
 const DEFERRAL = 4;
-/** Intervals between two passes over the vacancies, for each one beyond `LIMITS.unpacedElections`. */
+/**
+ * The pause after a pass, in intervals for each vacancy beyond `LIMITS.unpacedElections`. It bounds the CPU time of
+ * passes.
+ */
 const REST_PER_VACANCY = 1 / LIMITS.elections;
 
 /** Stands in vacant elections once all higher-ranked members have had their chance. */
@@ -70,8 +84,8 @@ export function considerNamed(self: ElectionState): void {
 }
 
 /**
- * Whether this member must ping the voters so that it can stand in a vacant election, or because it has missed them. In a
- * large cluster it rarely meets a quorum by chance.
+ * Whether this member must ping the voters: to stand in a vacant election, or to find out whether a quorum that it has
+ * missed is back. In a large cluster, the ordinary pings rarely reach a quorum of voters.
  */
 export function seeksQuorum(self: ElectionState): boolean {
   const { named: { open, reach }, membership, context: { now } } = self;
@@ -86,16 +100,17 @@ export function seeksQuorum(self: ElectionState): boolean {
 }
 
 /**
- * Stands in the elections that are due, as far as the windows have room: first where this member is the successor or
- * ranks first. Competing for the same elections would only split the votes.
+ * Stands in the elections that are due, as far as the windows have room. Those in which this member is the successor or
+ * ranks first come first, because other members are likely to compete for the rest, which would split the votes.
  */
 function standWhereDue(self: ElectionState, readySince: number): void {
   const { named, context: { now, config } } = self;
   let room = roomToStand(self);
   if (room === 0) {
-    // In a large cluster, a successor learns only here that the voters leave its windows unanswered.
+    // In a large cluster, a successor stands without first checking for a quorum. Full windows are then its only sign
+    // that the voters do not answer, so `reach.ts` is told here.
     if (!reachesQuorum(self)) named.reach.missedSince ??= now;
-    // An answer that makes room brings the next pass forward.
+    // This is only a fallback. An answer that frees room in a window triggers the next pass sooner.
     return void (named.dueAt = Math.min(named.dueAt, now + config.interval));
   }
   named.restsUntil = now + (named.open.size - LIMITS.unpacedElections) * REST_PER_VACANCY * config.interval;
@@ -117,10 +132,13 @@ function standWhereDue(self: ElectionState, readySince: number): void {
   for (const participation of later.slice(0, room)) standIn(self, participation);
 }
 
-/** Stands in those of the elections in which at most `rank` members outrank this one, although they have a leader. */
+/**
+ * Stands in the elections of `led` although they have a leader, but only where at most `rank` members outrank this one.
+ */
 export function standDespiteLeader(self: ElectionState, led: readonly NamedParticipation[], rank: number): void {
   const { named, lease, membership, context: { now, config } } = self;
-  // In a large cluster the claims are what meets the voters.
+  // In a large cluster, a member has no recent contact with the voters before it claims, so it does not wait for a
+  // quorum.
   if (!mayLead(self) || isWithholding(lease) || (isMeshed(membership) && !reachesQuorum(self))) return;
   const others = rankedRivals(self);
   placeShards(self, others);
@@ -134,7 +152,7 @@ export function standDespiteLeader(self: ElectionState, led: readonly NamedParti
     if (standsLast(participation) ? rank < Infinity : rankIn(self, participation, others) > rank) continue;
     standIn(self, participation);
     room -= 1;
-    // That pass also ends the candidacies that have timed out.
+    // Triggers a pass of `considerNamed`, which will end this candidacy if it times out.
     named.isDirty = true;
   }
 }
@@ -172,7 +190,8 @@ function standingAt(
   }
   const before = rankIn(self, participation, others);
   const rank = awaitsSuccessor(self, participation) ? Math.max(before, 1) : before;
-  // The top-ranked member may have many elections to stand in, and it handles them in batches.
+  // The top-ranked member may have many elections to stand in, and handles them in batches. Lower ranks therefore wait
+  // for the additional `turns` that those batches take.
   const crowd = rank > 0 ? turns : 0;
   const from = Math.max(vacantSince, readySince, rank > 0 ? lastProgress(self, vacantSince) : -Infinity);
   const inTurn = from + (waitOf(rank, participation.lot) + crowd) * turnOf(self);
@@ -180,14 +199,20 @@ function standingAt(
   return Math.max(inTurn, again, lastResortAt(self, participation, inTurn), participation.retiredUntil, freeAt);
 }
 
-/** Returns when a peer last won an election that fell vacant with this one. Later ones could keep it waiting for ever. */
+/**
+ * Returns when a peer last won a vacant election, which shows that higher ranks are still working through the
+ * vacancies. It counts only if that election fell vacant no more than a timeout after `vacantSince`. Otherwise a stream
+ * of new vacancies could keep this member waiting for ever.
+ */
 function lastProgress({ named: { filled }, context: { config } }: ElectionState, vacantSince: number): number {
   return filled !== undefined && filled.vacantSince <= vacantSince + config.timeout ? filled.at : -Infinity;
 }
 
 /**
- * Returns until when a successor lets the peer that holds its vote go first, or undefined if it need not. If it can win only
- * with the old leader's vote, it waits to see whether that member leaves. A successor that the application chose never waits.
+ * For a successor whose own vote a rival holds: returns until when it lets that rival go first, or undefined if it need
+ * not wait. It need not if the application chose it, or if the live voters other than itself and the old leader are a
+ * quorum. If it needs the old leader's vote, it waits a few turns to see whether that member leaves. If even that vote
+ * is too little, it waits until its own vote is free.
  */
 function deferredUntil(self: ElectionState, { released, chosen, until }: Successor): number | undefined {
   if (chosen || isQuorum(self, ({ alive, boot }) => alive && boot !== released.boot, false)) return undefined;

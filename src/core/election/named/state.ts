@@ -1,5 +1,7 @@
 /**
- * A member's state for named elections: its own candidacies, its peers' candidacies and the known leaders.
+ * A member's state for named elections: its own candidacies, its peers' candidacies and the known leaders. Members
+ * learn of each other's from _election lists_ (`../announce/lists.ts`). A _shard_ is a named election that is placed so
+ * that all members lead equally many. Times are monotonic ms.
  *
  * @module
  */
@@ -12,44 +14,55 @@ import type { Blocked, Participation } from "../participation.ts";
 
 /** This member's part in a named election. */
 export interface NamedParticipation extends Participation, Ranking {
-  /** The number of higher-ranked members, and when it was computed. */
+  /**
+   * The cached rank: `before` members outrank this one. It was computed at the time `at`, when `listChanges` had the
+   * value `changes`.
+   */
   rank: { readonly before: number; readonly at: number; readonly changes: number };
   /** The process where a shard belongs. Undefined if the election goes by rank alone. See `placement.ts`. */
   target: Boot | undefined;
-  /** The leader that named this member for its latest candidacy, and when this member stood. */
+  /**
+   * The leader that named this member as its successor for the latest candidacy, and when this member stood. Undefined
+   * if none did, or if that leader has since stopped standing for the shard.
+   */
   handedBy: { readonly boot: Boot; readonly at: number } | undefined;
-  /** When the shard's work or mint last failed on this member. */
+  /** When the shard's work, or the minting of its token, last failed on this member. `-Infinity` if it never has. */
   failedAt: number;
 }
 
 /** What this member knows of a partial partition. See `reach.ts`. */
 export interface Reach {
-  /** Since when it has tried in vain to reach a quorum. */
+  /** Since when this member has tried in vain to reach a quorum. Cleared when it reaches one. */
   missedSince: number | undefined;
-  /** Whether it stands aside for that reason. */
+  /**
+   * Whether this member stands in no named election, because it has missed the quorum for a timeout while peers lead.
+   */
   isCutOff: boolean;
 }
 
 /** The candidacies against leaders that are out of touch. See `challenge.ts`. */
 export interface Challenge {
-  /** How many such leads there were at the last review, and the rounds since that number changed. */
+  /** How many elections had a leader that is out of touch, at the last review. */
   stale: number;
+  /** The rounds of candidacies since `stale` last changed. */
   rounds: number;
-  /** When the next review is due, and the next slow round. */
+  /** When the next review is due. */
   reviewAt: number;
+  /** The earliest time for the next round, once the first few, quick rounds are over. */
   slowAt: number;
 }
 
 /** This member's record of failed shards. See `probation.ts`. */
 export interface Probation {
-  /** When it may try a shard again. Undefined unless it is on probation. */
+  /** When this member may try a shard again. Undefined unless it is on probation. */
   trialAt: number | undefined;
-  /** The shard that it tries, and since when it has owned that. */
+  /** The shard that this member has chosen to try. Undefined until `trialAt`, and after a failure. */
   trial: NamedParticipation | undefined;
+  /** Since when this member has led `trial`. Undefined while it does not. */
   keptSince: number | undefined;
-  /** How long it must keep that shard, in ms. */
+  /** How long this member must lead `trial` to end the probation, in ms. */
   trialLength: number;
-  /** The failures that have doubled the wait. */
+  /** The failures in this probation and in those shortly before it. Each doubles the wait for the next trial. */
   failures: number;
   /** When to next look at the trial. */
   reviewAt: number;
@@ -60,10 +73,14 @@ export interface Probation {
 /** The shards that this member stands for, and what their targets were computed from. */
 export interface Placement {
   readonly shards: Set<NamedParticipation>;
-  /** When the targets were computed, and for which processes. */
+  /** When the targets were last computed. */
   at: number;
+  /** The boots of the members that the targets were computed for, joined by commas. */
   boots: string;
-  /** Whether the candidates have changed since, or a lead has changed other than by going to its target. */
+  /**
+   * Whether the targets must be computed again: the candidates have changed, or a shard has left its target or gone to
+   * another member.
+   */
   isStale: boolean;
   /** The shards of each peer at `countedAt`, plus those that this member has handed to it since. */
   readonly counts: Map<Boot, number>;
@@ -72,13 +89,17 @@ export interface Placement {
 
 /** The election list that this member publishes. See {@linkcode ListEntry}. */
 export interface OwnList {
+  /** Rises by one with each change of an entry. */
   version: number;
-  /** Withdrawals before this version were discarded. A peer with an older version gets the full election list. */
+  /**
+   * Entries of elections that this member had left by this version are discarded. A peer with an older version gets the
+   * full election list.
+   */
   floor: number;
-  /** The last version announced, and when. */
+  /** The last version whose changes were sent to the peers, and when they were sent. */
   told: number;
   toldAt: number;
-  /** The version announced before that. */
+  /** The value of `told` before the changes at `toldAt` were sent. */
   toldBefore: number;
   /** Ordered by the version of each entry's last change. */
   readonly entries: Map<ElectionName, ListEntry & { readonly version: number }>;
@@ -89,8 +110,9 @@ export interface PeerList {
   readonly boot: Boot;
   /** When this member first learned that the peer stands in an election. */
   readonly since: number;
-  /** When it last listed a new shard. */
+  /** When the peer last added a shard to its list. */
   grewAt: number;
+  /** The key from which the peer's ranks are hashed. Empty until the first part of its list arrives. */
   key: string;
   /** Whether the peer is ineligible in the default election only. */
   isAside: boolean;
@@ -111,14 +133,14 @@ export interface KnownLead {
 }
 
 /** The named elections. Times are monotonic ms. */
-export interface Named {
-  /** The elections that this member stands in. */
+export interface NamedState {
+  /** The elections that this member has entered. */
   readonly participations: Map<ElectionName, NamedParticipation>;
-  /** Those with no leader and no candidacy of this member. */
+  /** The entered elections that have no known leader, and in which this member is not a candidate. */
   readonly open: Set<NamedParticipation>;
-  /** Those that this member is sitting out for a while. */
+  /** The entered elections that this member has resigned from, and stays out of until their `retiredUntil`. */
   readonly retired: Set<NamedParticipation>;
-  /** How many of its candidacies have not won yet. */
+  /** How many of this member's named candidacies have not won yet. */
   candidates: number;
   /** Whether a candidacy has begun since the last request. */
   hasStood: boolean;
@@ -126,28 +148,37 @@ export interface Named {
   claimedAt: number;
   /** The candidacies that each voter has not granted in its current epoch, by voter address. */
   readonly owed: Map<string, Set<Candidacy>>;
-  /** Peers that are about to become voters, and are asked for their votes already. Those count only from then on. */
+  /**
+   * Peers that are about to become voters. They are asked for their votes already, which count once they are voters.
+   */
   learners: readonly Peer[];
+  /** This member's own election list. */
   readonly list: OwnList;
+  /** The peers' election lists. */
   readonly lists: Map<Boot, PeerList>;
+  /** The known leader of each election that has one, whether or not this member has entered it. */
   readonly leads: Map<ElectionName, KnownLead>;
   readonly placement: Placement;
   readonly reach: Reach;
   readonly challenge: Challenge;
   readonly probation: Probation;
-  /** When a peer last won a vacant election, and since when that had been vacant. */
+  /** When a peer last won a vacant election, and since when that election had been vacant. */
   filled: { readonly at: number; readonly vacantSince: number } | undefined;
-  /** Whether something has happened that may let this member stand. */
+  /**
+   * Whether something has happened that may let this member stand. The next pass over the `open` elections clears it.
+   */
   isDirty: boolean;
-  /** When to next check whether this member should stand. */
+  /** When the next pass over the `open` elections is due, even if `isDirty` is not set. */
   dueAt: number;
-  /** The earliest time for that check, whatever happens. */
+  /** No pass runs before this time. A pass over thousands of elections takes so much CPU that a pause follows it. */
   restsUntil: number;
-  /** When this member became able to stand. */
+  /**
+   * Since when this member has been able to stand: it may lead and reaches a quorum. Undefined while it is unable to.
+   */
   readySince: number | undefined;
-  /** For how long it has been unable to stand in the open elections. */
+  /** Since when this member has been unable to stand in the `open` elections. */
   readonly blocked: Blocked;
-  /** Counts the changes that can alter ranks. */
+  /** Counts the changes that can alter ranks. A cached rank is valid only while this count stays the same. */
   listChanges: number;
   /** The value of `membership.changes` at the last review. */
   seenChanges: number;
@@ -157,18 +188,24 @@ export interface Named {
   rebalanceAt: number;
   /** When this member's own election list last changed. */
   listedAt: number;
-  /** Recent removal times, by rank key. Unlike `FlapDamping`, this covers members that never led. */
+  /**
+   * When peers were last removed, at most twice each, by the key of their election list. A peer that keeps leaving
+   * waits longer for leads. Unlike `FlapDamping`, this covers members that never led.
+   */
   readonly departures: Map<string, number[]>;
 }
 
-/** Whether this member asks its peers not to hand it an election that it does not lead. */
-export function isUnfitFor({ reach, probation }: Named, participation: NamedParticipation): boolean {
+/**
+ * Whether this member asks its peers not to hand it the election: because it is cut off from the quorum, or because it
+ * is on probation and the election is a shard other than the one that it tries.
+ */
+export function isUnfitFor({ reach, probation }: NamedState, participation: NamedParticipation): boolean {
   if (reach.isCutOff) return true;
   return participation.isShard === true && probation.trialAt !== undefined && participation !== probation.trial;
 }
 
 /** Creates the empty state of a newly started member. */
-export function createNamed(): Named {
+export function createNamed(): NamedState {
   const open = new Set<NamedParticipation>();
   return {
     participations: new Map(),
