@@ -1,6 +1,11 @@
 /**
- * Shutdown. The member hands over leadership, stays while its peers need its vote, and then sends leave messages until
- * they are acknowledged.
+ * Shutdown, in three states:
+ *
+ * - Staying (`departure` is undefined): the member has handed over its leads, and goes on voting while its peers need
+ *   it.
+ * - Departing: it gives no more votes, and sends leave messages until they are acknowledged or time runs out. With a
+ *   witness, it also waits until the record says that it has ended.
+ * - Closed (`departure.done`): it has emitted the effect `closed`.
  *
  * @module
  */
@@ -33,7 +38,8 @@ export function close(self: MemberState, graceful: boolean): void {
   if (self.closing === undefined) {
     self.closing = { since: now, staysUntil, waitsUntil: now, departure: undefined };
     stepDown(election, [], !graceful);
-    // The leader replaces a voter as soon as it hears that it is leaving.
+    // The next heartbeat goes out at once, because the leader replaces a voter as soon as it hears that the voter
+    // closes.
     if (self.witness !== undefined) self.nextHeartbeat = now;
   } else self.closing.staysUntil = Math.min(self.closing.staysUntil, staysUntil);
 }

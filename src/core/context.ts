@@ -12,7 +12,7 @@ import type { ArrayView, Fact, Genuine } from "./util/access.ts";
 import type { Random } from "./util/random.ts";
 import { type Voters, withVoters } from "./voters/mod.ts";
 
-/** The shared state, as the kernel has it. Times are monotonic ms unless noted. */
+/** The shared state as the kernel (`lease/` and `voters/`) sees it. Times are monotonic ms unless noted. */
 export interface KernelContext extends Genuine {
   /** Replaced by the input `update`. */
   config: MemberConfig;
@@ -26,7 +26,10 @@ export interface KernelContext extends Genuine {
   readonly voters: Voters;
 }
 
-/** The shared state, as policy has it. */
+/**
+ * The shared state as the rest of the core, the policy, sees it. It is read-only, and policy cannot add the effects
+ * that safety rests on.
+ */
 export interface Context extends Readonly<Omit<KernelContext, "effects">>, Genuine {
   readonly effects: ArrayView<Effect, PolicyEffect>;
 }

@@ -1,6 +1,6 @@
 /**
- * The effects that the core asks its driver to apply, in order. A `view` always precedes the events that report it, so
- * listeners never see a leadership that has already ended.
+ * The effects that the core asks its driver to apply, in order. The effects `lead` and `lease`, which `isLeader()`
+ * reads, precede the events that report them, so listeners never see a leadership that has already ended.
  *
  * @module
  */
@@ -104,8 +104,9 @@ export type MismatchKind =
   | "own-unlisted"
   /** The voter lists differ by more than one. Value: the number of differing voters. */
   | "other-voters"
-  /** The peer has a witness and this member has none, or the reverse. Value: unused. */
+  /** The peer has a witness and this member has none. Value: unused. */
   | "witness"
+  /** This member has a witness and the peer has none. Value: unused. */
   | "no-witness"
   /** The peer already holds votes for this member in the maximum number of elections. Value: that maximum. */
   | "too-many-elections"
@@ -162,7 +163,10 @@ export type Effect =
    * member keeps the lead until the driver answers with the input `resign`.
    */
   | { readonly kind: "relocate"; readonly election?: ElectionName; readonly to?: string }
-  /** The failures of this election's work fell into an outage of the witness, which is over. */
+  /**
+   * This election's work failed while the witness was unreachable, and the witness is back. The work probably uses the
+   * same store, so the driver should end its backoff.
+   */
   | { readonly kind: "pardon"; readonly election?: ElectionName }
   /** This member was removed from the list of members, or is back on it. */
   | { readonly kind: "listing"; readonly isDelisted: boolean }
@@ -189,5 +193,8 @@ export type Effect =
   | ({ readonly kind: "mismatch" } & Mismatch)
   /** A ping was answered after `ms`. */
   | { readonly kind: "round-trip"; readonly ms: number }
-  /** Every notified peer has acknowledged the leave, or the wait timed out. The witness may lack this voter's end. */
+  /**
+   * The member has closed: every notified peer has acknowledged the leave, or the wait timed out. `isUnrecorded` means
+   * that the witness's record may still list this member as a running voter.
+   */
   | { readonly kind: "closed"; readonly isUnrecorded?: true };

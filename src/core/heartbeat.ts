@@ -76,7 +76,8 @@ export function heartbeat(self: MemberState): void {
 
 /**
  * Pings peers that owe an answer again: the voters while a claim lacks a quorum, and some unresponsive peers. A lost
- * datagram then costs a quarter of an interval instead of the leadership, and less in the last rounds before a deadline.
+ * datagram then costs a quarter of an interval instead of the leadership. Just before a lease ends, the retries are
+ * faster still (`election/last_rounds.ts`).
  */
 export function repeat(self: MemberState): void {
   const { membership, context: { now } } = self;
@@ -94,8 +95,8 @@ export function repeat(self: MemberState): void {
 }
 
 /**
- * Sends the pings that a calm member skipped, as soon as it has news. Each receiver does the same, so the news reaches
- * most of a large cluster within a few round trips.
+ * Sends the pings that this member skipped in its last heartbeat because it had no gossip, as soon as it has some. Each
+ * receiver does the same, so the gossip reaches most of a large cluster within a few round trips.
  */
 export function catchUp(self: MemberState): void {
   const { membership, closing, context: { now } } = self;
@@ -116,7 +117,8 @@ export function nextRepeatDue(self: MemberState): number {
   const localHealth = repeatsWith(self);
   const usual = localHealth === undefined ? Infinity : lastAskedAt(self) + answerWait(self, localHealth);
   const from = lastRoundsFrom(self);
-  // A calm member goes no further, because its next heartbeat comes first.
+  // This is the usual case: the faster last rounds would begin only after the next retry or heartbeat, so the voters
+  // need not be checked.
   if (from >= Math.min(usual, self.nextHeartbeat)) return usual;
   let due = usual;
   for (const peer of self.membership.voterPeers.items) {
@@ -130,15 +132,18 @@ function lastAskedAt({ election, lastRound }: MemberState): number {
   return Math.max(lastRound, candidacyIn(election)?.startedAt ?? -Infinity, election.named.claimedAt);
 }
 
-/** Returns from when the next round is one of the last before a lease ends, or before a silent voter is replaced. */
+/**
+ * Returns the earliest time for the next of the faster retries before a lease ends, or before a silent voter is
+ * replaced.
+ */
 function lastRoundsFrom(self: MemberState): number {
   const { election, witness } = self;
   return nextLastRound(election, lastAskedAt(self), witness === undefined ? Infinity : nextSilenceDue(witness));
 }
 
 /**
- * Returns the local health that scales the next retry delay, or undefined if no peer owes an answer. Vote requests
- * assume perfect health.
+ * Returns the local health that scales the next retry delay, or undefined if no peer owes an answer. Local health is
+ * Lifeguard's count of this member's own missed answers, and 0 is best. Requests for votes always use 0.
  */
 function repeatsWith(self: MemberState): number | undefined {
   if (awaitsAnswers(self.election) && owesVotes(self)) return 0;
@@ -154,7 +159,10 @@ function answerWait({ context, membership }: MemberState, localHealth: number): 
   return Math.max(interval / ROUNDS * (1 + localHealth), Math.min(answerTime(membership.roundTrips), interval));
 }
 
-/** Pings the peers in `turns`. `all` means that they include every voter while this member is requesting votes. */
+/**
+ * Sends one round of pings, to the peers in `membership.turns`. `all` means that those include every voter if this
+ * member asks for votes, as in a heartbeat, and not only the voters that owe an answer.
+ */
 function round(self: MemberState, all: boolean): void {
   const { membership, election, context: { now } } = self;
   self.lastRound = now;
@@ -181,7 +189,9 @@ function owesVotes(self: MemberState): boolean {
   return false;
 }
 
-/** Whether a peer leads, and news of it arrives in time. */
+/**
+ * Whether a peer leads the default election, and this member has heard of it recently enough to ping at a slower pace.
+ */
 function follows({ election: { leader }, context: { now, config } }: MemberState): boolean {
   return leader !== undefined && leader.boot !== config.boot && leader.until - now > config.timeout / 2;
 }

@@ -46,7 +46,7 @@ export interface Resignation {
 /** The part of the configuration that can change at run time. Omitted fields keep their values. */
 export type ConfigChanges = Partial<Pick<MemberConfig, "weight" | "eligible" | "metadata" | "sealed" | "hasKey">>;
 
-/** The elections whose work has to end first. The member keeps their leads until it is told to resign. */
+/** Names the elections whose work has to end first. The member keeps those leads until it is told to resign. */
 export interface Kept {
   readonly keep?: readonly ElectionName[];
 }
@@ -59,17 +59,17 @@ export interface List {
   readonly voters?: readonly string[];
   /** Number of voters. */
   readonly clusterSize: number;
-  /** The members that the platform is about to kill. Only policy goes by it. */
+  /** The members that the platform is about to kill. It guides the choice of voters, and safety does not rest on it. */
   readonly terminating?: readonly string[];
-  /** The members' zones by address, as far as they are known. Only policy goes by it. */
+  /** The members' zones by address, as far as they are known. It guides the choice of voters, too. */
   readonly zones?: Readonly<Record<string, string>>;
-  /** The addresses at which no member seems to run. */
+  /** Listed addresses that seem to be pods of a Kubernetes Job, in which no member runs. */
   readonly jobPods?: readonly string[];
-  /** Whether the platform lists all members, and not this one. Only policy goes by it. */
+  /** Whether the platform lists all members, but not this one. The member then leaves the leads to listed peers. */
   readonly unlisted?: boolean;
 }
 
-/** Goes to the witness with a request, and comes back with its answer. */
+/** Identifies a request to the witness. The driver gets it with the request, and hands it back with the answer. */
 export interface Ticket {
   readonly sentAt: Instant;
   /** The number of records that the member had adopted by then. */
@@ -77,15 +77,18 @@ export interface Ticket {
   readonly isWrite: boolean;
 }
 
-/** What the host has proved about other members, which it names by their places. */
+/**
+ * What the host has proved about other members. It names each by its _place_, a hash or random id that the member has
+ * published for this purpose.
+ */
 export interface Ends {
-  /** They will never vote again, but a lease of theirs may still be in use, as by the command of `exec`. */
+  /** The members that will never vote again, but whose lease may still be in use, as by the command of `exec`. */
   readonly ended: readonly string[];
-  /** They will never vote again, and nothing uses their leases. */
+  /** The members that will never vote again, and whose leases nothing uses. */
   readonly gone: readonly string[];
   /**
-   * Whether no other member ran, or had a lease in use, at a moment after all of `gone` had gone. Only a member that has
-   * not started yet may be told so.
+   * Whether no other member ran, or had a lease in use, at a moment after all of `gone` had gone. Only a member that
+   * has not started yet may be told so.
    */
   readonly isAlone: boolean;
 }
@@ -119,14 +122,22 @@ export type InputEvent =
     readonly kind: "witness";
     readonly ticket: Ticket;
     readonly record: WitnessRecord | null | undefined;
-    /** Whether it has failed because other members use another record of this cluster. */
+    /** Whether the request has failed because other members use another record of this cluster. */
     readonly isSplit?: boolean;
-    /** Whether it has failed because an old pod holds the former lock, so that no member has a lease. */
+    /**
+     * Whether the request has failed because a pod of the application's previous version holds the lock that it used
+     * before this library. No member has a lease meanwhile.
+     */
     readonly isLockedOut?: boolean;
   }
-  /** A voter or a peer waits for this member's nonce, and answers nothing else until it has found that. */
+  /**
+   * A voter or a peer asks this member to prove that both use the same store, by writing a nonce there. It answers
+   * nothing else until it has found the nonce.
+   */
   | { readonly kind: "asked" }
-  /** A member has not found this one's nonce in its own store, so one of the two stores is a copy. */
+  /**
+   * A member has not found the nonce that this member wrote to the store, so one of the two uses a copy of the store.
+   */
   | { readonly kind: "refused" }
   /** This member and a listed one drop each other's datagrams because of their settings, such as the secret. */
   | { readonly kind: "mismatched" }
@@ -157,28 +168,38 @@ export type InputEvent =
 /** An event and its time. */
 export type Input = Instant & InputEvent;
 
-/** A setting that leaves a member no choice between two outages: the option, a store that can lose its record, or the former lock's duration. */
+/**
+ * Why a member cannot choose between a short and a long outage: the option `outage` is set, the store can lose its
+ * record, or the duration of the application's former lock limits it.
+ */
 export type OutageFixedBy = "option" | "store" | "former-lock";
 
 /** How a member uses its witness. */
 export interface WitnessConfig {
-  /** The longest outage that this member gives a set, and the one for voters that may vanish together, in ms. */
+  /**
+   * An _outage_ is how long a lease may last after the witness's last answer. This is the longest that this member
+   * gives a set of voters, in ms.
+   */
   readonly outage: number;
+  /** The outage for voters that may all vanish together, in ms. */
   readonly shortOutage: number;
-  /** Present if the two are the same. */
+  /** Why `outage` and `shortOutage` are the same. Absent if they differ. */
   readonly outageFixedBy?: OutageFixedBy;
-  /** Whether it chooses the voters and their outage by the members' machines and uptimes. */
+  /** Whether the member chooses the voters and their outage by the members' machines and uptimes. */
   readonly isAdaptive?: boolean;
-  /** Names the machine that it runs on, if that is known. */
+  /** Names the machine that the member runs on, if that is known. */
   readonly machine?: string;
   /**
-   * When it creates a missing record: at once, once it hears all listed members or has waited for an outage, or only
-   * by way of a blank.
+   * When the member creates a missing record:
+   *
+   * - `"quick"`: at once.
+   * - `"when-heard"`: once it hears all listed members, or has waited for an outage.
+   * - `"patient"`: only after a _blank_, a record without voters, has stood for an outage.
    */
   readonly founding: "quick" | "when-heard" | "patient";
   /** Names the network namespace, if a new holder of an address there proves that the old one has ended. */
   readonly place?: string;
-  /** This member's place in `Ends`, which serves if there is no `place`. */
+  /** The id under which `Ends` names this member if there is no `place`. */
   readonly ownPlace?: string;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Tells the sender of custom messages that heartbeats are being held up, here or at a peer.
+ * Detects that heartbeats are being held up, here or at a peer, so that the sender of custom messages can slow down.
  *
  * @module
  */
@@ -22,7 +22,8 @@ export function isAnswerOverdue({ election, membership, context }: MemberState, 
   const distance = Math.max(0, ...membership.voterPeers.items.map(distanceTo));
   if (awaitsAnswers(election) && election.askedAt + distance < lateFrom) return true;
   if (!isMeshed(membership) || leader === undefined || leader.boot === boot) return false;
-  // Each heartbeat tells of the lease that the one before it has earned, so the news is up to two intervals old.
+  // A leader's heartbeat reports the lease that the answers to its previous heartbeat gave it. So even without a delay,
+  // the last known renewal is up to two intervals old.
   const renewedAt = leader.leaseEnd - leaseLength(timeout, drift);
   return renewedAt + 2 * interval + distance < lateFrom;
 }

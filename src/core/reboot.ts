@@ -1,6 +1,7 @@
 /**
- * A new boot after a clock jump. The machine may have been restored from a snapshot, and then repeats nonces under the
- * key of its boot. It may also have gone back to an older record of the witness. Peers see a restart.
+ * Gives the member a new boot, the id of its process, after a clock jump. The machine may have been restored from a
+ * snapshot. It would then repeat nonces under the encryption key of its old boot, and may have gone back to an older
+ * record of the witness. To its peers, the new boot looks like a restart.
  *
  * @module
  */
@@ -11,7 +12,10 @@ import { drawBoot, startOver } from "./membership/new_boot.ts";
 import type { MemberState } from "./state.ts";
 import { applyRecord } from "./witness/review.ts";
 
-/** Replaces the boot if it is spent and has a key or a witness. */
+/**
+ * Replaces the boot after a clock jump, or if the record lists it as ended. Only a member with a key or a witness needs
+ * that.
+ */
 export function reviewBoot(self: MemberState): void {
   const { context, membership, lease } = self;
   if (!self.isBootSpent || (context.config.hasKey !== true && self.witness === undefined)) return;
@@ -22,7 +26,10 @@ export function reviewBoot(self: MemberState): void {
   self.nextHeartbeat = context.now;
 }
 
-/** Whether the record says that this running member has ended, as after a clone of it woke. Its boot can never vote again. */
+/**
+ * Whether the witness's record says that this running member has ended, as after a clone of its machine has woken and
+ * replaced the boot. This boot can never vote again.
+ */
 export function isDeclaredEnded({ context: { voters, config }, closing }: MemberState): boolean {
   return closing === undefined && voters.recorded?.ended.has(config.boot) === true;
 }

@@ -1,6 +1,6 @@
 /**
  * Packet handling. Membership processes a packet first and passes its result to the election. The reply is sent last.
- * Only this file gives the kernel a packet's facts.
+ * Only this file passes a packet's contents to the kernel as facts (`fact.ts`), which the kernel believes unchecked.
  *
  * @module
  */
@@ -45,7 +45,8 @@ export function receive(self: MemberState, packet: Packet): void {
   deliver(lease, heard.peer.address, from, fact(message));
   if (message.kind === "leave") hearLeave(self, heard, message);
   const counts = witness === undefined || !hasSay(membership, heard.peer) || hearOfRecord(witness, heard, askedAt);
-  // New voters must be asked, and old ones shown that this member has moved on.
+  // The message has brought a new record. A heartbeat goes out at once, to ask the new voters for their votes and to
+  // show the old ones that this member has adopted it.
   if (witness !== undefined && applyRecord(witness, false)) self.nextHeartbeat = context.now;
   const isIdle = heard.isNews && "status" in message && message.status.idle;
   if (counts && isIdle && mayClaim(membership, heard.peer)) noteIdle(lease, fact(heard.peer.address));
@@ -65,24 +66,27 @@ export function receive(self: MemberState, packet: Packet): void {
   if (wantsAck) ack(membership, heard.peer, from, message.kind === "ping" ? message.nonce : 0).answer = answer;
 }
 
-/** Returns when the ping was sent that an ack answers. Membership frees that ping as it takes the ack. */
+/** Returns when this member sent the ping that an ack answers. Call it before `take`, which forgets that ping. */
 function sendTimeOf({ membership }: MemberState, { nonce, status }: Ack): Instant | undefined {
   const ping = membership.peers.get(status.address)?.pings.find(nonce);
   return ping && { now: ping.sentAt, wall: ping.wall };
 }
 
 function hearLeave({ membership, lease, context }: MemberState, { peer }: Heard, { idle }: Leave): void {
-  // A stranger could pose under the boot of a voter.
+  // Only a trusted peer's leave counts for the kernel, because a stranger could send one under the boot of a voter.
   if (hasSay(membership, peer)) noteLeave(context.voters, fact(lease.received), idle);
   depart(membership, peer);
   if (peer.alive) declareDead(membership, peer);
   if (hasSay(membership, peer)) freeLeaver(lease, fact(lease.received));
 }
 
-/** Returns whether the election may go by the message. */
+/**
+ * Handles what a message says about the witness's record, and returns whether the election may use the message.
+ * `askedAt` is when this member sent the ping that the message answers, if it is an ack.
+ */
 function hearOfRecord(witness: WitnessState, heard: Heard, askedAt: Instant | undefined): boolean {
   const { recorded, context, election: { lease: { received } } } = witness;
-  // Membership has filled in `heard`, so the facts are not taken from there.
+  // Facts come from the kernel's own reference to the message. `heard` has passed through membership, which is policy.
   const message = received.message!;
   if (message.kind === "record" && acceptsRecord(witness)) takeFromPeer(recorded, fact(message.record));
   if (mayHaveStatus(message)) {

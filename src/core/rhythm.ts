@@ -1,6 +1,7 @@
 /**
- * The timing of heartbeats. Wake-ups are their main cost, so all members send at about the same moment. In a full mesh
- * the leader's ping is the cue, and the follower's heartbeat doubles as its ack. Elsewhere the wall clock is the cue.
+ * The timing of heartbeats. Wake-ups are their main cost, so all members send at about the same moment, on a common
+ * _cue_. In a full mesh the leader's ping is the cue, and the follower's heartbeat doubles as its ack. Otherwise the
+ * cue is the next multiple of the interval on the wall clock.
  *
  * @module
  */
@@ -10,8 +11,8 @@ import { isMeshed } from "./membership/state.ts";
 import type { MemberState } from "./state.ts";
 
 /**
- * The part of an interval that a follower waits for a late cue. A follower that is out of step falls behind by this much
- * in each interval, until it meets the cue.
+ * The part of an interval that a follower waits for a late cue. A follower that is out of step falls behind by this
+ * much in each interval, until it meets the cue.
  */
 const GRACE = 1 / 8;
 /** The limit on how far a heartbeat is brought forward, in intervals. */

@@ -17,7 +17,7 @@ export interface SavedState {
   readonly votes: readonly SavedVote[];
   /** How long the votes can outlast the process, in ms. */
   readonly timeout: number;
-  /** The remaining quarantine in ms. Unless this is 0, `votes` may be incomplete. */
+  /** For how many more ms the member had to withhold its vote. Unless this is 0, `votes` may be incomplete. */
   readonly quarantine: number;
   /** A fingerprint of the voters and the quorum. A mismatch at startup quarantines the member. */
   readonly electorate: string;

@@ -17,21 +17,24 @@ import { createWitness, type WitnessState } from "./witness/state.ts";
 
 /** The progress of announcing that this member is leaving. */
 export interface Departure {
-  /** Nonces of leaves that were not acknowledged, by address. */
+  /** The leave messages that have not been acknowledged, by the recipient's address. */
   readonly pending: Map<string, { readonly boot: Boot; readonly cookie: Cookie; readonly nonce: number }>;
+  /** When the member stops repeating its leave messages. */
   readonly until: number;
-  /** Until this time it waits for the witness to record its end. */
+  /** Until this time the member waits for the witness to record its end. */
   readonly recordsUntil: number;
-  /** Whether none of this member's promises is in force. */
+  /** Whether none of this member's votes was in force when it began to leave. */
   readonly idle: boolean;
+  /** When the next leave messages or the next review are due. `-Infinity` before the first messages. */
   nextTry: number;
+  /** Whether the effect `closed` has been emitted. */
   done: boolean;
 }
 
 /** The state of a member that is shutting down. */
 export interface Closing {
   readonly since: number;
-  /** Until when its peers may need it, as of the last review. */
+  /** Until when its peers may need this member, as of the last review. Infinity while they need its vote. */
   waitsUntil: number;
   /** The latest time until which the member stays if its peers need its vote. */
   staysUntil: number;
@@ -46,10 +49,13 @@ export interface MemberState {
   readonly lease: LeaseState;
   readonly election: ElectionState;
   readonly witness: WitnessState | undefined;
-  /** The beat of the last status sent. */
+  /** The sequence number of the last status that this member sent. */
   beat: number;
   closing: Closing | undefined;
-  /** Whether the clock has jumped under this boot, or the record lists it as ended. See `reboot.ts`. */
+  /**
+   * Whether this boot must be replaced, because the clock has jumped or the witness's record lists the boot as ended.
+   * See `reboot.ts`.
+   */
   isBootSpent: boolean;
   nextHeartbeat: number;
   /** When the last round of pings or retries was sent. */
@@ -58,7 +64,7 @@ export interface MemberState {
   dueAt: number;
 }
 
-/** Creates a newly started member. It knows no peers and may have forgotten a grant. */
+/** Creates a newly started member. It knows no peers, and an earlier process at its address may have given votes. */
 export function createMember(config: MemberConfig, at: Instant): MemberState {
   const context = createContext(fact(config), at);
   const membership = createMembership(context);

@@ -48,15 +48,15 @@ export interface Status {
    * quarantine early.
    */
   readonly idle: boolean;
-  /** Whether the member votes now: it is a voter, and not quarantined. */
+  /** Whether the member votes now: it is a voter, and is not in quarantine, the wait after a start or a clock jump. */
   readonly voting: boolean;
   /** The highest term the member has seen. */
   readonly highestTerm: number;
   /** The leadership the member holds, if any: its term and the ms its lease had left when sent. */
   readonly leading: { readonly term: number; readonly remaining: number } | undefined;
   /**
-   * The version of the member's {@linkcode ElectionList}, or 0 if it never stood in a named election. A peer with an older
-   * version requests the changes.
+   * The version of the member's {@linkcode ElectionList}, or 0 if it never stood in a named election. A peer with an
+   * older version requests the changes.
    */
   readonly list: number;
   /** Whether this boot has, or ever had, metadata. A receiver that lacks it for this incarnation asks for it. */
@@ -79,7 +79,10 @@ export interface Claim {
   readonly inOffice: boolean;
 }
 
-/** Asks a voter for support and votes. Each vote is in force exactly as long as the support that backs it. */
+/**
+ * Asks a voter for votes and for _support_: its promise to back this process for `lease` ms. Each vote is in force
+ * exactly as long as the support, so one request renews all votes.
+ */
 export interface Request {
   /** Sequence number of this boot's requests. A voter ignores requests older than the last one it handled. */
   readonly sequence: number;
@@ -89,19 +92,24 @@ export interface Request {
   readonly lease: number;
   /** Whether the voter must answer immediately. Otherwise it may piggyback the answer on the next heartbeat. */
   readonly urgent: boolean;
-  /** Claims that this voter has not granted in its current epoch. */
+  /** Claims that this voter has not granted since its support last began. See {@linkcode Answer.epoch}. */
   readonly claims: readonly Claim[];
 }
 
 /** Why a voter did not grant a claim. */
 export type Refusal =
+  /** The voter withholds all votes, as after a start or a clock jump. */
   | "quarantined"
+  /** Another candidate has the vote, or goes first. */
   | "held"
+  /** The voter has promised this term or a higher one. */
   | "stale-term"
   | "not-a-voter"
+  /** The requested lease is longer than the voter's `timeout`. */
   | "longer-lease"
+  /** The term is far ahead of the voter's wall clock. */
   | "future-term"
-  /** The voter has forgotten what it promised up to that term. */
+  /** The voter has forgotten its promises up to the term in {@linkcode Vote.limit}, and grants only higher terms. */
   | "forgotten"
   /** The voter has reached its limit of elections. */
   | "too-many";
@@ -146,7 +154,10 @@ export interface ReleasedTerm {
   readonly term: number;
   /** The member that should claim immediately. */
   readonly successor: Boot | undefined;
-  /** Whether a candidate in the default election gave up because no quorum answered, which means that votes or claims are being lost. */
+  /**
+   * Whether a candidate in the default election gave up because no quorum answered, which means that votes or claims
+   * are being lost.
+   */
   readonly unanswered: boolean;
   /** Set if the application chose the successor of a named election. Rebalancing then leaves the lead there. */
   readonly chosen?: true;
@@ -165,7 +176,7 @@ export interface AliveRumor {
   readonly metadata?: string | null;
 }
 
-/** A member did not answer `by`; a later incarnation refutes it. */
+/** A member did not answer the process `by`. A later incarnation of the member refutes the suspicion. */
 export interface SuspectRumor {
   readonly kind: "suspect";
   readonly address: string;
@@ -214,7 +225,7 @@ export interface Gossip {
   readonly rumors: readonly Rumor[];
 }
 
-/** A message that can carry a claim or a vote. */
+/** A message that can carry a claim or a vote, and must therefore say which record of the witness its sender has. */
 export interface WithRecordStatus {
   /** Present if the sender has a witness. */
   readonly witness?: RecordStatus;
@@ -294,7 +305,10 @@ export interface Leave {
   readonly nonce: number;
   /** Whether the sender has no promise in force and will make no more. */
   readonly idle: boolean;
-  /** With a witness, the highest term that it knows of. Those who drop its set store that as the floor. */
+  /**
+   * With a witness, the highest term that the sender knows of. A member that drops the sender's set of voters from the
+   * record stores it as the record's `floor`, so that later terms are higher.
+   */
   readonly highestTerm?: number;
 }
 

@@ -1,5 +1,6 @@
 /**
- * The record that a witness stores, and that members pass on to each other. Durations are in ms.
+ * The record that a witness stores, and that members pass on to each other. It says who the voters are. A change of
+ * voters appends a set, and the older sets stay until no lease can rest on them. Durations are in ms.
  *
  * @module
  */
@@ -8,13 +9,16 @@
 export interface RecordedVoter {
   readonly address: string;
   readonly boot: string;
-  /** What a proof of its end refers to, as 16 hex digits, or "". See `WitnessConfig`. */
+  /**
+   * The id by which a proof that this process has ended names it, as 16 hex digits, or "" if it has none. See `place`
+   * in `WitnessConfig`.
+   */
   readonly place: string;
 }
 
 /** One choice of voters. */
 export interface RecordedSet {
-  /** The version that appended it. */
+  /** The version of the record that appended this set. */
   readonly number: number;
   /** The longest time for which a vote counts while this set is current. */
   readonly timeout: number;
@@ -30,19 +34,28 @@ export interface WitnessRecord {
   readonly version: number;
   /** The last set is current and the others are outgoing. A blank, which replaces a lost record, has none. */
   readonly sets: readonly RecordedSet[];
-  /** Announces that the sets will be dropped. While it stands, answers of the witness prolong no lease. */
+  /**
+   * Whether a member that reaches no quorum has announced that it will drop the sets. While this is set, answers of the
+   * witness prolong no lease.
+   */
   readonly notice: boolean;
   /** The boots of listed voters that will never vote again. */
   readonly ended: readonly string[];
-  /** The highest term that the writer knew of. */
+  /** The highest term that the writer knew of. New terms must be higher. */
   readonly floor: number;
-  /** The longest outage that the writer knew of. A blank must stand for this long. */
+  /**
+   * The longest outage that the writer knew of. A blank, a record without sets, must stand for this long before it gets
+   * a set.
+   */
   readonly outage: number;
 }
 
-/** A sender's part in the record. Only members with a witness send it, with every heartbeat, claim and vote. */
+/**
+ * The record that the sender has, and what the choice of voters needs to know about the sender. Only members with a
+ * witness send it, with every heartbeat, claim and vote.
+ */
 export interface RecordStatus {
-  /** That of the sender's record, or "" if it has none. */
+  /** The lineage of the sender's record, or "" if it has none. */
   readonly lineage: string;
   readonly version: number;
   /** The time since the witness last confirmed that record, or Infinity. */
@@ -51,15 +64,18 @@ export interface RecordStatus {
   readonly highestTerm: number;
   /** See {@linkcode RecordedVoter}. */
   readonly place: string;
-  /** A 32-bit hash of the name of its machine, or {@linkcode UNKNOWN_MACHINE}. Only policy goes by it. */
+  /** A 32-bit hash of the name of the sender's machine, or {@linkcode UNKNOWN_MACHINE}. Safety does not rest on it. */
   readonly machine: number;
-  /** Whether it is closing or no longer listed, and so should not be a voter. */
+  /** Whether the sender is closing or has been removed from the list, and so should not be a voter. */
   readonly isLeaving: boolean;
-  /** Whether it knows a leader or hears a quorum. */
+  /** Whether the sender knows a leader or hears a quorum. */
   readonly hasQuorum: boolean;
-  /** Whether it accepts fewer voters than usual, so that no failure domain holds most of them. */
+  /** Whether the sender accepts fewer voters than usual, so that no machine or zone holds most of them. */
   readonly acceptsFewer: boolean;
-  /** Whether its discovery tells of zones or terminating members, which its choice of voters goes by. */
+  /**
+   * Whether the sender's discovery reports zones or terminating members, which its choice of voters then takes into
+   * account.
+   */
   readonly followsPlatform: boolean;
 }
 
@@ -88,7 +104,10 @@ export function isSameRecord(a: WitnessRecord | null | undefined, b: WitnessReco
     String(a.ended) === String(b.ended) && a.sets.map(keyOf).join(";") === b.sets.map(keyOf).join(";");
 }
 
-/** Whether a write replaces one set by another of a new lineage, as a member on a copy of the store does. */
+/**
+ * Whether a write replaces a record with voters by one of a new lineage that has voters too. A member does so after it
+ * has found that its store is a copy of the one that its peers use.
+ */
 export function isRenewal(base: WitnessRecord | null, next: WitnessRecord): boolean {
   return base !== null && base.sets.length > 0 && next.sets.length > 0 && base.lineage !== next.lineage;
 }

@@ -18,7 +18,9 @@ import type {
 } from "./message.ts";
 import type { RecordStatus } from "./record.ts";
 
-/** The most bytes that each field takes. With `satisfies Sizes<Part>`, a new field compiles only once it is measured. */
+/**
+ * The most bytes that each field takes. With `satisfies Sizes<Part>`, a new field compiles only once it is measured.
+ */
 export type Sizes<Part> = { readonly [Name in keyof Part]: number };
 
 /** Adds up the sizes of all fields. */
@@ -37,7 +39,8 @@ export const MACHINE_BYTES = 4;
 const IPV4_BYTES = 7;
 const IPV6_BYTES = 19;
 
-// A text counts here with its length byte only. A flag that shares another field's byte counts 0.
+// In the sizes below, a text counts only its length byte, and callers add the text itself. A flag that shares another
+// field's byte counts 0.
 const RUMOR_HEAD = { kind: 1, address: IPV4_BYTES, boot: BOOT_BYTES, incarnation: INTEGER_BYTES };
 const BYTES_BY_RUMOR: Readonly<Record<Rumor["kind"], number>> = {
   alive: total({ ...RUMOR_HEAD, id: 1, weight: DOUBLE_BYTES, eligible: 0 } satisfies Sizes<AliveRumor>),

@@ -17,7 +17,10 @@ const WARM_UP = 12;
 /** Number of 32-bit words that seed the streams and the cookie key. */
 export const NONCE_SEED_WORDS = 12;
 
-/** A member's secrets. Strangers never see the nonces for configured members. */
+/**
+ * A member's secrets. Configured members and strangers get nonces from separate streams, so that a stranger cannot
+ * predict those of a configured member.
+ */
 export interface Nonces {
   readonly configured: Words;
   readonly strangers: Words;
