@@ -1,35 +1,40 @@
 /**
  * Leader election among processes, without a lock server.
  *
- * Each process creates one {@linkcode Democracy} from its own address and the addresses of its peers. The members find
- * each other over UDP, and a majority grants one of them a time-limited lease. At any instant, `isLeader()` is true on
- * at most one member, even while processes hang, pause, restart or lose their network.
- *
- * @example The processes of one machine
- * ```ts
- * import { Democracy } from "@polis/democracy";
- * import { local } from "@polis/democracy/witness";
- *
- * const democracy = new Democracy(local("payroll"));
- * democracy.on("elected", ({ id, token }) => console.log(`${id} leads with token ${token}`));
- * await democracy.lead(({ token }) => {
- *   console.log(`Writing under token ${token}, leader: ${democracy.isLeader()}`);
- * });
- * await democracy.close();
- * ```
+ * Each process makes one {@linkcode Democracy} from its own address and those of its peers, and that object raises
+ * `added`, `removed`, `elected` and `resigned`. The members talk over UDP, and a majority grants one of them a
+ * time-limited lease. At any instant, `isLeader()` is true on at most one member, even while processes hang, pause,
+ * restart or lose their network.
  *
  * @example Three machines that run the same program
  * ```ts ignore
  * import { Democracy } from "@polis/democracy";
  *
  * const democracy = new Democracy({
- *   source: "10.0.0.7:12345",
- *   peers: ["10.0.0.7:12345", "10.0.0.8:12345", "10.0.0.9:12345"],
+ *   source: "10.0.0.7:12345", // this machine
+ *   peers: ["10.0.0.7:12345", "10.0.0.8:12345", "10.0.0.9:12345"], // all of them
+ *   secret: "replace this with a random string", // keeps strangers out
  * });
+ * democracy.on("added", ({ source }) => console.log(`${source} is here`));
+ * democracy.on("removed", ({ source }) => console.log(`${source} is gone`));
+ * democracy.on("elected", ({ token }) => console.log(`I lead, with token ${token}`));
+ * democracy.on("resigned", ({ reason }) => console.log(`I lead no longer: ${reason}`));
  * await democracy.ready;
  * await democracy.whileLeading(async ({ token, signal }) => {
  *   while (!signal.aborted) await doWhatOnlyOneMayDo(token);
  * });
+ * ```
+ *
+ * @example The processes of one machine, which need no addresses
+ * ```ts
+ * import { Democracy } from "@polis/democracy";
+ * import { local } from "@polis/democracy/witness";
+ *
+ * const democracy = new Democracy(local("payroll"));
+ * await democracy.lead(({ token }) => {
+ *   console.log(`Writing under token ${token}, leader: ${democracy.isLeader()}`);
+ * });
+ * await democracy.close();
  * ```
  *
  * @module

@@ -42,30 +42,6 @@ export async function docBlock(language: string, beginning: string): Promise<str
   return found[0]!.text;
 }
 
-/** The README's first example with only its addresses replaced. */
-export interface FirstSteps {
-  /** The source of `voter.mjs`. */
-  readonly program: string;
-  /** The argument to `node voter.mjs` in each terminal. */
-  readonly args: readonly string[];
-}
-
-/** Returns the program for three fixed voters, and its arguments. */
-export async function firstSteps(addresses: readonly string[]): Promise<FirstSteps> {
-  const text = await docBlock(
-    "ts",
-    'import process from "node:process";\nimport { setTimeout as sleep } from "node:timers/promises";',
-  );
-  const commands = (await docBlock("sh", "node voter.mjs")).trimEnd().split("\n");
-  const peers = /^ {2}peers: (\[.*\]),/m.exec(text)?.[1];
-  if (peers === undefined) throw new Error(`The first program names no peers:\n${text}`);
-  const shown: string[] = JSON.parse(peers);
-  const args = commands.map((command) => command.replace("node voter.mjs ", ""));
-  if (String(args) !== String(shown)) throw new Error(`The commands are for ${args}, and the peers are ${shown}`);
-  if (shown.length !== addresses.length) throw new Error(`Not ${addresses.length} peers: ${peers}`);
-  return { program: text.replace(peers, JSON.stringify(addresses)), args: addresses };
-}
-
 /** A code span that starts with one of these programs is a command. */
 const INLINE_COMMAND = /(?<=`)(?:bun|curl|democracy|deno|docker|kubectl|node|npm|npx|openssl)\s[^`]+/gu;
 
@@ -82,7 +58,7 @@ export async function docCommands(): Promise<string[]> {
   const inline = texts.flatMap((text) => text.match(INLINE_COMMAND) ?? []);
   const commands = [...lines, ...inline].map((line) =>
     line.trim().replaceAll(/\s+/gu, " ").replace(/^(\w+=\S+ )+/u, "").replace("npx -y deno@2", "deno")
-      .replace(/^npx (-p \S+ )*(@polis\/)?democracy/u, "democracy")
+      .replace(/^npx (--no |-p \S+ )*(@polis\/)?democracy/u, "democracy")
   );
   return [...new Set(commands)].filter((command) => command !== "");
 }

@@ -1,6 +1,6 @@
-import { assert, assertEquals, assertGreater, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertGreater, assertMatch, assertStringIncludes } from "@std/assert";
 import { fileURLToPath } from "node:url";
-import { docBlock, firstSteps } from "../doc_pages.ts";
+import { docBlock } from "../doc_pages.ts";
 import { readExample } from "../examples.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
@@ -23,38 +23,36 @@ class Program extends Child {
     super([Deno.execPath(), ...args], { env: { NO_COLOR: "1", ...home && { HOME: home, DENO_DIR } } });
   }
 
-  /** The fencing token of each unit of work done so far. */
+  /** The fencing token of each line in which the program has said that it leads. */
   get tokens(): number[] {
-    return Array.from(
-      this.stdout.matchAll(/^I lead, and send an invoice under token (\d+)$/gm),
-      ([, token]) => Number(token),
-    );
+    return Array.from(this.stdout.matchAll(/^I lead, .* token (\d+)$/gm), ([, token]) => Number(token));
   }
 }
 
-const FIRST_PROGRAM = readExample("first-leader/invoices.mjs");
+const INVOICES = readExample("first-leader/invoices.mjs");
 
-async function withPrograms(
-  test: (programs: Program[], addresses: string[], folder: string) => Promise<void>,
-): Promise<void> {
-  const addresses = await freeAddresses(3);
-  const folder = await Deno.makeTempDir({ prefix: "democracy_readme_" });
-  const programs: Program[] = [];
+/** Starts the README's first program once for each of its commands, with only the addresses replaced. */
+async function withMembers(test: (programs: Program[], addresses: string[], file: string) => Promise<void>) {
+  const text = await docBlock("js", "// member.mjs");
+  const commands = (await docBlock("sh", "node member.mjs")).trimEnd().split("\n");
+  const [, peers] = /peers: (\[.*\]),/u.exec(text)!;
+  assertEquals(commands, JSON.parse(peers).map((address) => `node member.mjs ${address}`));
+  const addresses = await freeAddresses(commands.length);
+  using folder = temporaryFolder();
+  const file = `${folder.cwd}/member.mjs`;
+  await Deno.writeTextFile(file, text.replace(peers, JSON.stringify(addresses)));
+  const programs = addresses.map((address) => new Program(file, address));
   try {
-    const { program, args } = await firstSteps(addresses);
-    await Deno.writeTextFile(`${folder}/voter.mjs`, program);
-    for (const address of args) programs.push(new Program(`${folder}/voter.mjs`, address));
-    await test(programs, addresses, folder);
+    await test(programs, addresses, file);
   } finally {
     await Promise.all(programs.map((program) => program.kill()));
-    await Deno.remove(folder, { recursive: true });
   }
 }
 
-Deno.test("the README's first program runs as written: the first of three works, and then each of the others", async () => {
+Deno.test("the program of local.md runs as written: the first of three works, and then each of the others", async () => {
   using folder = temporaryFolder();
   const file = `${folder.cwd}/invoices.mjs`;
-  await Deno.writeTextFile(file, FIRST_PROGRAM);
+  await Deno.writeTextFile(file, INVOICES);
   const programs = [new Program(file, "", folder.cwd)];
   try {
     await until("the first works alone", () => programs[0]!.tokens.length > 0, 60_000);
@@ -75,10 +73,10 @@ Deno.test("the README's first program runs as written: the first of three works,
   }
 });
 
-Deno.test("the README's listener hears of the election and of the resignation, and lets the process end", async () => {
+Deno.test("the listener of threads.md hears of the election and of the resignation, and lets the process end", async () => {
   using folder = temporaryFolder();
   const file = `${folder.cwd}/events.mjs`;
-  await Deno.writeTextFile(file, await docBlock("js", "new BroadcastChannel(") + FIRST_PROGRAM);
+  await Deno.writeTextFile(file, await docBlock("js", "new BroadcastChannel(") + INVOICES);
   const program = new Program(file, "", folder.cwd);
   try {
     await until(
@@ -94,11 +92,16 @@ Deno.test("the README's listener hears of the election and of the resignation, a
   }
 });
 
+/** The README's jobs, with one more line that tells the test when the member has started. */
+async function announcedJobs(): Promise<string> {
+  const text = await docBlock("js", "// jobs.mjs");
+  return text.replace("try {", 'democracy.ready.then(() => console.log("I am here"));\n$&');
+}
+
 Deno.test("the README's jobs run as written: one of two migrates, and each report is made once", async () => {
   using folder = temporaryFolder();
-  const [head] = FIRST_PROGRAM.split("// Runs each time");
   const file = `${folder.cwd}/jobs.mjs`;
-  await Deno.writeTextFile(file, head + await docBlock("js", "import { runOnce, schedule }"));
+  await Deno.writeTextFile(file, await announcedJobs());
   const programs = [new Program(file, "", folder.cwd), new Program(file, "", folder.cwd)];
   const said = (start: string): string[] =>
     programs.flatMap(({ stdout }) => stdout.split("\n")).filter((line) => line.startsWith(start));
@@ -112,10 +115,12 @@ Deno.test("the README's jobs run as written: one of two migrates, and each repor
 
 Deno.test("the README's jobs print no error if SIGTERM comes while another process migrates", async () => {
   using folder = temporaryFolder();
-  const [head] = FIRST_PROGRAM.split("// Runs each time");
   const file = `${folder.cwd}/jobs.mjs`;
-  const jobs = await docBlock("js", "import { runOnce, schedule }");
-  await Deno.writeTextFile(file, head + jobs.replace('wait for me")', "$& ?? sleep(600_000)"));
+  const jobs = await announcedJobs();
+  await Deno.writeTextFile(
+    file,
+    jobs.replace('wait for me")', "$& ?? new Promise((resolve) => setTimeout(resolve, 600_000))"),
+  );
   const programs = [new Program(file, "", folder.cwd)];
   try {
     await until("the first migrates", () => programs[0]!.stdout.includes("I migrate"), 60_000);
@@ -131,53 +136,39 @@ Deno.test("the README's jobs print no error if SIGTERM comes while another proce
   }
 });
 
-Deno.test("the program for three voters runs as written: one of three works, then another", async () => {
-  await withPrograms(async (programs, addresses) => {
-    const working = (others: readonly Program[]): Program[] => others.filter(({ tokens }) => tokens.length >= 2);
-    await until("one of the three has sent two invoices", () => working(programs).length > 0, 60_000);
-    const [first] = working(programs);
-    assert(first !== undefined);
-    const rest = programs.filter((program) => program !== first);
-    const told = programs.map(({ stdout, stderr }, index) => `${index}: ${stdout}${stderr}`).join("\n");
-    // Leadership may have moved if a member started late. Only check that no two members work under the same token.
-    const [token = 0] = first.tokens.slice(-1);
-    for (const program of rest) {
-      assertEquals(program.tokens.includes(token), false, `two worked under ${token}:\n${told}`);
-    }
-    await first.kill();
-    const before = Math.max(...programs.flatMap(({ tokens }) => tokens));
+Deno.test("the README's first program raises the four events as its members are killed", async () => {
+  await withMembers(async (programs, addresses) => {
+    const addressOf = (program: Program): string => addresses[programs.indexOf(program)];
+    const leads = ({ stdout }: Program): boolean => stdout.lastIndexOf("I lead, ") > stdout.lastIndexOf("I lead no");
+    const hears = (one: Program, other: Program) => one.stdout.includes(`${addressOf(other)} is here`);
     await until(
-      `another sends invoices, after\n${told}`,
-      () => rest.some(({ tokens }) => tokens.filter((each) => each > before).length >= 2),
+      "each hears the others, and one leads",
+      () =>
+        programs.every((one) => programs.every((other) => one === other || hears(one, other))) && programs.some(leads),
       60_000,
     );
-    for (const [index, { stdout }] of programs.entries()) {
-      assertEquals(
-        stdout.split("\n", 1),
-        [`I am here, at ${addresses[index]}`],
-        "each process should print its address first",
-      );
+    const first = programs.find(leads)!;
+    const rest = programs.filter((program) => program !== first);
+    await first.kill();
+    const gone = `${addressOf(first)} is gone`;
+    await until("another leads", () => rest.every(({ stdout }) => stdout.includes(gone)) && rest.some(leads), 60_000);
+    const second = rest.find(leads)!;
+    assertGreater(second.tokens.at(-1)!, first.tokens.at(-1)!);
+    for (const line of (await docBlock("text", "127.0.0.1:12341 is gone")).trimEnd().split("\n")) {
+      assertStringIncludes(second.stdout.replaceAll(/\d+/gu, "0"), line.replaceAll(/\d+/gu, "0"));
     }
-    for (const { tokens, stderr } of rest) {
-      assertEquals(tokens, [...tokens].sort((a, b) => a - b), "tokens grow");
-      assertEquals(stderr, "", "a healthy program should print no warning");
-    }
-    assertGreater(Math.max(...rest.flatMap(({ tokens }) => tokens)), token);
-    const next = rest.find(({ tokens }) => tokens.some((each) => each > before));
-    await next?.kill();
-    const [last] = rest.filter((program) => program !== next);
-    await until("the last one says why it does nothing", () => last?.stderr !== "", 60_000);
-    assertMatch(
-      last?.stderr ?? "",
-      /^democracy: This member has no quorum: 1 of 3 voters answers, 2 are needed; silent: 127/m,
-    );
+
+    await rest.find((program) => program !== second)!.kill();
+    await until("the last one resigns", () => !leads(second), 60_000);
+    assertStringIncludes(second.stdout, "I lead no longer: lease-expired\n");
+    await until("it says why", () => second.stderr.includes("no quorum: 1 of 3 voters answers, 2 are needed"), 60_000);
   });
 });
 
-Deno.test("the program for three voters exits with an error if its address is in use", async () => {
-  await withPrograms(async (programs, addresses, folder) => {
-    await until("one of the three works", () => programs.some(({ tokens }) => tokens.length > 0), 60_000);
-    const second = new Program(`${folder}/voter.mjs`, addresses[0] ?? "");
+Deno.test("the README's first program exits with an error if its address is in use", async () => {
+  await withMembers(async (programs, addresses, file) => {
+    await until("the first has started", () => programs[0].stdout !== "", 60_000);
+    const second = new Program(file, addresses[0]);
     const { code } = await second.over;
     assertEquals([code, second.stdout], [1, ""], second.stderr);
     assertEquals(second.stderr.match(/^democracy: .*/gm), null, "only the runtime should print the error");

@@ -77,18 +77,17 @@ Deno.test("so are the times in its notes", () => {
   expectTime(filledIn(CHOOSING, "Replaced in 2 to … |")[0], MOST_GONE, STORES);
   expectTime(filledIn(CHOOSING, "Free when it expires | Replaced in … |")[0], CRASH, STORES);
   expectStay(filledIn(CHOOSING, "Kept for 10 or … |")[0], SETTLED);
+  const [afterSplit] = filledIn(CHOOSING, "right afterwards, the others wait for …");
+  expectTime(afterSplit, ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
 });
 
 Deno.test("so are the times in the README", () => {
   expectTime(filledIn(README, "| New leader after a crash | … |")[0], CRASH, [...STORES, "fixed"]);
-  expectStay(filledIn(README, "is down**, the leader stays for …")[0], UNSETTLED);
-  expectTime(filledIn(README, "return elsewhere, nobody leads for …")[0], MOST_GONE, UNSETTLED);
-  const [stay, wait] = filledIn(README, "become … and …");
-  expectStay(stay, SETTLED);
-  expectTime(wait, MOST_GONE, SETTLED);
-  const [withoutUdp, partly] = filledIn(README, "replacing a leader takes …, or … if only");
-  expectTime(withoutUdp, [...CRASH, ...FREEZE], ["no UDP"]);
-  expectTime(partly, ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
+  const [short, long] = filledIn(README, "is down**, the leader stays for … or …");
+  expectStay(short, UNSETTLED);
+  expectStay(long, SETTLED);
+  expectTime(filledIn(README, "with a witness has no leader for …")[0], MOST_GONE, STORES);
+  expectTime(filledIn(README, "replacing a leader takes …")[0], [...CRASH, ...FREEZE], ["no UDP"]);
 });
 
 Deno.test("a wrong time is noticed", () => {

@@ -335,7 +335,6 @@ const SCENES = {
 
   async "the documented jobs do nothing twice when they run again"(db) {
     const examples = [
-      [await docBlock("js", "import { fence }"), ["paid"]],
       [await docBlock("js", "// Pays the interest"), ["paid"]],
       [await docBlock("js", 'await runOnce(democracy, "backfill"'), [1, 2, 3]],
     ];

@@ -36,7 +36,7 @@ Deno.test("the README's lines for Kubernetes lead, and keep their record in the 
   await using api = await FakeApiServer.start();
   const [, ...lines] = (await docBlock("js", "import { kubernetes }")).split("\n");
   const [, port] = (await freeAddresses(1))[0]!.split(":");
-  const inPod = (options) => memberOf({}, { ...options, port: Number(port) }, api);
+  const inPod = (options) => memberOf({ DEMOCRACY_WITNESS: "kubernetes" }, { ...options, port: Number(port) }, api);
   const run = new Function("Democracy", "kubernetes", `${lines.join("\n")} return democracy;`);
   await using democracy = run(Democracy, inPod);
   const record = await democracy.lead(() => JSON.stringify(api.get(LEASE)));

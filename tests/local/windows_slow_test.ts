@@ -107,7 +107,7 @@ async function racingWriters(stage: Stage, wine: Wine) {
 }
 
 const SCENES = {
-  "the README's first program leads without a warning, also after a kill": firstProgram,
+  "the program of local.md leads without a warning, also after a kill": firstProgram,
   "of three processes, another leads after each kill": killAmongThree,
   "a schedule on Postgres loses no firing to a kill": scheduleOnPostgres,
   "a running member never counts as ended, even where its pid is hidden": runningMember,

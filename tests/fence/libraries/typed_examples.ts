@@ -17,7 +17,7 @@ const LIBRARIES = {
 
 /** Returns the text of a module that must compile. */
 export async function typedExamples(): Promise<string> {
-  const beginnings = ["import { fence }", "// Pays the interest", 'await runOnce(democracy, "backfill"'];
+  const beginnings = ["// Pays the interest", 'await runOnce(democracy, "backfill"'];
   const jobs = (await Promise.all(beginnings.map((text) => docBlock("js", text)))).join("").replaceAll(
     /^import .*/gmu,
     "",

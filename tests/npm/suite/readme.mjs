@@ -1,4 +1,4 @@
-// Runs the first program of the packaged README in three processes.
+// Runs the first programs of the packaged README and of docs/local.md, each in three processes.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -6,26 +6,30 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { until } from "./support.mjs";
+import { freeAddresses, until } from "./support.mjs";
 
-const README = new URL("./node_modules/@polis/democracy/README.md", import.meta.url);
+/** Saves the first code block of a packaged page under that name, and returns the file's path. */
+async function saveProgram(page, name, change = (text) => text) {
+  const text = await readFile(new URL(`./node_modules/@polis/democracy/${page}`, import.meta.url), "utf8");
+  const file = fileURLToPath(new URL(name, import.meta.url));
+  await writeFile(file, change(/^```\w+ ignore\n(.*?)^```$/msu.exec(text)[1]));
+  return file;
+}
 
 class Program {
   stdout = "";
   stderr = "";
 
-  constructor(file, HOME) {
-    this.child = spawn(process.execPath, [file], { env: { ...process.env, HOME }, stdio: ["ignore", "pipe", "pipe"] });
+  constructor(args, env) {
+    this.child = spawn(process.execPath, args, { env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "pipe"] });
     this.child.stdout.on("data", (chunk) => this.stdout += chunk);
     this.child.stderr.on("data", (chunk) => this.stderr += chunk);
     this.ended = once(this.child, "close");
   }
 
-  /** The fencing token of each unit of work done so far. */
+  /** The fencing token of each line in which the program has said that it leads. */
   get tokens() {
-    return [...this.stdout.matchAll(/^I lead, and send an invoice under token (\d+)$/gm)].map(([, token]) =>
-      Number(token)
-    );
+    return [...this.stdout.matchAll(/^I lead, .* token (\d+)$/gm)].map(([, token]) => Number(token));
   }
 
   async kill() {
@@ -34,13 +38,30 @@ class Program {
   }
 }
 
-it("the README's first program: one of three works, and another after it", async () => {
+it("the README's first program: one of three leads, and another after it", async () => {
+  const addresses = await freeAddresses(3);
+  const withAddresses = (text) => text.replace(/(?<=peers: )\[.*\]/u, JSON.stringify(addresses));
+  const file = await saveProgram("README.md", "readme_member.mjs", withAddresses);
+  const programs = addresses.map((address) => new Program([file, address]));
+  try {
+    await until(() => programs.every(({ stdout }) => stdout.match(/ is here$/gm)?.length >= 2), "all to meet");
+    const latest = () => Math.max(0, ...programs.flatMap(({ tokens }) => tokens));
+    const first = await until(() => programs.find(({ tokens }) => tokens.includes(latest())), "one to lead");
+    await first.kill();
+    const gone = `${addresses[programs.indexOf(first)]} is gone`;
+    const succeeds = ({ stdout, tokens }) => stdout.includes(gone) && tokens.at(-1) > first.tokens.at(-1);
+    await until(() => programs.find(succeeds), "another to lead");
+  } finally {
+    await Promise.all(programs.map((program) => program.kill()));
+  }
+});
+
+it("the program of local.md: one of three works, and another after it", async () => {
   const home = await mkdtemp(`${tmpdir()}/democracy-`);
   const programs = [];
   try {
-    const file = fileURLToPath(new URL("./invoices.mjs", import.meta.url));
-    await writeFile(file, /^```ts ignore\n(.*?)^```$/msu.exec(await readFile(README, "utf8"))[1]);
-    while (programs.length < 3) programs.push(new Program(file, home));
+    const file = await saveProgram("docs/local.md", "invoices.mjs");
+    while (programs.length < 3) programs.push(new Program([file], { HOME: home }));
     // A leader that dies before the others have become voters leaves a wait, with a warning.
     await until(() => programs.every(({ stdout }) => stdout.startsWith("I am here")), "all to start");
     const enough = Math.max(...programs.map(({ tokens }) => tokens.length)) + 5;
