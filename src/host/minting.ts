@@ -8,6 +8,8 @@ import { onAbort } from "../base/abort.ts";
 import type { Clock } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
+import { Semaphore } from "../base/semaphore.ts";
+import { unlessAborted } from "../base/waits.ts";
 import type { Fencing, MintRequest } from "./fencing.ts";
 import { StandAside } from "./stand_aside.ts";
 import { TroubleLog } from "../base/log/trouble.ts";
@@ -28,7 +30,7 @@ export class Minter {
   readonly #fencing: Fencing;
   readonly #timeout: number;
   readonly #deadline: number;
-  readonly #slots = new Slots(LIMITS.mints);
+  readonly #requests = new Semaphore(LIMITS.mints);
   /** When `fencing` last answered. */
   #answeredAt = -Infinity;
 
@@ -53,7 +55,6 @@ export class Minter {
     const deadline = Math.max(this.#deadline, Math.min(this.#deadline * 2 ** doublings, DEADLINE.most));
     const call = new AbortController();
     const { signal } = call;
-    const aborted = new Promise<never>((_, reject) => onAbort(signal, () => reject(signal.reason)));
     onAbort(request.signal, () => call.abort(request.signal.reason));
     let startedAt = Infinity;
     const expire = (): void => {
@@ -63,12 +64,12 @@ export class Minter {
       else call.abort(new Error(`"fencing" did not answer within ${deadline} ms`));
     };
     let cancel = clock.after(deadline, expire);
-    const minted = this.#slots.run(signal, () => {
-      startedAt = clock.now();
-      return Promise.race([this.#ask({ ...request, signal }), aborted]);
-    });
     try {
-      return await Promise.race([minted, aborted]);
+      return await this.#requests.run(() => {
+        startedAt = clock.now();
+        // A `fencing` that ignores the signal must not keep its place.
+        return unlessAborted(this.#ask({ ...request, signal }), signal);
+      }, signal);
     } finally {
       cancel();
     }
@@ -162,32 +163,5 @@ export class Minting {
     this.#failure?.cancel();
     this.#failure = undefined;
     this.#handlers.onChange();
-  }
-}
-
-/** A counting semaphore. Callers queue while no slot is free. */
-class Slots {
-  #free: number;
-  readonly #waiting: (() => void)[] = [];
-
-  constructor(count: number) {
-    this.#free = count;
-  }
-
-  /**
-   * Runs `work` once a slot is free. Rejects with the signal's reason if it has aborted by then, or with the error from
-   * `work`.
-   */
-  async run<Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result> {
-    if (this.#free === 0) await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    else this.#free -= 1;
-    try {
-      signal.throwIfAborted();
-      return await work();
-    } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#free += 1;
-      else next();
-    }
   }
 }

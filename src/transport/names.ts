@@ -19,9 +19,9 @@ import { codeOf } from "../base/error_code.ts";
 import { builtin } from "../base/builtin.ts";
 import { isGranted } from "../base/permission.ts";
 import { onAbort } from "../base/abort.ts";
+import { Semaphore } from "../base/semaphore.ts";
 import { LIMITS } from "../base/limits.ts";
 import { addressesIn, candidatesOf, isLocalhost, searchRulesIn } from "./name_files.ts";
-import { Turns } from "./turns.ts";
 import { untraced } from "../base/tracing.ts";
 
 /** A name resolver. */
@@ -56,12 +56,13 @@ const PROMPT = 1000;
  */
 const SILENT: ReadonlySet<string> = new Set(["ETIMEOUT", "ECANCELLED"]);
 
-const turns = new Turns();
+/** Look-ups run one at a time. An aborted one keeps its place until it ends, because getaddrinfo cannot be cancelled. */
+const lookUps = new Semaphore(1);
 
 /** The system's resolver. */
 export const systemNames: Names = {
-  addresses: (host, signal) => turns.run(() => untraced(() => addressesOf(host, signal)), signal),
-  services: (host, signal) => turns.run(() => untraced(() => askServices(host, signal)), signal),
+  addresses: (host, signal) => lookUps.run(() => untraced(() => addressesOf(host, signal)), signal),
+  services: (host, signal) => lookUps.run(() => untraced(() => askServices(host, signal)), signal),
 };
 
 /**

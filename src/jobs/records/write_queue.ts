@@ -6,27 +6,31 @@
  */
 
 import { JobError } from "../../base/errors.ts";
+import { Semaphore } from "../../base/semaphore.ts";
 
 /** After this many failures of the store in a row, the rest of a queue fails too. Each would wait for its own deadline. */
 const QUEUE_FAILURES = 2;
 
 /** Writes that wait for each other. */
 export class WriteQueue {
-  /** Resolves once the last write has ended, with the latest failures in a row. Undefined while no write is open. */
-  #end: Promise<readonly unknown[]> | undefined;
+  readonly #writes = new Semaphore(1);
+  /** The errors of the writes that the store has failed in a row since the queue was last empty, oldest first. */
+  #failures: unknown[] = [];
 
   /** Calls `write` once the earlier writes have ended. */
-  async run<Result>(write: () => Promise<Result>): Promise<Result> {
-    const before = this.#end ?? Promise.resolve([]);
-    const written = before.then((failures) => failures.length < QUEUE_FAILURES ? write() : Promise.reject(failures[0]));
-    const end = this.#end = written.then(
-      () => [],
-      async (error) => error instanceof JobError ? [] : [error, ...await before].slice(0, QUEUE_FAILURES),
-    );
-    try {
-      return await written;
-    } finally {
-      if (this.#end === end) this.#end = undefined;
-    }
+  run<Result>(write: () => Promise<Result>): Promise<Result> {
+    if (this.#writes.size === 0) this.#failures = [];
+    return this.#writes.run(async () => {
+      if (this.#failures.length >= QUEUE_FAILURES) throw this.#failures.at(-1);
+      try {
+        const result = await write();
+        this.#failures = [];
+        return result;
+      } catch (error) {
+        // A JobError refuses this write alone, and shows that the store answers.
+        this.#failures = error instanceof JobError ? [] : [...this.#failures, error];
+        throw error;
+      }
+    });
   }
 }

@@ -5,15 +5,19 @@
  */
 
 import { basename } from "node:path";
+import { Semaphore } from "../../base/semaphore.ts";
+import { unlessAborted } from "../../base/waits.ts";
 import { clusterOfNonces } from "../../host/admission_nonces.ts";
 import type { Witness } from "../../host/witness.ts";
 import { explained, Folder } from "../proofs/folder.ts";
-import { takeTurns } from "./turns.ts";
 import { readText, swapText } from "./versions.ts";
 
 /** Returns the witness for a validated directory. */
 export function folderWitness(directory: string | undefined): Witness {
-  const inTurn = takeTurns();
+  // A member repeats a write that is slow. On a disk the copy cannot overtake the original, and its fsync would delay
+  // all other writes. So a copy waits until the earlier copies have ended or were aborted. If one of them has
+  // succeeded, the copy finds another text than it expects, and writes nothing.
+  const copies = new Semaphore(1);
   return {
     adaptiveOutage: true,
     read: (key, signal) =>
@@ -21,13 +25,14 @@ export function folderWitness(directory: string | undefined): Witness {
         const folder = folderOf(directory, key);
         return await folder.exists() ? await readText(folder.path, signal) : undefined;
       }),
-    swap: (key, expected, next, signal) =>
-      inTurn(JSON.stringify([key, next]), signal, () =>
-        explained(async () => {
-          const folder = folderOf(directory, key);
-          await folder.create();
-          return await swapText(folder.path, expected, next, signal);
-        })),
+    swap(key, expected, next, signal): Promise<boolean> {
+      const swap = async (): Promise<boolean> => {
+        const folder = folderOf(directory, key);
+        await folder.create();
+        return await swapText(folder.path, expected, next, signal);
+      };
+      return copies.run(() => unlessAborted(explained(swap), signal), signal, JSON.stringify([key, next]));
+    },
   };
 }
 
