@@ -349,7 +349,8 @@ export class Democracy extends TypedEvents implements Election {
    * effort: losing one datagram loses the whole message, and messages are dropped while too many wait to be sent.
    *
    * @param name The event name.
-   * @param data Any JSON value and most structured-cloneable values, up to 64 KiB when encoded.
+   * @param data Any JSON value and most structured-cloneable values, up to 64 KiB when encoded as text. Binary data is
+   * encoded as Base64, so just under 48 KiB of it fit.
    * @throws {TypeError} If the name is reserved or invalid, or the data cannot be cloned.
    * @throws {RangeError} If the name or the data is too long.
    * @throws {ClosedError} If the member is closed.

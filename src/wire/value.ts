@@ -88,7 +88,8 @@ export function encodeValue(value: unknown): Uint8Array {
   const bytes = text.length > limit ? undefined : encoder.encode(text);
   if (bytes === undefined || bytes.length > limit) {
     const size = bytes?.length ?? text.length;
-    throw new RangeError(`Cannot send: "data" must be at most ${limit} bytes when encoded, got ${size}`);
+    const hint = text.includes('["ArrayBuffer",') ? "; binary data is encoded as Base64, so just under 48 KiB fit" : "";
+    throw new RangeError(`Cannot send: "data" must be at most ${limit} bytes when encoded, got ${size}${hint}`);
   }
   // Apply the receivers' checks here, where the caller can handle the error.
   const fault = faultOf(JSON.parse(text));

@@ -95,6 +95,15 @@ Deno.test("an uncloneable value is refused with its path", () => {
   }
 });
 
+Deno.test("binary data ends just under 48 KiB, and the error says so for binary data only", () => {
+  const fitting = new Uint8Array(48 * 1024 - 64);
+  assertEquals(decodeValue(encodeValue(fitting)).value, fitting);
+  for (const value of [new Uint8Array(48 * 1024), { nested: new ArrayBuffer(48 * 1024) }]) {
+    assertThrows(() => encodeValue(value), RangeError, "just under 48 KiB");
+  }
+  assertEquals(assertThrows(() => encodeValue("x".repeat(70_000))).message.includes("48 KiB"), false);
+});
+
 Deno.test("a value that is too large or too deep is refused with its size", () => {
   assertEquals(encodeValue("x".repeat(LIMITS.messageBytes - 4)).length, LIMITS.messageBytes);
   const tooLong = 'Cannot send: "data" must be at most 65536 bytes when encoded, got 65537';
