@@ -87,7 +87,7 @@ Examples:
   uncordon: cordonHelp("uncordon"),
   manifests: `
 Prints a ServiceAccount, a minimal Role, a headless Service, the workload and a PodDisruptionBudget, checked
-against Kubernetes' own schemas. With npm, also install the package kubernetes-models.
+against Kubernetes' own schemas. With npm, first run "npm install --no-save kubernetes-models@4".
 A Deployment needs Kubernetes 1.21, a StatefulSet 1.23, --witness 1.27, and --sidecar 1.29.
 
 With --witness the workload is an ordinary Deployment that you can scale to any size. Without it the voters are fixed:
@@ -102,8 +102,7 @@ Examples:
   democracy manifests --name app --image registry.example/app:1 --witness --replicas 1 --max-replicas 10
   democracy manifests --name app --image registry.example/app:1 --lease | kubectl apply -f -
   kubectl create secret generic app-secret --from-literal=secret="$(openssl rand -base64 32)"
-  democracy manifests --name app --image registry.example/app:1 --secret-name app-secret --discovery dns
-  npx -p @polis/democracy -p kubernetes-models@4 democracy manifests --name app --image registry.example/app:1`,
+  democracy manifests --name app --image registry.example/app:1 --secret-name app-secret --discovery dns`,
   ui: `
 The page has no login. It runs until SIGTERM or Ctrl-C, and then exits with 0.
 

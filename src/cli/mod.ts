@@ -2,8 +2,8 @@
 /**
  * The command-line interface: `democracy join`, `exec`, `sidecar`, `status`, `jobs`, `cordon` and `manifests`.
  *
- * Run it with `npx @polis/democracy`, with `deno run -A jsr:@polis/democracy/cli`, or as `democracy` after installing
- * the npm package. Importing the library does not load it.
+ * The npm package installs it as the program `democracy`. In Deno, run this module with `deno run -A`. Importing the
+ * library does not load it.
  *
  * @example Calling the CLI from a program
  * ```ts

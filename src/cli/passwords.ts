@@ -1,9 +1,12 @@
 /**
- * Keeps the logins of misplaced URLs out of messages.
+ * Keeps misplaced secrets out of messages. An error quotes the input that it refuses, and after a typing mistake that
+ * input may be a store's URL with its password, or a setting such as `--secrte=VALUE`.
  *
  * @module
  */
 
+import { closestTo } from "../base/closest.ts";
+import { withoutPasswords } from "../base/passwords.ts";
 import { UsageError } from "./usage_error.ts";
 
 /** Whether the text is a URL with a login. */
@@ -24,4 +27,36 @@ export function withoutLogins(message: string, args: readonly string[]): string 
     .filter((each) => /@|:\/\/|password=/iu.test(each))
     .sort((one, other) => other.length - one.length)
     .reduce((text, each) => text.replaceAll(each, "***"), message);
+}
+
+/** Masks the value of each argument like `NAME=VALUE` or `--flag VALUE` that one of Commander's messages quotes. */
+export function withoutValues(message: string, args: readonly string[]): string {
+  return args.reduce((text, each) => {
+    const [name] = /^(?:[^\s=:]+=|-[^\s=:]+[\s:])/u.exec(each) ?? [];
+    return name === undefined ? text : text.replaceAll(`'${each}'`, () => `'${name}***'`);
+  }, message);
+}
+
+/** Whether the word is a flag, variable or key that holds a secret, even if it is slightly misspelt. */
+function namesSecret(word: string): boolean {
+  return closestTo(word.replace(/^.*democracy_|[-_]/giu, ""), ["secret", "resignToken"]) !== undefined;
+}
+
+/** Replaces everything after the name of a secret and its `=` or `:`. Where the secret ends cannot be known. */
+function cutAtSecret(text: string): string {
+  const found = [...text.matchAll(/(?<![\w-])([\w-]+) ?[=:]/gu)].find(([, word = ""]) => namesSecret(word));
+  return found === undefined ? text : `${text.slice(0, found.index + found[0].length)}***`;
+}
+
+/**
+ * Masks a secret that has become part of another value, which the message shows in double quotes. That happens if a
+ * line of the file is indented by mistake, or a flag without its value takes the next flag.
+ */
+export function withoutQuotedSecrets(message: string): string {
+  return message.replace(/"((?:[^"\\\n]|\\.)*)"/gu, (_, quoted: string) => `"${cutAtSecret(quoted)}"`);
+}
+
+/** Returns a command for the log, without passwords and secrets. `exec` takes a flag without its dashes as the command. */
+export function commandLineOf(command: readonly string[]): string {
+  return command.map((word) => withoutPasswords(/^\S+=/u.test(word) ? cutAtSecret(word) : word)).join(" ");
 }

@@ -10,13 +10,15 @@
 
 import complete from "@bomb.sh/tab/commander";
 import { Argument, Command, CommanderError, InvalidArgumentError } from "commander";
+import { closestTo } from "../base/closest.ts";
 import { escapeUnprintable } from "../base/printable.ts";
 import { readExecSettings } from "./settings/exec_settings.ts";
 import { optionsOf } from "./settings/flags.ts";
+import { EXEC_HEADINGS, MANIFEST_HEADINGS, MEMBER_HEADINGS } from "./settings/headings.ts";
 import { HELP } from "./help.ts";
 import { actionHint, JOB_ACTIONS, JOBS_SETTINGS, readJobsRequest, withBareFlags } from "./jobs/request.ts";
 import { MANIFEST_SETTINGS } from "./settings/manifest_settings.ts";
-import { withoutLogins } from "./passwords.ts";
+import { withoutLogins, withoutValues } from "./passwords.ts";
 import { misspeltVariables, readSettings } from "./settings/read_settings.ts";
 import type { Setting } from "./settings/setting.ts";
 import {
@@ -61,13 +63,16 @@ function readAll(settings: readonly Setting[], flags: Values, environment: Envir
 }
 
 function build(args: readonly string[], environment: Environment, start: Start): Command {
-  const program = new Command("democracy")
+  const program: Command = new Command("democracy")
     .description("Leader election among processes, without a lock server")
     .version(VERSION, "--version", "prints the version")
     .enablePositionalOptions()
     .configureOutput({
-      outputError: (message, write) =>
-        write(withoutLogins(message, args).split("\n").map(escapeUnprintable).join("\n")),
+      outputError: (message, write) => {
+        const masked = withoutValues(withoutLogins(message, args), args);
+        const command = program.commands.find((each) => each.name() === args[0]) ?? program;
+        write(withSuggestion(masked, command).split("\n").map(escapeUnprintable).join("\n"));
+      },
     })
     .exitOverride()
     .showHelpAfterError('Try "democracy --help".')
@@ -87,6 +92,13 @@ function build(args: readonly string[], environment: Environment, start: Start):
   return program;
 }
 
+/** Adds the flag that an unknown `--flag=***` probably meant. Commander compares the value too, and so finds none. */
+function withSuggestion(message: string, command: Command): string {
+  const [, flag] = /^error: unknown option '([\w-]+)\W\*{3}'\n$/u.exec(message) ?? [];
+  const meant = flag && closestTo(flag, command.options.map(({ long = "" }) => long));
+  return meant && meant !== flag ? `${message}(Did you mean ${meant}?)\n` : message;
+}
+
 function add(program: Command, name: Exclude<keyof typeof HELP, "program">, description: string): Command {
   return program.command(name).description(description).exitOverride().addHelpText("after", HELP[name])
     .showHelpAfterError(`Try "democracy ${name} --help".`);
@@ -97,7 +109,7 @@ function addJoining(program: Command, environment: Environment, start: Start): v
   const sidecar = add(program, "sidecar", "joins an election and serves HTTP for other programs on this machine");
   const settings = [...MEMBER_SETTINGS, ...SIDECAR_SETTINGS];
   for (const [command, serves] of [[joins, false], [sidecar, true]] as const) {
-    for (const option of optionsOf(settings)) command.addOption(option);
+    for (const option of optionsOf(settings, MEMBER_HEADINGS)) command.addOption(option);
     command.action((flags) =>
       start(async () => {
         const values = readAll(settings, flags, environment);
@@ -112,7 +124,7 @@ function addExec(program: Command, environment: Environment, start: Start): void
   const command = add(program, "exec", "runs a command only while this member leads, or once, or on a schedule")
     .addArgument(new Argument("<command...>", "the command and its arguments; put them after --"))
     .passThroughOptions();
-  for (const option of optionsOf([...MEMBER_SETTINGS, ...EXEC_SETTINGS])) command.addOption(option);
+  for (const option of optionsOf([...MEMBER_SETTINGS, ...EXEC_SETTINGS], EXEC_HEADINGS)) command.addOption(option);
   command.action((words: string[], flags) =>
     start(async () => {
       misspeltVariables(environment).forEach(complain);
@@ -221,7 +233,7 @@ function addCordon(program: Command, environment: Environment, start: Start): vo
 
 function addManifests(program: Command, environment: Environment, start: Start): void {
   const command = add(program, "manifests", "prints Kubernetes manifests for an application with an election");
-  for (const option of optionsOf(MANIFEST_SETTINGS)) command.addOption(option);
+  for (const option of optionsOf(MANIFEST_SETTINGS, MANIFEST_HEADINGS)) command.addOption(option);
   command.action((flags) =>
     start(async () => {
       const values = readAll(MANIFEST_SETTINGS, flags, environment);

@@ -6,6 +6,7 @@
 
 import process from "node:process";
 import { escapeUnprintable } from "../base/printable.ts";
+import { withoutQuotedSecrets } from "./passwords.ts";
 
 /** Whether stdout is a terminal. */
 export function isTerminal(): boolean {
@@ -19,7 +20,7 @@ export function say(...lines: readonly string[]): void {
 
 /** Writes a diagnostic to stderr. Continuation lines are indented so that they cannot pass for separate messages. */
 export function complain(message: string): void {
-  process.stderr.write(`democracy: ${message.split("\n").map(escapeUnprintable).join("\n  ")}\n`);
+  process.stderr.write(`democracy: ${withoutQuotedSecrets(message).split("\n").map(escapeUnprintable).join("\n  ")}\n`);
 }
 
 const known = new WeakSet<Error>();

@@ -15,6 +15,8 @@ Deno.test("a job runs once, every member exits with 0, also a later one, and sta
   await using stage = new JobStage();
   const script = 'echo "$DEMOCRACY_TOKEN $DEMOCRACY_ATTEMPT ${DEMOCRACY_DUE_AT-unset}"';
   assertEquals(await stage.codes(stage.job(script), stage.job(script), stage.job(script)), [0, 0, 0], stage.output);
+  const verdicts = stage.output.match(/(has|already) succeeded/gu).sort();
+  assertEquals(verdicts, ["already succeeded", "already succeeded", "has succeeded"], stage.output);
   const [later, text, json] = [
     stage.job(script, "--eligible", "false"),
     stage.start("status", "--witness"),
@@ -25,6 +27,8 @@ Deno.test("a job runs once, every member exits with 0, also a later one, and sta
   assertMatch(text.stdout, /work .*succeeded/u);
   const [{ name, last }] = JSON.parse(json.stdout).jobs;
   assertEquals([name, last.outcome, `${last.token} 1 unset`], ["work", "succeeded", stage.log[0]]);
+  const endedAt = new Date(Date.parse(last.startedAt) + last.duration).toISOString().slice(0, 19);
+  assertMatch(later.stderr, new RegExp(`"work" already succeeded at ${endedAt}Z on ${last.runner},`, "u"));
 });
 
 Deno.test("a schedule survives a failure, is served over HTTP, and finishes its run after SIGTERM", UNIX, async () => {

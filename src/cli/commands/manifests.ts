@@ -386,10 +386,8 @@ async function load(): Promise<{ manifests(options: ManifestOptions): readonly {
     if (!isMissing(error)) throw error;
     throw new UsageError(
       'Cannot write manifests without the npm package "kubernetes-models". Only this command needs it, so it is ' +
-        "not installed by default. In a project that has @polis/democracy, run\n" +
-        "  npm install --no-save kubernetes-models@4\n" +
-        "Outside such a project, run\n" +
-        "  npx -p @polis/democracy -p kubernetes-models@4 democracy manifests ...",
+        "not installed by default. Install it beside @polis/democracy, with --global if that is global:\n" +
+        "  npm install --no-save kubernetes-models@4",
       { cause: error },
     );
   }

@@ -17,7 +17,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Election } from "../../api/election.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { CheckedDemocracy } from "../check/checked_democracy.ts";
-import { withoutPasswords } from "../../base/passwords.ts";
+import { commandLineOf } from "../passwords.ts";
 import type { Environment } from "../settings/settings.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
@@ -101,7 +101,7 @@ class Run {
     // After an immediate handover, the previous leader may still be killing its command.
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});
     if (lost.aborted) return { kind: "lost" };
-    tell(`Leading with token ${token}: running ${command.map(withoutPasswords).join(" ")}`);
+    tell(`Leading with token ${token}: running ${commandLineOf(command)}`);
     const remaining = (): number => election.token === token ? election.remaining() : 0;
     const renewals = renewalsOf({ token, signal: lost, remaining }, leave);
     const guarded = new GuardedCommand({ member: process.pid, command, timing }, environment, renewals);

@@ -8,11 +8,14 @@ import type { Democracy } from "../../api/democracy.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import type { Witness } from "../../host/witness.ts";
+import type { JobContext } from "../../jobs/context.ts";
 import { lastingDenial } from "../../jobs/records/denial.ts";
 import { Firings } from "../../jobs/rules/firings.ts";
 import { readJitter, readRetryOptions } from "../../jobs/options.ts";
 import { runOnce } from "../../jobs/run_once.ts";
 import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
+import { jobsOf } from "../../jobs/status.ts";
+import { instantOf } from "../job_lines.ts";
 import { JOIN } from "../../base/checks.ts";
 import type { Values } from "../settings/settings.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
@@ -81,10 +84,18 @@ export async function executeJob(execution: JobExecution): Promise<number> {
 
 async function runToSuccess({ democracy, plan, store, tell }: JobExecution, command: JobCommand): Promise<void> {
   const { name, patience, retrying } = plan;
-  const result = runOnce(democracy, name, (context) => command.run(context), { ...retrying, store, patience });
+  let ownToken: number | undefined;
+  const work = (context: JobContext): Promise<void> => {
+    ownToken = context.token;
+    return command.run(context);
+  };
+  const result = runOnce(democracy, name, work, { ...retrying, store, patience });
   democracy.ready.then(() => tell(`Waiting for the job ${describe(name)} as ${democracy.id}`), () => {});
   await Promise.race([result, lastingDenial(democracy, name, "run")]);
-  tell(`The job ${describe(name)} has succeeded`);
+  const last = jobsOf(democracy).find((job) => job.name === name)?.last;
+  if (!last || last.token === ownToken) return tell(`The job ${describe(name)} has succeeded`);
+  const endedAt = instantOf(last.startedAt + (last.duration ?? 0));
+  tell(`The job ${describe(name)} already succeeded at ${endedAt} on ${last.runner}, so it does not run again`);
 }
 
 /** Never resolves. Rejects if the member fails, and with a JobError if the job can never be recorded. */

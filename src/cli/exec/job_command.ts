@@ -7,7 +7,7 @@
 import process from "node:process";
 import { sleep } from "../../base/waits.ts";
 import { type JobContext, StoppedRun } from "../../jobs/context.ts";
-import { withoutPasswords } from "../../base/passwords.ts";
+import { commandLineOf } from "../passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
 import { exitCodeOf } from "./signals.ts";
@@ -58,7 +58,7 @@ export class JobCommand {
       this.#token = token;
       const run = `attempt ${attempt}${at === undefined ? "" : ` for ${timeOf(at)}`}`;
       const isCalledOff = signal.aborted || this.#isStopped;
-      if (!isCalledOff) tell(`Running ${run} with token ${token}: ${command.map(withoutPasswords).join(" ")}`);
+      if (!isCalledOff) tell(`Running ${run} with token ${token}: ${commandLineOf(command)}`);
       const outcome: Ending = isCalledOff ? { kind: "lost" } : await this.#guard(context);
       if (outcome.kind === "failed") throw new Error(whyUnstarted(command, outcome));
       if (isCutShort(signal)) throw signal.reason;

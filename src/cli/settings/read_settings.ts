@@ -56,6 +56,10 @@ export function readSettings(
     const source = [{ label: flagOf(name), value: flags[name] }, ...shared].find(({ value }) => value !== undefined);
     if (source === undefined) continue;
     const { label, value } = source;
+    // In `--id $UNSET --secret=VALUE`, the secret would become the id, which every log shows.
+    if (typeof flags[name] === "string" && /^--(?:secret|resign-token)=/u.test(flags[name])) {
+      throw new UsageError(`${label} has no value, so it would take the next flag as its value`);
+    }
     if (!isVerbatim && !MAY_HOLD_LOGIN.includes(name)) refuseLogin(value, label);
     const read = parse(choices === undefined ? value : wordOf(value), label, warn);
     if (choices?.some((choice) => choice === read) === false) {

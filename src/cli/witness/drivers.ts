@@ -27,7 +27,7 @@ export async function commandDriver(
     const which = others.length === 0 ? "it" : "one";
     throw new UsageError(
       `${lackOfDriver(kind)} Install ${which} beside @polis/democracy, with --global if that is global:\n` +
-        `  npm install ${name}\nOutside a project, run\n  npx -p @polis/democracy -p ${name} democracy ...`,
+        `  npm install ${name}`,
     );
   }
   const module = await load(STORE_KINDS[kind].fetched).catch((cause) => {

@@ -37,7 +37,6 @@ test("a missing kubernetes-models is reported with the command that installs it"
   const { code, stdout, stderr } = await run(".", ...ARGS);
   assert.deepEqual([code, stdout], [2, ""]);
   assert.match(stderr, /npm install --no-save kubernetes-models@4/);
-  assert.match(stderr, /npx -p @polis\/democracy -p kubernetes-models@4 democracy manifests/);
 });
 
 test("invalid settings are reported before a missing package", async () => {
