@@ -138,6 +138,7 @@ for (
     await scene.run(6 * TIMEOUT);
     assertEquals(await scene.sizes(), [3]);
     assert(scene.warnings.length > 0 && scene.warnings.every((text) => text.includes("does not serve the keys")));
+    assert(scene.warnings.length <= 3, "each member warns at most once");
   });
 }
 
