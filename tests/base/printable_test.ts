@@ -87,6 +87,17 @@ Deno.test("log messages are escaped; details are left to the logger", () => {
   for (const level of ["debug", "info", "warn", "error"] as const) logTo(logger)(level, "added", "a\x1b[2Jb\n", detail);
   assertEquals(
     logged,
-    ["debug", "info", "warn", "error"].map((level) => [level, "a\\u001b[2Jb\\u000a", { event: "added", ...detail }]),
+    ["debug", "info", "warn", "error"].map((level) => [level, "a\\u001b[2Jb", { event: "added", ...detail }]),
   );
+});
+
+Deno.test("a line break in a logged text or error becomes a space, and no other character can start a line", () => {
+  const printed: string[] = [];
+  const log = logTo({ debug() {}, info() {}, warn: (text) => printed.push(text), error() {} });
+  log("warn", "witness-failed", "Refused:\r\n\n\t  no table\rx\v\f\u0085\u2028y\n");
+  log("warn", "witness-failed", "Refused", { err: new Error("no table\nHINT: create it\n") });
+  assertEquals(printed, [
+    "Refused: no table x\\u000b\\u000c\\u0085\\u2028y",
+    "Refused: Error: no table HINT: create it",
+  ]);
 });

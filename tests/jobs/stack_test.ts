@@ -60,7 +60,7 @@ Deno.test("a stack is escaped, and a failure or a cause may be anything", () => 
   const bare = Object.assign(new Error("two", { cause: { code: 7 } }), { stack: undefined });
   for (const failure of [loop, bare, "three"]) log("warn", "run-failed", "Failed", { err: failure });
   assertEquals(printed, [
-    "Failed: Error: one\\u000a    at forged\\u001b\n    at real\\u001b",
+    "Failed: Error: one at forged\\u001b\n    at real\\u001b",
     "Failed: Error: two\n  caused by { code: 7 }",
     "Failed: three",
   ]);

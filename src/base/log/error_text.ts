@@ -6,12 +6,24 @@
 
 import { inspect } from "node:util";
 import { codeOf, messagesIn } from "../error_code.ts";
-import { escapeUnprintable } from "../printable.ts";
+import { escapeUnprintable, isPrintable } from "../printable.ts";
 import { withoutPasswords } from "../passwords.ts";
+
+/** A line break or a tab, with the blank lines and the indentation after it. */
+const BREAK = /[\t\r\n][\t\r\n ]*/u;
+
+/**
+ * Returns text as one line that is safe to log. Drivers break their messages into lines, so a line break or a tab
+ * becomes a space. Any other unprintable character is escaped. Text from outside can thus never start a line of its own.
+ */
+export function asLogLine(text: string): string {
+  if (isPrintable(text)) return text;
+  return escapeUnprintable(text.split(BREAK).filter((part) => part !== "").join(" "));
+}
 
 /** Formats the message and its details as one line. */
 export function inWords(message: string, details: readonly unknown[]): string {
-  return escapeUnprintable(
+  return asLogLine(
     details.length === 0 ? message : `${message}: ${details.map(wordsOf).map(withoutPasswords).join(", ")}`,
   );
 }
@@ -50,7 +62,7 @@ function stackOf(failure: unknown): string {
   return chainOf(failure).flatMap((error, index) => {
     const lead = index === 0 ? "" : "  caused by ";
     return error instanceof Error ? [lead + titleOf(error), ...framesOf(error)] : [lead + wordsOf(error)];
-  }).map(withoutPasswords).map(escapeUnprintable).join("\n");
+  }).map(withoutPasswords).map(asLogLine).join("\n");
 }
 
 /** A failure to reach a name with several addresses has no message of its own. */

@@ -6,8 +6,7 @@
 
 import { getLogger, inspectLogger, type Logger as LogTapeLogger } from "@logtape/logtape";
 import type { Logger } from "../logger.ts";
-import { escapeUnprintable } from "../printable.ts";
-import { inWords, plainError, withStack } from "./error_text.ts";
+import { asLogLine, inWords, plainError, withStack } from "./error_text.ts";
 import { type Fields, isPrintedByDefault, type Level, type Log, type LogEvent } from "./events.ts";
 
 type Writer = (level: Level, text: string, fields: Fields & { readonly event: LogEvent }) => void;
@@ -18,7 +17,7 @@ const CATEGORY = ["democracy"];
 export function logTo(logger: Logger | undefined, common?: Fields): Log {
   const write = writerFor(logger);
   return (level, event, text, fields) => {
-    const plain = escapeUnprintable(text);
+    const plain = asLogLine(text);
     // A released logger may take any detail for an Error, and a thrown value may defy formatting.
     if (throws(() => write(level, plain, { event, ...common, ...fields }))) {
       throws(() => (logger ?? console)[level](plain));
