@@ -53,7 +53,7 @@ interface Expectation {
 }
 
 /** Disrupts the leader. Resolves with the machine time from which failover is measured. */
-type Deed = (
+type Disruption = (
   cluster: Cluster,
   leader: MemberProcess,
 ) => Promise<{ readonly at: number; readonly firstAnswer?: boolean }>;
@@ -61,7 +61,7 @@ type Deed = (
 async function observe(
   cluster: Cluster,
   expected: Expectation,
-  deed: Deed,
+  disrupt: Disruption,
 ): Promise<Outcome> {
   const { since, within } = expected;
   const leader = await cluster.settled();
@@ -69,7 +69,7 @@ async function observe(
   const token = leader.status?.token ?? 0;
   // Real failures occur at a random point in the interval.
   await sleep(Math.random() * cluster.settings.interval);
-  const { at, firstAnswer } = await deed(cluster, leader);
+  const { at, firstAnswer } = await disrupt(cluster, leader);
   const successor = since === undefined ? await cluster.agreed() : await cluster.successor(leader);
   const record = await cluster.record();
   const first = record.beliefs.filter(({ member }) => member !== leader.id).map(({ from }) => from).sort()[0];

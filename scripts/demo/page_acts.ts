@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Deed } from "../../src/ui/page/roster.ts";
+import type { MemberAction } from "../../src/ui/page/roster.ts";
 import type { Cluster } from "../../tests/support/harness/cluster.ts";
 import type { MemberProcess } from "../../tests/support/harness/member_process.ts";
 import { LACKS } from "../../tests/support/harness/system.ts";
@@ -12,7 +12,7 @@ import { LACKS } from "../../tests/support/harness/system.ts";
 /** How long the two buttons block the main thread, in ms: below and above `stallTimeout`. */
 export const BLOCKS = { block: 1500, hang: 5000 } as const;
 
-const DONE: Readonly<Record<Deed, string>> = {
+const DONE: Readonly<Record<MemberAction, string>> = {
   crash: "is killed (SIGKILL)",
   start: "is restarted",
   block: `main thread is blocked for ${BLOCKS.block} ms`,
@@ -25,7 +25,7 @@ const DONE: Readonly<Record<Deed, string>> = {
 };
 
 /** Whether the value names an action. */
-export function isDeed(value: unknown): value is Deed {
+export function isMemberAction(value: unknown): value is MemberAction {
   return typeof value === "string" && Object.hasOwn(DONE, value);
 }
 
@@ -43,15 +43,15 @@ export class PageActs {
   }
 
   /** Starts an action and returns its description. Throws if the action is not possible. */
-  do(id: string, deed: Deed): string {
+  do(id: string, action: MemberAction): string {
     const place = this.#cluster.members.findIndex((member) => member.id === id);
     const member = this.#cluster.members[place];
     if (member === undefined) throw new Error(`There is no member ${JSON.stringify(id)}`);
     const { condition } = member;
     const may = (...conditions: readonly MemberProcess["condition"][]): void => {
-      if (!conditions.includes(condition)) throw new Error(`Cannot ${deed} ${id}: it is ${condition}`);
+      if (!conditions.includes(condition)) throw new Error(`Cannot ${action} ${id}: it is ${condition}`);
     };
-    switch (deed) {
+    switch (action) {
       case "crash":
         may("running", "blocked", "paused");
         member.signal("SIGKILL");
@@ -63,7 +63,7 @@ export class PageActs {
       case "block":
       case "hang":
         may("running");
-        this.#later(member, block(member, BLOCKS[deed]));
+        this.#later(member, block(member, BLOCKS[action]));
         break;
       case "pause":
         if (LACKS.sigstop) throw new Error(`Cannot pause ${id}: ${LACKS.sigstop}`);
@@ -84,7 +84,7 @@ export class PageActs {
         may("running");
         this.#later(member, member.ask({ name: "resign" }));
     }
-    return DONE[deed];
+    return DONE[action];
   }
 
   async #restart(member: MemberProcess): Promise<void> {

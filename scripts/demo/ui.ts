@@ -9,7 +9,7 @@ import type { Change } from "../../src/ui/page/change.ts";
 import { parting, Relay } from "../../tests/support/harness/relay.ts";
 import { servePage } from "../../tests/support/harness/serve_page.ts";
 import { Cluster, type ClusterSettings } from "../../tests/support/harness/cluster.ts";
-import { isDeed, PageActs } from "./page_acts.ts";
+import { isMemberAction, PageActs } from "./page_acts.ts";
 import { PageFeed } from "./page_feed.ts";
 
 /** Polling interval in ms. */
@@ -73,13 +73,13 @@ class Performance {
 
   async #act(request: Request): Promise<Response> {
     const text = await request.text();
-    const { id, deed } = text.length > LONGEST_REQUEST ? { id: null, deed: null } : read(text);
-    if (typeof id !== "string" || !isDeed(deed)) return new Response("No such button", { status: 400 });
+    const { id, action } = text.length > LONGEST_REQUEST ? { id: null, action: null } : read(text);
+    if (typeof id !== "string" || !isMemberAction(action)) return new Response("No such button", { status: 400 });
     try {
-      const done = this.#acts.do(id, deed);
+      const done = this.#acts.do(id, action);
       this.#note(id, done, "plain");
-      if (deed === "part" || deed === "rejoin") {
-        this.#chronicle.tell([{ kind: "apart", at: this.#cluster.clock.now(), id, apart: deed === "part" }]);
+      if (action === "part" || action === "rejoin") {
+        this.#chronicle.tell([{ kind: "apart", at: this.#cluster.clock.now(), id, apart: action === "part" }]);
       }
     } catch (error) {
       return new Response(error instanceof Error ? error.message : String(error), { status: 409 });
@@ -105,12 +105,12 @@ class Performance {
   }
 }
 
-function read(text: string): { readonly id: unknown; readonly deed: unknown } {
+function read(text: string): { readonly id: unknown; readonly action: unknown } {
   try {
-    const { id, deed } = JSON.parse(text);
-    return { id, deed };
+    const { id, action } = JSON.parse(text);
+    return { id, action };
   } catch {
-    return { id: null, deed: null };
+    return { id: null, action: null };
   }
 }
 

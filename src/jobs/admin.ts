@@ -23,7 +23,7 @@ import {
   runIdOf,
   versionOf,
 } from "./records/commands.ts";
-import type { JobAdminOptions, JobOperations } from "./controls.ts";
+import type { JobAdminOptions, JobCommands } from "./controls.ts";
 import { asCancelled, type Firing, type Retriable, roomForRetries } from "./records/firing.ts";
 import {
   AdminError,
@@ -32,6 +32,7 @@ import {
   firingToRetry,
   replacedRun,
   showsRun,
+  startsToDismiss,
   timeIn,
 } from "./refusals.ts";
 import { Checks } from "../base/checks.ts";
@@ -75,7 +76,7 @@ import { type Declared, declaredBy, type GivenUpFiring, type JobStatus } from ".
  * console.log(await admin.list());
  * ```
  */
-export function jobAdmin(source: Democracy | JobAdminOptions): JobOperations {
+export function jobAdmin(source: Democracy | JobAdminOptions): JobCommands {
   const admin = new Admin(source);
   return {
     list: () => admin.list(),
@@ -93,6 +94,8 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobOperations {
       ),
     cancel: (name, run) => admin.cancel(name, run),
     retry: (name, options) => admin.retry(name, options),
+    dismiss: (name) =>
+      admin.command("dismiss", name, (control, _, { record }) => ({ ...control, dismissed: startsToDismiss(record) })),
     remove: (name, options) => admin.remove(name, options?.force === true),
   };
 }

@@ -69,7 +69,7 @@ export interface JobAdmin {
   remove(name: string, options?: { readonly force?: boolean }): Promise<void>;
 }
 
-/** Adds `cancel`. It is apart, because programs may implement a `JobAdmin` without it. */
+/** Adds `cancel`. It has its own interface, because programs may implement a `JobAdmin` without it. */
 export interface JobControls extends JobAdmin {
   /**
    * Ends the run in progress as a `timeLimit` does, but with an `AbortError` and no retry. It never ends a later run.
@@ -85,7 +85,7 @@ export interface JobControls extends JobAdmin {
   cancel(name: string, run?: { readonly startedAt: number }): Promise<RunInfo>;
 }
 
-/** What `jobAdmin` returns. `retry` is apart, because programs may implement `JobControls` without it. */
+/** Adds `retry`. It has its own interface, because programs may implement `JobControls` without it. */
 export interface JobOperations extends JobControls {
   /**
    * Runs a firing that was given up or cancelled again, with all its attempts. It keeps its `at`, so the fence resumes it.
@@ -97,4 +97,16 @@ export interface JobOperations extends JobControls {
    * @returns The firing, once the command is stored.
    */
   retry(name: string, options?: { readonly at?: Date | number }): Promise<GivenUpFiring>;
+}
+
+/** What `jobAdmin` returns. `dismiss` has its own interface, because programs may implement `JobOperations` without it. */
+export interface JobCommands extends JobOperations {
+  /**
+   * Stops counting the firings that a schedule has given up so far as undone, which ends their alert. Use it when you have
+   * done their work in another way, or do not need it. Nothing runs, and you can still retry them.
+   *
+   * @param name The schedule's name.
+   * @returns A promise that resolves once the command is stored.
+   */
+  dismiss(name: string): Promise<void>;
 }

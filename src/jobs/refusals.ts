@@ -103,6 +103,13 @@ export function firingToRetry(
   throw new AdminError("refused", `${which} is recorded as given up or cancelled${others}`);
 }
 
+/** Returns the start of the last run of each firing that the record lists as given up. Throws if it lists none. */
+export function startsToDismiss(record: JobRecord | undefined): number[] {
+  const givenUp = endedIn(record).filter(({ isCancelled }) => !isCancelled);
+  if (givenUp.length === 0) throw new AdminError("refused", "none of its firings is recorded as given up");
+  return givenUp.map(({ startedAt }) => startedAt);
+}
+
 /**
  * Throws if later firings have filled the `room` of a record that was read after a retry was stored. A member may then
  * have decided to drop the firing before it could read the command.

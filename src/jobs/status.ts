@@ -39,7 +39,7 @@ export interface JobStatus {
   /** The firings that `retry` can run again, the latest first, if there are any. */
   readonly givenUp?: readonly GivenUpFiring[];
   /**
-   * How many firings are undone, if any: given up within the last week, and neither cancelled, retried nor replaced by a
+   * How many firings are undone, if any: given up within the last week, and neither cancelled, retried, dismissed nor replaced by a
    * later run. It includes those that `givenUp` omits because the fence would refuse them.
    */
   readonly undone?: number;

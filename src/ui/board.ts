@@ -16,7 +16,7 @@ import { parseRecord } from "../wire/record_text.ts";
 import { JobNotes } from "./job_notes.ts";
 import { judge, type Judged } from "./job_states.ts";
 import { BOARD_LIMITS } from "./limits.ts";
-import { FAULTS, type JobDeed, type JobReport, JOBS_SHOWN, type Overview, owedFirings } from "./page/overview.ts";
+import { FAULTS, type JobReport, JOBS_SHOWN, type Overview, owedFirings, type PageAction } from "./page/overview.ts";
 import { SharedReading } from "./readings.ts";
 
 /** A cluster that is seen through its store alone. */
@@ -102,14 +102,14 @@ export class Board {
   }
 
   /** Stores a command. `time` names the run to cancel, or the firing to retry. Rejects with a JobError if refused. */
-  async command(deed: JobDeed, name: string, time: number): Promise<void> {
+  async command(action: PageAction, name: string, time: number): Promise<void> {
     const admin = await this.#load();
-    if (deed === "cancel") await admin.cancel(name, { startedAt: time });
-    else if (deed === "retry") await admin.retry(name, { at: time });
-    else await admin[deed](name);
+    if (action === "cancel") await admin.cancel(name, { startedAt: time });
+    else if (action === "retry") await admin.retry(name, { at: time });
+    else await admin[action](name);
     this.#jobs.expire();
     // A cancel between attempts may change a run that is not the last.
-    if (deed === "cancel") this.#histories.delete(name);
+    if (action === "cancel") this.#histories.delete(name);
   }
 
   /** Loads on demand, so that a member whose page nobody opens never loads the parser of patterns. */

@@ -15,6 +15,7 @@ const COMMAND_NOTES: ReadonlyMap<string, string> = new Map([
   ["resume", "was resumed"],
   ["cancel", "was told to cancel its run"],
   ["retry", "was told to retry a firing"],
+  ["dismiss", "had its undone firings dismissed"],
   ["remove", "was removed"],
 ]);
 

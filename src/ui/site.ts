@@ -11,7 +11,7 @@ import { jobHostOf } from "../host/job_host.ts";
 import { Board, isMember, type PageStore } from "./board.ts";
 import { type HeaderOf, whyCrossSite } from "./cross_site.ts";
 import { MemberPage } from "./member_page.ts";
-import { DEED_TIMES, JOB_DEEDS } from "./page/overview.ts";
+import { ACTION_TIMES, PAGE_ACTIONS } from "./page/overview.ts";
 import { jobsResponse, mountedResponse, textResponse } from "./respond.ts";
 
 /** What the page needs of a request. It never reads a body, which a body parser may have consumed. */
@@ -70,17 +70,18 @@ export class Site {
     if (method !== "POST") return textResponse(405, "A command requires a POST", { allow: "POST" });
     const refusal = whyCrossSite(header);
     if (refusal !== undefined) return textResponse(403, refusal);
-    const [deed, name] = [JOB_DEEDS.find((each) => each === query.get("deed")), query.get("job")];
-    if (deed === undefined || !name) {
+    // The query calls the action "deed". Releases have offered that name, so it stays.
+    const [action, name] = [PAGE_ACTIONS.find((each) => each === query.get("deed")), query.get("job")];
+    if (action === undefined || !name) {
       return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause, resume, cancel or retry');
     }
-    const timed = DEED_TIMES[deed];
+    const timed = ACTION_TIMES[action];
     const time = timed && query.get(timed.field);
     if (timed && !/^\d+$/u.test(time ?? "")) {
-      return textResponse(400, `A ${deed} needs "${timed.field}", ${timed.meaning} in ms`);
+      return textResponse(400, `A ${action} needs "${timed.field}", ${timed.meaning} in ms`);
     }
     try {
-      await this.#board.command(deed, name, Number(time));
+      await this.#board.command(action, name, Number(time));
     } catch (error) {
       const text = error instanceof Error ? error.message : String(error);
       const isRefused = ["unknown", "refused"].includes(Object(error).reason);

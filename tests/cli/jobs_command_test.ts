@@ -276,6 +276,14 @@ Deno.test("jobs retry says which firing it takes, and refuses a time that could 
   assertMatch((await jobs()).stdout, /retry pending: \S+:04:00Z, \S+:02:00Z, \S+:01:00Z \(triggered\)\n/u);
 });
 
+Deno.test("jobs dismiss prints its receipt, and the firings can still be retried", async () => {
+  using folder = temporaryFolder();
+  const { jobs } = await failing(folder.cwd);
+  assertMatch((await jobs("dismiss", "report")).stdout, /^the job "report" no longer counts its given-up firings/u);
+  assertEquals((await jobs("retry", "report")).code, 0);
+  assertEquals(JSON.parse((await jobs("dismiss", "report", "--json")).stdout).action, "dismiss");
+});
+
 Deno.test("jobs cancels a firing between attempts, and shows it as cancelled except in JSON's outcome", async () => {
   using folder = temporaryFolder();
   const { jobs, hour } = await failing(folder.cwd, { retries: 1, backoff: 10_000 });

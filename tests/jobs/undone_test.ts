@@ -1,6 +1,6 @@
 /** Who tells of a firing that was given up, and for how long. */
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { jobLines } from "../../src/cli/job_lines.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
@@ -39,7 +39,7 @@ async function minutely(options) {
 
 Deno.test("all: the gauge and the page count firings that were given up, until a retry succeeds", async () => {
   await using job = await minutely({ catchUp: "all" });
-  assertEquals(await job.page(), ["2 firings are undone", "Given up, and not retried: a", "undone"]);
+  assertEquals(await job.page(), ["2 firings are undone", "Given up, and neither retried nor dismissed: a", "undone"]);
   await job.handle.stop();
   // No member declares the job now, so the listing has only the record.
   const [summary] = jobLines(await job.list(), jobHostOf(job.fake).clock.wall());
@@ -71,6 +71,27 @@ Deno.test("all: a pause hides no undone firing, and a retry that waits for its e
   await job.pause("a");
   await job.retry("a");
   assertEquals([job.gauge(), (await job.page())[0]], [1, "1 firing is undone"]);
+});
+
+Deno.test("all: dismissed firings no longer count and do not run, but one counts again if its retry fails", async () => {
+  await using job = await minutely({ catchUp: "all" });
+  const runs = (await job.history("a")).length;
+  await job.dismiss("a");
+  await job.fake.advance(5000);
+  assertEquals([job.gauge(), await job.page(), (await job.history("a")).length], [0, ["All is well", "ok"], runs]);
+  // Other commands keep the dismissal.
+  await job.pause("a");
+  await job.resume("a");
+  await job.retry("a");
+  await job.fake.advance(5000);
+  assertEquals([job.gauge(), (await job.list())[0].undone], [1, 1]);
+});
+
+Deno.test("dismiss is refused while no firing is given up", async () => {
+  await using job = await minutely({ catchUp: "all" });
+  schedule(job.fake, "b", "* * * * *", () => {});
+  await job.fake.advance(MINUTE);
+  await assertRejects(() => job.dismiss("b"), Error, 'Cannot dismiss the job "b": none of its firings is recorded as');
 });
 
 Deno.test("last: later firings take the place of those that were given up", async () => {

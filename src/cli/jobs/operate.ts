@@ -6,7 +6,7 @@
 
 import { describe } from "../../base/errors.ts";
 import { jobAdmin } from "../../jobs/admin.ts";
-import type { JobAdmin, JobOperations } from "../../jobs/controls.ts";
+import type { JobAdmin, JobCommands, JobOperations } from "../../jobs/controls.ts";
 import { AdminError } from "../../jobs/refusals.ts";
 import type { RunInfo } from "../../jobs/records/record.ts";
 import type { JobStatus } from "../../jobs/status.ts";
@@ -34,6 +34,7 @@ const ACTION_RECEIPTS = {
   pause:
     "is paused; running members learn of that within 25 s by default, and may begin a run until then; a current run goes on, and a schedule's firings in the pause are never made up",
   resume: "is resumed; running members learn of that within 25 s by default",
+  dismiss: "no longer counts its given-up firings as undone; running members learn of that within 25 s by default",
   remove: "is removed; a member that declares it records it again",
 } as const;
 
@@ -51,7 +52,7 @@ export async function operateJobs(request: JobsRequest, environment: Environment
   }
 }
 
-async function carryOut(admin: JobOperations, cluster: string, request: JobsRequest): Promise<number> {
+async function carryOut(admin: JobCommands, cluster: string, request: JobsRequest): Promise<number> {
   const { action, name, force } = request;
   const asJson = request.values.json === true;
   if (action === "list") {

@@ -17,12 +17,25 @@ import { parseFiringTime } from "./firing_time.ts";
 const PRINTED_TIME = /^[\d-]{10}T[\d:]{8}(\.\d{3})?Z$/u;
 
 /** The first argument. */
-export const JOB_ACTIONS = ["list", "history", "trigger", "pause", "resume", "cancel", "retry", "remove"] as const;
+export const JOB_ACTIONS = [
+  "list",
+  "history",
+  "trigger",
+  "pause",
+  "resume",
+  "cancel",
+  "retry",
+  "dismiss",
+  "remove",
+] as const;
 
 /** One of {@linkcode JOB_ACTIONS}. */
 export type JobAction = typeof JOB_ACTIONS[number];
 
-/** The settings. `--force`, `--started` and `--at` are none, because a variable must not set them for every call. */
+/**
+ * The settings, which may come from a flag, a variable or the file. `--force`, `--started` and `--at` are flags only,
+ * because a variable would apply them to every call.
+ */
 export const JOBS_SETTINGS: readonly Setting[] = [
   {
     name: "witness",
@@ -68,7 +81,7 @@ export function withBareFlags(args: readonly string[]): string[] {
   return args.flatMap((arg, index) => {
     const next = args[index + 1] ?? "";
     if (arg === "--json" && booleanIn(next) === undefined) return "--json=true";
-    // Without a value, it changes nothing here.
+    // A bare --witness means "take the variable or the file", which this command does anyway. So it is left out.
     return arg === "--witness" && JOB_ACTIONS.some((action) => action === next) ? [] : arg;
   });
 }

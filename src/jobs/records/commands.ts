@@ -39,6 +39,11 @@ export interface Control {
   readonly cancelled?: string;
   /** The ids of the firings that are to run again. One counts while the job's record lists it. Version 0.4.0 drops this. */
   readonly retries?: readonly string[];
+  /**
+   * The given-up firings that an operator has dismissed, each named by the start of its last run. A firing that is
+   * retried and given up again has another start, and so counts as undone again. Releases up to 0.5.0 drop this.
+   */
+  readonly dismissed?: readonly number[];
   /** Rises with each change, and is about its time. */
   readonly serial?: number;
 }
@@ -155,6 +160,7 @@ export class CommandStore {
         cancelled,
         lastTrigger: control.lastTrigger,
         retries: control.retries,
+        dismissed: control.dismissed,
       };
       return await this.#with(command ? withLogged(before, command) : before, [entry], caller);
     };
@@ -239,6 +245,7 @@ function parseCommands(text: string | undefined, key: string): Commands {
     exempt: optional(isTime),
     cancelled: optional(isText),
     retries: optional(listOf(isText)),
+    dismissed: optional(listOf(isTime)),
   });
   const log = optional(listOf(shaped({ name: isText, verb: isText, at: isTime })));
   const kind = { field: COMMANDS_FIELD, newest: COMMANDS_FORMAT };

@@ -17,7 +17,7 @@ const UNDONE_FOR = 7 * 86_400_000;
 const DAILY_GAP = 20 * 3_600_000;
 
 /**
- * Counts the firings that were given up, and that no operator has cancelled or retried.
+ * Counts the firings that were given up, and that no operator has cancelled, retried or dismissed.
  *
  * Unless every firing matters, a later run that succeeds takes the place of one that was given up, and so does the second
  * firing after it. The next night's success does not hide a lost night, or an operator might never see that.
@@ -31,6 +31,7 @@ export function countUndone(
   if (record?.givenUp === undefined) return 0;
   const retried = pendingRetries(control, record).map(({ id }) => id);
   const givenUp = endedIn(record).filter(({ id, isCancelled }) => !isCancelled && !retried.includes(id))
+    .filter(({ startedAt }) => !control.dismissed?.includes(startedAt))
     .sort((one, other) => other.startedAt - one.startedAt);
   const hasExpired = ({ startedAt }: Retriable): boolean => {
     if (now >= startedAt + UNDONE_FOR) return true;

@@ -62,7 +62,7 @@ export class Elections {
         "tr",
         { "data-tone": leader === null && !isIdle ? "bad" : "plain" },
         html("th", { scope: "row" }, name),
-        html("td", {}, leader ?? (isIdle ? "nobody stands" : "nobody")),
+        html("td", {}, leader ?? (isIdle ? "no candidate" : "nobody")),
         html("td", { class: "numbers" }, token === null ? "" : String(token)),
         html("td", { class: "numbers" }, html("time", {}, formatTime(at, clock))),
       )

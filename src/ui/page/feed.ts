@@ -6,7 +6,7 @@
 
 import { type News, readNews, readStory, type Story } from "./change.ts";
 import { page } from "./dom.ts";
-import { DEED_TIMES, type JobDeed, type Overview } from "./overview.ts";
+import { ACTION_TIMES, type Overview, type PageAction } from "./overview.ts";
 
 /** How long the server has to answer, in ms. It may wait for the list and then for the histories. */
 const SERVER_TIMEOUT = 25_000;
@@ -66,9 +66,9 @@ export async function askJobs(find: string, offset: number): Promise<Overview | 
 }
 
 /** Sends a command to a job. Resolves with an error message on failure. */
-export async function commandJob(deed: JobDeed, job: string, time?: number): Promise<string | undefined> {
-  const timed = DEED_TIMES[deed];
-  const query = { deed, job, ...timed && { [timed.field]: String(time) } };
+export async function commandJob(action: PageAction, job: string, time?: number): Promise<string | undefined> {
+  const timed = ACTION_TIMES[action];
+  const query = { deed: action, job, ...timed && { [timed.field]: String(time) } };
   try {
     const response = await fetch(urlOf("command", query), {
       method: "POST",
@@ -86,12 +86,12 @@ export async function commandJob(deed: JobDeed, job: string, time?: number): Pro
 }
 
 /** Asks the demo to act on a member. Resolves with an error message on failure. */
-export async function request(id: string, deed: string): Promise<string | undefined> {
+export async function request(id: string, action: string): Promise<string | undefined> {
   try {
     const response = await fetch("act", {
       method: "POST",
       headers: { "content-type": "application/json" },
-      body: JSON.stringify({ id, deed }),
+      body: JSON.stringify({ id, action }),
     });
     return response.ok ? undefined : await response.text();
   } catch {

@@ -6,7 +6,7 @@
 
 import { type Element, html, isConfirmed, onPress, setAttribute, setText } from "./dom.ts";
 import { cancelQuestion, jobTextsOf, lengthOf, runTextsOf } from "./job_words.ts";
-import { type JobDeed, type JobReport, type RunReport, shownOutcome } from "./overview.ts";
+import { type JobReport, type PageAction, type RunReport, shownOutcome } from "./overview.ts";
 import { RetryList } from "./retry_list.ts";
 
 /** A run gets its button after this many ms. So a press that is meant for one run misses the next, and short runs move no row. */
@@ -38,7 +38,7 @@ export class JobRow {
   /** The run that the button cancels. */
   #cancellable: RunReport | undefined;
 
-  constructor(name: string, act: (deed: JobDeed, time?: number) => Promise<void>) {
+  constructor(name: string, act: (action: PageAction, time?: number) => Promise<void>) {
     const { badge, next, nextDate, trigger, last, pending, error } = this.#texts;
     this.#retries = new RetryList((at) => act("retry", at));
     this.#opener.append(html("span", { class: "unseen" }, `Runs of ${name}`), this.#strip, last);

@@ -8,19 +8,21 @@ import { byId, page, rearrange, setAttribute, setText } from "./dom.ts";
 import { askJobs, commandJob } from "./feed.ts";
 import { JobRow } from "./job_row.ts";
 import { wholeSeconds } from "./job_words.ts";
-import { type JobDeed, JOBS_SHOWN, type Overview } from "./overview.ts";
+import { JOBS_SHOWN, type Overview, type PageAction } from "./overview.ts";
 
 /** The ms between two requests, and between a key press in the filter and the next request. */
 const ASKING = { regular: 1000, typing: 150 } as const;
 /** The age in ms from which the list says how old it is. */
 const NOTABLE_AGE = 5000;
+/** The ms for which the answer to a stored command stays. A refusal stays until the next command. */
+const RECEIPT_SHOWN = 8000;
 
-const DEEDS_DONE: Readonly<Record<JobDeed, string>> = {
-  trigger: "is triggered; a member that declares it begins it",
+const RECEIPTS: Readonly<Record<PageAction, string>> = {
+  trigger: "will run now",
   pause: "is paused",
   resume: "is resumed",
-  cancel: "is told to cancel its run",
-  retry: "is told to retry the firing",
+  cancel: "will stop its run",
+  retry: "will retry the firing",
 };
 
 export class Jobs {
@@ -34,6 +36,7 @@ export class Jobs {
   #offset = 0;
   #asked = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
+  #receiptTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** Begins to ask the server. */
   constructor() {
@@ -69,13 +72,15 @@ export class Jobs {
     this.#show(overview);
   }
 
-  async #act(deed: JobDeed, name: string, time?: number): Promise<void> {
-    const trouble = await commandJob(deed, name, time);
-    const delay = this.overview?.voters
-      ? " The members learn of it within 25 s by default."
-      : " Members that this one cannot reach learn of it within 25 s by default.";
-    setText(byId("jobs-answer"), trouble ?? `${name} ${DEEDS_DONE[deed]}.${delay}`);
-    setAttribute(byId("jobs-answer"), "data-tone", trouble === undefined ? "good" : "bad");
+  async #act(action: PageAction, name: string, time?: number): Promise<void> {
+    const trouble = await commandJob(action, name, time);
+    // Only a page without a member lists the voters. It cannot tell the members, who find the command at their next poll.
+    const delay = this.overview?.voters ? " The members learn of it within 25 s by default." : "";
+    const answer = byId("jobs-answer");
+    setText(answer, trouble ?? `${name} ${RECEIPTS[action]}.${delay}`);
+    setAttribute(answer, "data-tone", trouble === undefined ? "good" : "bad");
+    clearTimeout(this.#receiptTimer);
+    if (trouble === undefined) this.#receiptTimer = setTimeout(() => setText(answer, ""), RECEIPT_SHOWN);
     await this.#ask();
   }
 
@@ -96,7 +101,7 @@ export class Jobs {
   #arrange(names: readonly string[]): void {
     if (JSON.stringify(names) === JSON.stringify([...this.#rows.keys()])) return;
     const rowOf = (name: string): JobRow =>
-      this.#rows.get(name) ?? new JobRow(name, (deed, time) => this.#act(deed, name, time));
+      this.#rows.get(name) ?? new JobRow(name, (action, time) => this.#act(action, name, time));
     this.#rows = new Map(names.map((name) => [name, rowOf(name)]));
     rearrange(this.#list, [...this.#rows.values()].map(({ item }) => item));
   }

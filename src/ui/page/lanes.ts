@@ -153,7 +153,7 @@ export class Lanes {
 
   #tell(tracks: readonly Track[], overlaps: readonly Overlap[], { now, exclusive }: Shown): void {
     const reigns = tracks.reduce((sum, { beliefs }) => sum + beliefs.filter(({ from }) => from <= now).length, 0);
-    const times = `${reigns} ${reigns === 1 ? "time" : "times"} in office`;
+    const times = `${reigns} ${reigns === 1 ? "leadership" : "leaderships"}`;
     const total = overlaps.reduce((sum, { from, to }) => sum + to - from, 0);
     const doubled = overlaps.length === 0
       ? "never two leaders at once"

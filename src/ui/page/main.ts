@@ -176,8 +176,8 @@ function live({ jobs, act }: { readonly jobs?: Jobs; readonly act?: Act }): void
 }
 
 /** Performs a demo action and displays any error. */
-async function act(id: string, deed: string): Promise<void> {
-  const trouble = await request(id, deed);
+async function act(id: string, action: string): Promise<void> {
+  const trouble = await request(id, action);
   setText(byId("trouble"), trouble ?? "");
 }
 
@@ -220,7 +220,7 @@ export async function start(): Promise<void> {
   const mode = page().documentElement.getAttribute("data-mode");
   if (mode === "member") live({ jobs: new Jobs() });
   else if (mode === "store") stored();
-  else if (mode === "demo") live({ act: (id, deed) => void act(id, deed) });
+  else if (mode === "demo") live({ act: (id, action) => void act(id, action) });
   else {
     try {
       await recorded();

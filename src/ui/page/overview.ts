@@ -7,15 +7,16 @@
 import type { Note } from "./trace.ts";
 
 /** What the buttons do. */
-export const JOB_DEEDS = ["trigger", "pause", "resume", "cancel", "retry"] as const;
+export const PAGE_ACTIONS = ["trigger", "pause", "resume", "cancel", "retry"] as const;
 
-export type JobDeed = typeof JOB_DEEDS[number];
+export type PageAction = typeof PAGE_ACTIONS[number];
 
-/** The deeds that must name their target, so that a page that is out of date hits no other. */
-export const DEED_TIMES: Readonly<Partial<Record<JobDeed, { readonly field: string; readonly meaning: string }>>> = {
-  cancel: { field: "started", meaning: "the start of its run" },
-  retry: { field: "at", meaning: "the time of its firing" },
-};
+/** The actions that must name their target, so that a page that is out of date hits no other. */
+export const ACTION_TIMES: Readonly<Partial<Record<PageAction, { readonly field: string; readonly meaning: string }>>> =
+  {
+    cancel: { field: "started", meaning: "the start of its run" },
+    retry: { field: "at", meaning: "the time of its firing" },
+  };
 
 /** The states of a job that need attention, the worst first. */
 export const FAULTS = ["hung", "overdue", "failing"] as const;

@@ -10,15 +10,15 @@ import type { Scene, SceneMember } from "./trace.ts";
 import { badgeOf } from "./words.ts";
 
 /** An action on a demo member. */
-export type Deed = "crash" | "start" | "block" | "hang" | "pause" | "resume" | "part" | "rejoin" | "resign";
+export type MemberAction = "crash" | "start" | "block" | "hang" | "pause" | "resume" | "part" | "rejoin" | "resign";
 
 /** Called when a button is pressed. */
-export type Act = (id: string, deed: Deed) => void;
+export type Act = (id: string, action: MemberAction) => void;
 
 interface Control {
   readonly hint: string;
   /** Returns the current action, its label and whether it is enabled. */
-  now(member: SceneMember): { readonly deed: Deed; readonly label: string; readonly possible: boolean };
+  now(member: SceneMember): { readonly action: MemberAction; readonly label: string; readonly possible: boolean };
 }
 
 const CONTROLS: readonly Control[] = [
@@ -26,35 +26,35 @@ const CONTROLS: readonly Control[] = [
     hint: "Kills the process, or starts it again",
     now: ({ phase }) =>
       phase === "down"
-        ? { deed: "start", label: "Start", possible: true }
-        : { deed: "crash", label: "Crash", possible: phase !== "starting" },
+        ? { action: "start", label: "Start", possible: true }
+        : { action: "crash", label: "Crash", possible: phase !== "starting" },
   },
   {
     hint: "Blocks the main thread for 1.5 s: longer than the lease, and nobody is replaced",
-    now: ({ phase }) => ({ deed: "block", label: "Block", possible: phase === "up" }),
+    now: ({ phase }) => ({ action: "block", label: "Block", possible: phase === "up" }),
   },
   {
     hint: "Blocks the main thread for 5 s: longer than stallTimeout, and a leader resigns",
-    now: ({ phase }) => ({ deed: "hang", label: "Hang", possible: phase === "up" }),
+    now: ({ phase }) => ({ action: "hang", label: "Hang", possible: phase === "up" }),
   },
   {
     hint: "Pauses or resumes the whole process",
     now: ({ phase }) =>
       phase === "paused"
-        ? { deed: "resume", label: "Resume", possible: true }
-        : { deed: "pause", label: "Pause", possible: phase === "up" || phase === "blocked" },
+        ? { action: "resume", label: "Resume", possible: true }
+        : { action: "pause", label: "Pause", possible: phase === "up" || phase === "blocked" },
   },
   {
     hint: "Disconnects it from all members that are not cut off, or reconnects it",
     now: ({ track }) =>
       track.apart
-        ? { deed: "rejoin", label: "Rejoin", possible: true }
-        : { deed: "part", label: "Cut off", possible: true },
+        ? { action: "rejoin", label: "Rejoin", possible: true }
+        : { action: "part", label: "Cut off", possible: true },
   },
   {
     hint: "Asks the leader to hand the lead over",
     now: ({ phase, belief }) => ({
-      deed: "resign",
+      action: "resign",
       label: "Resign",
       possible: phase === "up" && belief !== undefined,
     }),
@@ -114,9 +114,11 @@ export class Roster {
     }
     for (const button of buttons) {
       button.addEventListener("click", () => {
-        const { deed } = button.dataset;
+        const { action } = button.dataset;
         // Use aria-disabled, because a disabled button would lose focus.
-        if (deed !== undefined && button.getAttribute("aria-disabled") !== "true") this.#act?.(id, deed as Deed);
+        if (action !== undefined && button.getAttribute("aria-disabled") !== "true") {
+          this.#act?.(id, action as MemberAction);
+        }
       });
     }
     return { item, badge, facts, buttons };
@@ -139,10 +141,10 @@ export class Roster {
     for (const [index, { now }] of CONTROLS.entries()) {
       const button = card.buttons[index];
       if (button === undefined) continue;
-      const { deed, label, possible } = now(member);
+      const { action, label, possible } = now(member);
       setText(button, label);
       setAttribute(button, "aria-label", `${label} ${track.id}`);
-      setAttribute(button, "data-deed", deed);
+      setAttribute(button, "data-action", action);
       setAttribute(button, "aria-disabled", possible ? undefined : "true");
     }
   }

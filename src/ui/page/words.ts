@@ -34,7 +34,7 @@ export function badgeOf({ phase, belief, follows, track }: SceneMember): Badge {
     return leads ? { text: `Leads, ${text.toLowerCase()}`, tone: "leader" } : { text, tone: "away" };
   }
   if (leads) return { text: "Leader", tone: "leader" };
-  if (follows === undefined) return { text: "Is heard", tone: "follower" };
+  if (follows === undefined) return { text: "Online", tone: "follower" };
   if (follows === null || follows === track.id) return { text: "Knows no leader", tone: "alone" };
   return { text: `Follows ${follows}`, tone: "follower" };
 }

@@ -76,10 +76,10 @@ browserTest("a mounted page shows what is wrong with the jobs, and its buttons w
     await press("Resume: resting");
     await verdict("1 job is failing");
     await press("Run now: yearly");
-    await page.getByText("yearly is triggered; a member that declares it begins it.").waitFor();
+    await page.getByText("yearly will run now.").waitFor();
     await democracy.advance(2000);
     assertEquals(cluster.runs, ["yearly"]);
-    await page.getByText("Members that this one cannot reach learn of it within 25 s by default.").waitFor();
+
     await cancelAndRetry(page, press, democracy);
     await page.locator("#jobs-filter").fill("year");
     await page.locator(".job").nth(1).waitFor({ state: "detached" });
