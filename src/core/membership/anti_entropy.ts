@@ -58,7 +58,7 @@ export function answerPull(self: Membership, asker: Peer, { after, withMetadata 
     rumors.push(rumor);
     upTo = rumor.address;
   }
-  // A page that is not full is the last.
+  // A page that is not full is the last one, and an empty `upTo` says so.
   if (room >= LEAST_RUMOR_BYTES) upTo = "";
   send(self, asker, { kind: "page", after, upTo, rumors });
 }

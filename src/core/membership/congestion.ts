@@ -1,7 +1,7 @@
 /**
- * Congestion control. Retries and indirect probes make up for lost datagrams. If answers are only late, because a CPU or
- * a link is saturated, they lengthen the queues and can keep a cluster overloaded forever. So a member sends less and
- * waits longer as its round trips grow.
+ * Congestion control. Retries and indirect probes make up for lost datagrams. If answers are only late, because a CPU
+ * or a link is saturated, those extra datagrams lengthen the queues and can keep a cluster overloaded forever. So a
+ * member sends less and waits longer as its round trips grow.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import type { Peer } from "./peer.ts";
 import { isMeshed, type Membership } from "./state.ts";
 import { WORST_HEALTH } from "./swim.ts";
 
-/** The round-trip time that counts like one point of bad local health, as a fraction of {@linkcode lateAfter}. */
+/**
+ * The round-trip time that makes one point of congestion, as a fraction of {@linkcode lateAfter}. Such a point slows a
+ * member down like a point of Lifeguard's local health.
+ */
 const POINT = 1 / 2;
 /** Intervals per timeout in the recommended settings. */
 const BEATS = 5;
@@ -19,14 +22,18 @@ const SLOW_FOR = 5;
 /** The least factor by which the suspicion of a swamped peer is prolonged. */
 const SWAMPED = 4;
 
-/** Returns the ms after which an ack is late. A long timeout allows for a network that is slow without being congested. */
+/**
+ * Returns the ms after which an ack is late. It grows with the timeout, because a long timeout suggests a network that
+ * is slow without being congested.
+ */
 export function lateAfter({ context: { config: { interval, timeout } } }: Membership): number {
   return Math.max(interval, timeout / BEATS);
 }
 
 /**
- * Returns the congestion of a large cluster, from 0 up to {@linkcode WORST_HEALTH}. One prompt ack shows that only some
- * peers are slow. A full mesh has no such measure, because its healthy peers send no acks.
+ * Returns the congestion of a large cluster, from 0 up to {@linkcode WORST_HEALTH}. It uses the latest round trip if
+ * that is below the mean, because one prompt ack shows that only some peers are slow. In a small cluster, where all
+ * ping each other, healthy peers send no acks, so the result is 0.
  */
 export function congestionOf(self: Membership): number {
   const { roundTrips: { mean, latest, latestAt }, context: { now, config } } = self;
@@ -49,7 +56,9 @@ export function isSlow({ context: { now, config } }: Membership, { lateAckAt }: 
   return now - lateAckAt <= SLOW_FOR * config.timeout;
 }
 
-/** Whether a suspect is probably busy with the pings that its suspicion draws from a whole large cluster. */
+/**
+ * Whether a suspect is probably only overloaded, because all members of a large cluster ping it once it is suspected.
+ */
 export function isSwamped(self: Membership, peer: Peer): boolean {
   return peer.suspicion !== undefined && isSlow(self, peer) && !isMeshed(self);
 }

@@ -18,7 +18,10 @@ export function spread(self: Membership, rumor: Rumor): void {
   self.broadcasts.spread(fitted(self, rumor));
 }
 
-/** Leaves out metadata that this member's datagrams are too small for: its owner may have a larger `maxPacketSize`. */
+/**
+ * Leaves out a rumor's metadata if this member's datagrams are too small for it. The member that the metadata belongs
+ * to may have a larger `maxPacketSize`.
+ */
 export function fitted({ context: { config } }: Membership, rumor: Rumor): Rumor {
   return bytesOf(rumor) > config.rumorBytes ? abridged(rumor) : rumor;
 }
@@ -75,7 +78,8 @@ export function rumorsFor(self: Membership, peer: Peer, reserved: number): reado
   let room = config.rumorBytes - reserved;
   const buddy = buddyRumor(self, peer);
   if (buddy !== undefined) room -= bytesOf(buddy);
-  // Sends to suspects do not count. In a mass failure, dead peers would use up the transmissions that live peers need.
+  // A rumor is sent a limited number of times, and sends to suspects do not count. In a mass failure, dead peers would
+  // otherwise use up the transmissions that live peers need.
   const inVain = peer.suspicion !== undefined;
   const limit = transmissions(self.byBoot.size);
   const rumors = room < LEAST_RUMOR_BYTES ? NO_RUMORS : self.broadcasts.take(room, limit, inVain);

@@ -14,7 +14,9 @@ import { setDelisted } from "../voters/mod.ts";
 import { type Membership, votes } from "./state.ts";
 import { renewVoterList } from "./voter_lists.ts";
 
-/** Timeouts within which the voters retire a former voter that leads nothing. */
+/**
+ * Timeouts within which the voters retire a former voter that leads nothing, which means that they stop counting it.
+ */
 const RETIRING = 3;
 
 /** Applies what a new list says about this member. `voters` is undefined if all members vote. */
@@ -39,7 +41,7 @@ export function takeDiscovered(self: Membership, { addresses, unlisted = false, 
   self.listing.jobPods = new Set(jobPods);
 }
 
-/** Follows the live voters' lists if this member's own does not tell. */
+/** Decides from the live voters' lists whether this member is delisted, if its own list has never named it. */
 export function reviewListing(self: Membership): void {
   const { listing, voterPeers: { items }, context: { now, config, voters, voters: { proposal: { isAll } } } } = self;
   if (voters.listed === undefined || listing.listedBy === "own-list" || now < listing.inDoubtUntil) return;

@@ -1,6 +1,9 @@
 /**
- * Tracks which peers are alive. A peer becomes alive when it answers a challenge or a credible peer reports it. It
- * stays alive until it leaves or fails to refute a suspicion in time.
+ * Tracks which peers are alive. A peer becomes alive when it answers a challenge, or when a peer whose gossip is
+ * believed reports it. It stays alive until it leaves or fails to refute a suspicion in time.
+ *
+ * A challenge sends a cookie to the peer's address, which the peer must present. A boot is the random id of one
+ * process. A stranger is a peer that neither options nor discovery list.
  *
  * @module
  */
@@ -21,8 +24,8 @@ import { isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } fro
 const MOURNING = 20;
 
 /**
- * Brings the peers in line with a new list. The voter set was `before`. New peers are pinged immediately. Delisted voters
- * stay until they fall silent.
+ * Brings the peers in line with a new list. `before` is the voter set under the previous list. New peers are pinged
+ * immediately. Delisted voters stay until they fall silent.
  */
 export function setPeers(self: Membership, before: VoterSet): void {
   for (const address of listed(self)) configure(self, address, before.isVoter(address));
@@ -34,8 +37,9 @@ export function setPeers(self: Membership, before: VoterSet): void {
 }
 
 /**
- * Marks discovery as unavailable or available again. Members replaced during an outage share few voters with this one,
- * yet belong to the same cluster. The check for foreign clusters therefore waits until the list is current.
+ * Marks discovery as unavailable or available again. Members that were replaced while it was unavailable share few
+ * voters with this member's list, yet belong to the same cluster. The check for foreign clusters therefore waits until
+ * the list is current.
  */
 export function setStale(self: Membership, isStale: boolean): void {
   if (self.voterList.isStale === isStale) return;
@@ -80,7 +84,8 @@ export function findSender(self: Membership, from: Boot, status: Status): Peer |
   if (status.incarnation >= LIMITS.maxTerm) return drop(context, "absurd-term");
   if (status.id === config.id || isTaken(self, status, known)) return drop(context, "duplicate-id");
   const holder = self.byBoot.get(from);
-  // Boots are no secret, so a stranger that got here first must not lock a configured member out.
+  // A boot that is alive at another address makes the sender an impostor. But boots are no secret, so a stranger that
+  // used the boot first must not lock out the configured member that owns it.
   const isStolen = holder !== undefined && holder !== known && (holder.configured || known?.configured !== true);
   if (isStolen || status.address === config.address) return drop(context, "impostor");
   if (known === undefined) return "stranger";
@@ -126,8 +131,9 @@ export function isVerified(peer: Peer, from: Boot, cookie: Cookie): boolean {
 }
 
 /**
- * Matches an ack to a pending ping. A ping matches only once. After one timeout, its ack only measures the delay. If
- * either `mayHaveWaited` for something else, that delay is only an upper bound.
+ * Matches an ack to a pending ping, measures the round trip, and returns whether the ack came within a timeout. A ping
+ * matches only once. `mayHaveWaited` means that something besides the network may have held up the ping or the ack, so
+ * the measured time is only an upper bound.
  */
 export function matchAck(self: Membership, peer: Peer, nonce: number, mayHaveWaited = false): boolean {
   const { now, config: { timeout } } = self.context;
@@ -236,7 +242,7 @@ export function markDead(self: Membership, peer: Peer): void {
   self.byId.delete(peer.id);
   self.probing.end(peer);
   self.suspects.delete(peer);
-  // A leave learned through gossip does not say whether the peer has promises in force.
+  // A leave that is only rumored does not say whether the peer's votes are still in force, so assume that they are.
   if (peer.suspicion?.left === true && peer.departed !== peer.boot) noteVoter(self, peer);
   peer.suspicion = undefined;
   peer.alive = false;
@@ -255,7 +261,9 @@ export function depart(self: Membership, peer: Peer): void {
   self.departed.set(peer.boot, peer);
 }
 
-/** Records that the peer may have given a vote just now, which delays its retirement. */
+/**
+ * Records that the peer may have given a vote just now. If a list drops the peer, it counts until that vote expires.
+ */
 export function noteVoter({ context: { voters } }: Membership, peer: Peer): void {
   if (voters.listed !== undefined) notePromise(voters.listed, peer);
 }
@@ -300,8 +308,8 @@ export function reviewOutgoing(self: Membership): void {
 }
 
 /**
- * Retires a delisted voter that has been silent for a timeout. A voter that announces its leave is removed immediately,
- * but counts until its promises expire because a leader may still rely on its vote. So does one that abstains.
+ * Retires a delisted voter, so that it counts in no quorum, once it is dead or has abstained for a timeout. Its last
+ * votes must have expired too, even if it has announced its leave, because a leader may still rely on them.
  */
 function retireIfOver(self: Membership, peer: Peer): void {
   const { now, config, voters } = self.context;
@@ -321,7 +329,9 @@ export function dismiss(self: Membership, peer: Peer): void {
   else sortIn(self, peer);
 }
 
-/** Sorts all peers into their rings again: whether strangers are credible depends on the secret. */
+/**
+ * Sorts all live peers into their probe orders again. A change of the secret changes whether strangers are believed.
+ */
 export function reviewCredibility(self: Membership): void {
   for (const peer of self.byBoot.values()) sortIn(self, peer);
 }

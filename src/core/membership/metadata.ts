@@ -1,6 +1,7 @@
 /**
- * The metadata of peers. Every change starts a new incarnation, so the incarnation is its version and heartbeats need no
- * field for it. It travels in handshakes and in alive rumors; a member that missed those asks the owner when it next hears it.
+ * The metadata of peers. Every change starts a new incarnation, so the incarnation is the metadata's version and
+ * heartbeats need no field for it. Metadata travels in handshakes and in alive rumors. A member that missed those asks
+ * the peer when it next hears from it.
  *
  * @module
  */
@@ -9,7 +10,9 @@ import { NO_RUMORS } from "../message/blank.ts";
 import type { Ack, AliveRumor, Boot, Ping, Rumor } from "../message/message.ts";
 import type { Peer } from "./peer.ts";
 
-/** Returns the sender's metadata from a heartbeat, in the format of {@linkcode AliveRumor.metadata}. */
+/**
+ * Returns the sender's metadata from a heartbeat: undefined if it has none, and `null` if the message leaves it out.
+ */
 export function metadataIn(message: Ping | Ack, from: Boot): AliveRumor["metadata"] {
   const { status, gossip } = message;
   if (!status.hasMetadata) return undefined;

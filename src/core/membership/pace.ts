@@ -10,9 +10,15 @@ import { isMeshed, type Membership } from "./state.ts";
 
 /** The fewest peers that allow the slower pace. */
 const MANY = 5;
-/** The shortest timeout that allows it, in intervals. A probe and a suspicion must fit in after two silent intervals. */
+/**
+ * The shortest timeout that allows the slower pace, in intervals. After two silent intervals, a probe and a suspicion
+ * must still fit into the timeout.
+ */
 const LONG_TIMEOUT = 5;
-/** Intervals after which a peer is due at every second heartbeat. Heartbeats are not evenly spaced. */
+/**
+ * At the slower pace, a peer is pinged at every second heartbeat. It is due after this many intervals, which is less
+ * than two because heartbeats are not evenly spaced.
+ */
 const SECOND_BEAT = 1.5;
 
 /** Whether the cluster's size and timing allow the slower pace. */
@@ -35,7 +41,7 @@ export function ofLate(self: Membership): number {
   return (paceOf(self) + 1) * self.context.config.interval;
 }
 
-/** Whether a peer of a calm mesh is due for a ping, because the last heartbeat skipped it or its own ping is missing. */
+/** Whether a peer is due for a ping at the slower pace: the last heartbeat skipped it, or its own ping is missing. */
 export function isDueWhenCalm({ context: { now, config } }: Membership, { lastPing, lastSign }: Peer): boolean {
   return now - Math.min(lastPing, lastSign) > SECOND_BEAT * config.interval;
 }

@@ -1,5 +1,6 @@
 /**
- * The state that a member keeps for each peer.
+ * The state that a member keeps for each peer. Times are monotonic ms. A boot is the random id of one process. A cookie
+ * is a value sent to an address, which the process there presents to prove that it receives at that address.
  *
  * @module
  */
@@ -40,7 +41,7 @@ export interface Peer {
   readonly address: string;
   /** Whether options or discovery list the peer. A listed peer may lead and is never forgotten. */
   configured: boolean;
-  /** Whether it is configured or was before: a member that was taken off the list may still hold votes. */
+  /** Whether the peer is or ever was configured. A member that was taken off the list may still hold votes. */
   wasConfigured: boolean;
   alive: boolean;
   /** The boot of the current or most recent process. */
@@ -50,11 +51,11 @@ export interface Peer {
   /** The latest known incarnation of this boot. */
   incarnation: number;
   /**
-   * An incarnation that others may consider dead although the peer is alive. Cleared when the peer announces a later
-   * one.
+   * An incarnation that other members may consider dead although the peer is alive. The peer is told so that it can
+   * refute. Cleared when the peer announces a later incarnation.
    */
   disputed: number | undefined;
-  /** The beat of this boot's newest status. */
+  /** The sequence number of the newest status from this boot. A status that has no higher number is ignored. */
   beat: number;
   id: string;
   weight: number;
@@ -76,16 +77,18 @@ export interface Peer {
   challengedAt: number;
   /** Time of the last direct sign of life. */
   lastHeard: number;
-  /** When it last showed that it hears this member. */
+  /** When the peer last showed that it hears this member. */
   lastHeardBy: number;
   aliveSince: number;
-  /** Since when an outgoing voter has said that it does not vote. Otherwise Infinity. */
+  /** Since when a voter that the list has dropped has been saying that it does not vote. Otherwise Infinity. */
   abstainsSince: number;
   /** When the peer was removed. An unlisted peer is forgotten some time later. */
   removedAt: number;
   /** Number of datagrams that have carried this member's voter list to the current process. */
   votersTold: number;
-  /** The beat of the message that brought `voterList`. */
+  /**
+   * The sequence number of the status that came with `voterList`. It keeps a delayed list from replacing a newer one.
+   */
   voterListBeat: number;
   /** The peer's last reported voter list, and any mismatch with the local one. */
   voterList: VoterList | undefined;
@@ -93,9 +96,9 @@ export interface Peer {
   /** The boot at this address, if it belongs to another cluster. */
   foreign: Boot | undefined;
   lastPing: number;
-  /** When it last pinged this member. */
+  /** When the peer last pinged this member. */
   lastPinged: number;
-  /** When its latest ack arrived, if that was late. Otherwise -Infinity. */
+  /** When the peer's latest ack arrived, if its round trip was long enough to show congestion. Otherwise -Infinity. */
   lateAckAt: number;
   /** The shortest round trip to this address so far, in ms. The rest of a longer one is spent in queues. */
   fastestTrip: number;

@@ -71,7 +71,7 @@ export function answerProbe(self: Membership, asker: Peer, probe: Probe): void {
 }
 
 function beginIndirectProbe(self: Membership, target: Peer, trusts: boolean): IndirectProbe | undefined {
-  // Reserve capacity for credible members.
+  // Askers that are not trusted get only half of the capacity, so that they cannot crowd out the others.
   const most = trusts ? LIMITS.pendingProbes : LIMITS.pendingProbes / 2;
   if (self.indirectProbes.size >= most || !(target.alive || target.configured)) return undefined;
   const { interval, timeout } = self.context.config;
@@ -149,7 +149,7 @@ export function listAwaited(self: Membership): Peer[] {
   return [...self.probing.peers, ...self.suspects].filter((peer) => isOverdue(self, peer));
 }
 
-/** Whether to ping the member again before the next heartbeat: a datagram may have been lost. */
+/** Whether to ping the peer again before the next heartbeat, because a datagram may have been lost. */
 function isOverdue(self: Membership, peer: Peer): boolean {
   if (isSlow(self, peer)) return false;
   const { probe, suspicion } = peer;

@@ -2,6 +2,10 @@
  * Handles the membership data in a packet. Invalid packets are dropped and counted. Election data is returned as a
  * small result.
  *
+ * A sender is verified by a handshake. Its first ping is answered with a cookie, sent to the address that it advertises
+ * (a greeting), and it presents that cookie from then on. A stranger is a sender that neither options nor discovery
+ * list.
+ *
  * @module
  */
 
@@ -140,7 +144,8 @@ function greet(self: Membership, { source, from }: Packet, { nonce, status: { ad
   const { context, context: { now } } = self;
   const isConfigured = known?.configured === true;
   const bucket = isConfigured ? self.greetings.configured : self.greetings.others;
-  // Each voter has one greeting an interval in reserve, so that a flood in one member's name locks out no other.
+  // Each voter may be greeted once per interval despite the rate limit. Otherwise a flood of pings in one member's name
+  // would lock out the voters.
   const isReserved = known !== undefined && isVoter(self, known) && now - known.challengedAt >= context.config.interval;
   if (!isReserved && !takeToken(bucket, LIMITS.greetings, now)) return drop(context, "flooded");
   if (known === undefined && isFull(self)) return drop(context, "too-many-members");
@@ -160,10 +165,11 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const known = sender === "stranger" ? undefined : sender;
   const expected = expectedOf(self, status.address, from, known);
   const shows = cookie === expected;
-  // With a witness, a handshake may have waited for the store. That says nothing about the network or the peer's load.
+  // With a witness, a handshake may have waited while one side checked in the store that the other belongs to the
+  // cluster. That delay says nothing about the network or the peer's load.
   const mayHaveWaited = message.cookie !== NO_COOKIE && self.context.voters.recorded !== undefined;
   const matched = known !== undefined && matchAck(self, known, nonce, mayHaveWaited);
-  // An ack without a recent challenge may be a replay.
+  // An ack that presents the right cookie may be a replay, unless this member has sent that cookie recently.
   const isAsked = known === undefined || self.context.now - known.challengedAt <= self.context.config.timeout;
   if (!matched && !(shows && isAsked) && !(known !== undefined && isVerified(known, from, cookie))) {
     return drop(self.context, "bad-cookie");
@@ -226,7 +232,8 @@ function mayEnter(self: Membership, peer: Peer | undefined, from: Boot): boolean
 function takeFarewell(self: Membership, packet: Packet, message: Release | Leave): Heard | undefined {
   const { from, cookie } = packet;
   let peer = self.byBoot.get(from) ?? self.departed.get(from);
-  // The rumor of a leave may overtake it and remove its sender, but only the leave itself frees the votes.
+  // The rumor of a leave may arrive before the leave message, and remove the peer. The message must still be accepted,
+  // because only it frees the votes.
   if (message.kind === "leave") peer ??= self.voterPeers.items.find(({ boot }) => boot === from);
   if (peer === undefined || cookie !== expectedOf(self, peer.address, from, peer)) {
     return drop(self.context, "bad-cookie");
@@ -273,17 +280,19 @@ function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
   }
   const { incarnation, boot } = peer;
   const { status } = message;
-  // A process whose clock was far ahead leaves behind an incarnation that later processes cannot reach.
+  // Incarnations start at the wall clock's time. If the previous process's clock was far ahead, the new process cannot
+  // outbid that incarnation, and is not asked to.
   const isReachable = incarnation <= status.incarnation + LIMITS.clockLead;
   const isOutdated = boot !== UNKNOWN_BOOT && status.incarnation <= incarnation && isReachable;
   markAlive(self, peer, from, { ...status, metadata: metadataIn(message, from) });
   peer.proved = true;
   if (isOutdated) {
-    // Until it refutes, other members will consider it dead or consider its predecessor alive.
+    // Other members go by the higher incarnation, so they take this process for dead, or its predecessor for alive.
+    // `disputed` makes this member tell the process, which then refutes.
     peer.disputed = incarnation;
     peer.incarnation = incarnation;
   } else spread(self, aliveRumor(peer));
-  // A partition has healed, and the other side may have more members.
+  // A process that was taken for dead is back, so a partition has healed. The other side may have more members.
   if (boot === from) pullAll(self, peer);
 }
 
@@ -292,7 +301,8 @@ function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumo
   if (status.beat <= peer.beat) return false;
   peer.beat = status.beat;
   if (status.voting) noteVoter(self, peer);
-  // A delisted peer may still be finishing a lead, for which it needs this member's support.
+  // A dropped voter is retired once it has abstained for a timeout. If it is not even listed as a member, it must also
+  // be idle: it may still be finishing a lead, and this member would give a retired peer no more votes.
   const abstains = isOutgoing(self, peer) && !status.voting && (status.idle || listed(self).has(peer.address));
   peer.abstainsSince = abstains ? Math.min(peer.abstainsSince, self.context.now) : Infinity;
   if (!mayChange(self, peer, status, metadata)) {
@@ -307,7 +317,10 @@ function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumo
   return true;
 }
 
-/** Limits the `updated` events that strangers cause. A later heartbeat brings a refused change again. */
+/**
+ * Whether to apply a change of a peer's weight, eligibility or metadata. Strangers are rate limited, because each
+ * change causes an `updated` event. A later heartbeat repeats a refused change.
+ */
 function mayChange(self: Membership, peer: Peer, status: Status, metadata: AliveRumor["metadata"]): boolean {
   if (isCredible(self, peer)) return true;
   const isSame = status.weight === peer.weight && status.eligible === peer.eligible &&

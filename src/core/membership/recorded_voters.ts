@@ -1,5 +1,5 @@
 /**
- * The membership's side of voters that a witness records. They count as listed, whatever discovery says.
+ * Applies the voters that a witness records to the peers. Those voters count as listed, whatever discovery says.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import { dismiss, enlist } from "./membership.ts";
 import { infoOf } from "./peer.ts";
 import { isVoter, listed, type Membership } from "./state.ts";
 
-/** Brings the peers in line with the lists and the voter set, which was `before`. This member's role was `role`. */
+/**
+ * Brings the peers in line with the list of members and the voter set, and emits `updated` for each member that has
+ * gained or lost its vote. `before` and `role` are the voter set and this member's role before the change.
+ */
 export function followVoters(self: Membership, before: VoterSet, role: Role): void {
   const { context, context: { voters, effects, config } } = self;
   for (const address of listed(self)) enlist(self, address);

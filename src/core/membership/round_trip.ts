@@ -21,7 +21,7 @@ const MEAN_GAIN = 1 / 8;
 const DEVIATION_GAIN = 1 / 4;
 const DEVIATIONS = 4;
 
-/** Adds a round-trip sample. One that is only an upper bound serves until there is a better one. */
+/** Adds a round-trip sample. A sample that is only an upper bound is used only until there is an exact sample. */
 export function noteRoundTrip(trips: RoundTrips, ms: number, now: number, isUpperBound: boolean): void {
   const isFirst = Number.isNaN(trips.mean) || trips.isUpperBound;
   if (isUpperBound && !isFirst) return;

@@ -2,6 +2,9 @@
  * Sends pings, acks and other messages to one peer. The status and leader hint can change during a step, so they are
  * filled in at its end.
  *
+ * Each message presents the cookie that its receiver has issued to this member. A cookie is sent to a process's
+ * address, so presenting it proves that the process receives there. A boot is the random id of one process.
+ *
  * @module
  */
 
@@ -88,7 +91,7 @@ export function challenge(
   message.cookie = expected;
   // Omit gossip, or an unverified sender would receive more than it sent.
   message.voters = voterListFor(self, peer);
-  // For the same reason, metadata goes only where a forged ping cannot direct it at a third party.
+  // Metadata enlarges the reply too, so it is sent only where a forged ping cannot direct it at a third party.
   const { sealed, metadata } = self.context.config;
   if (sealed || peer?.configured === true) message.metadata = metadata;
 }
@@ -101,7 +104,7 @@ export function showCookie(self: Membership, peer: Peer, to: Boot, expected: Coo
   message.metadata = self.context.config.metadata;
 }
 
-/** Asks a peer for its metadata, unless a handshake is still to come: that brings it anyway. */
+/** Asks a peer for its metadata, unless the handshake is still to come, which brings the metadata anyway. */
 export function askForMetadata(self: Membership, peer: Peer): void {
   if (cookieTo(peer) !== NO_COOKIE) send(self, peer, { kind: "metadata-query" });
 }

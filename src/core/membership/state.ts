@@ -1,5 +1,12 @@
 /**
- * A member's membership state.
+ * A member's state for SWIM, which finds out who is alive. These terms are used throughout the folder:
+ *
+ * - A boot is the random id of one process. A peer is an address, at which boots follow each other.
+ * - A peer is configured, or listed, if options or discovery name it. Any other peer is a stranger.
+ * - A peer is credible if its gossip is believed: it is configured, or a secret authenticates all datagrams.
+ * - A configured peer that is not alive is absent.
+ * - A cookie is a value that a member sends to a peer's address. The peer presents it to prove that it receives there.
+ * - A cluster is a full mesh if it is so small that every member pings all others.
  *
  * @module
  */
@@ -35,10 +42,11 @@ import { type Budget, budgetOf, isMesh } from "./swim.ts";
 /** An indirect probe that this member runs for other members. This is the receiving side of SWIM's ping-req. */
 export interface IndirectProbe {
   readonly askers: Set<Boot>;
-  /** Whether the target was pinged for them. */
+  /** Whether the target was pinged on behalf of the askers. */
   pinged: boolean;
   /** When to send the askers a nack. It is sent only once. */
   nackAt: number;
+  /** When to give up waiting for the target. */
   readonly until: number;
 }
 
@@ -66,21 +74,25 @@ export interface Heard {
   readonly isNews: boolean;
   /** The leader, as reported by a credible peer. */
   readonly leaderHint: LeaderHint | undefined;
-  /** Whether an ack is owed, which may carry an answer. */
+  /** Whether this member owes the sender an ack. The election may add its votes to that ack. */
   readonly wantsAck: boolean;
 }
 
-/** Whether this member is on the list. See `listing.ts`. */
+/** Whether this member is on the list of members. See `listing.ts`. */
 export interface Listing {
-  /** Where it has been named so far. */
+  /** Which list has ever named this member: its own list of members, or only a list of voters. Undefined if none. */
   listedBy: "own-list" | "voters" | undefined;
-  /** Until this time the voters may still know it as a former voter, whether or not they list it. */
+  /**
+   * Until this time the voters' lists are ignored. Voters count a former voter as listed until they have retired it.
+   */
   inDoubtUntil: number;
-  /** Whether it was listed and no longer is. It must then hand over and stay out. */
+  /** Whether this member was listed and has been taken off the list. It must then hand over and stay out. */
   isDelisted: boolean;
   /** Whether the platform lists all members, and has never listed this one. Only with a witness. */
   isUnlisted: boolean;
-  /** The listed addresses at which no member seems to run. Only with a witness. */
+  /**
+   * The listed addresses at which no member seems to run, such as the pods of a Kubernetes Job. Only with a witness.
+   */
   jobPods: ReadonlySet<string>;
 }
 
@@ -132,11 +144,16 @@ export interface Membership {
   readonly turns: SmallSet<Peer>;
   /** The remaining send budget for this interval. */
   budget: Budget;
-  /** Pings of this interval that a calm member of a large cluster has not sent. */
+  /**
+   * Pings of this interval that a member of a large cluster has skipped because all was calm. News makes it send them.
+   */
   skippedTurns: number;
   /** Ranges from 0 to `WORST_HEALTH`. The higher it is, the more likely the peers' silence is a local fault. */
   localHealth: number;
-  /** The congestion at the start of the last tick. A fall at any other time would move deadlines into the past. */
+  /**
+   * The congestion, on the scale of `localHealth`. It stretches the deadlines of probes. It is updated only at the
+   * start of a tick, because a fall at any other time would move those deadlines into the past.
+   */
   congestion: number;
   /** Peers with a pending probe. */
   readonly probing: PendingProbes;
@@ -157,7 +174,7 @@ export interface Membership {
     readonly others: Bucket;
     /** Rate limit for admitting unlisted processes that presented their cookie. */
     readonly entries: Bucket;
-    /** Rate limit for changes to their weight, eligibility or metadata. */
+    /** Rate limit for changes to the weight, eligibility or metadata of unlisted processes. */
     readonly updates: Bucket;
   };
   readonly heard: Mutable<Heard>;
@@ -215,12 +232,12 @@ export function createMembership(context: Context): Membership {
   };
 }
 
-/** A nonce that only this peer can echo. */
+/** Draws the nonce for a message to a peer. Nobody can echo it without having seen that message. */
 export function nextNonce(self: Membership, peer: Peer): number {
   return drawNonce(noncesFor(self, peer));
 }
 
-/** Returns the stream of the nonces that go to a peer. */
+/** Returns the stream of the nonces that go to a peer. Strangers see nothing of the stream for configured peers. */
 export function noncesFor({ nonces }: Membership, peer: Peer): Words {
   return peer.configured ? nonces.configured : nonces.strangers;
 }
@@ -230,7 +247,9 @@ export function isVoter({ context }: Membership, { address }: Peer): boolean {
   return context.voters.set.isVoter(address);
 }
 
-/** Whether the peer was dropped from the voters, and counts until it is retired. */
+/**
+ * Whether a new list has dropped the peer from the voters. Its vote still counts until it falls silent and is retired.
+ */
 export function isOutgoing({ context }: Membership, { address }: Peer): boolean {
   return isDropped(context.voters, address);
 }
@@ -264,8 +283,8 @@ export function mayClaim(self: Membership, peer: Peer): boolean {
 }
 
 /**
- * Whether to trust a peer's reports about other members. A stranger could get every member removed, or keep dead ones
- * listed.
+ * Whether to trust a peer's reports about other members. A stranger could otherwise get every member removed, or keep
+ * dead members alive.
  */
 export function isCredible({ context: { config } }: Membership, peer: Peer): boolean {
   return peer.configured || config.sealed;

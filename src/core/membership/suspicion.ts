@@ -32,7 +32,8 @@ export function suspect(self: Membership, peer: Peer, incarnation: number, by: B
     self.suspects.add(peer);
   }
   if (own && !peer.suspicion.own) {
-    // Backdate it even if a rumor came first. Peers at the slower pace do not all probe in the same interval.
+    // Count the suspicion from the peer's silence even if a rumor started it. Members that ping only every second
+    // interval do not all probe the peer in the same interval.
     peer.suspicion = { ...peer.suspicion, own, since: Math.min(peer.suspicion.since, silentSince(self, peer)) };
     // Removal no longer has to wait for a direct ping, however many members already suspect the peer.
     hasten(self, peer, peer.suspicion);
@@ -104,12 +105,13 @@ export function lookUpCondemned(self: Membership): void {
 }
 
 /**
- * Returns a lower bound on the time of the next removal. This runs for every packet, and a packet may affect any
- * suspect.
+ * Returns a lower bound on the time of the next removal. The exact time would take a pass over all suspects, which is
+ * too costly because this runs for every packet.
  */
 export function nextRemovalDue(self: Membership): number {
   hastenAll(self);
-  // A confirmation can move a removal into the past. That must not count as a late tick.
+  // A further accuser can move a removal into the past. The result is never before now, or the member would take its
+  // next tick for late and conclude that it had been paused.
   return Math.max(self.context.now, self.removalsFrom);
 }
 
@@ -148,7 +150,7 @@ function hasten(self: Membership, peer: Peer, suspicion: Suspicion): void {
   self.removalsFrom = Math.min(self.removalsFrom, removalDue(self, peer, suspicion));
 }
 
-/** Recomputes the next removal when few witnesses remain, because that shortens all suspicions. */
+/** Recomputes the next removal if few peers are left to confirm suspicions, because all suspicions then end sooner. */
 function hastenAll(self: Membership): void {
   if (witnessesOf(self) < MOST_SUSPICIONS) self.removalsFrom = findRemovalDue(self);
 }
@@ -168,7 +170,7 @@ function removalDue(self: Membership, peer: Peer, suspicion: Suspicion): number 
   const confirmations = Math.max(0, by.size - 1);
   const length = suspicionTimeout({ interval, timeout, confirmations, witnesses });
   const due = since + length;
-  // In a full mesh, direct observation overrides rumors.
+  // Whatever the rumors say, a peer stays for a timeout after its last sign of life.
   return Math.max(due, peer.lastSign + timeout, answerDue);
 }
 

@@ -8,12 +8,15 @@
 /** Maximum number of peers for a full mesh, and the peers pinged per interval above that size. */
 const MESH = 9;
 const FANOUT = 5;
-/** Peers pinged per interval in a large cluster that is calm. */
+/**
+ * Peers pinged per interval in a large cluster that is calm: a member has no rumors to spread and misses no answers.
+ */
 export const CALM_FANOUT = 2;
 /** Absent peers pinged per interval in a large cluster. */
 const SEARCHES = 2;
 /** Peers rumored dead that are pinged per interval. Each needs a ping before its removal, and many may fail at once. */
 const LOOKUPS = 8;
+/** Indirect probes that a member of a large cluster starts per interval. */
 const ASKED = 2;
 /** Helpers per indirect probe: SWIM's k. */
 const HELPERS = 3;
@@ -81,7 +84,7 @@ export function isMesh(peers: number): boolean {
   return fanout(peers) === peers;
 }
 
-/** Returns the probe timeout in ms: one interval, plus one per point of strain. */
+/** Returns the probe timeout in ms: one interval, plus one per point of {@linkcode Crowd.strain}. */
 export function probeTimeout(interval: number, strain: number): number {
   return interval * (1 + strain);
 }

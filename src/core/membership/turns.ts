@@ -20,13 +20,13 @@ const SEARCHERS = 2;
 export interface Wanted {
   /** Whether to ping all voters, to request votes or check reachability. */
   readonly voters: boolean;
-  /** Future voters, whose support must not expire. */
+  /** Future voters that already vote for this member's leads. Their votes expire unless they are pinged. */
   readonly learners: readonly Peer[];
   /** Whether this member is waiting for absent voters and pings them as often as live ones. */
   readonly absent: boolean;
-  /** Whether to keep the full pace even if the membership is calm. */
+  /** Whether to ping at the full rate even if the cluster is calm. See `pace.ts`. */
   readonly fullPace: boolean;
-  /** Whether to ping this peer of a full mesh at any pace. */
+  /** Whether to ping this peer of a small cluster in every interval, even if the others are pinged less often. */
   readonly isClose: (peer: Peer) => boolean;
 }
 
@@ -48,7 +48,7 @@ export function findTurns(self: Membership, wanted: Wanted): void {
   if (absent.size > 0) {
     absent.take(budget.searches, random, turns, (peer) => isDue(self, peer, wanted) && isSearcher(self, peer));
   }
-  // The voters would be overloaded if every member kept searching for them.
+  // Only voters and new members keep pinging absent voters. If every member did, the voters would be overloaded.
   const looks = votes(self) || now < self.newUntil;
   for (let index = 0; index < voterPeers.items.length; index++) {
     const peer = voterPeers.items[index]!;
@@ -103,8 +103,8 @@ function isDue({ context: { now, config } }: Membership, peer: Peer, wanted: Wan
 }
 
 /**
- * Whether this member is among the few that ping an absent peer in this interval. A peer that was removed for being slow
- * could never catch up if a whole large cluster kept pinging it.
+ * Whether this member is among the few that ping an absent peer in this interval. A peer that was removed for being
+ * slow could never catch up if a whole large cluster kept pinging it.
  */
 function isSearcher(self: Membership, peer: Peer): boolean {
   if (isMeshed(self) || peer.lastPing === -Infinity) return true;

@@ -31,7 +31,8 @@ export function believe(self: Membership, rumor: Rumor): void {
     case "dead":
       if (peer?.boot !== rumor.boot) return;
       if (peer.alive) return hearIll(self, peer, rumor);
-      // The sender missed the removal, and no member will confirm its suspicion.
+      // The sender suspects a peer that is already removed here. Nobody will confirm that suspicion, so repeat the news
+      // of the death.
       if (rumor.kind === "suspect" && rumor.incarnation <= peer.incarnation && !self.broadcasts.has(peer.address)) {
         spread(self, deadRumor(peer));
       }
@@ -80,7 +81,10 @@ function hearOfLiving(self: Membership, peer: Peer, rumor: AliveRumor): void {
   if (hasNewMetadata) spreadMetadata(self, peer);
 }
 
-/** Passes on metadata that may have arrived later than its incarnation. It must not displace the rumor of a suspicion. */
+/**
+ * Gossips a peer's metadata, which may have arrived later than its incarnation. A suspect's metadata is not gossiped:
+ * the queue holds one rumor per peer, and the suspicion must stay in it.
+ */
 export function spreadMetadata(self: Membership, peer: Peer): void {
   if (peer.suspicion === undefined) spread(self, aliveRumor(peer));
 }
@@ -92,8 +96,9 @@ function hearIll(self: Membership, peer: Peer, rumor: SuspectRumor | DeadRumor):
 }
 
 /**
- * Whether a rumor's incarnation is implausibly high. Incarnations count up from the wall clock at a member's start. One
- * far above the local clock could never be refuted, so it is accepted only from the member itself.
+ * Whether a rumor's incarnation is implausibly high. Incarnations count up from the wall clock at a member's start. A
+ * rumor far above the local clock could never be refuted, so such an incarnation is accepted only from the member
+ * itself.
  */
 function isBeyond({ context, incarnation }: Membership, peer: Peer | undefined, rumor: Rumor): boolean {
   if (rumor.incarnation >= LIMITS.maxTerm) return true;

@@ -47,7 +47,7 @@ export function voterListFor(
 
 /** Returns the voter list unless it has been sent to this peer often enough. */
 export function voterListDue(self: Membership, peer: Peer): VoterList | undefined {
-  // It may have no other way to learn that it was removed.
+  // A dropped voter gets the list every time, because it may have no other way to learn that it was removed.
   if (isOutgoing(self, peer)) return voterListFor(self, peer);
   if (peer.votersTold >= TELLINGS) return undefined;
   peer.votersTold += 1;
@@ -71,9 +71,9 @@ export function foreignVoters(
 }
 
 /**
- * Returns the number of voters in which the two lists differ, or 0 if they cannot be compared. Only fixed lists can:
- * discovered ones differ whenever an address changes, and stay safe because a voter that was dropped counts until it is
- * silent.
+ * Returns the number of voters in which this member's list and a peer's differ, or 0 if they cannot be compared. Only
+ * fixed lists are compared. Discovered lists differ whenever an address changes, and stay safe because a dropped voter
+ * counts until it is silent.
  */
 export function votersApart({ voterList: { told }, context }: Membership, { voterList }: Peer): number {
   if (context.config.fixedVoters !== true || voterList === undefined || voterList.isMany || told.isMany) return 0;
