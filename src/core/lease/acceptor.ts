@@ -1,5 +1,7 @@
 /**
- * The acceptor: in each election, it gives its vote to one candidate at a time.
+ * The acceptor: in each election, it gives its vote to one candidate at a time. A candidate asks for a vote with a
+ * claim. The vote is in force as long as the acceptor's support of that candidate, a promise that each request renews
+ * (see `support.ts`).
  *
  * @module
  */
@@ -44,7 +46,7 @@ export function isVoteFor(state: AcceptorState, boot: Boot, term: number): boole
   return state.holder?.boot === boot && state.term === term;
 }
 
-/** Returns the reason to refuse a claim whoever has the vote. */
+/** Returns a reason to refuse a claim that applies no matter who has the vote, if there is one. */
 export function barTo(self: LeaseState, address: string, { term, inOffice }: Claim): Refusal | undefined {
   if (isAbsurd(self, term)) return "future-term";
   // A delisted member may have an old list, whose quorum need not overlap with that of the new one.
@@ -65,19 +67,24 @@ export function supportRequest(self: LeaseState): readonly PeerClaim[] | Refusal
   return self.acceptor.claims = request.claims.length === 0 ? NO_PEER_CLAIMS : copyClaims(received, request.claims);
 }
 
-/** The next packet overwrites the originals. */
+/** Copies the claims of a packet, because the next packet overwrites the originals. */
 function copyClaims({ address, boot }: Process, claims: readonly Claim[]): PeerClaim[] {
   return claims.map(({ election, term, succeeds, inOffice }): Fields<PeerClaim> => (
     { address, boot, election, term, succeeds: succeeds && { ...succeeds }, inOffice }
   )) as PeerClaim[];
 }
 
-/** Returns a claim that has to wait. It is no longer a leader's, because that lease may end meanwhile. */
+/**
+ * Returns a copy of a claim for answering later. It counts as no leader's claim, because the lease may end meanwhile.
+ */
 export function deferredClaim(claim: PeerClaim): PeerClaim {
   return { ...claim, inOffice: false } as PeerClaim;
 }
 
-/** Answers a claim of a peer that has support, at once or later. `objection` refuses a new vote that would be safe. */
+/**
+ * Answers a claim of a peer that has support, at once or later. `objection` is the caller's reason to refuse a new vote
+ * even if that vote would be safe.
+ */
 export function vote(self: LeaseState, claimed: PeerClaim, objection?: Refusal): Vote {
   const { acceptor, context: { now, voters, config } } = self;
   const { address, boot } = claimed;
@@ -93,8 +100,8 @@ export function vote(self: LeaseState, claimed: PeerClaim, objection?: Refusal):
 }
 
 /**
- * Builds the answer to the process `to`, and leaves out any grant that it does not hold under its present support. Without
- * a process, the answer promises nothing.
+ * Builds the answer to the process `to`, and leaves out any granted vote that the process does not hold under its
+ * present support. If `to` is undefined, the answer promises nothing.
  */
 export function answerWith(self: LeaseState, to: Boot | undefined, votes: readonly Vote[]): Answer {
   const known = to === undefined ? undefined : self.acceptor.supports.get(to);
@@ -139,7 +146,10 @@ function refusalOf(
   return term <= forgottenTerm ? "forgotten" : objection;
 }
 
-/** Votes for this member's own candidacy unless a peer has the vote, or has had a higher term. Returns whether it did. */
+/**
+ * Votes for this member's own candidacy, unless a peer has the vote or a higher term has been promised. A leader
+ * regains a free vote whatever was promised. Returns whether it voted.
+ */
 export function voteForSelf(self: LeaseState, known: Support, claim: Claim): boolean {
   const { boot } = self.context.config;
   if (isHeldAgainst(self, boot, claim)) return false;
@@ -180,7 +190,9 @@ function requireSave(self: LeaseState, state: AcceptorState, from: Boot, { term,
   durability.isUrgent = true;
 }
 
-/** Builds the refusal of a claim, with the limit that it exceeded. Policy gets no function that builds a grant. */
+/**
+ * Builds the refusal of a claim, with the limit that it exceeded. No exported function builds a granted vote unchecked.
+ */
 export function refusalTo(self: LeaseState, claim: Claim, refusal: Refusal): Vote {
   return answerTo(self, claim, refusal);
 }
@@ -264,8 +276,9 @@ function setVote(self: LeaseState, state: AcceptorState, holder: Holder | undefi
 }
 
 /**
- * Forgets the named elections with no vote in force, and keeps their highest promise. Terms above the wall clock stay
- * apart, because they would lock out the candidates of all other elections.
+ * Forgets the named elections with no vote in force, and keeps their highest promised term as a bound for all
+ * elections. An election whose term is ahead of the wall clock is not forgotten, because that bound would lock out the
+ * candidates of all the others.
  */
 function forget(self: LeaseState): void {
   const { acceptor, context: { wall } } = self;

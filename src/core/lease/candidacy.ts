@@ -44,13 +44,16 @@ export function beginCandidacy(
   return candidacy;
 }
 
-/** Whether a term is known to have ended, as this member begins the term `next`. Voters take a successor's word for it. */
+/**
+ * Whether a term is known to have ended, as this member begins the term `next`. This must be certain, because voters
+ * give a successor the votes of that term on its word alone.
+ */
 function isReleased(self: LeaseState, election: ElectionName, { boot, term }: TermId, next: number): boolean {
   const released = self.proposer.inherited.get(election);
   return boot === self.context.config.boot ? term < next : boot === released?.boot && term === released.term;
 }
 
-/** Whether the candidacy has not ended. The observer may end any while it is told of another. */
+/** Whether the candidacy has not ended. A call to the observer about one candidacy may end any other. */
 export function isRunning({ proposer }: LeaseState, candidacy: Candidacy): boolean {
   return proposer.candidacies.get(candidacy.election) === candidacy;
 }
@@ -65,7 +68,10 @@ export function claimOf({ election, term, succeeds, elected: inOffice }: Candida
   return { election, term, succeeds, inOffice };
 }
 
-/** Whether a candidacy is older than a lease, or than the record's floor. It could then win after a newer term. */
+/**
+ * Whether a candidacy has run for longer than a lease, or its term is not above the floor in the witness's record. If
+ * it went on, it could win after a newer term has.
+ */
 export function isOutdated({ proposer, context }: LeaseState, { startedAt, term }: Candidacy): boolean {
   return context.now >= startedAt + leaseLength(proposer.length, context.config.drift) ||
     term <= context.voters.set.bounds.floor;
@@ -91,7 +97,7 @@ export function win(self: LeaseState, candidacy: Candidacy, lease: Lease): void 
   self.observer.won(candidacy);
 }
 
-/** Points the application's view at a lease, or clears it. */
+/** Points the application's view, which `isLeader()` reads, at a lease, or clears it. */
 export function show({ context }: LeaseState, candidacy: Candidacy, lease: Lease | undefined): void {
   const { election, term } = candidacy;
   const { slot = 0, generation = 0 } = lease ?? {};
@@ -108,7 +114,9 @@ export function raiseTerm(self: LeaseState, candidacy: Candidacy, term: number):
   show(self, candidacy, candidacy.shown);
 }
 
-/** Ends a candidacy. A leader's view is cleared first: only then may the caller release its votes, or name a successor. */
+/**
+ * Ends a candidacy. `isLeader()` turns false first: only then may the caller release the votes, or name a successor.
+ */
 export function endCandidacy(self: LeaseState, candidacy: Candidacy, reason: ResignReason): void {
   const { proposer, context: { config: { id, boot }, effects } } = self;
   const { election, term, elected } = candidacy;

@@ -56,7 +56,10 @@ export function restoreVotes(self: LeaseState): void {
   }
 }
 
-/** Puts a `save` before all other effects of this step if they depend on it, or if `mayCatchUp` and anything has changed. */
+/**
+ * Puts a `save` before all other effects of this step if they depend on it, or if `mayCatchUp` is set and anything has
+ * changed.
+ */
 export function saveState(self: LeaseState, mayCatchUp: boolean): void {
   const { durability, context: { effects } } = self;
   if (durability === undefined) return;

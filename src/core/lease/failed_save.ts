@@ -22,7 +22,7 @@ export function retractStep(self: LeaseState): void {
   const won: Terms = new Map();
   for (const effect of effects) if (effect.kind === "elected") won.set(electionOf(effect), effect.token);
   const ended: Terms = new Map([...withUnsavedVote(self), ...won]);
-  // To peers these are lost datagrams.
+  // Drop every message of the step. To the peers that is the same as lost datagrams.
   rewrite(effects, (effect) => effect.kind === "send" ? undefined : effect);
   pool.reset();
   for (const each of [...self.proposer.candidacies.values()]) {
@@ -31,7 +31,7 @@ export function retractStep(self: LeaseState): void {
   rewrite(effects, (effect) => isNewsOf(effect, won) ? undefined : withoutLead(effect, ended));
 }
 
-/** Returns the leads in which this member has voted for itself only now. Their leases may count that vote. */
+/** Returns the leads in which this member's vote for itself is not yet on disk. Their leases may count that vote. */
 function withUnsavedVote(self: LeaseState): [ElectionName, number][] {
   const { boot } = self.context.config;
   const own = self.durability?.before?.votes.filter(([, , holder]) => holder === boot) ?? [];
@@ -48,7 +48,10 @@ function isNewsOf(effect: Effect, leads: Terms): boolean {
     leads.get(electionOf(effect)) === effect.leader.token;
 }
 
-/** Clears a view of one of these leads in its place, because other threads read the view between two effects. */
+/**
+ * Turns an effect that would show one of these leads to `isLeader()` into one that shows no lead. Clearing the lead in
+ * a later effect would not do, because other threads call `isLeader()` between two effects.
+ */
 function withoutLead(effect: Effect, leads: Terms): Effect {
   const isEnded = effect.kind === "lead" && leads.get(electionOf(effect)) === effect.term;
   return isEnded ? { ...effect, leading: false, slot: 0, generation: 0 } : effect;

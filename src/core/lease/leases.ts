@@ -1,5 +1,7 @@
 /**
- * Counting leases. An answer updates one deadline for each lease, however many elections depend on it.
+ * Counting leases. Elections that the same voters have granted share one lease, so an answer updates one deadline for
+ * each lease, however many elections depend on it. A lead is a candidacy that has won. Its view is the shared memory
+ * that `isLeader()` reads, which points to the lease's slot.
  *
  * With a witness, a lease keeps its deadline when it no longer has a quorum. No record drops the set under which it was
  * counted before then, so new voters have that long to answer.
@@ -75,13 +77,17 @@ export function assignLease(self: LeaseState, candidacy: Candidacy): void {
   const lease = leaseFor(self, candidacy);
   setLease(self, candidacy, lease);
   if (!candidacy.elected) return;
-  // Only a new lease is counted here. An older one may still have leads that are about to leave it.
+  // Only a lease without a deadline is counted here. A running lease may still have other leads that are about to move
+  // off it, and they must not see it renewed.
   const holds = lease !== undefined && (lease.deadline > self.context.now || countLease(self, lease));
   if (!holds) abort(self, candidacy, "lease-expired");
   else if (candidacy.shown !== lease) show(self, candidacy, lease);
 }
 
-/** Recorded voters change with every rollout, so a lead would collect their votes for as long as it lasts. */
+/**
+ * Forgets the votes of members that the witness's record no longer lists. The voters change with every rollout, so a
+ * long lead would otherwise pile up their votes.
+ */
 function forgetFormerVoters(self: LeaseState): void {
   const { proposer: { acknowledgements, candidacies }, context: { voters: { set, own } } } = self;
   for (const address of acknowledgements.keys()) {
@@ -96,7 +102,10 @@ function keepsDeadlines({ context }: LeaseState): boolean {
   return context.voters.kind.votesByProcess;
 }
 
-/** Moves a lead only to a lease that holds now. The deadline that another has kept does not rest on this lead's votes. */
+/**
+ * Moves a lead to the lease of its votes, but only if a quorum supports that lease now. A deadline that the lease has
+ * merely kept from earlier does not rest on this lead's votes.
+ */
 function moveLead(self: LeaseState, lead: Candidacy): void {
   const lease = leaseFor(self, lead);
   if (lease === undefined || lease === lead.lease) return;
@@ -110,9 +119,9 @@ function moveLead(self: LeaseState, lead: Candidacy): void {
 }
 
 /**
- * A new set can have so short an outage that the witness's last confirmation is too old for any lease under it. A lead
- * that already has the new voters' votes gets no further vote that would move it, and would expire with its old lease.
- * So the leads try again after the next confirmation.
+ * Repeats the moves that failed for want of a fresh confirmation from the witness. A new set of voters can allow so
+ * short a time after a confirmation that no lease under it holds yet. A lead that already has the new voters' votes
+ * gets no further vote that would move it, and would expire with its old lease.
  */
 function repeatMoves(self: LeaseState): void {
   const { proposer, context: { voters } } = self;
@@ -121,7 +130,10 @@ function repeatMoves(self: LeaseState): void {
   for (const candidacy of proposer.candidacies.values()) if (candidacy.elected) moveLead(self, candidacy);
 }
 
-/** Stops counting a voter's support in the leases that keep their deadlines, because its votes are void. */
+/**
+ * Removes a voter from all leases, because its votes are void. Only with a witness, where leads may stay on an old
+ * lease.
+ */
 export function voidVotes(self: LeaseState, address: string): void {
   if (!keepsDeadlines(self)) return;
   for (const lease of self.proposer.leases) if (lease) lease.voters = lease.voters.filter((each) => each !== address);
@@ -143,7 +155,8 @@ function leaseFor(self: LeaseState, { election, granted }: Candidacy): Lease | u
   const free = leases.indexOf(undefined, DEFAULT_SLOT + 1);
   const slot = free >= 0 ? free : leases.length;
   if (slot < LIMITS.leases) return addLease(self, slot, voters);
-  // Many voters can form more sets than there are slots. The lease of any quorum among them can only expire earlier.
+  // Many voters can form more combinations than there are slots. The candidacy then shares the lease of a smaller
+  // quorum among its voters. That is safe, because such a lease can only expire earlier.
   return usable.find((lease) => isQuorum(self, new Set(lease.voters)));
 }
 
@@ -170,7 +183,8 @@ function countLease(self: LeaseState, lease: Lease): boolean {
   const from = voters.set.quorumTime((address, boot) => supportedSince(self, lease, address, boot));
   if (from === undefined) return false;
   const length = leaseLength(config.timeout, config.drift);
-  // A notice in the record lets others drop the set one outage later.
+  // With a witness, a lease also ends one `outage` after the record was last confirmed. By then, a member that
+  // announced so in the record just after that confirmation may replace the voters.
   const outage = leaseLength(voters.set.bounds.outage, config.drift);
   const valid = validAt(voters);
   const deadline = Math.min(from.now + length, valid.now + outage);
@@ -200,8 +214,8 @@ export function withinSet({ context: { config, voters } }: LeaseState, sentAt: S
 
 /**
  * Keeps the votes of a process that leaves while they are in force. No other candidate can ever get them, so they count
- * as long as it is an outgoing voter. Otherwise its replacement would raise the quorum above the remaining votes. A
- * recorded voter has no replacement at its address, so its votes expire.
+ * for as long as that voter is outgoing (dropped from the list, but still counted). Otherwise its replacement would
+ * raise the quorum above the remaining votes. With a witness this does not apply, and the votes expire.
  */
 export function keepVotes({ proposer, context: { now, wall, config } }: LeaseState, address: string, from: Boot): void {
   const known = proposer.acknowledgements.get(address);

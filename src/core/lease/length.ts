@@ -11,7 +11,10 @@ import type { MemberConfig } from "../input.ts";
 export interface SendTime {
   readonly now: number;
   readonly wall: number;
-  /** How much earlier this is than the true time, because the request was for a shorter lease. */
+  /**
+   * How much earlier these times are than the true ones. A request for a shorter lease is backdated by the difference,
+   * so that the same length can be added to every send time.
+   */
   readonly backdated: number;
 }
 

@@ -33,7 +33,9 @@ export function advance(self: LeaseState, { now, wall }: Fact<Instant>): boolean
   return isJump;
 }
 
-/** Keeps a peer's message until the next step. Policy decides whether its request, answer or release is taken. */
+/**
+ * Keeps a peer's message until the next step. The caller then decides whether its request, answer or release is taken.
+ */
 export function deliver({ received }: LeaseState, address: string, boot: Boot, message: Fact<Message>): void {
   received.address = address;
   received.boot = boot;
@@ -57,7 +59,10 @@ export function reboot(self: LeaseState, boot: Fact<Boot>): void {
   if (voters.recorded !== undefined) followRecord(voters.recorded);
 }
 
-/** Neither votes nor stands again, so that this member may say that it leaves. Returns whether no vote of it is in force. */
+/**
+ * Stops voting and standing for good, so that this member may say that it leaves. Returns whether none of its votes is
+ * in force.
+ */
 export function leave(self: LeaseState): boolean {
   expect(self.proposer.candidacies.size === 0, "a member leaves after its candidacies have ended");
   self.hasLeft = true;
@@ -71,9 +76,12 @@ export function freeLeaver(self: LeaseState, { address, boot }: Fact<Process>): 
   freeVotes(self, boot);
 }
 
-/** Takes the host's proofs, and frees the votes for the processes that are gone. Returns those. */
+/**
+ * Takes the host's proofs, and frees the votes for the processes that are gone: they have ended, and nothing uses their
+ * leases. Returns those processes.
+ */
 export function freeGone(self: LeaseState, ends: Fact<Ends>): readonly Boot[] {
-  // The votes for a member that has only ended have to expire, because its lease may still be in use.
+  // A process that has ended but is not gone keeps its votes until they expire. Its work may have outlived it.
   const gone = takeEnds(self.context.voters.recorded!, ends);
   for (const boot of gone) freeVotes(self, boot);
   return gone;

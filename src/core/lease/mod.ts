@@ -1,9 +1,11 @@
 /**
- * Votes and leases. This folder and `../voters` are the kernel: every rule that "at most one leader" rests on.
+ * Votes and leases. This folder and `../voters` are the kernel: every rule that "at most one leader" rests on. The rest
+ * of the core is policy, which decides when to call the kernel.
  *
- * Policy may ask and decide in any order, and may drop, delay or repeat a message. It passes no `Fact`, but what it sends
- * must be what the kernel has built. A decision that would break a rule has no effect, or throws a `BrokenInvariant`
- * before it changes anything. `tests/kernel` makes such calls at random.
+ * Policy may ask and decide in any order, and may drop, delay or repeat a message. What it sends must be what the
+ * kernel has built, and it passes no `Fact`, an argument that the kernel cannot check. A decision that would break a
+ * rule has no effect, or throws a `BrokenInvariant` before it changes anything. `tests/kernel` makes such calls at
+ * random.
  *
  * @module
  */

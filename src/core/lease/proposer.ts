@@ -1,5 +1,6 @@
 /**
- * The proposer: it numbers its requests, and counts each answer from the send time of the request that it names.
+ * The proposer: this member as a candidate and leader. It numbers its requests to the voters. Each answer names a
+ * request, and a lease counts from when that request was sent.
  *
  * @module
  */
@@ -18,10 +19,10 @@ import { type Acknowledgement, type Candidacy, isWithholding, type LeaseState } 
 import { support } from "./support.ts";
 import { hasEnded } from "./terms.ts";
 
-/** A voter's answers under one epoch that have not been counted yet. */
+/** A voter's answers that have not been counted yet. All are from one epoch, an unbroken period of its support. */
 export interface HeldAnswers extends Process, Genuine {
   readonly epoch: number;
-  /** The newest request that it has answered. */
+  /** The newest request that the voter has answered. */
   sequence: number;
   readonly votes: Map<ElectionName, Vote>;
 }
@@ -49,7 +50,10 @@ export function openRequest(self: LeaseState, length: number): SendTime {
   return sentAt;
 }
 
-/** Builds a part of the newest request, with the claims of these candidacies. Part 0 lasts only for this step. */
+/**
+ * Builds one datagram's part of the newest request, with the claims of these candidacies. Part 0 is a pooled object,
+ * valid only in this step.
+ */
 export function requestWith(
   self: LeaseState,
   part: number,
@@ -138,8 +142,8 @@ export function countAnswer(
 const NONE: readonly Candidacy[] = [];
 
 /**
- * Adds this step's answer to those that are held back, or begins anew if it has another process or epoch. To count them
- * together later is safe, because the network could delay them just as well.
+ * Adds this step's answer to those that are held back, or begins anew if it has another process or epoch. Counting them
+ * together later is safe, because the network could have delayed them in the same way.
  */
 export function holdAnswer(self: LeaseState, before?: HeldAnswers): View<HeldAnswers> {
   expect(!self.context.voters.kind.votesByProcess, "each answer counts under the version of the record that it shows");

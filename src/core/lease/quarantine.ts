@@ -14,7 +14,7 @@ import { isQuarantined, type LeaseState } from "./state.ts";
 import { isInForce } from "./support.ts";
 import { retractPromise } from "./terms.ts";
 
-/** The least jump, as a fraction of the timeout. */
+/** The least change between the two clocks that counts as a jump, as a fraction of the timeout. */
 const JUMP = 0.5;
 
 /** Whether the clocks have jumped apart since the previous step. */
@@ -22,7 +22,10 @@ export function hasJumped({ skew, context: { config } }: LeaseState, { now, wall
   return Math.abs(wall - now - skew) > JUMP * config.timeout;
 }
 
-/** Compares the clocks with the previous step, and begins a quarantine after a jump. Quorum "none" promises nothing. */
+/**
+ * Compares the clocks with the previous step, and begins a quarantine after a jump. Quorum "none" needs no quarantine,
+ * because it has no votes to forget.
+ */
 export function noteClocks(self: LeaseState): void {
   const { durability, acceptor, context: { config, now, wall, voters } } = self;
   const isJump = hasJumped(self, self.context);
@@ -54,7 +57,8 @@ export function suspend(self: LeaseState): void {
 /**
  * With `"until-idle"`, ends the quarantine once all other voters have said that they are idle since it began. No lease
  * can then rest on a forgotten vote, unless the list has shrunk: a dropped member could lead while the rest are idle.
- * The same goes for a candidate that does not vote, so all members must. Quorum "none" only waits to hear all voters.
+ * So could a member that does not vote, so this applies only if all members vote. With quorum "none", the quarantine
+ * ends once all voters are alive.
  *
  * `aliveSince` returns since when the process at a voter's address has been alive, or undefined if it is not.
  */

@@ -26,17 +26,22 @@ import { quarantineLength, type SendTime } from "./length.ts";
 export interface Support {
   /** Never reused. Support that has expired goes on under a new epoch, so its votes stay void. */
   epoch: number;
-  /** The newest request, and a bitmask of its parts. They outlive the promise, so no request is handled twice. */
+  /**
+   * The number of the newest request, and a bitmask of its parts (datagrams) that have arrived. Both are kept after the
+   * promise has expired, so that no request is handled twice.
+   */
   sequence: number;
   parts: number;
   /** The request whose receipt set `expiresAt`. Answers name it, and the proposer counts from its send time. */
   promisedBy: number;
   expiresAt: number;
-  /** When the votes restored for this process expire. Requests do not prolong them. */
+  /**
+   * When the votes for this process expire that were loaded from disk after a restart. Requests do not prolong them.
+   */
   restoredUntil: number;
   /** The number of elections in which the process has the latest vote. */
   elections: number;
-  /** Shared by its newest votes, to save memory. */
+  /** The one `Holder` object that the process's newest votes share, to save memory. */
   holder: Holder | undefined;
 }
 
@@ -48,7 +53,10 @@ export interface Holder {
 
 /** What an acceptor remembers of one election. It is one flat object, because there may be ten thousand. */
 export interface AcceptorState {
-  /** Has the latest vote. While that is in force, only the holder's release or its successor's claim moves it. */
+  /**
+   * The process that has the latest vote, given for `term`. While that vote is in force, only the holder's release or
+   * its successor's claim moves it.
+   */
   holder: Holder | undefined;
   term: number;
   /** At least `term`. A new vote needs a higher term, unless the candidate already leads. */
@@ -56,11 +64,14 @@ export interface AcceptorState {
   /** The newest released term and its candidate. Claims for it may still be in flight. */
   endedTerm: number;
   endedBy: Boot | undefined;
-  /** When the vote first blocked a claim, or its holder was last reminded of it. It is here only to save memory. */
+  /**
+   * When the vote first blocked another candidate's claim, or its holder was last reminded of it. Safety does not rest
+   * on this field. It is here because a separate table would take more memory.
+   */
   contestedAt: number | undefined;
 }
 
-/** A copy of a peer's claim, with its sender. Policy may keep it, and have it answered later. */
+/** A copy of a peer's claim for a vote, with its sender. The caller may keep it, and have it answered later. */
 export interface PeerClaim extends Claim, Process, Genuine {}
 
 /** Shared, because most requests carry no claims. */
@@ -90,13 +101,16 @@ export interface Acceptor {
    * because a message that arrives then may be older than the jump.
    */
   idleAt: Map<string, number> | undefined;
-  /** The claims of the request that it has just supported. Only these can still be a leader's. */
+  /**
+   * The claims of the request that was supported in this step. Only these are believed if they say that their sender
+   * leads, because the sender of an older claim may have lost its lease since.
+   */
   claims: readonly PeerClaim[];
 }
 
 /** A voter's support of this process, as last reported. */
 export interface Acknowledgement extends Holder {
-  /** The newest request that it acknowledged. The support outlasts a lease that begins at `sentAt`. */
+  /** The newest request that the voter has acknowledged. Its support outlasts a lease that begins at `sentAt`. */
   sequence: number;
   sentAt: SendTime;
 }
@@ -109,11 +123,13 @@ export interface Candidacy {
   /** The released term that named this member its successor. */
   readonly succeeds: TermId | undefined;
   readonly startedAt: number;
-  /** The voters that have granted it under their acknowledged support, and under no earlier one. */
+  /**
+   * The addresses of the voters that have voted for this term. A voter is removed when its epoch or process changes.
+   */
   readonly granted: Set<string>;
   /** The wall clock of a voter that refused the term as far ahead. */
   refusedAt: number | undefined;
-  /** Once it is set, the candidacy ends no later than its lease. */
+  /** Whether the candidacy has won. From then on it ends no later than its lease. */
   elected: boolean;
   lease: Lease | undefined;
   /** The lease that the application's view points to. */
@@ -122,13 +138,13 @@ export interface Candidacy {
 
 /** A lease, shared by the candidacies that the same voters granted, so that a renewal is written once. */
 export interface Lease {
-  /** The generation tells it from earlier leases in its slot. */
+  /** The lease's index in the table that `isLeader()` reads. `generation` tells it from earlier leases in that slot. */
   readonly slot: number;
   readonly generation: number;
-  /** Sorted. Each has granted every one of the candidacies. */
+  /** The addresses of the voters, sorted. Each has voted for every one of the candidacies. */
   voters: readonly string[];
   readonly candidacies: Set<Candidacy>;
-  /** Those that are not elected yet. */
+  /** The candidacies of this lease that are not elected yet. */
   readonly waiting: Set<Candidacy>;
   /** Processes that left while their votes were in force. No other candidate can get those votes. */
   readonly kept: Set<Boot>;
@@ -139,7 +155,9 @@ export interface Lease {
 
 /** This member as a candidate and leader. One round of requests serves all its elections. */
 export interface Proposer {
-  /** The number of the newest request or release, and that of the newest request. */
+  /**
+   * Requests and releases are numbered in one series. `sequence` is its last number, and `request` that of a request.
+   */
   sequence: number;
   request: number;
   /** When the newest request was sent, the time from which it counts, and the lease that it asks for, in ms. */
@@ -159,7 +177,10 @@ export interface Proposer {
   generation: number;
   /** The version of the voter set under which the leases were assigned. */
   votersVersion: number;
-  /** If a lead could not move to the lease of its votes: when the voter set had last been confirmed at that time. */
+  /**
+   * Set if a lead had a quorum of new votes, but no lease on them held yet. It is the witness's confirmation of the
+   * voters at that time, and the lead tries again once there is a newer confirmation.
+   */
   moveFailedUnder: Instant | undefined;
 }
 
@@ -167,10 +188,16 @@ export interface Proposer {
 export interface Terms {
   /** The highest term seen in the default election. Heartbeats carry it. */
   seen: number;
-  /** The highest term that a peer has used, or this member has won, in named elections, and those that reached it. */
+  /**
+   * The highest term that a peer has used, or this member has won, in named elections, and the elections that have
+   * reached that term.
+   */
   namedSeen: number;
   readonly atNamedSeen: Set<ElectionName>;
-  /** What this member's candidacy in the default election has raised. */
+  /**
+   * The seen and the promised term before this member last stood in the default election. They are put back if its term
+   * turns out to be far ahead of the voters' clocks.
+   */
   before: { readonly seen: number; readonly promised: number };
   /** Terms that failed because this member's clock was far ahead. They are never used again. */
   distant: { readonly from: number; readonly to: number } | undefined;
@@ -182,7 +209,7 @@ export interface Durability {
   term: number;
   /** The state loaded at startup, as long as it can replace the quarantine. */
   restorable: SavedState | undefined;
-  /** The newest snapshot, the one before it, and the holders of the newest one's votes. */
+  /** The newest snapshot for the disk, the snapshot before it, and the holders of the votes in the newest. */
   saved: SavedState | undefined;
   before: SavedState | undefined;
   holders: Holder[];
@@ -193,11 +220,11 @@ export interface Durability {
   isFailing: boolean;
 }
 
-/** The code that decides when to stand. It is told of what it did not ask for. */
+/** The code that decides when to stand. These calls tell it of the changes that it has not asked for itself. */
 export interface Observer {
   /** Whether requests of the process would be heard. */
   isAlive(boot: Boot): boolean;
-  /** A new vote was granted. `replaced` had the one before. */
+  /** A new vote was granted. `replaced` held the previous vote in that election. */
   voted(election: ElectionName, replaced: Holder | undefined): void;
   won(candidacy: View<Candidacy>): void;
   ended(candidacy: View<Candidacy>, cause: ResignReason | "outdated"): void;

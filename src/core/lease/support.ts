@@ -24,7 +24,8 @@ export function support(
 ): Support | Refusal | undefined {
   const { now, config, voters } = self.context;
   if (self.hasLeft || !mayVote(voters)) return "not-a-voter";
-  // Saved votes are not prolonged either: peers retire a dropped voter a timeout after it has ceased to vote.
+  // While saves fail, not even the votes that are on disk are prolonged. This member says that it does not vote, and if
+  // a list has dropped it, its peers stop counting it a timeout later. All its votes must have expired by then.
   if (self.durability?.isFailing === true) return "quarantined";
   // The lease would outlast this voter's promise, or its quarantine after a restart.
   if (lease > config.timeout) return "longer-lease";
@@ -53,8 +54,9 @@ export function endSupport({ acceptor }: LeaseState, from: Boot): void {
 }
 
 /**
- * Keeps the votes that `boot` got before a restart in force `until` then, and returns their holder. They are never
- * prolonged, because it may have released them already. It claims any that it still wants again.
+ * Keeps the votes that the process `boot` got before this member's restart in force until `until`, and returns their
+ * holder. They are never prolonged, because that process may have released them already. It claims again any vote that
+ * it still wants.
  */
 export function restoreSupport(self: LeaseState, boot: Boot, until: number): Holder {
   const known = supportOf(self, boot);

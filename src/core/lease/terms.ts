@@ -25,8 +25,8 @@ function leastNamedTerm({ terms, acceptor }: LeaseState, election: ElectionName)
 }
 
 /**
- * Records that an election has reached `term`. The default one counts apart, because with quorum "none" its leader
- * has to stay above the highest term seen.
+ * Records that an election has reached `term`. The default election has a counter of its own, because with quorum
+ * "none" its leader has to stay above the highest term seen.
  */
 export function noteTerm({ terms }: LeaseState, election: ElectionName, term: number): void {
   if (election === DEFAULT_ELECTION) return void (terms.seen = Math.max(terms.seen, term));
@@ -56,11 +56,14 @@ export function hasEnded(self: LeaseState, election: ElectionName, term: number)
   return election === DEFAULT_ELECTION ? term <= self.terms.seen : term < leastNamedTerm(self, election);
 }
 
-/** Takes back the term of a failed candidacy if it was far ahead. It would block this member's vote and later terms. */
+/**
+ * Takes back the term of a failed candidacy if a wrong clock put it far ahead. This member would otherwise refuse its
+ * vote for every lower term, and choose its own later terms above that one.
+ */
 export function retractTerm(self: LeaseState, { election, term, refusedAt, granted }: Candidacy): void {
   const { terms, acceptor, context: { wall, voters } } = self;
   const state = acceptor.states.get(election);
-  // A term that a peer has granted must stay ended, or it could not be released.
+  // A term that a peer has voted for is not taken back. Only a term that `hasEnded` can be released to that peer.
   if (state === undefined || [...granted].some((address) => address !== voters.own)) return;
   if (election !== DEFAULT_ELECTION) return retractPromise(self, state, refusedAt ?? wall);
   if (refusedAt === undefined || term <= refusedAt + LIMITS.clockLead) return;
@@ -70,8 +73,8 @@ export function retractTerm(self: LeaseState, { election, term, refusedAt, grant
 }
 
 /**
- * Takes back a promise far ahead of `wall` in a named election. It can only be one to this member itself: what it
- * promised to peers, or won, is at most `namedSeen`.
+ * Lowers a named election's promised term if it is far ahead of `wall`. Such a term can only be from this member's own
+ * failed candidacy: every term that it promised to a peer, or won, is at most `namedSeen`.
  */
 export function retractPromise(self: LeaseState, state: AcceptorState, wall: number): void {
   const plausible = Math.max(self.acceptor.forgottenTerm, self.terms.namedSeen, Math.floor(wall));

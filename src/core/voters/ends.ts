@@ -1,5 +1,6 @@
 /**
- * Who will never vote again. A process has ended if it said so, if a new one holds its address, or if its host proves it.
+ * Who will never vote again. A process has ended if it said so, if a new one holds its address, or if its host proves
+ * it. The host names a process by its place: what it holds while it runs, such as its address in a network namespace.
  *
  * @module
  */
@@ -25,7 +26,7 @@ export function endOwnBoot({ recorded }: Voters): void {
   if (recorded !== undefined) noteEnded(recorded, recorded.owner.config.boot);
 }
 
-/** Takes the host's word. Returns the processes that are gone: nothing uses their leases either. */
+/** Takes the host's proofs. Returns the processes that are gone: they have ended, and nothing uses their leases. */
 export function takeEnds(self: Recorded, { ended, gone, isAlone }: Fact<Ends>): Boot[] {
   const { endedPlaces, places } = self;
   if (isAlone) self.predecessors = new Set(gone);
@@ -45,7 +46,7 @@ export function reviewEnds(self: Recorded): void {
   }
 }
 
-/** Whether this process holds the address that the voter needs. */
+/** Whether this process holds the voter's place, which proves that the voter has ended. */
 export function isDisplaced(self: Recorded, { boot, place }: { readonly boot: Boot; readonly place: string }): boolean {
   return place !== "" && place === self.place && boot !== self.owner.config.boot;
 }
@@ -57,7 +58,7 @@ export function notePlace({ places }: Recorded, boot: Boot, place: string): void
   evictOldest(places, LIMITS.supports);
 }
 
-/** Returns the place of a process as it gave it, or "" if this member does not know it. No proof applies to that. */
+/** Returns the place that a process gave as its own, or "" if it is unknown. No end can be proved for the place "". */
 export function knownPlace({ places, record, place, owner }: Recorded, boot: Boot): string {
   if (boot === owner.config.boot) return place;
   return places.get(boot) ?? record?.sets.flatMap(({ voters }) => voters).find((each) => each.boot === boot)?.place ??

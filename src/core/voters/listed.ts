@@ -1,6 +1,6 @@
 /**
- * Voters that options or discovery list. One that a list drops stays in an outgoing configuration until it is retired,
- * because it may have helped a member with the old list to a lease.
+ * Voters that options or discovery list. A voter that a new list drops may have helped a member with the old list to a
+ * lease. So it stays in an outgoing configuration, of which a leader needs a quorum too, until it is retired.
  *
  * @module
  */
@@ -42,7 +42,10 @@ function roleIn({ wasNamed, owner: { voters: { kind, own } } }: Listed, { addres
   return wasNamed && !addresses.includes(own) ? "outgoing" : "current";
 }
 
-/** Sets whether the peers' lists have dropped this member. That can only make its vote count for less than its own list says. */
+/**
+ * Sets whether the peers' lists have dropped this member. That can turn a current voter into an outgoing one, but never
+ * gives it a greater role than its own list does.
+ */
 export function setDelisted(self: Listed, isDelisted: boolean): void {
   const { roleByList, owner: { voters } } = self;
   voters.role = isDelisted && roleByList === "current" && voters.kind.hasVotes ? "outgoing" : roleByList;
@@ -67,7 +70,7 @@ export function retire(self: Listed, address: string): boolean {
   return true;
 }
 
-/** Forgets the former size once its time is over. */
+/** Forgets the larger number of voters that applied before the list shrank, once a timeout has passed. */
 export function reviewSize({ listed }: Voters): void {
   if (listed?.former === undefined || listed.owner.now < listed.former.until) return;
   listed.former = undefined;

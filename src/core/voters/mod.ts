@@ -1,5 +1,6 @@
 /**
- * The voters: one of the two entries to the kernel. See `../lease/mod.ts` for what a caller can and cannot do.
+ * The voters. This file and `../lease/mod.ts` are the two entries to the kernel, the code that "at most one leader"
+ * rests on. The rest of the core is called policy. That file says what policy can and cannot do.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * Pings that may still be answered. A lease can rest on their send times, because an ack confirms the record.
+ * Pings that may still be answered. Their send times matter to safety: an ack says how long ago the witness confirmed
+ * its record, and a lease counts that age back from when the ping was sent.
  *
  * @module
  */
@@ -31,7 +32,7 @@ export class PendingPings {
     return this.#slots.length;
   }
 
-  /** Records a ping that is sent now or later, and returns its nonce. That is new, so no earlier ack can match. */
+  /** Records a ping that is sent now or later, and returns its nonce. The nonce is new, so no earlier ack can match. */
   add({ now, wall, config }: Owner, stream: Words): number {
     const slot = this.#nextSlot(now - LONGEST_TRIP * config.timeout);
     slot.sentAt = now;
@@ -39,7 +40,10 @@ export class PendingPings {
     return slot.nonce = drawNonce(stream);
   }
 
-  /** At the limit, it reuses the oldest. It spares the first slot if that is from after `stale`, to notice very late acks. */
+  /**
+   * Returns a free slot, a new slot, or at the limit that of the oldest ping. The first slot is spared while its ping
+   * was sent after `stale`, so that one ping stays long enough for a very late ack to be noticed.
+   */
   #nextSlot(stale: number): PendingPing {
     let slot: PendingPing | undefined;
     for (let index = (this.#slots[0]?.sentAt ?? stale) > stale ? 1 : 0; index < this.#slots.length; index++) {

@@ -1,6 +1,9 @@
 /**
- * The rules by which a member adopts the witness's record, and takes its sets as the voters. `docs/internals/protocol.md` gives the
- * argument.
+ * The rules by which a member adopts the witness's record, and takes its sets as the voters.
+ * `docs/internals/protocol.md` gives the argument.
+ *
+ * A lineage is the series of versions since a record was created. The witness confirms a record by answering with it
+ * while it has no notice, which would announce that its voters will be dropped. Leases need a recent confirmation.
  *
  * @module
  */
@@ -28,7 +31,9 @@ export type SaidOfRecord = "lineage" | "version" | "age" | "place";
 const FOREVER: Instant = { now: Infinity, wall: Infinity };
 const UNCONFIRMED: Instant = { now: -Infinity, wall: -Infinity };
 
-/** Returns the ms since then. The monotonic clock may have stood still while the machine slept. */
+/**
+ * Returns the ms from `then` to `at`, by whichever clock shows more. The monotonic clock may stand still during sleep.
+ */
 export function ageOf(then: Instant | undefined, at: Instant): number {
   return then === undefined ? Infinity : Math.max(at.now - then.now, at.wall - then.wall);
 }
@@ -46,7 +51,7 @@ export function takeFromWitness(
 ): void {
   const isUsable = stored !== null && stored.sets.length > 0;
   if (isUsable && isNewer(self, stored)) adopt(self, stored);
-  // Otherwise the answer may only be older than what this member has adopted since.
+  // If this member has adopted a record since it asked, a different answer may merely be outdated, and is ignored.
   else if (adoptions === self.adoptions) {
     if (isUsable && stored.lineage !== self.record?.lineage) adopt(self, stored);
     else examine(self, stored);
@@ -76,7 +81,10 @@ function examine(self: Recorded, stored: WitnessRecord | null): void {
   self.base = isSameRecord(stored, self.record) ? self.record : stored;
 }
 
-/** Makes the sets of the adopted record the voters, before any answer counts under it. A new boot needs that again. */
+/**
+ * Makes the sets of the adopted record the voters. This must happen before any answer counts under that record, and
+ * again when this member gets a new boot (process id), because its own role depends on the boot.
+ */
 export function followRecord(self: Recorded): void {
   const { record, owner: { voters, config: { boot } } } = self;
   if (record === undefined) return;
@@ -134,12 +142,18 @@ export function mayAnswer({ recorded }: Voters, status: RecordStatus | undefined
   return recorded === undefined || isKin(recorded, status);
 }
 
-/** Whether a voter's answer may count. One with a newer record may belong to a set that is about to be dropped. */
+/**
+ * Whether a voter's answer may count. It may not if the voter has a newer record: the set under which this member would
+ * count the vote may be about to be dropped.
+ */
 export function mayCount({ recorded }: Voters, status: RecordStatus | undefined): boolean {
   return recorded === undefined || (isKin(recorded, status) && status.version <= recorded.record!.version);
 }
 
-/** Whether this member answers requests. With a witness all do, because a record that they have not seen may list them. */
+/**
+ * Whether this member answers requests for votes. With a witness, every member does until it has ended, because a
+ * record that it has not seen yet may list it as a voter.
+ */
 export function mayVote({ recorded, role }: Voters): boolean {
   return recorded === undefined ? role !== "none" : !recorded.ended.has(recorded.owner.config.boot);
 }
@@ -152,7 +166,10 @@ export function noteStatus(self: Recorded, boot: Boot, status: Fact<RecordStatus
   if (status.version > (shown.get(boot) ?? 0) && lists(record!.sets, boot)) shown.set(boot, status.version);
 }
 
-/** Fills in this member's status. It must be no older than the votes that it goes out with. */
+/**
+ * Fills in this member's status. It must show a record at least as new as that under which its message's votes were
+ * given.
+ */
 export function sayRecord({ record, confirmedAt, place, owner }: Recorded, status: Mutable<RecordStatus>): void {
   void ({
     lineage: status.lineage = record?.lineage ?? "",
@@ -162,7 +179,7 @@ export function sayRecord({ record, confirmedAt, place, owner }: Recorded, statu
   } satisfies Pick<RecordStatus, SaidOfRecord>);
 }
 
-/** Records a term that later ones, and the floor of the next write, must not be below. */
+/** Records a term that has been used. Later terms must not be below it, nor the `floor` of the next written record. */
 export function raiseFloor(self: Recorded, term: number): void {
   self.highestTerm = Math.max(self.highestTerm, term);
 }

@@ -1,6 +1,11 @@
 /**
- * The next version of the record. A set is dropped only when it has lapsed: no lease that was counted with it as the
- * current set remains, or can arise. So of two leases, the one with the later record needs half of the other's set.
+ * Builds the next version of the witness's record. A set of voters is dropped only when it has lapsed: no lease that
+ * was counted with it as the current set remains, or can arise. So of two leases, the one with the later record needs
+ * half of the other's set.
+ *
+ * A set lapses a timeout after half of it has moved on or ended, or an outage after a notice was written. A notice is a
+ * flag that stops the witness's answers from prolonging leases. A blank is a record without sets that replaces a lost
+ * record, and begins a new lineage of versions. The base is what the witness was last seen to hold.
  *
  * @module
  */
@@ -35,7 +40,9 @@ export interface Change {
 /** What to write: the first record of a cluster, a blank, or the next version. */
 export type Draft = { readonly found: NewSet } | "blank" | Change;
 
-/** Notes the sets of which half has adopted a later one, or has ended. */
+/**
+ * Notes when half of a set's voters have first adopted a later set or have ended. The set lapses a timeout after that.
+ */
 export function reviewMoves(self: Recorded): void {
   const { record, shown, ended, movedAt, owner: { now, config } } = self;
   if (record === undefined || (record.sets.length === 1 && ended.size === 0)) return;
@@ -47,26 +54,38 @@ export function reviewMoves(self: Recorded): void {
   });
 }
 
-/** Returns when the last vote has run out that half of a set gave while it was current. Infinity if they still vote. */
+/**
+ * Returns when the last votes expire that half of a set gave while the set was current. Infinity until half of it has
+ * adopted a later set or ended.
+ */
 export function outvotedAt(self: Recorded, set: RecordedSet): number {
   const { movedAt } = self;
   if (isOfPredecessors(self, set)) return -Infinity;
   return movedAt.size === 0 ? Infinity : (movedAt.get(keyOf(set)) ?? Infinity) + set.timeout;
 }
 
-/** Whether half of a set had gone before this member was alone. Whoever has a lease since then has none of their votes. */
+/**
+ * Whether half of a set had gone before this member started as the only running member. No lease since that moment can
+ * rest on their votes.
+ */
 function isOfPredecessors({ predecessors }: Recorded, { voters }: RecordedSet): boolean {
   if (predecessors === undefined || predecessors.size === 0) return false;
   return voters.filter(({ place }) => predecessors.has(place)).length >= halfOf(voters.length);
 }
 
-/** Returns when a set of this member's record lapses. The wait of a notice holds only for a write on that version. */
+/**
+ * Returns when a set of this member's record lapses. A notice counts only while the witness holds that very version, so
+ * that the write which drops the set fails if anybody has removed the notice.
+ */
 export function lapsesAt(self: Recorded, set: RecordedSet): number {
   const { base, baseAt, record } = self;
   return Math.min(outvotedAt(self, set), base === record && record!.notice ? baseAt + set.outage : Infinity);
 }
 
-/** Whether a notice has stood for the outage of every set. Like a blank, it then leaves no lease of its lineage. */
+/**
+ * Whether a write may begin a new lineage. A notice must have stood for the outage of every set, so that no lease of
+ * the old lineage is left.
+ */
 export function mayRenew({ base, baseAt, record, owner: { now } }: Recorded): boolean {
   return base === record && record?.notice === true && record.sets.every(({ outage }) => now >= baseAt + outage);
 }
@@ -76,7 +95,10 @@ export function blankEnds({ base, baseAt, record, config }: Recorded): number {
   return baseAt + Math.max(config.outage, base!.outage, record?.outage ?? 0);
 }
 
-/** Whether the witness has no record, or only the blank of a patient start, whose writer knew of no cluster. */
+/**
+ * Whether nothing shows that a cluster has existed. This member has adopted no record, and the witness holds none, or
+ * only a blank whose writer knew of no cluster either.
+ */
 export function knowsNoCluster({ base, record }: Recorded): boolean {
   return record === undefined && (base === null || (base?.sets.length === 0 && base.floor === 0));
 }
@@ -86,7 +108,7 @@ export function sendRead(self: Recorded): void {
   self.owner.effects.push({ kind: "witness", ticket: ticketOf(self, false) });
 }
 
-/** Asks the witness to replace the base, and returns the new record. `term` is the highest that this member knows of. */
+/** Asks the witness to replace the base, and returns the new record. `term` is the highest term known here. */
 export function sendWrite(self: Recorded, draft: Draft, term: number): WitnessRecord {
   const { base } = self;
   expect(base !== undefined, "a write follows a read");
@@ -147,7 +169,7 @@ function blank(self: Recorded, floor: number): WitnessRecord {
     sets: [],
     notice: true,
     ended: [],
-    // Without a floor, an impatient member would found a cluster on it at once.
+    // A floor of 0 means that the writer knew of no cluster. A member with `founding: "quick"` would then not wait.
     floor: Math.max(floor, record === undefined ? 0 : 1),
     outage: Math.max(config.outage, record?.outage ?? 0, base?.outage ?? 0),
   };
@@ -155,13 +177,13 @@ function blank(self: Recorded, floor: number): WitnessRecord {
 
 function setOf(self: Recorded, { voters, timeout, outage }: NewSet, number: number): RecordedSet {
   expect(voters.length > 0 && voters.length <= LIMITS.recordedVoters, "a set has voters, and room for them");
-  // After the loss of the record, a new member waits only for the outage in its options.
+  // If the record is lost, a new member waits only for the outage in its options. No set may have a longer one.
   expect(outage <= self.config.outage, "a set has at most its writer's outage");
   const withPlaces = voters.map(({ address, boot }) => ({ address, boot, place: knownPlace(self, boot) }));
   return { voters: withPlaces, timeout, outage, number };
 }
 
-/** Both clocks go into it, because a restored machine would repeat a counter or a random number. */
+/** Draws the id of a new lineage from both clocks. A restored machine would repeat a counter or a random number. */
 function drawLineage({ writes, owner: { now, wall, config } }: Recorded): string {
   return cookieOf(createNonces(config.nonceSeed).cookieKey, `lineage ${writes} ${now} ${wall}`, config.boot);
 }

@@ -1,5 +1,9 @@
 /**
- * A member's voter set, and what it follows from. Plain times are monotonic ms.
+ * A member's voter set, and what it follows from: either lists from options or discovery, or the record that a witness
+ * stores (see `../message/record.ts`). Plain times are monotonic ms.
+ *
+ * A boot is the random id of one process. A place names what a process holds while it runs, such as its address in a
+ * network namespace. The host can prove that a place is free, and so that the process has ended.
  *
  * @module
  */
@@ -13,7 +17,9 @@ import type { Fact, Fields, Genuine } from "../util/access.ts";
 import { type ClusterKind, kindOf } from "./kind.ts";
 import { configurationOf, VoterSet } from "./voter_set.ts";
 
-/** Where this member's own vote counts. */
+/**
+ * Where this member's own vote counts: among the current voters, only among former voters that still count, or nowhere.
+ */
 export type Role = "current" | "outgoing" | "none";
 
 /** A process, and where it listens. */
@@ -43,15 +49,18 @@ export interface Proposal {
 /** What a member keeps of the lists that name its voters. */
 export interface Listed extends Genuine {
   readonly owner: Owner;
-  /** The peers that a list has dropped, until they are retired. */
+  /** The voters that a list has dropped. They still count until they have fallen silent and are retired. */
   readonly dropped: Set<string>;
   /** By a voter's address: until when the process that was last heard there may have a vote in force. */
   readonly promises: Map<string, { boot: Boot; until: number }>;
-  /** A larger size that applied before. A peer may lead on votes counted under it `until` then. */
+  /**
+   * The larger number of voters that applied before the list shrank. Until `until`, a peer may still lead on votes that
+   * were counted under that size.
+   */
   former: { readonly size: number; readonly until: number } | undefined;
-  /** Whether a list of members has ever named this one. A list need not. */
+  /** Whether a list of members has ever named this member. Only then does its absence from a list mean a removal. */
   wasNamed: boolean;
-  /** The most that the lists allow. */
+  /** The role that this member's own list gives it. The peers' lists can only lower it, see `setDelisted`. */
   roleByList: Role;
 }
 
@@ -61,17 +70,27 @@ export interface Recorded extends Genuine {
   readonly config: WitnessConfig;
   /** This member's place. See `RecordedVoter`. */
   readonly place: string;
-  /** Has been stored, and is no blank. Its version never falls, and only the witness changes its lineage. */
+  /**
+   * The adopted record, whose sets are the voters. The witness has stored it, and it has at least one set. Its version
+   * never falls, and only an answer of the witness replaces it by a record of another lineage (another origin).
+   */
   record: WitnessRecord | undefined;
+  /** How many records this member has adopted. A request notes it, so that an outdated answer can be recognized. */
   adoptions: number;
+  /** How many writes this member has sent. */
   writes: number;
   /** What the next write replaces: `null` if there is no record, undefined until that is known. */
   base: WitnessRecord | null | undefined;
-  /** When this member first saw the base. It was stored before. */
+  /**
+   * When this member first saw `base`. The witness stored it no later than that, so waits can safely count from here.
+   */
   baseAt: number;
-  /** No later than a time at which the witness held this member's record, or an older one, free of a notice. */
+  /**
+   * When the record was last confirmed, or earlier. At a confirmation the witness held this record or an older version,
+   * without a notice that its voters will be dropped. Leases end one outage after this time.
+   */
   confirmedAt: Instant | undefined;
-  /** The highest version that each listed voter has shown, in this lineage. */
+  /** The highest version of this member's record that each recorded voter has said it has adopted. */
   readonly shown: Map<Boot, number>;
   /** The place that each process has given as its own, the oldest first. */
   readonly places: Map<Boot, string>;
@@ -81,7 +100,10 @@ export interface Recorded extends Genuine {
   readonly endedPlaces: Set<string>;
   /** By `keyOf` a set: since when half of it is known to have adopted a later set, or to have ended. */
   readonly movedAt: Map<string, number>;
-  /** If this member started alone: the places of those that had gone before. No running member ever got their votes. */
+  /**
+   * If the host proved that no other member ran when this one started: the places of the members that had gone by then.
+   * No running member ever got their votes.
+   */
   predecessors: ReadonlySet<string> | undefined;
   /** The highest term in a peer's status or a record. */
   highestTerm: number;
@@ -147,7 +169,7 @@ function createRecorded(owner: Owner, config: WitnessConfig): Fields<Recorded> {
   };
 }
 
-/** The hash need not be secret, only the same in all processes. */
+/** Returns this member's place. The hash has a zero key: it need not be secret, only the same in all processes. */
 function placeOf({ place, ownPlace = "" }: WitnessConfig, address: string): string {
   if (place === undefined) return ownPlace;
   return cookieOf([0, 0, 0, 0], encodeURIComponent(place), `${address} `);

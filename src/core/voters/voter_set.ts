@@ -10,7 +10,7 @@ import { empty } from "../util/small_set.ts";
 /** The option `quorum`. */
 export type QuorumRule = "majority" | "none" | number;
 
-/** Voters, of which a leader needs a number. */
+/** A group of voters, and how many of their votes a leader needs. */
 export interface Configuration {
   readonly addresses: readonly string[];
   /** With a witness, the only process whose vote counts at each of the addresses. */
@@ -32,7 +32,7 @@ export function halfOf(size: number): number {
   return Math.ceil(size / 2);
 }
 
-/** Returns the configuration of at least `size` voters, among them these. */
+/** Returns the configuration with these voters. Its size is `leastSize` if fewer addresses than that are known. */
 export function configurationOf(rule: QuorumRule, addresses: readonly string[], leastSize: number): Configuration {
   const size = Math.max(leastSize, addresses.length);
   return { addresses, size, needed: quorumOf(rule, size) };
@@ -42,11 +42,11 @@ export function configurationOf(rule: QuorumRule, addresses: readonly string[], 
 export interface Bounds {
   readonly timeout: number;
   readonly outage: number;
-  /** A new term must be above it. The voters that remember the terms up to it may be gone. */
+  /** A new term must be above this one. The voters that remember the terms up to it may be gone. */
   readonly floor: number;
 }
 
-/** A list sets none. */
+/** Voters that come from a list, and not from a witness's record, put no bounds on leases. */
 const NO_BOUNDS: Bounds = { timeout: Infinity, outage: Infinity, floor: 0 };
 
 interface Timed {
@@ -61,7 +61,9 @@ const sorted: Timed[] = [];
  * every configuration, as in Raft's joint consensus.
  */
 export class VoterSet {
-  /** Grows with every change, on this member only. */
+  /**
+   * Grows with every change of the set. Each member counts for itself, so versions of two members are not comparable.
+   */
   readonly version: number;
   readonly current: Configuration;
   readonly outgoing: readonly Configuration[];
@@ -99,7 +101,7 @@ export class VoterSet {
     return this.#current.has(address);
   }
 
-  /** Whether it counts in outgoing configurations only. */
+  /** Whether the vote of this address counts in outgoing configurations only. */
   isOutgoing(address: string): boolean {
     return this.outgoing.length > 0 && this.isVoter(address) && !this.isCurrent(address);
   }
@@ -109,7 +111,7 @@ export class VoterSet {
     return [this.current, ...this.outgoing].every(({ addresses, size }) => addresses.length >= size);
   }
 
-  /** Whether the voters that `counts` accepts are a quorum. It gets a boot if only that process may count. */
+  /** Whether the voters that `counts` accepts are a quorum. With a witness, `counts` also gets the voter's process. */
   hasQuorum(counts: (address: string, boot?: string) => boolean): boolean {
     const isEnough = ({ addresses, boots, needed }: Configuration): boolean =>
       addresses.filter((address, index) => counts(address, boots?.[index])).length >= needed;

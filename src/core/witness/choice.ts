@@ -180,8 +180,8 @@ export function explainOutage(self: WitnessState, current: RecordedSet): OutageC
 
 /**
  * Returns the trimmed voters if the cluster is settled, and otherwise the usual ones. A trimmed set may survive a crash
- * only by a write to the witness, so a cluster of mostly new members keeps the usual number. A member that does not
- * decide the durations keeps whichever of the two is current.
+ * only by a write to the witness, so a cluster of mostly new members keeps the usual number. Unless this member leads
+ * or is first in turn to write, it keeps whichever of the two sets is current.
  */
 function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: readonly number[]): readonly Nominee[] {
   const trimmed = trimVoters(usual);
