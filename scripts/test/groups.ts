@@ -48,7 +48,6 @@ export const PLACES = {
   /** They spend most of their time in waits, so they share a lane of their own, in this order. */
   waiting: [
     "tests/releases/stored_test.ts",
-    "tests/releases/witness_upgrade_test.ts",
     "tests/stores/every_store_test.ts",
     "tests/cli/job_faults_slow_test.ts",
     "tests/cli/job_limits_slow_test.ts",

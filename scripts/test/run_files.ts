@@ -31,8 +31,9 @@ export function denoTest(name: string, args: readonly string[], limit: number = 
 
 function limitOf(file: string): number | undefined {
   if (groupOf(file) === "nightly" || placeOf(file, "building")) return 60 * MINUTE;
-  // A test in the background stands nearly still while others keep the processors busy.
-  return groupOf(file) === "slow" || placeOf(file, "background") ? 15 * MINUTE : undefined;
+  // A test in the background stands nearly still while others keep the processors busy, which can be for a whole run.
+  if (placeOf(file, "background")) return 30 * MINUTE;
+  return groupOf(file) === "slow" ? 15 * MINUTE : undefined;
 }
 
 /** Fetches dependencies first, so that downloads do not delay the subprocesses of a test. */

@@ -1,6 +1,6 @@
 /** Runs clusters in which today's package meets each release that has witnesses and jobs. */
 
-import { beside } from "./beside.ts";
+import { assertEquals } from "@std/assert";
 import { skipIf } from "../tools.ts";
 import { whyNoHistory } from "./history.ts";
 import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
@@ -14,17 +14,16 @@ const why = await whyNoHistory() ?? await whyNo("postgres");
 Deno.test(skipIf(why, "with Postgres, a rolling upgrade and the way back keep one leader"), async (t) => {
   await using stack = new AsyncDisposableStack();
   const [today, stores] = [stack.use(await install([FOR_MEMBERS])), stack.use(new Stores())];
-  const steps = [];
+  // The releases take turns. On a busy machine, a dozen members that start at once answer too late for their leases.
   for (const { commit } of RELEASES.filter((each) => each.stores)) {
     const release = stack.use(await bundleRelease(commit));
-    steps.push(beside(t, undefined, `${commit}: each firing runs once`, async () => {
+    await t.step(`${commit}: each firing runs once`, async () => {
       await using store = await stores.open("postgres");
-      return await witnessUpgradeBreaks(release, today, store);
-    }));
+      assertEquals(await witnessUpgradeBreaks(release, today, store), []);
+    });
     if (commit === "0becef5") {
       const name = `${commit}: the documented statements move its table, and let it use the new one`;
-      steps.push(beside(t, undefined, name, () => holdTableStatements(release, today, stores).then(() => [])));
+      await t.step(name, () => holdTableStatements(release, today, stores));
     }
   }
-  await Promise.all(steps);
 });
