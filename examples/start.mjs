@@ -1,12 +1,20 @@
 // Starts an example. The first time, it builds the package from this clone and installs it there.
-import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { claim, lock } from "./lock.mjs";
 
-function run(command, cwd) {
-  const { status, signal } = spawnSync(command, { cwd, shell: true, stdio: "inherit" });
+async function run(command, cwd, { needsLock = false } = {}) {
+  const child = spawn(command, { cwd, shell: true, stdio: "inherit" });
+  const withdraw = needsLock ? claim(child.pid) : undefined; // the child goes on if only this process is killed
+  const wait = () => {}; // Ctrl-C reaches the child too, so wait for its end
+  process.on("SIGINT", wait);
+  const [status, signal] = await once(child, "exit");
+  process.off("SIGINT", wait);
+  withdraw?.();
   if (status !== 0) process.exit(status ?? 128 + (constants.signals[signal] ?? 0));
 }
 
@@ -18,10 +26,16 @@ if (!names.includes(name)) {
   process.exit(2);
 }
 
-process.on("SIGINT", () => {}); // Ctrl-C reaches the example too, so wait for its end
-if (!existsSync(`${name}/node_modules/@polis/democracy/package.json`)) {
-  run("npm run prepare", "..");
-  const tarball = readdirSync("../npm").find((file) => file.endsWith(".tgz"));
-  run(`npm install --no-save --no-audit --no-fund ../../npm/${tarball}`, name);
+const installed = `${name}/node_modules/.installed`; // written last, so an install that was cut off is repeated
+if (!existsSync(installed)) {
+  const unlock = await lock();
+  process.on("exit", unlock);
+  if (!existsSync(installed)) {
+    await run("npm run prepare", "..", { needsLock: true });
+    const tarball = readdirSync("../npm").find((file) => file.endsWith(".tgz"));
+    await run(`npm install --no-save --no-audit --no-fund ../../npm/${tarball}`, name, { needsLock: true });
+    writeFileSync(installed, "");
+  }
+  unlock();
 }
-run(name === "postgres" && !process.env.DATABASE_URL ? "docker compose up" : "npm start", name);
+await run(name === "postgres" && !process.env.DATABASE_URL ? "docker compose up" : "npm start", name);

@@ -50,7 +50,9 @@ const server = createServer((request, response) => {
   else if (path === "/metrics") response.setHeader("content-type", PROMETHEUS_CONTENT_TYPE).end(metrics.render());
   else if (path === "/cluster") showPage(request, response);
   else response.writeHead(404).end();
-}).listen(PORT, HOST);
+}).listen(PORT, HOST, () => {
+  console.log(`The page is at http://${HOST ?? "localhost"}:${PORT}/cluster (in Compose, see "docker compose ps")`);
+});
 
 // 5. Shutdown
 let stopping;

@@ -51,7 +51,7 @@ async function serve(project, command, variables = {}) {
     await asking;
     return found;
   }
-  return { child, answer, id: (await answer()).id };
+  return { child, answer, address: `http://127.0.0.1:${PORT}/`, id: (await answer()).id };
 }
 
 // Where Nuxt detects CI, it does not wait for its `close` hook after an edit.
@@ -59,7 +59,10 @@ const develop = (project, { flags, devFlags = flags }) =>
   serve(project, ["npm", "start", "--", ...devFlags], { CI: "", GITHUB_ACTIONS: "" });
 
 async function assertStarts(project, framework) {
-  await develop(project, framework);
+  const { address } = await develop(project, framework);
+  const response = await fetch(address);
+  await response.body?.cancel();
+  assertEquals(response.status, 200, "the address that the framework prints should answer");
   await project.until("it migrates and reports", () => /Migrating.*Reporting for/su.test(project.output));
 }
 

@@ -86,6 +86,8 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
   for (const replica of [first, second]) await replica.answers("/readyz", 200);
   assertEquals(replicas.filter(migrates).length, 1, "one replica should migrate");
   assertStringIncludes(await second.answers("/cluster", 200), "<html");
+  const [page] = second.output.match(/(?<=The page is at )\S+/u)!;
+  assertStringIncludes(await (await fetch(page)).text(), "<html");
   await second.answers("/cluster?part=jobs", 200);
 
   await until("an invoice is written", () => first.invoices.length + second.invoices.length > 0, LIMIT);
