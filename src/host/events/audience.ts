@@ -1,11 +1,13 @@
 /**
- * Tracks which events have listeners, because EventTarget does not expose that. `getEventListeners` of `node:events` is no
- * substitute. It throws for the EventTarget of jsdom, as in Jest, and trusts any method `listeners` of a subclass.
+ * Tracks which events have listeners, because EventTarget does not expose that. `getEventListeners` of `node:events`
+ * cannot be used instead. It throws for the EventTarget of jsdom, as in Jest, and if an application's subclass has a
+ * method called `listeners`, it returns whatever that method returns.
  *
  * @module
  */
 
-// Derived from the methods, because consumers without DOM types have no names for these types.
+// These three types are derived from EventTarget's methods, because a project without the DOM's types lacks their
+// names.
 /** The callback of `addEventListener`. */
 export type Callback = Parameters<EventTarget["addEventListener"]>[1];
 /** The options of `addEventListener`. */

@@ -6,7 +6,7 @@
 
 import type { LifecycleEvents } from "./events.ts";
 
-/** The events that are normal activity. */
+/** The events that are logged as normal activity, which are all but `error`. */
 export type LoggedEvents = Omit<LifecycleEvents, "error">;
 
 /** The text of each event. */

@@ -34,7 +34,7 @@ export type LifecycleHandler<Name extends keyof LifecycleEvents> = (detail: Life
 /** A listener for `addEventListener`. */
 export type EventHandler<Handled> = ((event: Handled) => void) | { handleEvent(event: Handled): void };
 
-/** Events that the loop reports. The application thread raises `error` itself. */
+/** The events that come from the loop that runs the election. The application's thread raises `error` itself. */
 export type LoopEvent = Exclude<keyof LifecycleEvents, "error">;
 
 /** A handler for each event. Use undefined to ignore an event explicitly. */
@@ -85,7 +85,7 @@ export class CustomMessageEvent extends CustomEvent<unknown> {
   }
 }
 
-/** The type keeps the list exhaustive. */
+/** The names of the lifecycle events. The annotation makes the compiler check that none is missing. */
 const LIFECYCLE: Readonly<Record<keyof LifecycleEvents, true>> = EVENT_NAMES;
 
 /** Any event handler. The overloads below determine its parameter types. */
@@ -266,7 +266,10 @@ export class TypedEvents extends EventTarget {
    */
   protected advise(_text: string): void {}
 
-  /** Warns about a likely misspelled lifecycle event. It cannot throw, because custom events may have any name. */
+  /**
+   * Warns of a name that looks like a misspelled lifecycle event. That is no error, as a custom event may have any
+   * name.
+   */
   #advise(name: string): void {
     const meant = Object.hasOwn(LIFECYCLE, name) ? undefined : closestTo(name, Object.keys(LIFECYCLE));
     // Names such as "update" and "leaders" are plausible custom events.
@@ -294,7 +297,7 @@ export class TypedEvents extends EventTarget {
   }
 }
 
-/** The event types that `on` listens to for a name. */
+/** Returns the event types that `on` listens to for a name. Only "updated" has two: see `updated_messages.ts`. */
 function typesOf(name: string): Set<string> {
   return new Set([name, messageTypeOf(name)]);
 }
@@ -308,7 +311,7 @@ export function emit<Name extends keyof LifecycleEvents>(
   target.dispatchEvent(new CustomEvent(name, { detail }));
 }
 
-/** An EventTarget, or a lighter object in its place. */
+/** Anything that events can be dispatched on, such as an EventTarget. */
 export interface EventSink {
   dispatchEvent(event: Event): void;
 }
@@ -328,7 +331,7 @@ function listen<Name extends keyof LifecycleEvents>(
   handler: LifecycleHandlers[Name],
 ): () => void {
   if (handler === undefined) return () => {};
-  // Unlike `on`, this never gets a message called "updated".
+  // `on("updated")` may deliver a peer's custom messages of that name. `addEventListener` delivers only the event.
   const listener = ({ detail }: CustomEvent<LifecycleEvents[Name]>): void => handler(detail);
   target.addEventListener<Name>(name, listener);
   return () => target.removeEventListener<Name>(name, listener);

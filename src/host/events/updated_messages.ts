@@ -1,6 +1,7 @@
 /**
- * Keeps messages called "updated" apart from the event of that name. Such messages are older than the event. They are
- * dispatched under a type of their own, and each handler gets one kind only, so a peer cannot forge the event.
+ * Keeps custom messages called "updated" apart from the lifecycle event of that name. The other events' names are
+ * reserved, but programs used this one for messages before the event existed. Such messages are dispatched under an
+ * event type of their own, and each handler gets either the messages or the event, so a peer cannot forge the event.
  *
  * @deprecated Give the message or channel another name.
  * @module
@@ -9,7 +10,7 @@
 /** The name that the event and the messages share. */
 export const UPDATED = "updated";
 
-/** No message can have this name, because it is not printable. */
+/** The event type for messages called "updated". No other message collides with it, because names must be printable. */
 const MESSAGE_TYPE = `\0${UPDATED}`;
 
 const subscribers = new WeakSet<EventTarget>();
@@ -25,8 +26,8 @@ export function noteSubscription(target: EventTarget, channel: string): void {
 }
 
 /**
- * Whether a handler for "updated" gets the messages instead of the event. Only a message has a sender for a second
- * parameter, and only a program that expects messages subscribes.
+ * Whether a handler for "updated" gets the messages instead of the event. It does if it declares a second parameter,
+ * because only messages come with a sender, or if the member has subscribed to a channel of that name.
  */
 export function expectsMessages(target: EventTarget, handler: { readonly length: number }): boolean {
   return handler.length > 1 || subscribers.has(target);

@@ -15,32 +15,40 @@ interface DenoSignals {
   removeSignalListener(name: string, listener: () => void): void;
 }
 
-/** Whether Deno has a listener. */
+/** Whether the signal has a listener that was added with `Deno.addSignalListener`. */
 type Presence = "present" | "absent" | "unknown";
 
 const deno: DenoSignals | undefined = Object(globalThis).Deno;
 const events: EventEmitter = process;
 
 /**
- * Deno's own listeners for one signal. Other runtimes have none.
+ * Tracks the listeners that the application has added for one signal with `Deno.addSignalListener`. On other runtimes
+ * it finds none.
  *
- * Deno can be asked only while nothing listens through `process`, and a member listens all its life. So this asks once
- * before that, and then follows the calls that add and remove listeners.
+ * `askDeno` works only while `process` has no listener for the signal, and a member listens through `process` all its
+ * life. So the constructor asks once, before the member listens, and then observes the calls that add and remove
+ * listeners.
  */
 export class DenoListeners {
   readonly #name: NodeJS.Signals;
-  /** The listeners that were added since the start. Each of `process.on` is one of Deno's too, but is counted there. */
+  /**
+   * The listeners that were added after the constructor, each with the API that added it. `process.on` calls
+   * `Deno.addSignalListener` too, but `count` leaves those listeners out, because `process.listeners` shows them.
+   */
   readonly #newer = new Map<unknown, "deno" | "process">();
-  /** Whether there is a listener from before the start. After one has left, others may or may not remain. */
+  /**
+   * Whether a listener from before the constructor exists. Their number is not known, so the removal of one makes this
+   * `"unknown"`.
+   */
   #older: Presence;
   readonly #stops: (() => void)[] = [];
 
-  /** `onRemoval` is called when a listener from before the start may have been removed. */
+  /** `onRemoval` is called when a listener that is older than this object may have been removed. */
   constructor(name: NodeJS.Signals, onRemoval: () => void) {
     this.#name = name;
     this.#older = askDeno(name);
     if (deno === undefined) return;
-    // `process.on` emits this event just before it calls Deno.
+    // `process.on` emits "newListener" just before it calls `Deno.addSignalListener`, which tells the two apart.
     let origin: "deno" | "process" = "deno";
     const onNewListener = (event: string | symbol): void => void (origin = event === name ? "process" : "deno");
     events.on("newListener", onNewListener);
@@ -58,26 +66,27 @@ export class DenoListeners {
     );
   }
 
-  /** Counts the listeners that are known to be there. */
+  /** Counts the listeners that are known to exist. All that are older than this object count as one. */
   count(): number {
     return [...this.#newer.values()].filter((origin) => origin === "deno").length + Number(this.#older === "present");
   }
 
-  /** Looks for a listener that {@linkcode count} has missed. This library's own listeners must have left. */
+  /** Looks for a listener that {@linkcode count} has missed. Remove this library's own listeners first. */
   findUncounted(): Presence {
     if (this.#older !== "unknown" || this.count() > 0) return "absent";
     return askDeno(this.#name);
   }
 
-  /** Stops following the calls. */
+  /** Stops observing the calls that add and remove listeners. */
   close(): void {
     for (const stop of this.#stops) stop();
   }
 }
 
 /**
- * Deno has no API for this question. But it opens one resource for all listeners of a signal, so a further listener opens
- * none if there already is one. The listeners of `process.on` share that resource, and so hide the others.
+ * Finds out whether the signal has a listener of `Deno.addSignalListener`, for which Deno has no API. Deno opens one
+ * resource for all listeners of a signal. So if adding a listener opens no resource, the signal already had a listener.
+ * The listeners of `process.on` share that resource, so the answer is unknown while any of them exists.
  */
 function askDeno(name: NodeJS.Signals): Presence {
   if (deno === undefined) return "absent";

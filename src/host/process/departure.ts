@@ -1,5 +1,9 @@
 /**
- * Closes a member when its process ends, on a signal or at an exit.
+ * Closes a member when its process ends, on a signal (`signals.ts`) or at an exit (`exit.ts`).
+ *
+ * A voter with a witness should _record its end_ there, or its successors may have to wait for one `outage`. After a
+ * signal, `close()` does that. If the application exits before `close()` has resolved, its thread runs no more
+ * asynchronous code, so the last writes go through the _witness's thread_, which has its own connection to the store.
  *
  * @module
  */
@@ -30,23 +34,24 @@ const NO_ANSWER =
 const ENDS_IN_DENO = "has closed this member, and now ends the process. If a listener of Deno.addSignalListener " +
   "needs more time, set signals: [] and call close() in that listener";
 
-/** The member, as far as its departure needs it. */
+/** What this module needs of a member. */
 export interface ClosableMember {
   readonly host: Host;
   /** Aborts when the member closes or fails. */
   readonly over: AbortSignal;
   handles(): ElectionHandle[];
-  /** Begins to close, or shortens a graceful close. */
+  /** Begins to close. If a graceful close is under way, a call without `graceful` stops its wait for the peers. */
   end(how: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void>;
-  /** Leaves at once, even while work is ending. */
+  /** Leaves the cluster at once, even if the application's work has not ended. */
   leave(): Promise<void>;
   isVoter(): boolean;
   readonly log: Log;
 }
 
 /**
- * Closes the member on its signals and at the exit, and returns a function that calls off both. A member that a test
- * simulates does not end with the process.
+ * Arranges for the member to close on its `signals`, on the abort of its `signal`, and at the process's exit. Returns a
+ * function that removes the handlers for the signals and the exit. `isSimulated` is for a member of
+ * `@polis/democracy/testing`, which gets no handler for the exit.
  */
 export function closeWithProcess(member: ClosableMember, options: ResolvedOptions, isSimulated: boolean): () => void {
   const signals = closeOnSignals(member, options);
@@ -65,11 +70,11 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
 function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
   const watch = closeOn(signals, {
-    // Without a witness, released programs rely on dying by the signal.
+    // Programs without a witness rely on being killed by the signal, and an exit code would change that.
     mayExit: isRecorded,
     close(name, isInsistent): void {
       if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
-      // The work has ended, so this user is waiting for the peers or the store.
+      // The work has ended, so only the peers or the store hold up the close. A second Ctrl-C stops waiting for them.
       if (isInsistent && member.over.aborted) watch.stop();
       else void member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
     },
@@ -87,7 +92,10 @@ function warnOfLostSignal({ log }: ClosableMember, { signals, witness }: Resolve
   }
 }
 
-/** Hands over when the process exits, unless `handOverOnExit` is off. Returns a function that calls that off. */
+/**
+ * Registers the member for the process's exit, and returns a function that unregisters it. If `handOverOnExit` is off,
+ * the exit only warns of a voter's end that the witness has not recorded.
+ */
 function departAtExit(
   member: ClosableMember,
   { witness, handOverOnExit }: ResolvedOptions,
@@ -95,7 +103,8 @@ function departAtExit(
 ): () => void {
   const nothing = (): void => {};
   const warn = (text: string): void => {
-    // The successor of a deploy may be in a new container, where no proof reaches it.
+    // Normally no warning is needed if a successor on this machine can prove that this process has ended. But SIGTERM
+    // suggests a deploy, whose successor may run in a new container and lack that proof.
     if (received.has(REPLACED) || !member.host.isEndProvable) member.log("warn", "end-unrecorded", text);
   };
   const record = (): Recording | undefined => {
@@ -124,13 +133,17 @@ function departAtExit(
   });
 }
 
-/** Leaves the last writes to the witness's thread, because this one does nothing asynchronous any more. */
+/**
+ * Has the witness's thread make the member's last writes, and returns the calls that block until they are stored. The
+ * application's thread cannot make them, because it runs no asynchronous code during an exit.
+ */
 function beginRecording(member: ClosableMember, witness: Witness, onFailure: () => void): Recording {
-  // An earlier listener of the signal may have called the exit.
+  // The close may not have begun, if a listener of the application got the signal first and exited at once.
   void member.end({ graceful: true });
   const handles = member.handles();
   for (const { view } of handles) view.silence(true);
   const writes = handles.map((handle) => handle.lastWrite(witness));
+  // Whether every running job has a last write. A job with a `store` of its own has none.
   const coversRuns = handles.every((handle, index) => writes[index] !== undefined || !handle.isRunWorking());
   const [mayLeave, mayExit, recorded] = [new Latch(), new Latch(), new Latch()];
   member.host.post({

@@ -13,19 +13,22 @@ import process from "node:process";
 import { clearInterval, setInterval } from "node:timers";
 import { LIMITS } from "../../base/limits.ts";
 
-/** The writes of an exiting member. Both calls block for at most `ms`. */
+/** The writes that an exiting member has begun on its witness. Both calls block this thread for at most `ms`. */
 export interface Recording {
-  /** Waits until the store has all but the member's end. Returns false if a run may be left without a lease there. */
+  /**
+   * Waits for the writes that must be stored before the member leaves the cluster, such as the leases of running jobs.
+   * Returns false if a running job may have no lease in the store.
+   */
   beforeLeave(ms: number): boolean;
-  /** Waits until it has the end too. */
+  /** Waits until the store has also recorded that the member has ended. */
   afterLeave(ms: number): void;
 }
 
 /** A member in an exiting process. Other copies of this library call it too, so its methods must keep their meaning. */
 export interface Departing {
-  /** Blocks until its last messages are sent, for at most `ms`. Copies of 0.5.0 and before lack this. */
+  /** Blocks until the member's queued messages are sent, for at most `ms`. Copies of 0.5.0 and before lack this. */
   finishMessages?(ms: number): void;
-  /** Begins to record the exit, if it can. Returns immediately. */
+  /** Begins the last writes to the witness, and returns immediately. Returns undefined if it makes none. */
   record(): Recording | undefined;
   /** Leaves the cluster because the process is exiting. Returns immediately. */
   leave(): void;
@@ -38,10 +41,14 @@ export interface Departing {
 }
 
 const isDeno = "Deno" in globalThis;
+/** The events by which Deno reports an uncaught error. */
 const TROUBLE = ["error", "unhandledrejection"] as const;
 /** How often the listeners are re-registered to run after any that the application has added since, in ms. */
 const RENEWAL = 1000;
-/** The ms of an exit's wait that are kept for the leave and the end, however slow the store and the last messages are. */
+/**
+ * The ms of an exit's wait that are reserved for leaving the cluster and recording the member's end. The steps before
+ * those stop waiting this much earlier, so a slow store or many queued messages cannot use up all the time.
+ */
 const LEAVING_TIME = 200;
 const ALL_DEPARTING = Symbol.for("@polis/democracy/departing");
 
@@ -59,7 +66,10 @@ export function atExit(member: Departing): () => void {
   };
 }
 
-/** A framework may load several copies of this library, whose waits must not add up. */
+/**
+ * Returns the registered members of all copies of this library, of which a framework may load several. The first copy
+ * to see the exit handles them all, so that the exit waits once and not once for each copy.
+ */
 function ofAllCopies(): Set<Departing> {
   if (!Reflect.has(globalThis, ALL_DEPARTING)) Reflect.set(globalThis, ALL_DEPARTING, new Set());
   return Reflect.get(globalThis, ALL_DEPARTING);
@@ -91,7 +101,11 @@ function comeLast(): void {
   }
 }
 
-/** Work may go on in other threads until the process ends. So its leads are kept for the slow part of the wait. */
+/**
+ * Takes all members out of their clusters at the exit, within one time limit. The application's work may go on in other
+ * threads until the process ends. So the members keep their leads during the slow steps, which are the last messages
+ * and writes, and leave only after those.
+ */
 function leaveAll(): void {
   const members = [...ofAllCopies()];
   ofAllCopies().clear();
@@ -101,10 +115,12 @@ function leaveAll(): void {
   const areRunsLeased = recordings.map((recording) => recording.beforeLeave(left() - LEAVING_TIME)).every(Boolean);
   for (const member of members) member.leave();
   settleAll(members, left);
-  // From here on, only such a lease keeps a successor's run from this process's other threads.
+  // The leads are released, so only a job's lease in the store keeps a successor from starting the job while another
+  // thread here still runs it. If any running job lacks that lease, the process exits without waiting further.
   for (const recording of recordings) recording.afterLeave(areRunsLeased ? left() : 0);
 }
 
+/** Deno only: hands over all leads on an uncaught error that no listener has handled. */
 function handOverAll(event: Event): void {
   if (event.defaultPrevented) return;
   const members = [...departing];
@@ -118,6 +134,7 @@ function settleAll(members: readonly Departing[], leftToSend: () => number): voi
   for (const member of members) member.settle(left());
 }
 
+/** Returns a function that tells how many of these ms are left. */
 function countdown(ms: number): () => number {
   const end = performance.now() + ms;
   return () => end - performance.now();

@@ -6,7 +6,10 @@
 
 type Observer = (...args: unknown[]) => void;
 
-/** What a wrapper holds. Other copies of this library read it too, so its fields must keep their meaning. */
+/**
+ * The state of the function that replaces an observed method. Other copies of this library read it too, so its fields
+ * must keep their meaning.
+ */
 interface Wrapping {
   readonly original: (...args: unknown[]) => unknown;
   readonly observers: Set<Observer>;
@@ -15,9 +18,9 @@ interface Wrapping {
 const WRAPPING = Symbol.for("@polis/democracy/wrapping");
 
 /**
- * Calls `observer` before each call of the method, until the result is called. All observers share one wrapper, even
- * across copies of this library, because nested wrappers could be removed only in the reverse order. The last observer
- * puts the original back, unless the application has replaced the wrapper since.
+ * Calls `observer` before each call of the method, and returns a function that stops this. All observers share one
+ * wrapper, even across copies of this library, because nested wrappers could be removed only in the reverse order. The
+ * last observer to stop puts the original method back, unless the application has replaced the wrapper since.
  */
 export function observe(owner: object, method: string, observer: Observer): () => void {
   const current = Reflect.get(owner, method);

@@ -1,5 +1,6 @@
 /**
- * Warns if a container's first process may keep SIGTERM from this one.
+ * Warns if this process was started by a shell or a package manager that is pid 1 of a container. A platform sends
+ * SIGTERM only to pid 1, and such programs may not pass it on, so the member would be killed without closing.
  *
  * @module
  */
@@ -12,15 +13,15 @@ const PACKAGE_MANAGER = /^(npm|npx|pnpm|pnpx|yarn|yarnpkg|corepack)(?:-cli|-[\d.
 /** SIGTERM and SIGXCPU in a mask of signals. */
 const SIGTERM_BIT = 1n << 14n;
 const SIGXCPU_BIT = 1n << 23n;
-/** Bounds the walk, because pids can be reused during it. */
+/** The most parents to follow on the way to pid 1. A pid that is reused meanwhile could make the chain endless. */
 const MOST_ANCESTORS = 32;
-/** A process may load several copies of this library. */
+/** Marks that the check has run. The symbol is global, because a process may load several copies of this library. */
 const HAS_LOOKED = Symbol.for("@polis/democracy/process-one");
 
 /** Returns a file of `/proc`, such as `1/status`, or "" if it cannot be read. */
 export type ReadProc = (path: string) => string;
 
-/** Warns at most once in a process. It never makes Deno prompt. */
+/** Warns at most once in a process. It never makes Deno prompt for a permission. */
 export function warnOfProcessOne(warn: (message: string) => void): void {
   if (Reflect.has(globalThis, HAS_LOOKED)) return;
   Reflect.set(globalThis, HAS_LOOKED, true);
@@ -40,13 +41,16 @@ export function launcherOf(read: ReadProc): string | undefined {
   const name = baseName(program);
   const operand = args.find((arg) => !arg.startsWith("-"));
   const launcher = SHELL_NAME.test(name)
-    // A shell without a command or a script is interactive, and one with a trap has seen to the signal.
+    // A shell without a command or a script is interactive. One that traps SIGTERM is trusted to pass it on.
     ? operand === undefined || catchesSigterm(read("1/status")) ? undefined : name
     : PACKAGE_MANAGER.exec(/^node(?:js)?$/u.test(name) ? baseName(operand ?? "") : name)?.[1];
   return launcher !== undefined && isLaunchedByProcessOne(read) ? launcher : undefined;
 }
 
-/** What a user starts in a terminal or with `docker exec` has another process group, even once pid 1 has adopted it. */
+/**
+ * Whether this process descends from pid 1 within the process group of pid 1. The group rules out a process that a user
+ * has started in a terminal or with `docker exec`, even if pid 1 has since adopted it as an orphan.
+ */
 function isLaunchedByProcessOne(read: ReadProc): boolean {
   const { group } = familyOf(read("1/stat"));
   let family = familyOf(read("self/stat"));
@@ -57,13 +61,19 @@ function isLaunchedByProcessOne(read: ReadProc): boolean {
   return false;
 }
 
-/** The program's name comes before the fields, and may hold anything. */
+/**
+ * Parses `/proc/<pid>/stat`. The fields are counted from the last ")", because the program's name comes before them in
+ * parentheses, and may itself contain spaces and parentheses.
+ */
 function familyOf(stat: string): { readonly parent: number; readonly group: number } {
   const [_state, parent, group] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return { parent: Number(parent), group: Number(group) };
 }
 
-/** Bash catches all fatal signals for a trap on EXIT, and then exits without passing them on. */
+/**
+ * Whether a shell has a trap for SIGTERM, by its `/proc/<pid>/status`. With only a trap on EXIT, Bash catches all fatal
+ * signals, and exits without passing them on. So a shell that also catches SIGXCPU does not count.
+ */
 function catchesSigterm(status: string): boolean {
   const [, caught = "0"] = /^SigCgt:\s*([\da-f]+)$/mu.exec(status) ?? [];
   return (BigInt(`0x${caught}`) & (SIGTERM_BIT | SIGXCPU_BIT)) === SIGTERM_BIT;

@@ -1,8 +1,9 @@
 /**
  * Notices when the program raises a signal, which means that it sends the signal to its own process.
  *
- * A listener alone could not do that. It cannot tell a raise from a second signal by the user, and the runtime drops
- * a raised signal that is still pending when the last listener is removed.
+ * This module observes the calls of `kill`, because a signal listener would not be enough. A listener cannot tell a
+ * raise from a second signal by the user, and the runtime drops a raised signal that is still pending when the last
+ * listener is removed.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import process from "node:process";
 import { builtin } from "../../base/builtin.ts";
 import { observe } from "./observe.ts";
 
-/** Calls `onRaise` just before the program raises a signal, until the result is called. */
+/** Calls `onRaise` just before the program raises a signal. Returns a function that stops this. */
 export function observeRaises(onRaise: (name: string) => void): () => void {
   const onKill = (pid: unknown, signal: unknown = "SIGTERM"): void => {
     const { signals } = builtin("node:os").constants;
@@ -23,7 +24,10 @@ export function observeRaises(onRaise: (name: string) => void): () => void {
   return () => stops.forEach((stop) => stop());
 }
 
-/** Zero stands for this process's group. The negative of its pid does too, but only if this process leads a group. */
+/**
+ * Whether `kill(pid)` reaches this process. Zero stands for this process's group. The negative of its own pid names a
+ * group only if this process leads one, which sending signal 0 tests.
+ */
 function reachesSelf(pid: number): boolean {
   if (pid !== -process.pid) return pid === process.pid || pid === 0;
   try {

@@ -1,5 +1,5 @@
 /**
- * This library's listeners for a signal, and what can be known of the application's.
+ * Adds and removes this library's listeners for a signal, and counts those of the application.
  *
  * @module
  */
@@ -15,15 +15,24 @@ const events: EventEmitter = process;
 
 /** The moments at which the library looks at a signal. */
 export interface SignalHandlers {
-  /** Called before the application's listeners, which may exit at once. Deno calls it just before `onTurn`. */
+  /**
+   * Called before the application's listeners, which may exit at once. Deno cannot put a listener first, so there it is
+   * called just before `onTurn`.
+   */
   onArrival(): void;
   /** Called after the listeners that the application added before the member, and before its later ones. */
   onTurn(): void;
-  /** Deno only: the application has removed a listener. It may be one of `once`, about to get a signal. */
+  /**
+   * Deno only: called when the application has removed a listener. That may mean that a signal is being delivered,
+   * because a `once` listener is removed just before it is called.
+   */
   onRemoval(): void;
 }
 
-/** A pair of listeners for one signal, which can leave `process` and return. */
+/**
+ * The library's two listeners for one signal: `onArrival` at the front of the list, and `onTurn` at the place where it
+ * was added. Both can be removed from `process` and added again.
+ */
 export class OurListeners {
   readonly #name: NodeJS.Signals;
   readonly #first: () => void;
@@ -34,13 +43,14 @@ export class OurListeners {
     this.#name = name;
     this.#first = Object.assign(() => onArrival(), { [OURS]: true });
     this.#inTurn = Object.assign(() => onTurn(), { [OURS]: true });
-    // Deno calls listeners in the order in which they were added, even prepended ones.
+    // Outside Deno, `#first` moves back to the front whenever the application adds a listener. Deno calls listeners in
+    // the order in which they were added, even prepended ones, so there the removals are reported instead.
     this.#stopFollowing = "Deno" in globalThis
       ? follow("removeListener", name, onRemoval)
       : follow("newListener", name, () => soon(() => this.#comeFirst()));
   }
 
-  /** Listens, unless it does already. */
+  /** Adds both listeners, unless they are in place. */
   add(): void {
     if (this.#isListening()) return;
     process.prependListener(this.#name, this.#first).on(this.#name, this.#inTurn);
@@ -51,7 +61,7 @@ export class OurListeners {
     if (this.#isListening()) process.off(this.#name, this.#first).off(this.#name, this.#inTurn);
   }
 
-  /** Stops for good. */
+  /** Removes both listeners, and stops watching the application's. */
   close(): void {
     this.#stopFollowing();
     this.remove();
@@ -82,11 +92,13 @@ export function countOwnListeners(name: NodeJS.Signals): number {
 }
 
 /**
- * Whether this library's listeners can leave while the application's run, although work is still ending. One of the
- * application's must keep a second signal from ending the process, so it must not have been added with `once`.
+ * Whether the library may remove its listeners while the application's listeners run, although a member's work has not
+ * ended. The application needs a listener that stays in place meanwhile, so not one of `once`. Otherwise a second
+ * signal would find no listener and kill the process.
  */
 export function mayLeaveDuringWork(name: NodeJS.Signals): boolean {
-  // Bun's `rawListeners` shows both kinds alike. signal-exit might find itself alone, and run its hooks too early.
+  // Bun's `rawListeners` does not mark the listeners of `once`. And without the library's listeners, the package
+  // signal-exit might find no other listener, and end the process during the work.
   if ("Bun" in globalThis || countExitHooks() > 0) return false;
   return events.rawListeners(name).some((each) => !(OURS in each) && !("listener" in each));
 }
@@ -98,7 +110,8 @@ export function hasAnyListener(name: NodeJS.Signals): boolean {
 
 /**
  * Counts the listeners of the package signal-exit, versions 4 and 3. They do not count as the application's, because
- * they act only if they are alone: they run their hooks, and end the process. That happens after the members' close.
+ * they act only if the signal has no other listener. They then run the package's hooks and end the process, which
+ * happens when this library raises the signal after the members have closed.
  */
 function countExitHooks(): number {
   const emitters = [

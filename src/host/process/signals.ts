@@ -1,15 +1,16 @@
 /**
- * The rule for signals. On one of its `signals`, a member closes. The process then ends as it would without the member,
- * except that the signal itself ends it only once the close is complete.
+ * Closes the members of this thread when one of their `signals` arrives. The process then ends as it would without the
+ * members, except that the signal itself ends it only once they have closed.
  *
- * From a signal's arrival until the members have closed, it is in one of two states:
+ * The time from a signal's arrival until the members have closed is a _shutdown_. It is in one of two states:
  *
- * - It is `taken` if a listener of the application got it. The application then decides when the process ends, and the
- *   library's listeners leave once the members' work has ended.
- * - It is `fatal` if it would have ended the process: it came, or the program raised it, while the application had no
- *   listener. The library's listeners then keep the process alive, and raise the signal after the close.
+ * - `taken`: a listener of the application got the signal. The application decides when the process ends, and the
+ *   library removes its own listeners once the members' work has ended.
+ * - `fatal`: the application had no listener, so the signal would have ended the process. The library's listeners keep
+ *   the process alive during the close, and the library raises the signal afterwards.
  *
- * A taken signal can become fatal, as when a framework cleans up, removes its listener and raises the signal.
+ * To _raise_ a signal is to send it to one's own process. A taken signal becomes fatal when, for example, a framework
+ * cleans up, removes its listener and raises the signal. A fatal signal never becomes taken.
  *
  * @module
  */
@@ -21,22 +22,30 @@ import { observeRaises } from "./raises.ts";
 import { countOwnListeners, hasAnyListener, mayLeaveDuringWork, OurListeners } from "./signal_listeners.ts";
 import { allReleased, emitSignal, holdProcess, isProcessOne, terminate } from "./termination.ts";
 
-/** A launcher such as npm repeats Ctrl-C at once. One that comes this many ms later is the user's. */
+/**
+ * A repeated SIGINT counts as the user's second Ctrl-C only if it comes at least this many ms after the first. An
+ * earlier one may come from a launcher such as npm, which forwards the Ctrl-C that the terminal has already sent.
+ */
 const INSISTENCE = 1000;
 
-/** A member, as far as its signals need it. */
+/** What the handling of signals needs of a member. */
 export interface SignalUser {
-  /** Whether the process may exit with the signal's code, instead of dying by the signal. */
+  /**
+   * Whether the process may end with the exit code 128 + the signal's number, instead of being killed by the signal.
+   */
   readonly mayExit: boolean;
   /** Begins to close. `isInsistent` means that a user has pressed Ctrl-C again, and no longer wants to wait. */
   close(name: NodeJS.Signals, isInsistent: boolean): void;
   /** Whether a close would have to wait for the application's work. */
   isWorking(): boolean;
-  /** Called before the signal ends the process, if that may cut off a listener that only Deno knows of. */
+  /**
+   * Called just before the library ends the process, if it cannot tell whether the application has a listener of
+   * `Deno.addSignalListener`. Ending the process would interrupt that listener's clean-up.
+   */
   onUnseenListener(name: NodeJS.Signals): void;
 }
 
-/** One member's use of its signals. */
+/** What {@linkcode closeOn} returns to a member, through which the member reports the progress of its close. */
 export interface Watch {
   /** The signals that have come, even if the close has yet to begin. */
   readonly received: ReadonlySet<NodeJS.Signals>;
@@ -49,10 +58,14 @@ export interface Watch {
 /** The time from a signal's arrival until the members that got it have closed. */
 interface Shutdown {
   state: "taken" | "fatal";
+  /** When the shutdown began, in ms of `performance.now()`. */
   readonly since: number;
   /** The members that got the signal. They stay in this set after their close. */
   readonly users: Set<SignalUser>;
-  /** Whether the next arrival is the program's own raise, which was judged when it was made. */
+  /**
+   * Set after the program has raised the signal, and cleared at the next arrival. `noteRaise` has already chosen the
+   * state for that arrival, which must count neither as fatal nor as a second Ctrl-C.
+   */
   expectsRaise: boolean;
   /** Resolves once the members of other threads have closed too. */
   readonly released: Promise<void>;
@@ -72,23 +85,29 @@ export function closeOn(signals: readonly NodeJS.Signals[], user: SignalUser): W
   };
 }
 
-/** A program may answer one signal by raising another, which a member may watch too. */
+/**
+ * Reports each raise to the watch of the raised signal, until the result is called. It covers all signals, because a
+ * program may answer one signal by raising another.
+ */
 function observeAllRaises(): () => void {
   return observeRaises((name) => watches.get(name)?.noteRaise());
 }
 
-/** What all members share of one signal. It is in `watches` for as long as it has a member. */
+/** Watches one signal for all members of this thread. It is in `watches` for as long as it has a member. */
 class SignalWatch {
   readonly #name: NodeJS.Signals;
-  /** The members that have yet to close, each with its `received`. */
+  /** The members that have yet to close, each with the set that it sees as `Watch.received`. */
   readonly #users = new Map<SignalUser, Set<NodeJS.Signals>>();
   readonly #listeners: OurListeners;
   readonly #denoListeners: DenoListeners;
   readonly #releaseProcess: () => void;
   #shutdown: Shutdown | undefined;
-  /** The close that the latest arrival has yet to begin. */
+  /**
+   * Set when the signal arrives or is raised, and cleared when the members are told to close. `"insistent"` stands for
+   * a second Ctrl-C.
+   */
   #dueClose: "usual" | "insistent" | undefined;
-  /** Whether the application has removed a listener in the current task, which Deno does before it calls one of `once`. */
+  /** Whether the application has removed a listener in the current task. See `#noteRemoval`. */
   #hasJustRemoved = false;
   /** Whether several of the application's listeners get the signal in the current task. */
   #isShared = false;
@@ -119,21 +138,25 @@ class SignalWatch {
   }
 
   /**
-   * Takes the program's raise of the signal, just before it is sent. A raise that the application's own listener will
-   * get does not give the signal up: the runtime drops it if that listener is one of `once` and runs first.
+   * Called just before the program raises the signal. The raise is fatal only if the application has no listener left.
+   * That is decided here, because the raised signal may never arrive: the runtime drops a pending signal when its last
+   * listener is removed, as happens to a `once` listener.
    */
   noteRaise(): void {
-    // Without members, pid 1 survives its own raise, and so another listener of this signal gets to finish.
+    // The kernel drops a signal for which pid 1 has no listener. So without this library, pid 1 would survive the raise
+    // by one of its listeners, and the application's other listeners could finish their clean-up.
     const isSurvived = this.#countListeners() > 0 || (this.#isShared && isProcessOne());
     const shutdown = this.#begin(isSurvived ? "taken" : "fatal");
     if (shutdown.state === "fatal") this.#listeners.add();
-    // In Deno, the signal that the raising listener has got may still be on its way to this library's.
+    // Set later, because in Deno the original signal may reach this library's listeners after the application's
+    // listener has made the raise. That arrival must not be mistaken for the raise.
     soon(() => shutdown.expectsRaise = true);
   }
 
   /**
-   * Leaves a taken signal to the application once the work has ended, because its listener may end the process only if
-   * no other is left. Until then, a repeated signal must not end the process, and Ctrl-C again must end the wait.
+   * Removes the library's listeners if the signal is taken and the members' work has ended, because some applications
+   * end the process only if their listener is the last one. Otherwise the library has to listen, so that a repeated
+   * signal does not kill the process and a second Ctrl-C can end the wait for the work.
    */
   reviewListeners(): void {
     if (this.#shutdown === undefined) return;
@@ -150,18 +173,19 @@ class SignalWatch {
     if (name === "SIGINT" && !isRaise && performance.now() - shutdown.since >= INSISTENCE) this.#dueClose = "insistent";
     this.#isShared = listeners > 1;
     soon(() => this.#isShared = false);
-    // The application's listeners run next, and may count the others.
+    // The application's listeners run next, and some end the process only if they find no other listener.
     if (shutdown.state === "taken" && (!this.#isWorking() || mayLeaveDuringWork(name))) this.#listeners.remove();
   }
 
-  /** Opens a shutdown or adds to it, and sees to it that the members close. A fatal signal stays fatal. */
+  /** Starts a shutdown, or adds the current members to the one under way, and schedules their close. */
   #begin(state: Shutdown["state"]): Shutdown {
     const shutdown = this.#shutdown ??= {
       state,
       since: performance.now(),
       users: new Set(),
       expectsRaise: false,
-      // A thread that begins to listen later has missed this signal, and would never let go.
+      // Requested now, so that it waits only for threads that listen now. A thread that begins to listen later has
+      // missed this signal, so its members would never close.
       released: allReleased(this.#name),
       stopObservingRaises: observeAllRaises(),
     };
@@ -171,7 +195,7 @@ class SignalWatch {
       received.add(this.#name);
     }
     this.#dueClose ??= "usual";
-    // The listener that closes the members in its turn may have been removed by then.
+    // Normally the listener `onTurn` closes the members. This covers the case that it is removed before it runs.
     soon(() => {
       this.#closeUsers();
       this.reviewListeners();
@@ -186,7 +210,11 @@ class SignalWatch {
     for (const user of [...this.#users.keys()]) user.close(this.#name, due === "insistent");
   }
 
-  /** In Deno, an earlier listener gets the signal first. It is gone by this library's turn, and may have raised the signal. */
+  /**
+   * In Deno, a listener that the application added before the member runs before the library's. By the time the library
+   * sees the signal, that listener may have removed itself, as with `once`, and raised the signal again. So for the
+   * rest of the task a removed listener still counts, and raises are observed.
+   */
   #noteRemoval(): void {
     if (this.#hasJustRemoved) return;
     this.#hasJustRemoved = true;
@@ -208,23 +236,29 @@ class SignalWatch {
   #finish(shutdown: Shutdown): void {
     this.#shutdown = undefined;
     shutdown.stopObservingRaises();
-    // A member that was made since the signal waits for the next one.
+    // A member that was created after the signal is still open, and needs the listeners for the next signal.
     if (this.#users.size > 0) this.#listeners.add();
-    // The code that awaits the close runs first.
+    // `setImmediate` lets the application's code after `await close()` run before the process ends.
     if (shutdown.state === "fatal") setImmediate(() => this.#endProcess(shutdown));
     else if (this.#denoListeners.count() > 0) setImmediate(() => this.#runExitHooks());
   }
 
-  /** signal-exit cannot see Deno's listeners. Only this library's have kept it from running its hooks, which end children. */
+  /**
+   * Emits the signal again for the package signal-exit, whose hooks often end child processes. It runs them only if
+   * `process` has no other listener, and it cannot see those of `Deno.addSignalListener`. So without this library's
+   * listeners, it would have run the hooks when the signal arrived.
+   */
   #runExitHooks(): void {
     if (!hasAnyListener(this.#name)) emitSignal(this.#name);
   }
 
+  /** Ends the process after a fatal signal, unless another listener is now responsible for that. */
   #endProcess({ users, released }: Shutdown): void {
     const name = this.#name;
-    // The application has begun to listen since the signal, as when that came during its start.
+    // The application has added a listener since the signal, which may have come during its start. Let it decide.
     if (countOwnListeners(name) > 0) return emitSignal(name);
-    // Without members, the process would have ended by now. So a member that was made since must not keep it alive.
+    // Without this library, the signal would have ended the process by now. So a member that was created after the
+    // signal must not keep the process alive with its listeners.
     const late = watches.get(name);
     if (late !== undefined) late.#close();
     // Another copy of this library is still closing, and ends the process after that.

@@ -18,8 +18,9 @@ interface Locks {
 }
 
 /**
- * Under `deno serve --parallel`, each thread is a main thread that gets the signals and can end the process. They share
- * Web Locks, which hold even while their thread is blocked.
+ * Returns Deno's Web Locks, or undefined on other runtimes. Under `deno serve --parallel`, every thread gets the
+ * signals and can end the process, so the threads must wait for each other's members. Web Locks are shared between
+ * those threads, and stay held even while their holder is blocked.
  */
 function locks(): Locks | undefined {
   return "Deno" in globalThis ? Object(globalThis).navigator?.locks : undefined;
@@ -33,12 +34,12 @@ export function holdProcess(name: NodeJS.Signals): () => void {
   return release;
 }
 
-/** Resolves once the threads that now hold the process have let go. */
+/** Resolves once every {@linkcode holdProcess} that is now in force for the signal, in any thread, is released. */
 export async function allReleased(name: NodeJS.Signals): Promise<void> {
   await locks()?.request(SIGNAL_LOCK + name, { mode: "exclusive" }, () => {});
 }
 
-/** Whether this is the first process of a container. The kernel drops a signal for which that has no listener. */
+/** Whether this is pid 1, as in a container. The kernel drops a signal for which pid 1 has no listener. */
 export function isProcessOne(): boolean {
   return process.pid === 1;
 }
@@ -48,7 +49,10 @@ export function emitSignal(name: NodeJS.Signals): void {
   process.emit(name, name);
 }
 
-/** Ends the process by the signal. `mayExit` allows an exit with the signal's code instead. */
+/**
+ * Ends the process by raising the signal. It exits with the code 128 + the signal's number instead if the raise cannot
+ * work, or if `mayExit` is set and the raise might end the watcher of Deno's `--watch`.
+ */
 export function terminate(name: NodeJS.Signals, mayExit: boolean): void {
   const exit = (): never => process.exit(128 + (builtin("node:os").constants.signals[name] ?? 0));
   // Deno's --watch fakes a SIGTERM before each restart, and a real one would end the watcher.

@@ -1,5 +1,6 @@
 /**
- * Decides whether a member can have a witness's thread, and whether it needs one from its start.
+ * Decides whether a member can have a _witness's thread_, and whether it needs one from its start. That is an extra
+ * thread which calls the witness while the application's thread is blocked, so that the member keeps its leads.
  *
  * @module
  */
@@ -12,14 +13,18 @@ import type { ShareThread } from "../seams.ts";
 import { traitsOf } from "../../options/store_traits.ts";
 import type { Witness } from "../witness.ts";
 
-/** How a member gets its thread. */
+/** How a member gets access to its witness's thread. */
 export interface ThreadPlan {
   readonly share: ShareThread;
-  /** Whether the options expect a block that outlasts a confirmation. With the default times, none does. */
+  /**
+   * Whether the thread runs all the time, and not only once the application's thread lags. That is so if `stallTimeout`
+   * allows a longer block than a leader can survive without an answer from the witness. With the default options it
+   * does not.
+   */
   readonly isLasting: boolean;
 }
 
-/** Returns undefined if there can be no thread, and then says why if the options need one. */
+/** Returns undefined if the member can have no witness's thread, and logs the reason if its options call for one. */
 export function planThread(witness: Witness, settings: Settings, log: Log): ThreadPlan | undefined {
   const { stallTimeout, drift } = settings;
   const longestBlock = Math.floor(settings.witness!.shortOutage * (1 - drift - 1 / LIMITS.readsPerOutage));

@@ -1,5 +1,6 @@
 /**
- * What runs in a witness's thread.
+ * The code of a _witness's thread_, which calls the witness for members whose application's thread is blocked. Several
+ * members can share the thread. Each joins it as a _guest_ with a number of its own.
  *
  * @module
  */
@@ -17,9 +18,12 @@ const ELSEWHERE = "the main thread is blocked, and the witness's thread connects
 
 type Reply = (found: Pick<ThreadAnswer, "answer" | "record">) => void;
 
-/** The witness of a thread. */
+/** The witness object that this thread opens for itself, with its own connection to the store. */
 export interface ThreadWitness extends Witness {
-  /** Connects without creating anything, and returns where that connection has gone. */
+  /**
+   * Connects without creating anything in the store, and returns the connection's _destination_: a text that identifies
+   * the address and the database that it has reached.
+   */
   findDestination?(key: string, signal: AbortSignal): Promise<string | undefined>;
 }
 
@@ -28,7 +32,10 @@ interface Guest {
   readonly cluster: string;
   readonly relay: WitnessRelay;
   readonly left: AbortController;
-  /** Whether this thread has stood in for the member's first calls, and so gets the warnings about a new table. */
+  /**
+   * Whether this thread has made one of the calls by which the member gets its first record. Only then are the store's
+   * warnings passed on, because a store gives some of them only to the connection that creates its table.
+   */
   hasBegunHere: boolean;
 }
 
@@ -67,7 +74,10 @@ export function serveWitness<Store>(
   });
 }
 
-/** Returns why this thread must not make the call, unless it has connected to the call's destination. */
+/**
+ * Checks that this thread has connected to `call.destination`, which the application's thread has reached. Returns the
+ * error text if it has not, because the call could then go to another database.
+ */
 async function checkDestination(witness: ThreadWitness, member: Guest, call: ThreadCall): Promise<string | undefined> {
   try {
     if (await witness.findDestination?.(member.cluster, member.left.signal) !== call.destination) return ELSEWHERE;
@@ -77,7 +87,11 @@ async function checkDestination(witness: ThreadWitness, member: Guest, call: Thr
   member.hasBegunHere = true;
 }
 
-/** A nonce does not show which store it is in, so the record is read with it. */
+/**
+ * Makes the call, and replies with its answer and the cluster's record. The member believes the answer only if it
+ * recognizes the record, which shows that this thread uses the same store. A call about an admission nonce does not
+ * return the record, so the record is read first.
+ */
 function carryOut(
   relay: WitnessRelay,
   call: RelayCall,

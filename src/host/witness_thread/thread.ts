@@ -1,6 +1,9 @@
 /**
- * A thread that calls the witness while the application's is blocked. It is not the loop's, so that no driver can delay a
- * heartbeat or end the member.
+ * Sets up the _witness's thread_, which calls the witness while the application's thread is blocked. It is separate
+ * from the worker that runs the election, so that a store's driver cannot delay a heartbeat or crash the member.
+ *
+ * All members that use one witness object share one such thread. The worker of the oldest member is the _keeper_, which
+ * starts and stops the thread. The other workers are _guests_, and send their calls through the keeper.
  *
  * @module
  */
@@ -14,17 +17,22 @@ export class WitnessThread<Store> {
   readonly #entry: () => string;
   readonly #store: Store;
   readonly #isSameStore: boolean;
-  /** By their numbers as guests. The first is the keeper. */
+  /** The workers by their guest numbers, oldest first. The first is the keeper. */
   readonly #users = new Map<number, ThreadUser>();
+  /** Shared with the witness's thread: the number of connections that the application's thread has open. */
   readonly #taken = sharedCell();
+  /** Shared with the keeper, which sets it to 1 while the witness's thread runs. */
   #running = sharedCell();
   #lastGuest = 0;
   #destination: string | undefined;
 
   /**
-   * `entry` returns the URL of a module that calls `serveWitness`, which gets a copy of `store`. `isSameStore` lets
-   * the thread find or create a member's first record. Set it only if no setting or patch of the application's thread can
-   * lead `store` elsewhere, or the thread may found a second cluster.
+   * `entry` returns the URL of a module that calls `serveWitness`. That module gets a copy of `store`, from which it
+   * opens its own witness.
+   *
+   * `isSameStore` lets the thread read or create the record for a member that has none yet. Set it only if `store` must
+   * lead to the same store on both threads, whatever the application has configured or patched on its own thread.
+   * Otherwise the thread might found a second cluster in another store.
    */
   constructor(entry: () => string, store: Store, { isSameStore = false }: { readonly isSameStore?: boolean } = {}) {
     this.#isSameStore = isSameStore;
@@ -36,19 +44,22 @@ export class WitnessThread<Store> {
     return Atomics.load(this.#running, 0) === 1;
   }
 
-  /** Notes how many connections the application's thread has. */
+  /** Records how many connections the application's thread has open, so that both threads stay within one limit. */
   noteConnections(count: number): void {
     Atomics.store(this.#taken, 0, count);
   }
 
-  /** Notes where a connection of the application's thread has gone. The thread may fetch a first record from there. */
+  /**
+   * Records which address and database the application's thread has connected to. If the witness's thread reaches the
+   * same, it may read or create the record for a member that has none yet.
+   */
   noteDestination(destination: string | undefined): void {
     if (destination === this.#destination) return;
     this.#destination = destination;
     for (const user of this.#users.values()) user.post({ type: "thread-destination", destination });
   }
 
-  /** Throws if the thread's module is missing. */
+  /** Finds the thread's module, and returns the function that connects a worker. Throws if the module is missing. */
   locate(): ShareThread {
     const entry = this.#entry();
     return (user) => {
@@ -67,7 +78,7 @@ export class WitnessThread<Store> {
       const recipe = { entry, flags: flagsForThread(), store: this.#store, running: this.#running, taken: this.#taken };
       return user.post({ type: "thread-keep", recipe, isSameStore });
     }
-    // The global is missing under jsdom.
+    // The global `MessageChannel` is missing under jsdom.
     const { port1, port2 }: Record<"port1" | "port2", MessagePortLike> =
       new (globalThis.MessageChannel ?? builtin("node:worker_threads").MessageChannel)();
     keeper!.post({ type: "thread-guest", guest, port: port1 }, [port1]);
@@ -78,7 +89,8 @@ export class WitnessThread<Store> {
     const [[keeper], user] = [this.#users.values(), this.#users.get(guest)];
     if (!this.#users.delete(guest)) return;
     if (user !== keeper) return keeper!.post({ type: "thread-guest", guest });
-    // The thread ends with its keeper, who may still write to the old cell.
+    // The thread ends with its keeper, so the next worker becomes the keeper. It gets a new cell, because the old
+    // keeper may still write to the old one.
     this.#running = sharedCell();
     for (const each of this.#users) this.#wire(entry, ...each);
   }

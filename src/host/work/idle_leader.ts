@@ -1,6 +1,9 @@
 /**
- * Warns of work that never runs, because the default election was won by a member that has none. Such a leader says so
- * on a channel, so a cluster whose leader has work sends nothing. No lead moves: the leader may work through events.
+ * Warns when the work of `whileLeading` runs nowhere, because the default election was won by an _idle leader_: a
+ * member that has never called `lead` or `whileLeading`. An idle leader announces itself on a channel, and each member
+ * that waits in `whileLeading` logs one warning. A leader with work sends nothing.
+ *
+ * The lead is not moved, because the leader may do its work in handlers of the `elected` event.
  *
  * @module
  */
@@ -12,11 +15,11 @@ import { encodeValue } from "../../wire/value.ts";
 import type { Roster } from "../roster.ts";
 import { worksElsewhere } from "./works_elsewhere.ts";
 
-/** Members that have not subscribed, as those of 0.4.0, drop its messages in silence. */
+/** The channel of the announcements. Members that have not subscribed, such as those of 0.4.0, ignore them. */
 const IDLE_CHANNEL = "@polis/democracy/idle-leader";
-/** How long both the lead and the wait must have lasted, in ms. */
+/** The ms for which an idle leader must have led, and a peer must have waited in `whileLeading`, before the warning. */
 const QUIET_TIME = 30_000;
-/** The ms between two messages, for members that have lost one or began to wait later. */
+/** The ms between two announcements. They are repeated for members that missed one, or began to wait later. */
 const PERIOD = 10_000;
 
 /** What the watch needs of its member. */
@@ -29,7 +32,7 @@ interface WatchedMember {
   advise(text: string): void;
 }
 
-/** One member's part, both as the leader and as one that waits. */
+/** Announces this member while it is an idle leader, and warns when it waits behind another that is. */
 export class IdleLeaderWatch {
   readonly #member: WatchedMember;
   readonly #democracy: object;
@@ -45,13 +48,13 @@ export class IdleLeaderWatch {
     onAbort(member.over, () => this.#cancel?.());
   }
 
-  /** Called for each `lead`. */
+  /** Records that the application has called `lead`, so this member never announces itself as idle. */
   noteWork(): void {
     this.#hasHadWork = true;
     this.#cancel?.();
   }
 
-  /** Called for each `whileLeading`. Returns a function to call at its end. */
+  /** Records a call of `whileLeading`, and listens for idle leaders. Returns a function to call when that call ends. */
   noteLoop(): () => void {
     const { host, channels, over } = this.#member;
     this.noteWork();

@@ -32,7 +32,8 @@ export class LeadTasks {
 
   /**
    * Runs `work` and returns its result. The work's signal aborts on {@linkcode LeadTasks.end}, when `signal` aborts, or
-   * when `holds` returns false. A hung worker would not report the loss, so `holds` is polled, each time after `wait()` ms.
+   * when `holds` says that the lease has run out. `holds` is polled, each time after `wait()` ms, because the worker
+   * that runs the election may hang and never report the loss.
    */
   async run<Result>(
     work: (lead: LeadContext) => Result | Promise<Result>,

@@ -1,9 +1,11 @@
 /**
- * The work that a hand-over waits for.
+ * Tracks the application's running work, so that a hand-over of the lead can wait for it to end.
  *
- * Work may itself await a hand-over, and must not then wait for itself. Only the asynchronous context tells which work a
- * call comes from, and it also covers handlers that the work has merely registered. So such a call returns early, and
- * the hand-over waits for the work all the same.
+ * Work may itself await a hand-over, as with `await resign()` inside `lead()`. The two would then wait for each other.
+ * So a call from within the work, which AsyncLocalStorage detects, resolves before the hand-over is complete.
+ *
+ * The hand-over itself still waits for that work to end. It cannot skip the calling work, because AsyncLocalStorage
+ * also attributes a call to the work if it comes from an event handler that the work has merely registered.
  *
  * @module
  */
@@ -16,19 +18,20 @@ import { endsWithin } from "../../base/waits.ts";
 /** One call of the application's work. */
 interface Task {
   readonly owner: RunningWork;
-  /** The number of its calls for a hand-over that have not returned. */
+  /** How many calls that ask for a hand-over, such as `resign()`, this task has made that have not resolved. */
   calls: number;
-  /** The hand-overs that it has asked for. */
+  /** The hand-overs that this task has asked for and that are not complete. */
   readonly handOvers: Set<Promise<void>>;
 }
 
 /** Holds the tasks that the running code belongs to, outermost first. */
 let context: AsyncLocalStorage<readonly Task[]> | undefined;
+/** The number of running tasks in all elections. `context` is disabled while it is 0. */
 let taskCount = 0;
 
-/** How long a hand-over waits, and what happens after that. */
+/** How long a hand-over waits for aborted work, and where the warning goes if the work takes longer. */
 export interface RunningWorkOptions {
-  /** In ms. */
+  /** How long a hand-over waits for work whose signal has aborted, in ms. */
   readonly patience: number;
   readonly timers: Pick<Clock, "after">;
   warn(message: string): void;
@@ -46,6 +49,9 @@ export class RunningWork {
   readonly #tasks = new Set<Task>();
   /** Called whenever the tasks change, or the wait for them begins. */
   readonly #watchers = new Set<() => void>();
+  /**
+   * The current wait for all tasks to end. It is set from a call of `ended` until they end or the patience runs out.
+   */
   #ending: Promise<void> | undefined;
 
   constructor(options: RunningWorkOptions) {
@@ -53,8 +59,9 @@ export class RunningWork {
   }
 
   /**
-   * If the caller is work of these elections, returns a promise that resolves as soon as `handOver` waits for nothing but
-   * such callers. Otherwise returns undefined.
+   * Returns the promise to give to work that has itself asked for `handOver`. It resolves once the only tasks left in
+   * these elections are tasks that are awaiting a hand-over too. Returns undefined if the calling code is not work of
+   * these elections.
    */
   static forCaller(handOver: Promise<void>, elections: readonly RunningWork[]): Promise<void> | undefined {
     const callers = context?.getStore()?.filter((task) =>
@@ -82,7 +89,10 @@ export class RunningWork {
     return this.#tasks.size > 0;
   }
 
-  /** Calls `work`, which counts as running until its promise settles. Then waits for the hand-overs that it asked for. */
+  /**
+   * Calls `work`, which counts as running until its promise settles. Before it returns, it also waits for the
+   * hand-overs that the work has asked for.
+   */
   async run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
     context ??= new (builtin("node:async_hooks").AsyncLocalStorage)();
     const task: Task = { owner: this, calls: 0, handOvers: new Set() };
@@ -93,12 +103,16 @@ export class RunningWork {
       return await context.run([...outer, task], work);
     } finally {
       this.#forget(task);
-      // A hand-over that also waits for the outer work cannot end before this call returns.
+      // Work that is nested in other work does not wait here. The hand-over may be waiting for the outer work, which in
+      // turn awaits this call.
       if (task.handOvers.size > 0 && outer.length === 0) await Promise.allSettled(task.handOvers);
     }
   }
 
-  /** Waits until the work has ended, for `patience` at most after any grace period. Returns undefined if none runs. */
+  /**
+   * Waits until all work has ended. With `grace`, the work first gets that much time and is then aborted. After that
+   * the wait lasts for at most `patience`. Returns undefined if no work runs.
+   */
   ended(grace?: GracePeriod): Promise<void> | undefined {
     if (this.#tasks.size === 0) return undefined;
     this.#ending ??= this.#wait(grace);
@@ -128,7 +142,7 @@ export class RunningWork {
 
   #forget(task: Task): void {
     if (!this.#tasks.delete(task)) return;
-    // Before Node 24, a context that is in use slows down every promise of the process.
+    // Before Node 24, an enabled AsyncLocalStorage slows down every promise of the process.
     if (--taskCount === 0) context?.disable();
     this.#review();
   }

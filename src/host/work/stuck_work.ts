@@ -14,7 +14,7 @@ export interface StuckWatch {
   /** Aborts when the member closes or fails, which ends the watch. */
   readonly over: AbortSignal;
   readonly clock: Clock;
-  /** Asked at the abort. Returns the ms that the work may still take, or undefined for no limit. */
+  /** Called when `signal` aborts. Returns the ms that the work may still take, or undefined for no limit. */
   grace(): number | undefined;
   onStuck(): void;
   /** Called when stuck work ends after all. */

@@ -44,19 +44,22 @@ export interface WhileLeadingOptions {
   readonly backoff?: { readonly first?: number; readonly longest?: number };
 }
 
-/** Access to the member's leadership. */
+/** What the work needs of the member's leadership in one election. */
 export interface Office {
-  /** The token while it leads, else `null`. */
+  /** The fencing token while the member leads, else `null`. */
   token(): number | null;
   /** The ms until the lease expires, unless it is renewed. */
   remaining(): number;
-  /** Describes the leadership with this token for the fence. */
+  /** Describes the leadership with this token to `fence()`, which guards the work's database transactions. */
   holder(token: number): Holder;
-  /** Whether the lead is on its way out, so that no work may begin. */
+  /** Whether the member has begun to give up the lead, so that no new work may begin. */
   isHandingOver?(): boolean;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
   giveAway(reason: "requested" | "failed", aside?: number): Promise<void>;
-  /** Tells whether all of the work is cancelled or stuck, so that a lead here would be idle. */
+  /**
+   * Called with true when the last call of `lead` or `whileLeading` was cancelled or its work is stuck, and with false
+   * when there is a call again. An idle member would do nothing with the lead, so it leaves the lead to others.
+   */
   setIdle?(isIdle: boolean): void;
 }
 
@@ -71,7 +74,7 @@ export interface WorkContext {
   readonly settle?: number;
   /** How long aborted work may take to end, in ms. */
   readonly patience?: number;
-  /** Runs the work so that hand-overs wait for it. A shard does that for each of its handlers. */
+  /** Registers the work, so that hand-overs wait for it. Absent for a shard, which registers its handlers itself. */
   readonly running?: Pick<RunningWork, "run">;
   readonly log: Log;
 }
@@ -83,13 +86,15 @@ export class Work {
   readonly #tasks: LeadTasks;
   /** Callbacks that wait for leadership to begin or end. */
   readonly #waiting = new Set<() => void>();
-  /** When the settle delay ends for this token. */
+  /** The token of the latest leadership, and when its `settle` delay ends, in monotonic ms. */
   #settles = { token: 0, at: Infinity };
-  /** Whether the last report said that the member leads. */
+  /** True between `begin` and `end`. The lease may run out earlier, so this is no proof of leadership. */
   #isInOffice = false;
+  /** Set once the member closes or withdraws from the election. Every wait for the lead then throws it. */
   #withdrawal: ClosedError | undefined;
-  /** Calls of `lead` and `whileLeading` that have not ended. */
+  /** The number of calls of `lead` and `whileLeading` that have not ended, without those whose work is stuck. */
   #calls = 0;
+  /** When `pardon` was last called, in monotonic ms. */
   #pardonedAt = -Infinity;
 
   constructor(office: Office, context: WorkContext) {
@@ -103,7 +108,10 @@ export class Work {
     return this.#tasks.size > 0;
   }
 
-  /** Returns the ms until work may begin under the current lead, or Infinity if that takes news. */
+  /**
+   * Returns the ms until work may begin under the current lead. Returns Infinity if the member does not lead, is
+   * handing over, or has to wait for `elected` before its `settle` delay starts.
+   */
   opensIn(): number {
     const token = this.#openToken();
     return token === null ? Infinity : Math.max(0, this.#settlesIn(token));
@@ -127,7 +135,10 @@ export class Work {
     }
   }
 
-  /** Runs `work` for every leadership until the member is closed or `signal` aborts. `onBegin` returns what to call then. */
+  /**
+   * Runs `work` for every leadership until the member is closed or `signal` aborts. `onBegin` is called once the
+   * arguments have passed their checks, and the function that it returns is called when the loop ends.
+   */
   async whileLeading(
     work: LeadWork<unknown>,
     options: WhileLeadingOptions = {},
@@ -142,7 +153,7 @@ export class Work {
     try {
       for (;;) {
         const token = await this.#elected(signal);
-        // A hand-over may have begun since, and would not wait for this work.
+        // Check again after the `await`: a hand-over that has begun meanwhile would not wait for work that starts now.
         if (this.#openToken() === token) await this.#serve(work, token, standAside, signal);
       }
     } catch {
@@ -158,7 +169,10 @@ export class Work {
     return this.#office.isHandingOver?.() === true ? null : this.#office.token();
   }
 
-  /** A loop whose work outlives its lead cannot serve the next one, so it does not count as a call meanwhile. */
+  /**
+   * Wraps the work of `whileLeading` to notice when it is stuck, which means that it goes on long after its signal has
+   * aborted. The loop cannot start the work for a new lead until then, so meanwhile it does not count in `#calls`.
+   */
   #watchingEnd(work: LeadWork<unknown>, stop: AbortSignal | undefined): LeadWork<unknown> {
     const { clock, over, running, period, patience = 0 } = this.#context;
     if (running === undefined) return work;
@@ -190,7 +204,10 @@ export class Work {
     this.wake();
   }
 
-  /** Lets the failures so far lengthen no later backoff. */
+  /**
+   * Makes the backoff after the next failure start from its first delay. Called when the earlier failures happened
+   * while the witness was unreachable, and so were probably not this member's fault.
+   */
   pardon(): void {
     this.#pardonedAt = this.#context.clock.now();
   }
@@ -215,7 +232,7 @@ export class Work {
     return this.#settles.token === token ? this.#settles.at - this.#context.clock.now() : Infinity;
   }
 
-  /** Makes all waits look at the leadership again. */
+  /** Wakes everything that waits for the leadership to change, so that it checks the token again. */
   wake(): void {
     for (const wake of [...this.#waiting]) wake();
   }
@@ -249,7 +266,7 @@ export class Work {
     }
     while (this.#office.token() === token && !this.#context.over.aborted) {
       if (signal?.aborted === true) return await this.#giveAway(token, "requested");
-      // The work stopped because the lease seemed to have expired, but a renewal arrived afterwards.
+      // The work was aborted because the lease ran out, but a late renewal has restored it. Start the work again.
       if (hasExpired) return;
       await this.#change(signal);
     }
@@ -289,7 +306,7 @@ export class Work {
       this.#context.over.throwIfAborted();
       signal?.throwIfAborted();
       const token = this.#openToken();
-      // A lease that seems over may be renewed at the last moment, and no report says so.
+      // Poll while no loss has been reported: a late renewal can restore an expired lease without any event.
       const nextLook = this.#isInOffice ? this.#context.period : Infinity;
       const wait = token === null ? nextLook : this.#settlesIn(token);
       if (token !== null && wait <= 0) return token;
