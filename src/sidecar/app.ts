@@ -30,7 +30,10 @@ export interface AppOptions {
 /** The Hono app. Each request carries its client's identity. */
 export type SidecarApp = Hono<{ Bindings: { readonly client: string } }>;
 
-/** Creates the sidecar's Hono app. Unknown paths get the leader-elector sidecar's response. */
+/**
+ * Creates the sidecar's Hono app. Unknown paths get the leader's name, as from the Kubernetes leader-elector sidecar,
+ * whose clients may ask any path.
+ */
 export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarApp {
   const app: SidecarApp = new Hono({ getPath: ({ url }) => routedPath(new URL(url).pathname) });
   const hosts = readHostNames(options.hosts ?? []);

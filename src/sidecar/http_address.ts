@@ -18,8 +18,8 @@ export interface HttpAddress {
 export const DEFAULT_HTTP: HttpAddress = { host: "127.0.0.1", port: 4040 };
 
 /**
- * Parses `127.0.0.1:4040`, `[::1]:4040`, `4040` (loopback) or the Go-style `:4040` (all IPv4 and IPv6 addresses). Throws a TypeError
- * or RangeError for anything else.
+ * Parses `127.0.0.1:4040`, `[::1]:4040`, `4040` (loopback) or the Go-style `:4040` (all IPv4 and IPv6 addresses).
+ * Throws a TypeError or RangeError for anything else.
  */
 export function parseHttpAddress(text: string): HttpAddress {
   const [, ipv6, name, digits] = /^(?:(?:\[([0-9a-f:.]+)\]|([^:[\]\s/]*)):)?([0-9]{1,5})$/iu.exec(text) ?? [];

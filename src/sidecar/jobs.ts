@@ -33,7 +33,7 @@ export function sidecarJobOf({ waiting, givenUp, ...job }: JobStatus): SidecarJo
   };
 }
 
-/** Converts it back. */
+/** Converts a job from `GET /state` back to a status with times in Unix ms. */
 export function jobStatusOf({ waiting, givenUp, ...job }: SidecarJob): JobStatus {
   const { next, overdueSince, last } = job;
   return {

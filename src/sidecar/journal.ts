@@ -17,7 +17,10 @@ export interface Entry {
 /** A bounded log of the newest entries. */
 export class Journal {
   readonly #capacity: number;
-  /** Distinguishes this run's ids from those of earlier runs. */
+  /**
+   * A random prefix of the event ids, so that an id from before a restart of the process is not taken for a current
+   * one.
+   */
   readonly #epoch = crypto.randomUUID().slice(0, 8);
   readonly #entries: Entry[] = [];
   #last = 0;

@@ -32,7 +32,9 @@ export function leaderElectorResponse(leader: string): Response {
   });
 }
 
-/** Returns the nais elector's `/sse` payload, which omits empty fields. */
+/**
+ * Returns the payload of `/sse` in the format of nais/elector, a successor of that sidecar. Empty fields are omitted.
+ */
 export function naisBody(leader: string, since: Date | undefined): string {
   const name = leader === "" ? [] : [`"name":${goString(leader)}`];
   const lastUpdate = since === undefined ? [] : [`"last_update":"${since.toISOString().replace(/\.\d+Z$/u, "Z")}"`];

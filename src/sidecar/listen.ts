@@ -29,7 +29,7 @@ export interface Listening {
 }
 
 /** The drain timeout on close and its polling interval, in ms. */
-const FAREWELL = { maxWait: 500, step: 20 } as const;
+const DRAIN = { maxWait: 500, step: 20 } as const;
 
 /** Whether a socket on "::" also accepts IPv4. Windows needs an option for that, which Deno does not set. */
 const HAS_DUAL_STACK = !(IS_WINDOWS && "deno" in process.versions);
@@ -71,7 +71,8 @@ async function bind(server: ReturnType<typeof createAdaptorServer>, address: Htt
   try {
     await bindTo(address.isDualStack && HAS_DUAL_STACK ? "::" : address.host);
   } catch (error) {
-    // Systems without IPv6 fail in various ways. A taken port is no reason to serve only one family.
+    // Fall back to IPv4 after any error, because systems without IPv6 fail in various ways. The exception is a port
+    // that is in use: that is reported, instead of silently serving only IPv4.
     if (!address.isDualStack || codeOf(error) === "EADDRINUSE") throw error;
     await bindTo(address.host);
   }
@@ -80,9 +81,9 @@ async function bind(server: ReturnType<typeof createAdaptorServer>, address: Htt
 /** Closes the server after briefly draining in-flight responses. */
 async function close(server: ReturnType<typeof createAdaptorServer>): Promise<void> {
   const closed = new Promise<true>((resolve) => server.close(() => resolve(true)));
-  for (let waited = 0; waited < FAREWELL.maxWait; waited += FAREWELL.step) {
+  for (let waited = 0; waited < DRAIN.maxWait; waited += DRAIN.step) {
     if (server instanceof Server) server.closeIdleConnections();
-    if (await Promise.race([closed, sleep(FAREWELL.step)])) return;
+    if (await Promise.race([closed, sleep(DRAIN.step)])) return;
   }
   if (server instanceof Server) server.closeAllConnections();
   await closed;

@@ -8,7 +8,7 @@ import { clearInterval, setInterval } from "node:timers";
 import type { Democracy } from "../api/democracy.ts";
 
 /** Checks without progress before the loop is considered dead. */
-const LOOKS_IN_VAIN = 3;
+const STALLED_CHECKS = 3;
 /** Minimum time between checks, in ms. */
 const SHORTEST = 1000;
 
@@ -20,7 +20,7 @@ export class Pulse {
   readonly #democracy: Democracy;
   readonly #timer: ReturnType<typeof setInterval>;
   #ticks = -1;
-  #inVain = 0;
+  #stalledChecks = 0;
   #failed = false;
 
   /** Starts watching. `timeout` is the member's timeout. */
@@ -33,8 +33,8 @@ export class Pulse {
 
   /** Whether the loop has ticked recently and has not failed. */
   alive(): boolean {
-    if (this.#inVain > 0 && this.#count() !== this.#ticks) this.#inVain = 0;
-    return !this.#failed && this.#inVain < LOOKS_IN_VAIN;
+    if (this.#stalledChecks > 0 && this.#count() !== this.#ticks) this.#stalledChecks = 0;
+    return !this.#failed && this.#stalledChecks < STALLED_CHECKS;
   }
 
   /** Stops watching. */
@@ -49,7 +49,7 @@ export class Pulse {
 
   #look(): void {
     const ticks = this.#count();
-    this.#inVain = ticks === this.#ticks ? this.#inVain + 1 : 0;
+    this.#stalledChecks = ticks === this.#ticks ? this.#stalledChecks + 1 : 0;
     this.#ticks = ticks;
   }
 

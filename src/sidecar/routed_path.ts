@@ -1,8 +1,8 @@
 /**
  * Maps the ways to write an endpoint's path to its route.
  *
- * Every member answers an unknown path with 200. So a load balancer that checks `/leader/` would take all for the leader
- * if that path were unknown.
+ * For compatibility with the leader-elector sidecar, every member answers an unknown path with 200. If `/leader/` were
+ * unknown, a load balancer that checks that path would take every member for the leader.
  *
  * @module
  */
@@ -30,9 +30,9 @@ const ACTIONS: readonly string[] = ["leader", "resign"];
 export const UNKNOWN_ELECTION_PATH = "/elections/unknown";
 
 /**
- * Returns the path to route by. Our own words match in any case, with percent-encoding, and with surplus slashes. A path
- * below `/elections` becomes `/elections/NAME/ACTION`, with the name as one segment, or else
- * {@linkcode UNKNOWN_ELECTION_PATH}. Other paths stay as they are.
+ * Returns the path to route by. The fixed words of a path match in any case, with percent-encoding, and with surplus
+ * slashes. A path below `/elections` becomes `/elections/NAME/ACTION`, with the name as one segment, or else {@linkcode
+ * UNKNOWN_ELECTION_PATH}. Other paths stay as they are.
  */
 export function routedPath(path: string): string {
   const plain = `/${segmentsOf(wordOf(path)).join("/")}`;

@@ -88,7 +88,10 @@ export interface SidecarState {
   readonly jobs?: readonly SidecarJob[];
   /** The members that are alive, self included. */
   readonly members: readonly NodeInfo[];
-  /** Drop counts by reason since startup, each with the last sender's address if known. */
+  /**
+   * How many datagrams and messages the member has dropped since startup, by reason, each with the last sender's
+   * address if known.
+   */
   readonly dropped: readonly { readonly reason: string; readonly times: number; readonly from: string | null }[];
   /** The time of this snapshot. */
   readonly at: string;
@@ -125,7 +128,7 @@ export class Sidecar {
       leader: (leader) => this.#change(leader),
       elected: (detail) => this.#note("elected", detail),
       resigned: (detail) => this.#note("resigned", detail),
-      // `/healthz` reports failures.
+      // The member's failure is not sent as an event, because `/healthz` reports it.
       error: undefined,
     });
     this.#stopListening = [stopListening, ...elections.map((name) => this.#stand(name))];
@@ -246,8 +249,8 @@ export class Sidecar {
   }
 
   /**
-   * Streams the leader in the nais elector's format, immediately and on each change. Has the same limits as
-   * {@linkcode Sidecar.events}.
+   * Streams the leader in the format of the Kubernetes sidecar nais/elector, immediately and on each change. Has the
+   * same limits as {@linkcode Sidecar.events}.
    */
   naisEvents(client: string): ReadableStream<Uint8Array> | undefined {
     return this.#streams.open(this.#followLeader, undefined, client);

@@ -88,7 +88,7 @@ class Reader {
   readonly #gone: () => void;
   #cursor: number | undefined;
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
-  /** Set while the reader is waiting for more data. */
+  /** Resolves the stream's pending `pull`. It is set only while the client is waiting for more data. */
   #taken: (() => void) | undefined;
   #sentAt = performance.now();
 
