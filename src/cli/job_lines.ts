@@ -14,8 +14,8 @@ import { isFailing, isHeldUp, isRetry, owedFirings, shownOutcome, UNDECLARED_HIN
 const FIRINGS_NAMED = 3;
 
 /**
- * Returns a summary, and a line for each job with its notes below, or nothing if there are no jobs. `now` is in Unix ms.
- * Control characters are escaped, so that a name or an error cannot forge a line.
+ * Returns a summary, and a line for each job with its notes below, or nothing if there are no jobs. `now` is in Unix
+ * ms. Control characters are escaped, so that a name or an error cannot forge a line.
  */
 export function jobLines(jobs: readonly JobStatus[], now: number): string[] {
   if (jobs.length === 0) return [];
@@ -45,7 +45,10 @@ export function hintsFor(jobs: readonly JobStatus[]): string[] {
   return isUnattended ? [UNDECLARED_HINT] : [];
 }
 
-/** Says which firings wait for another attempt, and which `retry` takes. */
+/**
+ * Returns notes on a job's firings: which one waits for another attempt, and which were given up and can be run again
+ * with `democracy jobs retry`.
+ */
 export function firingNotes({ waiting, givenUp = [] }: JobStatus): string[] {
   const firing = typeof waiting?.at === "number" ? `the firing for ${instantOf(waiting.at)} ` : "";
   return [

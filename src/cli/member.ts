@@ -31,8 +31,9 @@ export interface Member {
   readonly timeout: number;
   readonly hasWitness: boolean;
   /**
-   * Closes the member, and after its last write the witness's client. With a witness the close is always graceful, or
-   * the next leader might wait for one `outage`.
+   * Closes the member, and then the client of its witness, which the member needs for its last write. A graceful close
+   * keeps voting for a while if the others need the vote. With a witness the close is always graceful, because
+   * otherwise the next leader might have to wait as long as the option `outage`.
    */
   close(how: { readonly graceful: boolean }): Promise<void>;
 }
@@ -59,7 +60,10 @@ const READ_HERE: Readonly<Record<Indirect | "peers" | "secret" | "witness", true
   checkTimeout: true,
 };
 
-/** Writes trouble and its end to stderr. The commands say themselves what a close waits for. */
+/**
+ * Writes the library's warnings and errors to stderr, and of its other lines only those that report a recovery. Lines
+ * such as what a close waits for are left out, because the commands print their own.
+ */
 const logger: Logger = {
   debug: () => {},
   info: (message, ...details) => void (Object(details.at(-1)).event.endsWith("-recovered") && complain(message)),
@@ -69,7 +73,8 @@ const logger: Logger = {
 
 function tell(message: string, ...details: unknown[]): void {
   const cause = details.at(-2);
-  // A job is a command here, so the stack of its failure shows only this program.
+  // Stack frames are removed. Here a job's work is an external command, so the stack of its failure would show only
+  // this program's code.
   if (cause === undefined) complain(message.replaceAll(/\n +at .*/gu, ""));
   else complainOf(cause, message);
 }
@@ -87,7 +92,8 @@ export async function startMember(values: Values, environment: Environment, onLe
   const pace = readPace(values);
   const { options: found, store } = await readClusterOptions(values, environment);
   const cluster = clusterOf(values, found);
-  // In a pod, `voters` is a count and has already been read with the pod's environment.
+  // In a pod, `voters` may be a count instead of a list of addresses. `readClusterOptions` has already turned that
+  // count into options, which the raw value must not override.
   if (isPodsVoters(values)) delete given.voters;
   const options = {
     ...found,

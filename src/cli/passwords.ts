@@ -21,7 +21,10 @@ export function refuseLogin(value: unknown, label: string): void {
   throw new UsageError(`${label} must not be a URL with a login; the URL of a store belongs in --witness or --store`);
 }
 
-/** Masks the arguments in one of Commander's messages that may be a URL, or a piece of one that a space has cut off. */
+/**
+ * Masks each argument that one of Commander's messages quotes, if it may be a URL or a piece of one. The shell splits
+ * an unquoted URL into pieces if its password has a space.
+ */
 export function withoutLogins(message: string, args: readonly string[]): string {
   return args.map((each) => each.replace(/^--[\w-]+=/u, ""))
     .filter((each) => /@|:\/\/|password=/iu.test(each))
@@ -56,7 +59,10 @@ export function withoutQuotedSecrets(message: string): string {
   return message.replace(/"((?:[^"\\\n]|\\.)*)"/gu, (_, quoted: string) => `"${cutAtSecret(quoted)}"`);
 }
 
-/** Returns a command for the log, without passwords and secrets. `exec` takes a flag without its dashes as the command. */
+/**
+ * Returns the command of `exec` for the log, without passwords and secrets. If the dashes of `--secret=VALUE` are
+ * forgotten, `exec` takes that word as the start of its command.
+ */
 export function commandLineOf(command: readonly string[]): string {
   return command.map((word) => withoutPasswords(/^\S+=/u.test(word) ? cutAtSecret(word) : word)).join(" ");
 }

@@ -92,7 +92,10 @@ function build(args: readonly string[], environment: Environment, start: Start):
   return program;
 }
 
-/** Adds the flag that an unknown `--flag=***` probably meant. Commander compares the value too, and so finds none. */
+/**
+ * Adds a suggestion to Commander's error about an unknown `--flag=***`. Commander compares the whole argument with the
+ * known flags, value included, and so finds no similar flag itself.
+ */
 function withSuggestion(message: string, command: Command): string {
   const [, flag] = /^error: unknown option '([\w-]+)\W\*{3}'\n$/u.exec(message) ?? [];
   const meant = flag && closestTo(flag, command.options.map(({ long = "" }) => long));
@@ -142,7 +145,8 @@ function addStatus(program: Command, environment: Environment, start: Start): vo
   command.action((address: string | undefined, flags) =>
     start(async () => {
       const given = { ...flags, http: address ?? flags.http };
-      // Only flags count here. The variables and the file are a member's too, and `status` then asks that member.
+      // Only a flag makes `status` read the witness. A running member may share the variables and the file, so a
+      // witness that is named there must not keep `status` from asking that member.
       const ofRecord = RECORD_SETTINGS.find(({ name }) => flags[name] !== undefined);
       if (ofRecord !== undefined) return await readRecord(flagOf(ofRecord.name), given, environment);
       const { http, json } = readAll(ASKING_SETTINGS, given, environment);
@@ -152,7 +156,7 @@ function addStatus(program: Command, environment: Environment, start: Start): vo
   );
 }
 
-/** Prints the record, if the variable or the file names a witness. */
+/** Prints the witness's record of voters and jobs, if DEMOCRACY_WITNESS or the configuration file names a witness. */
 async function showRecord(flags: Values, environment: Environment): Promise<void> {
   const values = readSettings(RECORD_SETTINGS, flags, environment, complain);
   if (!values.witness) return;
@@ -180,7 +184,10 @@ async function readRecord(flag: string, flags: Values, environment: Environment)
   return recordStatus(values, environment);
 }
 
-/** Replaces the check of `choices`, which still serves the help and the completion. */
+/**
+ * Validates the action of `democracy jobs`, with a hint in the error. This replaces the check that Commander makes for
+ * `choices`, which is still set for the help and the shell completion.
+ */
 function parseAction(word: string): string {
   if (JOB_ACTIONS.some((action) => action === word)) return word;
   throw new InvalidArgumentError(`Allowed choices are ${JOB_ACTIONS.join(", ")}. ${actionHint(word)}`);

@@ -10,20 +10,27 @@ import type { Options } from "../../options/options.ts";
 import type { UpdateOptions } from "../../options/update.ts";
 import type { CheckFailure, HealthCheck } from "./health_check.ts";
 
-/** A member that is eligible only while its check passes and it is not cordoned. Neither overrides the other. */
+/**
+ * A member that may lead only while its check passes and no operator has cordoned it, which is `update({ eligible:
+ * false })`. A passing check does not lift a cordon, and lifting a cordon does not override a failing check.
+ */
 export class CheckedDemocracy extends Democracy {
-  /** Ends the work after a failed check, before the lead moves. */
+  /**
+   * Called and awaited when the check begins to fail, before the member gives up the lead. `exec` stops its command
+   * here.
+   */
   drain: () => Promise<unknown> | undefined = () => undefined;
   readonly #stop = new AbortController();
+  /** The latest `eligible` that the user has set, whatever the check says. */
   #isAllowed: boolean;
-  /** Undefined before the first result. */
+  /** Whether the latest check has passed. Undefined before the first result. */
   #passes: boolean | undefined;
 
   /** Calls `tell` whenever the result changes. */
   constructor(options: Options, check: HealthCheck, tell: (message: string) => void) {
     super({ ...options, eligible: false });
     this.#isAllowed = options.eligible ?? true;
-    // This rejects only if the member has ended, which its owner reports.
+    // The watch rejects only if the member has failed or closed, and the code that made the member reports that.
     this.#watch(check, tell).catch(() => {});
   }
 
@@ -43,7 +50,8 @@ export class CheckedDemocracy extends Democracy {
   async #watch(check: HealthCheck, tell: (message: string) => void): Promise<void> {
     const { signal } = this.#stop;
     await this.ready;
-    // Each kind of failure is told once, until the check passes again.
+    // The kinds of result that have been printed since the check last changed between passing and failing. Each is
+    // printed once.
     const told = new Set<CheckFailure["kind"] | undefined>();
     while (!signal.aborted) {
       const failure = await check.run(signal);

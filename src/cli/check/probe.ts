@@ -21,7 +21,10 @@ import { UsageError } from "../usage_error.ts";
 /** Resolves if the check passes, and rejects with the reason if not. Ends soon after `signal` aborts. */
 export type Probe = (signal: AbortSignal) => Promise<void>;
 
-/** A command that did not get to run, and so says nothing about the application. The message has the cure. */
+/**
+ * The check's command could not be started, which says nothing about the application's health. The message says how to
+ * fix the setup.
+ */
 export class NotStartedError extends Error {
   override readonly name = "NotStartedError";
 }
@@ -51,8 +54,9 @@ export function isCommand(target: string): boolean {
 }
 
 function requestProbe(url: URL, environment: Environment): Probe {
-  // Without a proxy `fetch` goes direct too, and it accepts more: Deno's flag to ignore certificate errors, and in Bun
-  // names under `localhost` that the system does not know.
+  // A check of this machine must not go through a proxy, so it uses our own HTTP client if a proxy is set. Otherwise
+  // `fetch` is better: it honours Deno's flag to ignore certificate errors, and in Bun it resolves names under
+  // `localhost` that the system does not know.
   const hasProxy = Object.entries(environment).some(([name, value]) => /^(?:https?|all)_proxy$/iu.test(name) && value);
   const bypassesProxy = hasProxy && isThisMachine(url);
   return async (signal) => {
@@ -61,7 +65,9 @@ function requestProbe(url: URL, environment: Environment): Probe {
   };
 }
 
-/** Whether the host means "this machine". A proxy would take it to mean its own. */
+/**
+ * Whether the URL's host means "this machine". A proxy would send a request for such a host to the proxy's own machine.
+ */
 export function isThisMachine({ hostname }: URL): boolean {
   const host = canonicalHost(hostname.replace(/^\[|\]$/gu, ""))?.host;
   if (host === undefined) return /(?:^|\.)localhost\.?$/u.test(hostname);
@@ -109,7 +115,8 @@ function killTree(shell: ChildProcess): void {
     spawn(taskkill, ["/f", "/t", "/pid", String(shell.pid)], { stdio: "ignore" })
       .on("error", killShell).on("exit", killShell);
   } catch {
-    // The group has exited, or Deno may run only the shell.
+    // The process group has already exited, or Deno's permissions allow running only the shell. Kill at least the
+    // shell.
     killShell();
   }
 }

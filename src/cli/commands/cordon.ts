@@ -13,7 +13,7 @@ type CordonAnswer = { readonly id: string; readonly eligible: boolean } | { read
 
 /** Sends the command to a sidecar; resolves with the exit code. */
 export async function cordon(command: "cordon" | "uncordon", { http, resignToken }: Values): Promise<number> {
-  // Checked here, because the token is written into a header as it is.
+  // The token is written into an HTTP header unescaped, so it must have no line breaks or other special characters.
   if (typeof resignToken !== "string" || !/^[!-~]+$/u.test(resignToken)) {
     throw new UsageError(
       `Cannot ${command} without the sidecar's token, in ASCII without spaces: set DEMOCRACY_RESIGN_TOKEN or --resign-token`,

@@ -22,10 +22,10 @@ import { type Environment, type Values, withoutSecrets } from "../settings/setti
 import { complain } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
 
-/** What a service and a job both need to run their command. */
+/** What `exec` needs to run its command, both as a service (whenever this member leads) and as a job (with `--job`). */
 type Launch = Pick<Execution, "command" | "timing" | "signals" | "environment" | "leave" | "tell">;
 
-/** A way to run the command, and what it asks of the member. */
+/** One of the two ways to run the command, as a service or as a job, with the settings that its member needs. */
 interface Mode {
   /** The member's settings. */
   readonly values: Values;
@@ -55,9 +55,12 @@ export async function exec(command: readonly string[], values: Values, environme
   const warnings: string[] = [];
   const timing = timingOf(pace, (message) => warnings.push(message));
   const stallTimeout = stallTimeoutOf(values.stallTimeout, pace.timeout);
-  // A hand-over must keep the lease for as long as the guard counts on it. It still ends as soon as the command has.
+  // During a hand-over, the guard process that stops the command relies on the last lease, which lasts up to one
+  // timeout. So the member must be willing to wait at least that long before it releases the lead. The hand-over still
+  // ends as soon as the command has exited.
   const patience = Math.max(pace.timeout, typeof values.patience === "number" ? values.patience : 0);
-  // This may start the program again, which would repeat the warnings.
+  // As PID 1, `yieldToInit` starts this program again under a shell. The warnings are printed after it, so that they
+  // appear once.
   yieldToInit(complain);
   for (const warning of warnings) complain(warning);
   const signals = new SignalRelay(pace.timeout);
@@ -72,7 +75,10 @@ export async function exec(command: readonly string[], values: Values, environme
   }
 }
 
-/** Here `election` is a named election, not the cluster name as in the leader-elector sidecar. */
+/**
+ * Returns the mode that runs the command whenever this member leads. For `exec`, the setting `election` names one of
+ * several elections in the cluster. For the other commands it is an alias of `cluster`.
+ */
 function serviceOf({ election: name, ...values }: Values): Mode {
   return {
     values,
@@ -82,7 +88,7 @@ function serviceOf({ election: name, ...values }: Values): Mode {
       if (signals.request !== undefined) return exitCodeOf(signals.request);
       return await execute({
         ...launch,
-        // Rebalancing would kill the command.
+        // Rebalancing moves named elections between members to even out their load, which would kill a healthy command.
         election: name === undefined ? democracy : democracy.election(String(name), { rebalance: false }),
         source: democracy.source,
         once: values.once === true,
@@ -119,10 +125,12 @@ async function joinAndRun(
     const inherited = withoutSecrets(process.env, values.witness, values.store);
     return await run(member, { ...given, environment: inherited, leave: () => leave, tell: complain });
   } finally {
-    // A second signal must not cut off the last write to a witness.
+    // From here on, another SIGINT or SIGTERM ends the process at once. With a witness the handlers stay, because a
+    // signal must not cut off the member's last write to it.
     if (member?.hasWitness !== true) signals.releaseEnding();
     server?.end();
-    // A user at a terminal should not have to wait for a graceful close.
+    // A graceful close keeps voting for a while, which helps when SIGTERM announces a replacement. A user who has
+    // pressed Ctrl-C should not have to wait for that.
     await member?.close({ graceful: signals.isReplaced });
     await server?.close();
   }
@@ -138,8 +146,9 @@ function paceOf({ interval, timeout, drift, grace }: Values): Pace {
 }
 
 /**
- * Returns the stall timeout. A stalled member hands over immediately, so the guard must already have killed the command
- * for lack of renewals.
+ * Returns `stallTimeout`: how long the main thread may hang before the member resigns. Another member can then lead at
+ * once, so the command must be dead by that time. Its guard process kills it within one `timeout` of the hang, because
+ * the hanging thread reports no more leases. Hence the minimum of two timeouts.
  */
 function stallTimeoutOf(given: unknown, timeout: number): unknown {
   const least = Math.min(2 * timeout, BOUNDS.maxStallTimeout);

@@ -41,7 +41,10 @@ const SERVICE: NameRule = {
   longest: 63,
   words: `a letter and then ${LETTERS}`,
 };
-/** It is shorter, because a StatefulSet's pods carry its name, a hyphen and a hash in a 63-character label. */
+/**
+ * The rule for `--name`. Its limit is lower than a Service's, because a StatefulSet's pods carry that name, a hyphen
+ * and a hash in a label of 63 characters.
+ */
 const OBJECT: NameRule = { ...SERVICE, longest: 52 };
 const NAMESPACE: NameRule = { pattern: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/u, longest: 63, words: LETTERS };
 const SUBDOMAIN: NameRule = {
@@ -65,7 +68,8 @@ export async function printManifests(values: Values): Promise<number> {
   if (typeof output === "string") await writeKustomization(options, output);
   else say(...(await manifestYaml(options)).trimEnd().split("\n"));
   for (const advice of adviceOn(options, format === "kustomize")) complain(advice);
-  // No error, because a file or a variable may hold the check of another command.
+  // This is only a warning, because the configuration file or DEMOCRACY_CHECK may hold a check that is meant for
+  // another command.
   if (values.check !== options.check) complain("--check has no effect without --sidecar or --exec");
   return 0;
 }
@@ -253,7 +257,8 @@ function jobsLeaseFor(
 ): string | undefined {
   if (!given && witness === undefined) {
     if (lease === undefined || given === false) return undefined;
-    // Jobs mint their tokens there. `--lease` may have taken the usual name.
+    // With `--lease`, jobs get their fencing tokens from the jobs' Lease, so the pods need one. If `--lease` itself has
+    // the default name of that Lease, derive another name from it.
     return jobsLeaseOf(lease === jobsLeaseOf(name) ? lease : name);
   }
   const jobs = !given || given === true ? jobsLeaseOf(witness ?? name) : named("jobsLease", given, SUBDOMAIN);
@@ -378,7 +383,10 @@ function told(value: unknown): string {
   return value === undefined ? "nothing" : describe(value);
 }
 
-/** The type is spelled out, because Deno also fetches what a type imports. See scripts/release/jsr.ts. */
+/**
+ * Imports the module that needs the optional package `kubernetes-models`. The return type is written out, because Deno
+ * would also fetch that package for a type import. See scripts/release/jsr.ts.
+ */
 async function load(): Promise<{ manifests(options: ManifestOptions): readonly { toJSON(): unknown }[] }> {
   try {
     return await import("../../kubernetes/manifests/manifests.ts");

@@ -26,19 +26,22 @@ const VOTERLESS = 3;
 interface ShownVoter {
   readonly source: string;
   readonly boot: string;
-  /** Null unless it has registered on this host. */
+  /** The voter's pid, or null unless it runs on this host and has registered in the witness directory. */
   readonly pid: number | null;
   readonly ended: boolean;
 }
 
-/** What is shown of a record. It is built field by field, so that it can never have the key. */
+/**
+ * What is shown of the witness's record. It is built field by field, so that it can never include the encryption key
+ * that the record may hold.
+ */
 interface Shown {
   readonly cluster: string;
   /** Null if there is no record. */
   readonly version: number | null;
   readonly notice: boolean;
   readonly voters: readonly ShownVoter[];
-  /** Former voters that still count. */
+  /** Voters that are being replaced. Their votes still count until the change of voters is complete. */
   readonly outgoing: readonly ShownVoter[];
 }
 

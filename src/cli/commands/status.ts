@@ -16,8 +16,9 @@ const LEADERLESS = 3;
 const LISTED_ELECTIONS = 20;
 
 /**
- * Queries the sidecar at `address`, or at the default address, and resolves with the exit code. If none answers, `fallback`
- * prints what else is known. That changes neither the code nor the JSON, on which health checks rely.
+ * Queries the sidecar at `address`, or at the default address, and resolves with the exit code. If no sidecar answers,
+ * `fallback` prints what else is known. The fallback never changes the exit code, and is skipped for JSON output,
+ * because health checks rely on both.
  */
 export async function status(address: unknown, asJson: boolean, fallback?: () => Promise<void>): Promise<number> {
   const state = await askSidecar(address, "/state", isState);
@@ -51,7 +52,10 @@ function voting(quorum: SidecarState["quorum"] | undefined): string[] {
   ];
 }
 
-/** Describes the witness, if there is one. Durations count from `at`, because this machine's clock may differ. */
+/**
+ * Describes the witness, if there is one. Durations count from `at`, the sidecar's time of the snapshot, because this
+ * machine's clock may differ from the sidecar's.
+ */
 function witnessed({ quorum, at }: SidecarState): string[] {
   if (!quorum?.witness || !Array.isArray(quorum.voters)) return [];
   const { voters, witness: { isAway, error, lastContact, lastsUntil, version, outageReason } } = quorum;

@@ -15,7 +15,7 @@ import { complain, endingSignal } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
 import { openOutside } from "../witness/outside_store.ts";
 
-/** Beside the sidecar's port, so that both can run on one machine. */
+/** The default address. Its port differs from the sidecar's 4040, so that both can run on one machine. */
 const UI_ADDRESS = "127.0.0.1:4041";
 
 /** Serves the page until a signal arrives; resolves with the exit code. */

@@ -1,7 +1,10 @@
 /**
- * Hands the lead over for a member that has died. The guard cannot do that itself, because it dies with the command's
- * process group. It starts the courier outside the group, and the courier sends the member's leave once the group is
- * empty. If anything fails here, the lease simply runs out.
+ * Hands the lead over for a member that has died, so that the others need not wait for its lease to run out.
+ *
+ * The member prepares its leave, the datagrams that tell its peers that it is gone, and gives it to the guard
+ * (guard.ts), the process that watches the command. The leave may be sent only once the command is dead. The guard
+ * cannot do that, because it dies with the command's process group. So it starts the courier, a process outside the
+ * group, which sends the leave once the group is empty. If anything fails here, the lease simply runs out.
  *
  * @module
  */

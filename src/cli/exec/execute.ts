@@ -36,7 +36,9 @@ export interface Execution {
   readonly environment: Environment;
   readonly timing: Timing;
   readonly signals: SignalRelay;
-  /** Returns the newest leave that the member has prepared. */
+  /**
+   * Returns the newest datagrams with which the member's departure can be announced to its peers if its process dies.
+   */
   readonly leave: () => PreparedLeave;
   /** Whether to exit with {@linkcode LOST} on losing leadership instead of waiting to lead again. */
   readonly once: boolean;
@@ -79,7 +81,7 @@ class Run {
       }
       const { request } = signals;
       if (request !== undefined) return outcome?.code ?? exitCodeOf(outcome?.signal ?? request);
-      // The command is gone, so let a healthier member lead.
+      // The command was stopped because the lease was lost or nearly so. Resign, so that a healthier member can lead.
       await election.resign();
       if (once) return LOST;
     }

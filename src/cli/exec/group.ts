@@ -1,6 +1,7 @@
 /**
- * Finds out what still runs in a process group. Signal 0 cannot tell: it also counts the guard, and zombies that nobody
- * reaps.
+ * Finds out whether anything still runs in the process group of a command. The group's leader is the guard (guard.ts),
+ * the process that watches the command. Sending signal 0 to the group cannot answer that: it also succeeds for the
+ * guard itself, and for zombies that nobody reaps.
  *
  * @module
  */
@@ -18,8 +19,8 @@ const EXITING = 0x4;
 /** The process group of a guard and its command. */
 export class Group {
   readonly #id: number;
-  /** The process that the last search found. While it runs, no search is needed. */
-  #witness: string | undefined;
+  /** The pid of the running process that the last search found. While that process runs, no new search is needed. */
+  #lastFound: string | undefined;
 
   /** `id` is the pid of the guard. */
   constructor(id: number) {
@@ -43,7 +44,7 @@ export class Group {
       const home = await readOf(String(this.#id), "cgroup");
       for (const pid of await listProc()) {
         if (!await this.#runs(pid) || await readOf(pid, "cgroup") === home) continue;
-        // With cgroup v1, a process that is exiting shows in the root.
+        // With cgroup v1, an exiting process is listed in the root control group. That does not mean that it has moved.
         const stat = await readOf(pid, "stat");
         if (stat !== undefined && (Number(fieldsOf(stat)[6]) & EXITING) === 0) return false;
       }
@@ -54,7 +55,7 @@ export class Group {
   }
 
   async #searchProc(): Promise<boolean> {
-    if (this.#witness !== undefined && await this.#runs(this.#witness)) return true;
+    if (this.#lastFound !== undefined && await this.#runs(this.#lastFound)) return true;
     if (!await isOwnProc()) return true;
     const seen = new Set([String(this.#id)]);
     for (let listing = 0; listing < MOST_LISTINGS; listing++) {
@@ -63,7 +64,7 @@ export class Group {
       for (const pid of unseen.reverse()) {
         seen.add(pid);
         if (!await this.#runs(pid)) continue;
-        this.#witness = pid;
+        this.#lastFound = pid;
         return true;
       }
     }
@@ -76,7 +77,10 @@ export class Group {
   }
 }
 
-/** The /proc of another PID namespace numbers processes differently. */
+/**
+ * Whether /proc belongs to the PID namespace of this process. The /proc of another namespace numbers processes
+ * differently.
+ */
 async function isOwnProc(): Promise<boolean> {
   return Number.parseInt(await readFile("/proc/self/stat", "utf8")) === process.pid;
 }
@@ -90,7 +94,8 @@ async function readOf(pid: string, file: "stat" | "cgroup"): Promise<string | un
   try {
     return await readFile(`/proc/${pid}/${file}`, "utf8");
   } catch (error) {
-    // Only a lack of resources leaves the question open.
+    // If the read fails for lack of file descriptors or memory, the process may well be running, so it must not count
+    // as ended.
     if (["EMFILE", "ENFILE", "ENOMEM"].includes(codeOf(error) ?? "")) throw error;
     return undefined;
   }

@@ -3,7 +3,12 @@
  * the member is killed or stopped.
  *
  * The guard leads the process group of the command and its children, so either the guard or the member can kill them
- * all with one signal. Its first argument is the {@linkcode Assignment}.
+ * all with one signal. Its first argument is the {@linkcode Assignment}. It goes through these states:
+ *
+ * - Idle, until the member sends `arm`. From then on the guard keeps asking the member how much of the lease is left.
+ * - Running: an answer has left enough time to stop the command again, so the guard has started it.
+ * - Terminating: the lease is about to run out, or the member has died. The group has got SIGTERM, and SIGKILL follows.
+ * - Draining: the command has exited, and the guard waits for the processes that the command has left behind.
  *
  * @module
  */
@@ -29,14 +34,21 @@ class Guard {
   #child: ChildProcess | undefined;
   #outside: OutsideSignals | undefined;
   #lease: Lease = { until: -Infinity, wallUntil: -Infinity };
+  /** The fencing token with which the command was started, or 0. A lease under another token kills the command. */
   #token = 0;
+  /** The newest datagrams that announce the member's departure to its peers, in case the member dies. */
   #leave: PreparedLeave = [];
   #armed = false;
+  /** Whether the member's process has died. */
   #orphaned = false;
+  /** Whether the command has exited, and the wait for its children is over. */
   #drained = false;
-  /** When the group last got SIGTERM, from any sender. */
+  /** When the group last got SIGTERM, from any sender, by `performance.now()`. */
   #terminatedAt = -Infinity;
-  /** The SIGKILL deadline once SIGTERM has been sent. The lease may force an earlier kill. */
+  /**
+   * When SIGKILL is due, by `performance.now()`. Infinity until the guard begins to stop the command. The lease may
+   * force an earlier kill.
+   */
   #killAt = Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -45,7 +57,7 @@ class Guard {
   }
 
   serve(): void {
-    // Signals to the group are meant for the command.
+    // Signals to the process group are meant for the command, so the guard must survive them.
     for (const signal of GUARDED_SIGNALS) process.on(signal, () => {});
     process.on("SIGTERM", () => this.#terminatedAt = performance.now());
     process.on("message", (command: GuardCommand) => this.#obey(command));
@@ -112,7 +124,8 @@ class Guard {
       return failed(error);
     }
     this.#child = child;
-    // A sentinel that was older than the command could get a signal that the command has missed.
+    // Watch for signals from outside only now that the command exists. Otherwise a signal that was sent to all
+    // processes just before its start would be taken for one that the command has got.
     if (child.pid !== undefined) this.#outside = new OutsideSignals();
     child.on("spawn", () => this.#say({ type: "started" }));
     child.on("error", failed);
@@ -124,14 +137,19 @@ class Guard {
     this.#watch();
   }
 
-  /** Gives the command's children time to end. The real program is one of them if the command is a wrapper. */
+  /**
+   * Gives the command's children time to end, and then reports to the member. If the command is a wrapper script, the
+   * real program is one of these children. The report waits at least `linger` ms, for signals that are still on their
+   * way.
+   */
   async #drain(linger = 0): Promise<void> {
     const group = new Group(process.pid);
     const { grace, patience = grace } = this.#assignment.timing;
     const began = performance.now();
     let isBusy: boolean;
     while ((isBusy = await group.isBusy()) && performance.now() < began + patience) {
-      // A shell's background jobs ignore SIGINT and SIGQUIT.
+      // Send SIGTERM halfway through the wait, if the group has had none. The request to stop may have been SIGINT or
+      // SIGQUIT, which a shell's background jobs ignore.
       if (this.#terminatedAt === -Infinity && performance.now() >= began + patience / 2) {
         this.#terminatedAt = performance.now();
         process.kill(-process.pid, "SIGTERM");
@@ -142,7 +160,8 @@ class Guard {
     const rest = began + linger - performance.now();
     if (rest > 0 && !this.#orphaned) await sleep(rest);
     const wasSwept = await this.#outside?.end() ?? false;
-    // A living member does the killing, so that it cannot see the guard's end before the command's exit code.
+    // If the member lives, it kills the group when it gets this report. If the guard did so itself, the member might
+    // see the guard's death before the message with the command's exit code.
     if (this.#orphaned) this.#kill();
     else this.#say({ type: "drained", isBusy, wasSwept });
   }
@@ -164,7 +183,8 @@ class Guard {
     const { grace } = this.#assignment.timing;
     this.#killAt = performance.now() + grace;
     if (!this.#orphaned) this.#say({ type: "ending" });
-    // Many programs take a second signal as the order to skip their clean-up.
+    // Send no SIGTERM if the group has got one within the grace period. Many programs take a second signal as the order
+    // to skip their clean-up.
     if (performance.now() - this.#terminatedAt >= grace) process.kill(-process.pid, "SIGTERM");
   }
 
@@ -173,7 +193,8 @@ class Guard {
     if (this.#orphaned) return;
     this.#orphaned = true;
     const patience = this.#left();
-    // Starting a process takes time, which must not delay the kill.
+    // The courier process tells the peers once the command is dead, so that they need not wait for the lease. It is
+    // left out if the lease is nearly over, because starting a process takes time and must not delay the kill.
     if (this.#leave.length > 0 && patience > 2 * this.#assignment.timing.margin) {
       startCourier(import.meta.url, { group: process.pid, patience, leave: this.#leave });
     }

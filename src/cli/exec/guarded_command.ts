@@ -1,5 +1,7 @@
 /**
- * The member's side of one guarded run of a command under one token.
+ * The member's side of one run of a command under one fencing token. The member starts a guard (guard.ts), a process
+ * that starts the command and kills it before the lease ends. The guard, the command and its children form one process
+ * group, called "the group" here.
  *
  * @module
  */
@@ -32,9 +34,9 @@ export type Outcome =
   | { readonly kind: "lost"; readonly code?: number | null; readonly signal?: string | null };
 
 /** Maximum wait for a killed group to disappear, in ms. Only a hung system takes longer. */
-const BURIAL = 1000;
-/** Time that a guard has to act on a signal before it is considered hung, in ms. */
-const OBEDIENCE_TIME = 5000;
+const LONGEST_EXIT = 1000;
+/** How long a guard has to cancel the start of its command before it counts as hung and is killed, in ms. */
+const CANCEL_TIME = 5000;
 
 /** A guard and, once armed, its command. */
 export class GuardedCommand {
@@ -42,20 +44,24 @@ export class GuardedCommand {
   readonly outcome: Promise<Outcome>;
   /** Whether children of the command were still running when their time was up. */
   hasKilledChildren = false;
-  /** Whether someone has sent a request to stop to every process, and so to the command. It is known with the outcome. */
+  /**
+   * Whether a sender such as systemd has sent SIGINT, SIGTERM or SIGQUIT to every process of the service, and so to the
+   * command. It is set before `outcome` resolves.
+   */
   wasSwept = false;
   readonly #child: ChildProcess;
   /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
   readonly #grace: number;
   readonly #stops: StopRequests;
-  /** Once this is set, the group has been asked to stop. */
-  #said: Outcome | undefined;
+  /** How the run has ended or is ending, as far as is known. Once this is set, the group has been asked to stop. */
+  #result: Outcome | undefined;
   /** Whether the guard has reported the command's start. The command may run before the report arrives. */
   #started = false;
-  /** The latest request to stop. */
+  /** The latest signal that has asked `exec` to stop, and when it came, by `performance.now()`. */
   #request: { readonly name: NodeJS.Signals; readonly at: number } | undefined;
-  #buried = false;
+  /** Whether the guard has exited and the wait for the rest of its group is over. No signal is sent after that. */
+  #isGone = false;
 
   /** Starts the guard; the command waits for {@linkcode GuardedCommand.arm}. */
   constructor(assignment: Assignment, environment: Environment, lease: () => Renewal) {
@@ -72,7 +78,7 @@ export class GuardedCommand {
       this.#child.on("error", (error) => {
         // Only spawn failures matter here. A guard that did start emits `exit`.
         if (this.#child.pid !== undefined) return;
-        this.#said ??= {
+        this.#result ??= {
           kind: "failed",
           code: undefined,
           message: `Its guard process failed to start: ${error.message}`,
@@ -83,10 +89,10 @@ export class GuardedCommand {
     this.outcome = gone.then(async () => {
       // The command must never outlive its guard.
       this.kill();
-      await this.#bury();
-      // The group is gone, so this only ends their timers.
+      await this.#awaitGone();
+      // The group is gone, so no held signal can be delivered. The flush only clears the timers of those signals.
       this.#stops.flush();
-      return this.#said ?? { kind: "lost" };
+      return this.#result ?? { kind: "lost" };
     });
   }
 
@@ -101,14 +107,14 @@ export class GuardedCommand {
   }
 
   /**
-   * Forwards a signal to the command and its children. With `ends`, that is left out if they have it from its sender,
-   * and a command that has not started never does.
+   * Forwards a signal to the command and its children. `ends` marks a request to stop. Such a signal is not forwarded
+   * if its sender has signalled the command too, and it prevents the start of a command that has not started yet.
    */
   signal(name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void {
     if (!ends) return this.#forward(name);
     this.#request = { name, at: performance.now() };
     this.#cancelStart();
-    if (!this.#buried) this.#stops.add(name);
+    if (!this.#isGone) this.#stops.add(name);
   }
 
   #forward(name: NodeJS.Signals): void {
@@ -120,16 +126,17 @@ export class GuardedCommand {
   #cancelStart(): void {
     if (this.#started) return;
     this.#tell({ type: "cancel" });
-    setTimeout(() => this.#started || this.kill(), OBEDIENCE_TIME).unref();
+    setTimeout(() => this.#started || this.kill(), CANCEL_TIME).unref();
   }
 
   /** Stops the command as if leadership were lost: SIGTERM, then SIGKILL after `grace` ms. */
   terminate(grace: number = this.#grace): Promise<Outcome> {
     this.#cancelStart();
-    if (this.#said === undefined && !this.#justGot("SIGTERM")) this.#stops.add("SIGTERM");
-    // The grace period begins now, so no signal can wait.
+    if (this.#result === undefined && !this.#justGot("SIGTERM")) this.#stops.add("SIGTERM");
+    // A request to stop is normally held back until it is known whether the command already has it. The grace period
+    // begins now, so forward all held signals at once.
     this.#stops.flush();
-    this.#said ??= { kind: "lost" };
+    this.#result ??= { kind: "lost" };
     const limit = setTimeout(() => this.kill(), grace);
     return this.outcome.finally(() => clearTimeout(limit));
   }
@@ -144,16 +151,17 @@ export class GuardedCommand {
       case "ask":
         return this.#tell({ type: "lease", at: report.at, wall: report.wall, ...this.#lease() });
       case "ending":
-        this.#said ??= { kind: "lost" };
+        this.#result ??= { kind: "lost" };
         return;
       case "started":
         this.#started = true;
         return;
       case "exited":
-        // A second signal could cut their clean-up.
-        if (this.#said === undefined && this.#request === undefined) this.#stops.add("SIGTERM");
-        this.#said = {
-          kind: this.#said?.kind === "lost" ? "lost" : "exited",
+        // Ask the children that the command has left behind to stop, unless the group has been asked already. A second
+        // signal could cut their clean-up short.
+        if (this.#result === undefined && this.#request === undefined) this.#stops.add("SIGTERM");
+        this.#result = {
+          kind: this.#result?.kind === "lost" ? "lost" : "exited",
           code: report.code,
           signal: report.signal,
         };
@@ -165,12 +173,15 @@ export class GuardedCommand {
         this.hasKilledChildren = report.isBusy;
         return this.kill();
       case "failed":
-        this.#said ??= { kind: "failed", code: report.code, message: report.message };
+        this.#result ??= { kind: "failed", code: report.code, message: report.message };
         return this.kill();
     }
   }
 
-  /** Whether the group is within the grace period of this request to stop. A second signal could cut its clean-up. */
+  /**
+   * Whether `exec` got this signal as a request to stop less than one grace period ago. The command is then still
+   * cleaning up, and a second signal could cut that short.
+   */
   #justGot(name: NodeJS.Signals): boolean {
     const request = this.#request;
     return request !== undefined && request.name === name && performance.now() - request.at < this.#grace;
@@ -184,7 +195,7 @@ export class GuardedCommand {
   #signal(name: NodeJS.Signals | 0): boolean {
     const { pid } = this.#child;
     // Once the group is gone, its id may be reused.
-    if (pid === undefined || this.#buried) return false;
+    if (pid === undefined || this.#isGone) return false;
     try {
       return process.kill(-pid, name);
     } catch {
@@ -192,11 +203,11 @@ export class GuardedCommand {
     }
   }
 
-  async #bury(): Promise<void> {
-    const limit = performance.now() + BURIAL;
+  async #awaitGone(): Promise<void> {
+    const limit = performance.now() + LONGEST_EXIT;
     const group = new Group(this.#child.pid ?? 0);
     while (this.#signal(0) && performance.now() < limit && await group.isBusy()) await sleep(5);
-    this.#buried = true;
+    this.#isGone = true;
   }
 }
 

@@ -24,7 +24,10 @@ import { exitCodeOf } from "./signals.ts";
 
 /** Exit code for a job that has failed for good: `EX_SOFTWARE` from sysexits.h. */
 const JOB_FAILED = 70;
-/** A signal this soon after the first is a copy, in ms. `npx` forwards a Ctrl-C that the terminal has also sent here. */
+/**
+ * A second signal within this many ms counts as a copy of the first. Under `npx`, one Ctrl-C arrives twice: from the
+ * terminal, and forwarded by `npx`.
+ */
 const ECHO_TIME = 250;
 
 /** A job's validated settings. */
@@ -34,7 +37,7 @@ export interface JobPlan {
   readonly pattern: string | undefined;
   readonly patience: number;
   readonly retrying: Pick<ScheduleOptions, "timeLimit" | "retries" | "backoff">;
-  /** What only a schedule takes. */
+  /** The options that apply only to a job with a schedule. */
   readonly options: Pick<ScheduleOptions, "timezone" | "catchUp" | "rerun" | "jitter">;
 }
 
@@ -42,7 +45,7 @@ export interface JobPlan {
 export interface JobExecution extends JobCommandOptions {
   readonly plan: JobPlan;
   readonly democracy: Democracy;
-  /** Undefined if the member's witness serves. */
+  /** The store that records the job's runs. Undefined if the member's witness records them. */
   readonly store: Witness | undefined;
   readonly signals: SignalRelay;
 }
@@ -66,7 +69,9 @@ export function planOf(values: Values): JobPlan {
 export async function executeJob(execution: JobExecution): Promise<number> {
   const command = new JobCommand(execution, execution.plan.patience);
   const stopped = closeOnSignal(execution, command);
-  // A loop that has ended makes this member a last resort, so that a service in its cluster gets the default election.
+  // This member has no use for the lead of the cluster's default election, but an `exec` without `--job` in the same
+  // cluster needs it. A member whose `whileLeading` loop has ended leads only while no other member can, so start a
+  // loop that ends at once.
   execution.democracy.whileLeading(() => {}, { signal: AbortSignal.abort() }).catch(() => {});
   try {
     const { pattern } = execution.plan;
@@ -82,6 +87,7 @@ export async function executeJob(execution: JobExecution): Promise<number> {
   }
 }
 
+/** Resolves once the job has succeeded on any member, and says whether the successful run was this process's. */
 async function runToSuccess({ democracy, plan, store, tell }: JobExecution, command: JobCommand): Promise<void> {
   const { name, patience, retrying } = plan;
   let ownToken: number | undefined;
@@ -111,8 +117,8 @@ async function runOnSchedule(execution: JobExecution, pattern: string, command: 
 }
 
 /**
- * Closes the member at the first request to stop, which leaves a run its patience, and stops the run at the second.
- * `code` resolves with the exit code once the member has closed.
+ * Handles the signals that ask `exec` to stop. The first closes the member, which gives a running command up to
+ * `patience` ms to finish. The second stops the command. `code` resolves with the exit code once the member has closed.
  */
 function closeOnSignal(
   { democracy, plan, signals, tell }: JobExecution,

@@ -1,5 +1,6 @@
 /**
- * A job's work: one run of the command under a guard.
+ * The work of `exec --job`. Each attempt runs the command under a guard (guard.ts), a process that kills the command
+ * before the job's lease ends.
  *
  * @module
  */
@@ -14,16 +15,25 @@ import { exitCodeOf } from "./signals.ts";
 import { isCutShort, renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
 import { spreadOf } from "./timing.ts";
 
-/** The share of `patience` that a command has after its time limit. It must be gone when the job goes on without it. */
+/**
+ * The share of `patience` between SIGTERM and SIGKILL once a run has reached its time limit. After the whole `patience`
+ * the job stops waiting for the run and may begin another, so the command must be dead before that.
+ */
 const OVERTIME_SHARE = 0.8;
 
 /** The command and its settings. */
 export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "leave" | "tell">;
 
-/** How a run ended, and whether others had a hand in that. */
+/**
+ * How a run ended. `wasSwept` means that a sender such as systemd has signalled every process of the service, and so
+ * the command.
+ */
 type Ending = Outcome & { readonly wasSwept?: boolean };
 
-/** Formats a firing for the command and the log. Some parsers refuse a fraction of a second. */
+/**
+ * Formats the time of a firing for DEMOCRACY_DUE_AT and the log. It has whole seconds, because some date parsers refuse
+ * a fraction.
+ */
 export function timeOf(at: Date): string {
   return at.toISOString().replace(/\.\d+Z$/u, "Z");
 }
@@ -93,7 +103,11 @@ export class JobCommand {
     return { ...outcome, wasSwept: guarded.wasSwept };
   }
 
-  /** Waits until the lease has ended or been renewed, or the guard would stop the next attempt at once too. */
+  /**
+   * Prints and returns why the command was stopped. If the lease is nearly over, this first waits until it has ended or
+   * been renewed. Otherwise the next attempt would begin with too little lease, and its guard would stop it at once
+   * too.
+   */
   async #tellOfStop({ signal, remaining }: JobContext): Promise<string> {
     const { timing: { grace, margin, period }, tell } = this.#options;
     const isShort = (): boolean => !signal.aborted && remaining() > 0 && remaining() <= grace + margin;

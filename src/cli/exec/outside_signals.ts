@@ -1,5 +1,10 @@
 /**
- * What the guard knows of the requests to stop that the command gets from others than `exec`.
+ * Tells whether the command has got a request to stop from another sender than `exec`, so that `exec` does not forward
+ * a second copy. This code runs in the guard (guard.ts), the command's parent process.
+ *
+ * A _sweep_ is a signal that its sender gives to every process of a service, as systemd does. No process can see
+ * another's signals, so the guard keeps a _sentinel_ (sentinel.ts): an idle shell beside the command that exits at such
+ * a signal. A signal that reaches both the guard and the sentinel counts as a sweep.
  *
  * @module
  */
@@ -9,15 +14,18 @@ import { Group } from "./group.ts";
 import { Sentinel } from "./sentinel.ts";
 import { ENDING_SIGNALS, type EndingSignal } from "./signals.ts";
 
-/** Two processes' signals that are this many ms apart are taken to have nothing to do with each other. */
+/**
+ * A signal to the guard and one to the sentinel belong to the same sweep only if they are less than this many ms apart.
+ * A sweep is forgotten after the same time.
+ */
 const SWEEP_LIFE = 2000;
 
-/** Follows the signals around one command, from its start. A signal was a sweep if the guard and a sentinel both got it. */
+/** Detects the sweeps during one run of the command. Times are from `performance.now()`. */
 export class OutsideSignals {
   /** When the guard last got each signal, and when a sentinel did. */
   readonly #atGuard = new Map<NodeJS.Signals, number>();
   readonly #atSentinel = new Map<NodeJS.Signals, number>();
-  /** When each signal was last sent to all, unless `exec` has been told of that. */
+  /** When each signal last came as a sweep. An entry is removed once `takeSweep` has reported it. */
   readonly #sweeps = new Map<NodeJS.Signals, number>();
   #wasSwept = false;
   #commandState: "running" | "exited" = "running";
@@ -37,13 +45,17 @@ export class OutsideSignals {
     this.#commandState = "exited";
   }
 
-  /** Whether a recent sweep has given this signal to the whole group. Each sweep answers one such question. */
+  /**
+   * Whether a recent sweep has given this signal to the command's whole process group. Each sweep is reported only
+   * once. The sentinel is dismissed first, because its exit code is the only way to learn what it has got.
+   */
   async takeSweep(name: NodeJS.Signals): Promise<boolean> {
     const since = performance.now() - SWEEP_LIFE;
     const noted = this.#noted;
     this.#replace();
     await noted;
-    // Next, `exec` signals what the command has left behind, and the guard with it. That must not complete a sweep.
+    // After the command's exit, `exec` signals the process group to stop the remaining children, and that reaches the
+    // guard too. Forget the sentinel's signal, so that the two are not mistaken for a sweep.
     if (this.#commandState === "exited") this.#atSentinel.delete(name);
     return (this.#sweeps.get(name) ?? -Infinity) > since && this.#sweeps.delete(name);
   }
@@ -64,7 +76,8 @@ export class OutsideSignals {
     const sentinel = new Sentinel();
     const noted = sentinel.ended.then((name) => {
       if (name === undefined) return;
-      // The command may outlive the signal, and must still be killed if the guard dies.
+      // A signal has ended the sentinel, but the command may survive that signal. Start a new sentinel, because it is
+      // also what kills the command if the guard dies.
       if (this.#sentinel === sentinel) this.#replace();
       return this.#note(this.#atSentinel, name);
     });
@@ -79,7 +92,8 @@ export class OutsideSignals {
     if (both.some((each) => now - (each.get(name) ?? -Infinity) >= SWEEP_LIFE)) return;
     for (const each of both) each.delete(name);
     this.#wasSwept = true;
-    // systemd misses a process that has left the unit, as with `runuser -l` or `systemd-run --scope`.
+    // systemd does not signal a process that has left the control group of its unit, as with `runuser -l` or
+    // `systemd-run --scope`. If there is such a process, the sweep is not recorded, so that `exec` forwards the signal.
     if (await new Group(process.pid).isInOneCgroup()) this.#sweeps.set(name, now);
   }
 }

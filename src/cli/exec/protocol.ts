@@ -1,5 +1,6 @@
 /**
- * Messages between the member and the guard.
+ * Messages between the member and the guard (guard.ts), the process that starts the command and kills it before the
+ * lease ends.
  *
  * @module
  */
@@ -19,11 +20,11 @@ export type GuardReport =
   /** The command has exited. Its children may still run. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
   /**
-   * The command's children have exited too, or have used up their time and are still busy. `wasSwept` means that
-   * someone has sent a request to stop to every process, and so to the command.
+   * The command's children have exited too, or, with `isBusy`, still run although their time is up. `wasSwept` means
+   * that a sender such as systemd has asked every process of the service to stop, and so the command.
    */
   | { readonly type: "drained"; readonly isBusy: boolean; readonly wasSwept: boolean }
-  /** The reply to `inquire`. */
+  /** The reply to `inquire`. `isSwept` means that the command has already got the signal from its sender. */
   | { readonly type: "answer"; readonly name: NodeJS.Signals; readonly isSwept: boolean }
   /** The command cannot be started. */
   | { readonly type: "failed"; readonly code: string | undefined; readonly message: string }
@@ -47,7 +48,7 @@ export type GuardCommand =
     readonly wall: number;
     readonly remaining: number;
     readonly token: number;
-    /** The leave message to send if the member dies. */
+    /** The datagrams that announce the member's departure to its peers. They are sent only if the member dies. */
     readonly leave: PreparedLeave;
   };
 
@@ -57,11 +58,17 @@ export interface Assignment {
   readonly member: number;
   readonly command: readonly string[];
   readonly timing: Timing;
-  /** How long the guard looks out for signals after the command has failed, in ms. Their sender may have begun with it. */
+  /**
+   * How long the guard still watches for signals after the command has failed, in ms. A sender that signals every
+   * process of the service may have reached the command first, and the failure is then not the command's own.
+   */
   readonly linger?: number;
 }
 
-/** The courier's startup parameters. */
+/**
+ * The startup parameters of the courier (courier.ts), the process that announces a dead member's departure once its
+ * command is gone.
+ */
 export interface CourierOptions {
   /** The process group of the guard and the command. */
   readonly group: number;

@@ -1,6 +1,10 @@
 /**
  * Decides what a signal to `exec` means.
  *
+ * SIGINT, SIGTERM and SIGQUIT are _requests to stop_, and so is SIGHUP when the terminal is gone. While a request is in
+ * force, `exec` exits when its command has been stopped, instead of waiting to lead again. A request to a running
+ * command expires after a while, because the command may handle the signal and go on.
+ *
  * @module
  */
 
@@ -8,7 +12,9 @@ import process from "node:process";
 import { isatty } from "node:tty";
 import { ENDING_SIGNALS, GUARDED_SIGNALS, isEnding } from "./signals.ts";
 
-/** How long a shutdown after SIGTERM may take, in ms. systemd waits this long by default, Kubernetes and Docker less. */
+/**
+ * How long a shutdown after SIGTERM may take, in ms. systemd waits this long by default, Kubernetes and Docker less.
+ */
 const LONGEST_SHUTDOWN = 90_000;
 
 /** The receiver of forwarded signals. */
@@ -26,7 +32,7 @@ export class SignalRelay {
   readonly #terminals: readonly number[] = [0, 1, 2].filter((descriptor) => isatty(descriptor));
   readonly #timeout: number;
   readonly #now: () => number;
-  /** The requests to stop, oldest first, with the time at which each counts as survived. */
+  /** The requests to stop, oldest first, each with the time at which it expires, on the clock `#now`. */
   readonly #requests = new Map<NodeJS.Signals, number>();
 
   /** `timeout` is the member's, in ms. */
@@ -40,13 +46,16 @@ export class SignalRelay {
     return this.#stop.signal;
   }
 
-  /** The latest signal that asks `exec` to stop, unless the command has survived it. */
+  /** The latest request to stop that has not expired. */
   get request(): NodeJS.Signals | undefined {
     const now = this.#now();
     return [...this.#requests].findLast(([, survivedAt]) => now < survivedAt)?.[0];
   }
 
-  /** Whether a SIGTERM stands. It comes from a platform that starts a replacement. */
+  /**
+   * Whether a SIGTERM is in force. That signal usually comes from a platform such as Kubernetes, which starts a
+   * replacement for this process.
+   */
   get isReplaced(): boolean {
     return this.#now() < (this.#requests.get("SIGTERM") ?? -Infinity);
   }
@@ -62,7 +71,7 @@ export class SignalRelay {
     this.#release(ENDING_SIGNALS);
   }
 
-  /** Gives all signals back. */
+  /** Removes all handlers, so that signals have their default effect again. */
   release(): void {
     this.#release(GUARDED_SIGNALS);
   }
@@ -80,9 +89,10 @@ export class SignalRelay {
   }
 
   /**
-   * How long a request stands, in ms. Only time tells a command that has survived a signal from one that is still
-   * shutting down. SIGINT and SIGQUIT often mean something else, such as a thread dump, so they stand just long enough
-   * to cover the loss of the lead when they stop all members at once.
+   * How long a request to stop stays in force, in ms. A command that has survived a signal can be told from one that is
+   * still shutting down only by waiting. SIGINT and SIGQUIT often mean something else, such as a thread dump, so they
+   * last only two timeouts. That covers the loss of the lead that follows if the signal has stopped all members at
+   * once.
    */
   #lifeOf(name: NodeJS.Signals): number {
     if (this.recipient === undefined || name === "SIGHUP") return Infinity;

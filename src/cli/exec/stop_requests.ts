@@ -2,15 +2,22 @@
  * Passes a request to stop on to the command, unless its sender has signalled the command too. Many programs take a
  * second signal as the order to skip their clean-up.
  *
+ * A sender such as systemd signals every process of a service, which is called a _sweep_. Each signal is held back
+ * until a sweep would have reached all processes. Then the guard (guard.ts), the command's parent process, is asked
+ * whether it has seen a sweep. If it has not, the signal is forwarded.
+ *
  * @module
  */
 
 import { clearTimeout, setTimeout } from "node:timers";
 
-/** How long the guard has to answer, in ms. A command that is told twice is better off than one that is never told. */
+/**
+ * How long the guard has to answer, in ms. After that the signal is forwarded, because a second signal does less harm
+ * than none.
+ */
 const ANSWER_TIME = 2000;
 
-/** The ways to the guard and to the command. */
+/** The functions that send a question to the guard, and a signal to the command. */
 export interface StopRoutes {
   /** Asks the guard whether a sweep has brought this signal. {@linkcode StopRequests.answer} takes the reply. */
   inquire(name: NodeJS.Signals): void;

@@ -1,5 +1,6 @@
 /**
- * The member's duties while a command runs under its guard.
+ * The member's duties while a command runs under its guard (guard.ts), the process that kills the command before the
+ * lease ends.
  *
  * @module
  */
@@ -13,14 +14,20 @@ import { CancelledRun } from "../../jobs/context.ts";
 import type { GuardedCommand, Outcome, Renewal } from "./guarded_command.ts";
 import { type Lease, leftOf, type Timing } from "./timing.ts";
 
-/** After these the member keeps its lease until the work has ended. After any other, another member may lead at once. */
+/**
+ * The reasons to resign for which the member keeps its lease until the work has ended, so that the command can have its
+ * grace period. After any other reason, another member may lead at once.
+ */
 const HAND_OVERS: readonly ResignReason[] = ["requested", "closed"];
 const WHY: Readonly<Record<string, string>> = {
   ENOENT: "there is no such program at that path or in PATH",
   EACCES: "it is not executable",
 };
 
-/** Returns the source of the answers to the guard. `signal` aborts when the lead ends, and `remaining` returns ms. */
+/**
+ * Returns the function that answers the guard's question of how much lease is left. `signal` aborts when the lead ends,
+ * and `remaining` returns ms.
+ */
 export function renewalsOf(
   { token, signal, remaining }: { readonly token: number; readonly signal: AbortSignal; remaining(): number },
   leave: () => PreparedLeave,
@@ -28,7 +35,8 @@ export function renewalsOf(
   let last: Lease = { until: -Infinity, wallUntil: -Infinity };
   return () => {
     const [now, wall] = [performance.now(), Date.now()];
-    // A member that hands over reports no lease, but keeps the last one while the command ends.
+    // During a hand-over `remaining()` is 0, although the member keeps its lease until the command has ended. So go on
+    // counting down the last lease that it reported.
     if (!isHandOver(signal)) {
       const reported = remaining();
       last = { until: now + reported, wallUntil: wall + reported };
@@ -42,7 +50,10 @@ function isHandOver({ aborted, reason }: AbortSignal): boolean {
   return aborted && reason instanceof Error && HAND_OVERS.some((each) => reason.message.endsWith(`: ${each}`));
 }
 
-/** Whether a job's signal has aborted at its time limit or at a cancel. Its lease goes on. */
+/**
+ * Whether a job's signal has aborted because of its time limit or an operator's cancel. In both cases the run still has
+ * its lease.
+ */
 export function isCutShort({ aborted, reason }: AbortSignal): boolean {
   return aborted && (Object(reason).name === "TimeoutError" || reason instanceof CancelledRun);
 }
@@ -70,11 +81,12 @@ export async function supervise(
     } else if (isHandOver(signal)) void guarded.terminate();
     else guarded.kill();
   });
-  // A member that crashes hands over on its way out, which leaves no time for a grace period.
+  // If this process exits, as after an uncaught error, the member gives up the lead in its own `exit` listener. The
+  // command must be dead before that, so it is killed first and gets no grace period.
   const kill = (): void => guarded.kill();
   process.prependListener("exit", kill);
   let timer: ReturnType<typeof setTimeout> | undefined;
-  // A fallback in case the guard has been stopped.
+  // The member also kills the command shortly before the lease ends, in case the guard has been stopped, as by SIGSTOP.
   const watch = (): void => {
     const left = renewals().remaining - timing.margin / 2;
     if (left <= 0) guarded.kill();

@@ -16,7 +16,7 @@ export interface Timing {
   readonly patience?: number;
   /** How long before lease expiry the command is killed. A new leader waits equally long before starting it. */
   readonly margin: number;
-  /** How often the guard polls the lease. */
+  /** How often the guard, the process that stops the command, asks the member for the remaining lease time. */
   readonly period: number;
 }
 
@@ -34,13 +34,25 @@ const LEAST_MARGIN = 50;
 const MOST_MARGIN = 1000;
 const SHORTEST_PERIOD = 10;
 const LONGEST_PERIOD = 250;
-/** systemd signals a unit's processes within a millisecond, unless the machine is busy. */
+/**
+ * The upper bound of {@linkcode spreadOf}, in ms. systemd signals all of a unit's processes within a millisecond, but a
+ * busy machine needs longer.
+ */
 const LONGEST_SPREAD = 100;
-/** The intervals between two renewals if one heartbeat is lost. That must not cause a SIGTERM. */
+/**
+ * The time between two renewals of the lease if one heartbeat is lost, in heartbeat intervals. One lost heartbeat must
+ * not cause a SIGTERM.
+ */
 const RENEWAL_GAP = 2;
-/** Further intervals for the round trip and the guard's polling. */
+/**
+ * Time that is allowed on top of `RENEWAL_GAP` for a heartbeat's round trip and the guard's polling, in heartbeat
+ * intervals.
+ */
 const SLACK = 0.5;
-/** Timings that fit with this drift are valid with any, so that raising the drift never stops a program from starting. */
+/**
+ * Timings are validated as if the clock drift were at most this fraction. A larger drift shortens the lease, and then
+ * the grace period is shortened instead of refused. So raising `drift` never stops a program from starting.
+ */
 const VALIDATED_DRIFT = 0.01;
 
 /**
@@ -87,8 +99,9 @@ export function timingOf(pace: Pace, warn: (message: string) => void = () => {})
 }
 
 /**
- * Divides what a lost heartbeat leaves of the lease among the margin, the slack and the room for the grace period. In a
- * tight lease all three give way, the margin by half at most.
+ * Divides the part of the lease that is left after one lost heartbeat into three: the margin between SIGKILL and the
+ * end of the lease, the slack for delays, and `room`, the longest possible grace period. If the lease is short, all
+ * three shrink, but the margin by half at most.
  */
 function divide(lease: number, interval: number, fullMargin: number): Omit<Timing, "grace"> & { room: number } {
   const spare = Math.max(0, lease - RENEWAL_GAP * interval);
@@ -99,8 +112,9 @@ function divide(lease: number, interval: number, fullMargin: number): Omit<Timin
 }
 
 /**
- * Returns the time that a sender has to signal all processes of the service, in ms. It is well below half of `patience`,
- * after which the guard itself signals the children of a command that has exited.
+ * Returns how long a sender such as systemd is given to signal all processes of the service, in ms. `exec` holds a
+ * signal back for that long before it forwards it. The time is well below half of `patience`, when the guard itself
+ * signals the children of a command that has exited.
  */
 export function spreadOf({ grace, patience = grace }: Timing): number {
   return Math.min(LONGEST_SPREAD, patience / 4);

@@ -20,7 +20,9 @@ export interface DirectRequest {
   readonly signal: AbortSignal;
 }
 
-/** Resolves with the status, and does not wait for the body. Rejects with the signal's reason or the network's error. */
+/**
+ * Resolves with the status, and does not wait for the body. Rejects with the signal's reason or the network's error.
+ */
 export function directStatus(url: URL, request: DirectRequest): Promise<number> {
   return exchange(url, request, async (response) => (await response.head()).status);
 }

@@ -1,5 +1,6 @@
 /**
- * Requests to a running sidecar. They go direct on any host, so that no proxy sees the token.
+ * Requests to a running sidecar. They never use an HTTP proxy, whatever the sidecar's host, so that no proxy sees the
+ * bearer token.
  *
  * @module
  */
@@ -22,7 +23,7 @@ export async function askSidecar<Answer>(
   isAnswer: (body: unknown) => body is Answer,
   request?: Omit<DirectRequest, "signal">,
 ): Promise<Answer | undefined> {
-  // The sidecar prints its address as a URL.
+  // The sidecar prints its address as a URL, and users paste that, so accept the scheme and a final slash.
   const http = address === undefined ? DEFAULT_HTTP : parseHttpAddress(String(address).replace(/^http:\/\/|\/$/gu, ""));
   const url = `http://${formatHttpAddress(http)}${path}`;
   try {

@@ -14,7 +14,7 @@ import { UsageError } from "../usage_error.ts";
 import { isStore } from "../witness/choice.ts";
 import type { OpenStore } from "../witness/open_store.ts";
 
-/** Returns the options that follow from those settings, and the store that the caller must close, if any. */
+/** Returns the member's options for its peers and its witness, and the store that the caller must close, if any. */
 export async function readClusterOptions(
   values: Values,
   environment: Environment,
@@ -46,7 +46,10 @@ export async function readClusterOptions(
   return { options: { ...await readPeers(values, environment), ...store.options }, store };
 }
 
-/** Returns the cluster's name, given the options from {@linkcode readClusterOptions}. A store's record has no default name. */
+/**
+ * Returns the cluster's name. `found` holds the options from {@linkcode readClusterOptions}. With a store there is no
+ * default name, because two applications that share the store would then share one record.
+ */
 export function clusterOf({ cluster, election, witness }: Values, found: Values): string {
   const name = cluster ?? election ?? found.cluster;
   if (name === undefined && isStore(witness)) {
@@ -83,12 +86,15 @@ async function dnsDiscovery(text: string): Promise<Discovery> {
   return dnsPeers({ host, ...(digits === undefined ? {} : { port: Number(digits) }) });
 }
 
-/** Whether `voters` is a pod's count, and no list of addresses. */
+/** Whether `voters` is the number of pods that vote, as it may be in Kubernetes, instead of a list of addresses. */
 export function isPodsVoters({ service, voters }: Values): boolean {
   return service !== undefined && Array.isArray(voters) && voters.length === 1 && /^\d+$/u.test(String(voters[0]));
 }
 
-/** Completes `formerLock` with what leader-elector's flags say of that lock. */
+/**
+ * Returns `--former-lock`, the Kubernetes lock of the pods that are being replaced. Its duration and namespace default
+ * to `--ttl` and `--election-namespace`, the flags of the leader-elector sidecar.
+ */
 function formerLockOf({ formerLock, ttl, electionNamespace }: Values): string | undefined {
   if (formerLock === undefined) return undefined;
   const defaults = { duration: ttl as number | undefined, namespace: electionNamespace as string | undefined };
@@ -99,7 +105,8 @@ function formerLockOf({ formerLock, ttl, electionNamespace }: Values): string | 
 async function readPod(values: Values, environment: Environment): Promise<Values> {
   const { kubernetes, kubernetesLease } = await import("../../kubernetes/mod.ts");
   const { service, port, discovery, clusterSize, quorum, lease, outage, adaptiveOutage, patient } = values;
-  // A store takes the Lease's place afterwards, and needs no size either.
+  // If the witness is a store, ask `kubernetes()` for a Lease as the witness anyway, so that it demands no cluster
+  // size. `readClusterOptions` then replaces that Lease with the store.
   const witness = isStore(values.witness) || (values.witness ?? false) as LeaseChoice;
   const set = {
     DEMOCRACY_SERVICE: service,
@@ -108,14 +115,17 @@ async function readPod(values: Values, environment: Environment): Promise<Values
     DEMOCRACY_OUTAGE: outage,
     DEMOCRACY_ADAPTIVE_OUTAGE: adaptiveOutage,
     DEMOCRACY_PATIENT: patient,
-    // Beside a witness the library refuses the setting, by its own name.
+    // A cluster size conflicts with a witness. It is not passed on as a variable then, so that the library's error
+    // names the setting `clusterSize`, which the user has set.
     CLUSTER_SIZE: witness ? undefined : clusterSize,
     DEMOCRACY_VOTERS: isPodsVoters(values) ? String(values.voters) : undefined,
   };
-  // The settings already include the secret, and a flag may override its variable.
+  // Hide the secret variables from `kubernetes()`. The secret has already been read as a setting, where a flag may
+  // override its variable.
   const variables: Record<string, string | undefined> = { ...withoutSecrets(environment) };
   for (const [name, value] of Object.entries(set)) if (value !== undefined) variables[name] = String(value);
-  // A command that does not join has neither setting, and must not renew the lock.
+  // These two variables come only from the settings, never from the inherited environment. A command that does not
+  // join, such as `status`, has neither setting, and must not renew the former lock.
   variables.DEMOCRACY_FORMER_LOCK = formerLockOf(values);
   variables.DEMOCRACY_LEADER_SERVICE = values.leaderService as string | undefined;
   const pod = service === undefined

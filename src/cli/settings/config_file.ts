@@ -28,7 +28,8 @@ function withoutJsonComments(text: string): string {
     JSON.parse(json);
     return json;
   } catch {
-    // In broken JSON the parser should find the mistake, and not stumble over a comment.
+    // The text is YAML, or JSON with a mistake. If it looks like JSON with comments, still remove them, so that the
+    // error points at the mistake and not at the first comment.
     return /^\s*\{\s*"/u.test(json) && /(^|[\s{,])\/[/*]/u.test(text) ? json : text;
   }
 }
@@ -73,7 +74,7 @@ function problemOf(name: string, value: unknown, names: readonly string[]): stri
       closest === undefined ? `expected one of ${names.join(", ")}` : `did you mean "${closest}"?`
     }`;
   }
-  // `secret: #abc` must not silently mean "no secret".
+  // In YAML, `secret: #abc` is a key without a value, followed by a comment. That must not silently mean "no secret".
   if (value === null) return `(${name}) has no value; remove it, or quote a value that begins with # or &`;
   // A line that is indented by mistake becomes part of the value above it, which later errors and logs would quote.
   const swallowed = [value].flat().some((each) =>

@@ -25,7 +25,8 @@ export function readExecSettings(flags: Values, environment: Environment, warn: 
   if (job === undefined && schedule !== undefined) {
     throw new UsageError("--schedule needs --job NAME, under which the firings are recorded");
   }
-  // An unset shell variable must not use up a name, or turn a schedule into one run.
+  // Two signs of an unset shell variable are refused. In `--job $NAME --ui`, the next flag would be recorded as the
+  // name of a job. An empty DEMOCRACY_SCHEDULE would turn a schedule into a single run.
   if (String(job).startsWith("-")) throw new UsageError("--job needs a name that does not begin with a dash");
   if (job !== undefined && schedule === undefined && environment.DEMOCRACY_SCHEDULE !== undefined) {
     throw new UsageError("DEMOCRACY_SCHEDULE is set but empty; give it a pattern, or unset it to run the job once");
@@ -33,7 +34,8 @@ export function readExecSettings(flags: Values, environment: Environment, warn: 
   const exclusions: Exclusion[] = [];
   if (job === undefined) {
     exclusions.push([namesOf(JOB_SETTINGS), "needs --job NAME"]);
-    // The variable and the file may hold the address of a sidecar on this machine.
+    // Without `--job`, only the flag `--http` starts a server. DEMOCRACY_HTTP and the file may hold the address of a
+    // sidecar on this machine, which is already in use.
     if (flags.http === undefined) exclusions.push([namesOf(WATCH_SETTINGS), "needs --http"]);
   } else {
     exclusions.push([["once"], "must be left out beside --job, which runs the command once in the whole cluster"]);

@@ -14,7 +14,10 @@ import { ALL_SETTINGS, type Environment, flagOf, type Values, variableOf } from 
 import { UsageError } from "../usage_error.ts";
 import { parsePath, parseText, type Warn, wordOf } from "./values.ts";
 
-/** Settings that are free text, or whose own errors quote no login. */
+/**
+ * Settings whose value may be or contain a URL with a login: they are free text, or their own errors hide the login.
+ * Most other settings refuse such a URL, because a later error would quote it.
+ */
 const MAY_HOLD_LOGIN = ["witness", "store", "check", "metadata", "resignToken", "elections", "channels", "broadcast"];
 
 /** Returns warnings for variables that look like misspelled settings. */

@@ -17,7 +17,10 @@ export interface Setting<Name extends string = string> {
   readonly choices?: readonly string[];
   /** Parses a string or a value from the file. The library validates the result. Defaults to `parseText`. */
   readonly parse?: (value: unknown, label: string, warn: Warn) => unknown;
-  /** Whether the variable counts even if it is `""`. Running members may share that value. */
+  /**
+   * Whether a variable that holds just two quotes, `""`, counts as a value instead of as unset. Running members may
+   * already share that value, and a member that read it differently could not join them.
+   */
   readonly isVerbatim?: true;
   /** Whether the variable and the file are ignored. */
   readonly isFlagOnly?: true;

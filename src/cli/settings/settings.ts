@@ -359,7 +359,8 @@ export const STATUS_SETTINGS: readonly Setting[] = [...ASKING_SETTINGS, ...RECOR
 export const UI_SETTINGS: readonly Setting[] = [
   { name: "witness", value: "[where]", help: "the store that records the jobs", parse: parseWitness },
   ...RECORD_SETTINGS.filter(({ name }) => name !== "witness"),
-  // The address in a variable or the file is a member's, and may be open to the network.
+  // DEMOCRACY_HTTP and the file are ignored. An address there is meant for a member's sidecar and may be open to the
+  // network, but this page has no login.
   { name: "http", value: "<address>", help: "default 127.0.0.1:4041", parse: parseAddress, isFlagOnly: true },
   ...SIDECAR_SETTINGS.filter(({ name }) => name === "httpHosts"),
   {
@@ -400,7 +401,11 @@ export const SECRET_VARIABLES: readonly string[] = [
 /** Environment variables. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Returns the environment for a command that this program runs. `stores` are parsed settings. */
+/**
+ * Returns the environment for a command that this program runs, without the variables that hold secrets. `stores` are
+ * the parsed values of `--witness` and `--store`. A variable with a copy of the command line that includes their
+ * password is removed too.
+ */
 export function withoutSecrets(environment: Environment, ...stores: readonly unknown[]): Environment {
   return Object.fromEntries(
     Object.entries(environment).filter(([name, value = ""]) =>

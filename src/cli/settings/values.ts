@@ -64,12 +64,18 @@ export function parsePath(value: unknown, label: string, warn: Warn): string {
   return path;
 }
 
-/** Parses the id or the cluster name, about which the library warns. See {@linkcode parseName}. */
+/**
+ * Parses the id or the cluster name like {@linkcode parseName}, but without warnings about stray quotes or spaces,
+ * because the library gives those itself.
+ */
 export function parseIdentity(value: unknown, label: string): string {
   return withoutLineEnd(asTyped(value, label));
 }
 
-/** Parses a name that other members must spell the same. It is not cleaned, which could split a running cluster. */
+/**
+ * Parses a name that all members must spell the same. Stray quotes and spaces cause a warning but are kept, because
+ * running members may already use the name with them, and removing them would split the cluster.
+ */
 export function parseName(value: unknown, label: string, warn: Warn): string {
   const name = parseIdentity(value, label);
   adviceOnTyping(label, name).forEach((advice) => warn(advice));
@@ -111,13 +117,16 @@ export function parseAddresses(value: unknown, label: string): string[] {
   return (isArray ? text.slice(1, -1) : text).split(/[\s,;]+/u).filter((item) => item !== "");
 }
 
-/** Error messages never include the value. */
+/** Returns a secret if it is text. Unlike the other errors here, this one never quotes the value. */
 function asSecret(value: unknown, label: string): string {
   if (typeof value === "string") return value;
   throw new UsageError(`${label} must be text, in quotes if it looks like another type`);
 }
 
-/** Parses a bearer token. A header cannot carry white space around it, but clients may already send its quotes. */
+/**
+ * Parses a bearer token. White space around it is removed, because an HTTP header cannot carry it. Quotes are kept,
+ * because clients may already send them as part of the token.
+ */
 export function parseToken(value: unknown, label: string, warn: Warn): string {
   return parseName(asSecret(value, label).trim(), label, warn);
 }

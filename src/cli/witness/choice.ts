@@ -10,13 +10,16 @@ import { isStoreUrl, STORE_KINDS, storeUrlIn } from "../../witness/connection/ki
 import type { StoreUrl } from "../../witness/connection/store_url.ts";
 import { UsageError } from "../usage_error.ts";
 
-/** A directory on this machine, for the cluster with this name. */
+/** `local:NAME`: the record of the cluster NAME is kept in a directory on this machine. */
 export interface LocalChoice {
   readonly kind: "local";
   readonly name: string;
 }
 
-/** Where the record is kept. */
+/**
+ * Where the cluster's record of its voters is kept: in a Kubernetes Lease, in a local directory, or in the store at a
+ * URL.
+ */
 export type WitnessChoice = LeaseChoice | LocalChoice | StoreUrl;
 
 /** Parses the choice. Errors quote nothing that may hold a password. */

@@ -9,7 +9,10 @@ import { decoded, type StoreUrl } from "../../witness/connection/store_url.ts";
 
 const BEFORE_STORE = /(?:--|DEMOCRACY_)(?:witness|store)[\s="'\\]+/giu;
 
-/** Whether the text is a command line that gives a secret of this URL to a setting. npm and sudo keep such a copy. */
+/**
+ * Whether the text is a command line that passes this URL, with one of its secrets, as the witness or the store. npm
+ * and sudo put a copy of the command line into an environment variable, which a child process must not inherit.
+ */
 export function isCommandWith(text: string, url: StoreUrl): boolean {
   const start = [...text.matchAll(BEFORE_STORE)].find((flag) => isStoreUrl(text.slice(flag.index + flag[0].length)))
     ?.index;

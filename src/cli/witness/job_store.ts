@@ -14,7 +14,7 @@ import { openStore } from "./open_store.ts";
 
 /** Where a job is recorded. */
 export interface JobStore {
-  /** Undefined if the member's witness serves. */
+  /** The store that `--store` names. Undefined if the member's witness records the jobs. */
   readonly store?: Witness;
   /** The member's settings, with the cluster's name if the store gives one. */
   readonly values: Values;
@@ -47,17 +47,23 @@ export async function openJobStore(values: Values, environment: Environment): Pr
 }
 
 async function leaseOf({ store, service, port, discovery }: Values, environment: Environment): Promise<Witness> {
-  // Only the Lease is wanted, not a member that has it as its witness and would refuse a size.
+  // The Lease is obtained by building the options of a member that has it as its witness. Such a member refuses a fixed
+  // cluster size or voter count, so hide those variables, which are meant for the real member.
   const sizeless = { ...environment, CLUSTER_SIZE: undefined, DEMOCRACY_VOTERS: undefined };
   const { options } = await readClusterOptions({ witness: store, service, port, discovery }, sizeless);
   return options.witness as Witness;
 }
 
-/** Each machine would have its own record, and run the job again. Containers of one machine may share a directory. */
+/**
+ * Throws a UsageError if `--store local:NAME` is used with peers on several machines. Each machine would have its own
+ * record, and run the job again. `--witness-directory` lifts the check, because containers of one machine may share a
+ * directory.
+ */
 function refuseSeveralMachines({ peers, source, advertise = source, witness, witnessDirectory }: Values): void {
   const listed = peers ?? [];
   if (witnessDirectory !== undefined || !Array.isArray(listed)) return;
-  // Without a list, a witness on a server finds members anywhere.
+  // Without a list of peers, members find each other through the witness. If that is on a server, they may be on any
+  // machine.
   const isFound = peers === undefined && Boolean(witness) && Object(witness).kind !== "local";
   const isListed = !isFound && !listed.some((peer) => peer.startsWith("dns:"));
   const addresses = isListed ? [...listed, ...advertise === undefined ? [] : [advertise]] : [];

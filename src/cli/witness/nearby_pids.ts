@@ -11,7 +11,10 @@ import { STORES_SECTION } from "../../witness/proofs/store_attach.ts";
 import type { Values } from "../settings/settings.ts";
 import { isStore } from "./choice.ts";
 
-/** Returns the pids of the members that have registered on this host, by their place. Never rejects. */
+/**
+ * Returns the pids of the members that have registered in the witness directory on this host. The key is the member's
+ * `place`, which the witness's record also has for each voter. Never rejects.
+ */
 export async function nearbyPids({ witness, witnessDirectory }: Values, cluster: string): Promise<Map<string, number>> {
   if (!isStore(witness)) return new Map();
   try {

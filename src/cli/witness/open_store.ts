@@ -17,12 +17,16 @@ import { UsageError } from "../usage_error.ts";
 import type { LocalChoice } from "./choice.ts";
 import { commandDriver } from "./drivers.ts";
 
-/** The command of `exec`, and the application of a sidecar, go on using a lease after their member is killed. */
+/**
+ * Tells the witness that a member's lease may still be in use after its process has died: the command of `exec`, and
+ * the application beside a sidecar, go on for a while. So a proof that the process has ended must not let another
+ * member lead before that lease has run out.
+ */
 const IS_OUTLIVED = true;
 
-/** A witness that the command owns. It has not touched its store yet. */
+/** A witness that this program has opened and must close. Opening it does not contact the store. */
 export interface OpenStore {
-  /** The options that it gives a member. Other settings override them. */
+  /** The options for a member that uses this witness. Other settings override them. */
   readonly options: { readonly witness: Witness; readonly cluster?: string; readonly source?: string };
   /** Reads without creating anything. */
   readonly peek: Witness["read"];
@@ -30,7 +34,10 @@ export interface OpenStore {
   close(): Promise<void>;
 }
 
-/** Throws a UsageError if a setting conflicts with the choice, or a driver is missing. `flag` gave the choice. */
+/**
+ * Opens a local witness or the store at a URL. `flag` is the flag that named it, for error messages. Throws a
+ * UsageError if another setting conflicts with the choice, or a driver is missing.
+ */
 export async function openStore(
   choice: LocalChoice | StoreUrl,
   values: Values,

@@ -20,7 +20,8 @@ export interface OutsideStore {
 
 /** Opens the store that the setting `witness` names. Throws a UsageError if the settings conflict. */
 export async function openOutside(given: Values, environment: Environment): Promise<OutsideStore> {
-  // `local:NAME` names the cluster, so `election` can only be the named election of an `exec`.
+  // `election` is usually an alias of `cluster`, but `local:NAME` already names the cluster. An `election` beside it
+  // must be meant for an `exec` that shares the variables or the file, so ignore it.
   const values: Values = Object(given.witness).kind === "local" ? { ...given, election: undefined } : given;
   const { options, store } = await readClusterOptions(values, environment);
   const witness = options.witness as Witness;
