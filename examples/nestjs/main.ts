@@ -1,5 +1,6 @@
 import { Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
+import { ClosedError } from "@polis/democracy";
 import { DemocracyModule } from "@polis/democracy/nestjs";
 import { Database } from "./database.js";
 import { options } from "./options.js";
@@ -13,4 +14,6 @@ async function bootstrap(): Promise<void> {
   app.enableShutdownHooks();
   await app.listen(process.env.PORT ?? 3000, process.env.HOST ?? "127.0.0.1");
 }
-void bootstrap();
+bootstrap().catch((error) => {
+  if (!(error instanceof ClosedError)) throw error; // a signal during the start is not a failure
+});

@@ -1,4 +1,4 @@
-import { Democracy } from "@polis/democracy";
+import { ClosedError, Democracy } from "@polis/democracy";
 import { runOnce, schedule } from "@polis/democracy/jobs";
 import { options } from "./options.mjs";
 import { sendReport } from "./report.mjs";
@@ -10,7 +10,13 @@ declare global {
 export async function join(): Promise<void> {
   await globalThis.democracy?.close(); // the member from before an edit
   const democracy = globalThis.democracy = new Democracy(options);
-  await democracy.ready;
-  await runOnce(democracy, "migration-1", () => console.log("Migrating"));
-  schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
+  try {
+    await democracy.ready;
+    await runOnce(democracy, "migration-1", () => console.log("Migrating"));
+    schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
+  } catch (error) {
+    if (!(error instanceof ClosedError)) throw error;
+    await democracy.close();
+    process.exit(); // a signal came before the migration was done, so answer no request
+  }
 }

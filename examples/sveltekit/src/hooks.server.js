@@ -1,5 +1,6 @@
-import { building } from "$app/env";
-import { Democracy } from "@polis/democracy";
+import process from "node:process";
+import { building, dev } from "$app/env";
+import { ClosedError, Democracy } from "@polis/democracy";
 import { runOnce, schedule } from "@polis/democracy/jobs";
 import { options } from "./options.mjs";
 import { sendReport } from "./report.mjs";
@@ -8,7 +9,14 @@ export async function init() {
   if (building) return; // the build must run no job
   await globalThis.democracy?.close(); // the member from before an edit
   const democracy = globalThis.democracy = new Democracy(options);
-  await democracy.ready;
-  await runOnce(democracy, "migration-1", () => console.log("Migrating"));
-  schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
+  try {
+    await democracy.ready;
+    await runOnce(democracy, "migration-1", () => console.log("Migrating"));
+    schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
+  } catch (error) {
+    if (!(error instanceof ClosedError)) throw error;
+    if (dev) return; // an edit has replaced the member
+    await democracy.close();
+    process.exit(); // a signal came before the migration was done, so answer no request
+  }
 }
