@@ -64,43 +64,43 @@ export interface CallLimits {
  * What this package's stores learn of a call. {@linkcode callStore} puts it on the signal, which also passes an
  * application's wrapper.
  */
-export interface CallTerms extends Pick<CallLimits, "priority" | "user" | "onSent"> {
+export interface CallOptions extends Pick<CallLimits, "priority" | "user" | "onSent"> {
   /** Leaves the deadline to the store, which can tell its queue from silence. Returns the way to start it anew. */
   suspendDeadline?(): () => void;
 }
 
 /**
  * A store with the trait `hasOwnDeadline`. It ends each call and gives valid replies, so it needs no {@linkcode callStore},
- * and many calls can share one signal. The terms then come as the last argument.
+ * and many calls can share one signal. The options then come as the last argument.
  */
 export interface QueuedStore {
-  read(key: string, signal: AbortSignal, terms?: CallTerms): Promise<string | undefined>;
+  read(key: string, signal: AbortSignal, options?: CallOptions): Promise<string | undefined>;
   swap(
     key: string,
     expected: string | undefined,
     next: string,
     signal: AbortSignal,
-    terms?: CallTerms,
+    options?: CallOptions,
   ): Promise<boolean>;
 }
 
-const CALL_TERMS = Symbol.for("@polis/democracy/call-terms");
+const CALL_OPTIONS = Symbol.for("@polis/democracy/call-terms");
 /** The last ms of a deadline have a timer of their own, so that an answer is still read after a blocked thread. */
 const LAST_WAIT = 1000;
 
-/** Returns the terms of the call that has this signal, if {@linkcode callStore} has made it. */
-export function termsOf(signal: AbortSignal): CallTerms | undefined {
-  return Reflect.get(signal, CALL_TERMS);
+/** Returns the options of the call that has this signal, if {@linkcode callStore} has made it. */
+export function callOptionsOf(signal: AbortSignal): CallOptions | undefined {
+  return Reflect.get(signal, CALL_OPTIONS);
 }
 
-/** Gives terms to the signal of a request that serves several calls. Each of those keeps its own deadline. */
-export function shareTerms(signal: AbortSignal, calls: readonly AbortSignal[]): void {
-  const terms = calls.flatMap((each) => termsOf(each) ?? []);
-  const shared: CallTerms = {
-    priority: terms.some(({ priority }) => priority === "lease" || priority === "voters") ? "lease" : "job",
-    user: terms.find(({ user }) => user !== undefined)?.user,
+/** Gives options to the signal of a request that serves several calls. Each of those keeps its own deadline. */
+export function shareCallOptions(signal: AbortSignal, calls: readonly AbortSignal[]): void {
+  const options = calls.flatMap((each) => callOptionsOf(each) ?? []);
+  const shared: CallOptions = {
+    priority: options.some(({ priority }) => priority === "lease" || priority === "voters") ? "lease" : "job",
+    user: options.find(({ user }) => user !== undefined)?.user,
   };
-  Reflect.set(signal, CALL_TERMS, shared);
+  Reflect.set(signal, CALL_OPTIONS, shared);
 }
 
 /** Returns the error for a silent store. Stores tell an abort from their own failures by its name. */
@@ -127,7 +127,7 @@ export async function callStore<Result>(
     cancel();
     return resume;
   };
-  Reflect.set(controller.signal, CALL_TERMS, { priority, user, onSent, suspendDeadline } satisfies CallTerms);
+  Reflect.set(controller.signal, CALL_OPTIONS, { priority, user, onSent, suspendDeadline } satisfies CallOptions);
   const callOff = onAbort(signal, () => {
     suspendDeadline();
     controller.abort(signal.reason);
@@ -142,7 +142,7 @@ export async function callStore<Result>(
     suspendDeadline();
     callOff();
     // Node 20 frees a signal only in a full collection, and with it all that it refers to.
-    Reflect.set(controller.signal, CALL_TERMS, undefined);
+    Reflect.set(controller.signal, CALL_OPTIONS, undefined);
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { SYSTEM_CLOCK } from "../base/clock.ts";
-import { type Holder, holderOf } from "../host/holder.ts";
+import { type FenceHolder, holderOf } from "../host/holder.ts";
 import type { LeadContext } from "../host/work/lead_tasks.ts";
 import { type RunStatement, transactionOf } from "./adapters.ts";
 import { FENCE, FencedError, hasCode, SAVE } from "./errors.ts";
@@ -144,7 +144,7 @@ function checkOptions(options: FenceOptions): void {
   if (dialect !== undefined) FENCE.choice("dialect", dialect, Object.keys(FENCE_TABLES));
 }
 
-function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceOptions): number | undefined {
+function idleTimeoutFor(tx: Transaction, holder: FenceHolder, { idleTimeout }: FenceOptions): number | undefined {
   if (tx.sessionEnd === "crashes") {
     holder.identity.warnOnce(CRASHING_DRIVER);
     return NO_IDLE_LIMIT;
@@ -158,7 +158,7 @@ function idleTimeoutFor(tx: Transaction, holder: Holder, { idleTimeout }: FenceO
 
 async function takeRow(
   tx: Transaction,
-  holder: Holder,
+  holder: FenceHolder,
   signal: AbortSignal,
   options: FenceOptions,
 ): Promise<HeldRow | number> {
@@ -183,7 +183,7 @@ async function takeRow(
 }
 
 /** Refuses a holder that a later one has replaced, or without `storedToken` one whose firing was evicted. */
-async function refuse(tx: Transaction, holder: Holder, storedToken?: number): Promise<FencedError> {
+async function refuse(tx: Transaction, holder: FenceHolder, storedToken?: number): Promise<FencedError> {
   const table = FENCE_TABLES[tx.dialect];
   const { identity: { cluster }, election = "", token } = holder;
   const rival = storedToken === token ? "another process or a later run" : "a later leader or run";

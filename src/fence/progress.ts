@@ -6,7 +6,7 @@
 
 import { describe, StateError } from "../base/errors.ts";
 import { textBytes } from "../core/message/size.ts";
-import type { Firing, Holder } from "../host/holder.ts";
+import type { FenceHolder, FiringId } from "../host/holder.ts";
 import { FENCE, SAVE } from "./errors.ts";
 
 const FENCE_FIELD = "democracy-fence";
@@ -16,14 +16,14 @@ const PROGRESS_BYTES = 4096;
 const LATEST_FIRINGS = 16;
 
 /** A firing's time, and the value that it saved last. An entry without a value says that the firing has saved nothing. */
-type Entry = readonly [at: number, value?: unknown];
+type ProgressEntry = readonly [at: number, value?: unknown];
 
 /**
  * The progress of the firings of one kind. A firing that has saved a value either has its entry, or is no later than
  * `evicted`. Every release relies on that, so that no firing takes its committed work for undone.
  */
-interface Firings {
-  readonly kept: readonly Entry[];
+interface ProgressByFiring {
+  readonly kept: readonly ProgressEntry[];
   /** The highest `at` whose entry was dropped. A firing up to this time is refused unless it has an entry. */
   readonly evicted?: number;
 }
@@ -33,8 +33,8 @@ export interface Saved {
   /** Of an election or a `runOnce`. */
   readonly value?: unknown;
   readonly removedAt?: number;
-  readonly scheduled?: Firings;
-  readonly triggered?: Firings;
+  readonly scheduled?: ProgressByFiring;
+  readonly triggered?: ProgressByFiring;
 }
 
 /** Throws a StateError unless the text is empty or from {@linkcode formatSaved}. */
@@ -58,7 +58,10 @@ export function formatSaved(saved: Saved): string {
 }
 
 /** Returns a holder's progress, or undefined if its firing may have had some that was evicted. */
-export function progressIn(saved: Saved, { firing }: Pick<Holder, "firing">): { readonly value: unknown } | undefined {
+export function progressIn(
+  saved: Saved,
+  { firing }: Pick<FenceHolder, "firing">,
+): { readonly value: unknown } | undefined {
   if (firing === undefined) return { value: saved.value };
   const { kept = [], evicted = -Infinity } = saved[kindOf(firing)] ?? {};
   const found = kept.find(([at]) => at === firing.at);
@@ -66,23 +69,23 @@ export function progressIn(saved: Saved, { firing }: Pick<Holder, "firing">): { 
 }
 
 /** Returns those of a holder's own and resumable firings that the row refuses. */
-export function evictedIn(saved: Saved, { firing, resumable = [] }: Holder): Firing[] {
+export function evictedIn(saved: Saved, { firing, resumable = [] }: FenceHolder): FiringId[] {
   if (firing === undefined) return [];
   return [firing, ...resumable].filter((each) => progressIn(saved, { firing: each }) === undefined);
 }
 
 /** Replaces a holder's progress. Evicts that of old firings of the same kind, unless they may run again. */
-export function withProgress(saved: Saved, { firing, resumable = [] }: Holder, value: unknown): Saved {
+export function withProgress(saved: Saved, { firing, resumable = [] }: FenceHolder, value: unknown): Saved {
   if (firing === undefined) return { ...saved, value };
   const kind = kindOf(firing);
   const { kept = [], evicted } = saved[kind] ?? {};
-  const entries: Entry[] = [[firing.at, value], ...kept.filter(([at]) => at !== firing.at)];
+  const entries: ProgressEntry[] = [[firing.at, value], ...kept.filter(([at]) => at !== firing.at)];
   const needed = new Set([firing, ...resumable].filter((each) => kindOf(each) === kind).map(({ at }) => at));
   return { ...saved, [kind]: evictOld({ kept: entries, evicted }, needed) };
 }
 
 /** Drops the entries that are neither among the latest, nor of the `needed` times. It refuses no needed firing anew. */
-function evictOld(firings: Firings, needed: ReadonlySet<number>): Firings {
+function evictOld(firings: ProgressByFiring, needed: ReadonlySet<number>): ProgressByFiring {
   const { kept, evicted: before = -Infinity } = firings;
   const dropped = kept.map(([at]) => at).sort((one, other) => other - one).slice(LATEST_FIRINGS)
     .filter((at) => !needed.has(at));
@@ -91,10 +94,13 @@ function evictOld(firings: Firings, needed: ReadonlySet<number>): Firings {
   // A firing that has saved nothing has no entry, and would be refused once `evicted` passes it, so it gets an empty
   // one. A firing that `evicted` had passed before gets none: its progress may be lost, and it would repeat its writes.
   const unsaved = [...needed].filter((at) => before < at && at <= evicted && !kept.some(([other]) => other === at));
-  return { kept: [...kept.filter(([at]) => !dropped.includes(at)), ...unsaved.map((at): Entry => [at])], evicted };
+  return {
+    kept: [...kept.filter(([at]) => !dropped.includes(at)), ...unsaved.map((at): ProgressEntry => [at])],
+    evicted,
+  };
 }
 
-function kindOf({ isTriggered }: Firing): "scheduled" | "triggered" {
+function kindOf({ isTriggered }: FiringId): "scheduled" | "triggered" {
   return isTriggered ? "triggered" : "scheduled";
 }
 

@@ -8,7 +8,7 @@ import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import { secondsOf } from "../base/log/events.ts";
 import { EVERY_TEN_MINUTES, WarningLimiter } from "../base/log/warning_limiter.ts";
-import type { Holder, Identity } from "../host/holder.ts";
+import type { FenceHolder, Identity } from "../host/holder.ts";
 import { JOB_PREFIX } from "../host/seams.ts";
 
 /** The age in ms at which a transaction must make way for a later holder. */
@@ -35,10 +35,10 @@ interface Blockage {
 /** By election, because a time limit can keep each single wait short. */
 const BLOCKAGES = new WeakMap<Identity, Map<string | undefined, Blockage>>();
 /** The holders that have had their row. */
-const ADMITTED = new WeakSet<Holder>();
+const ADMITTED = new WeakSet<FenceHolder>();
 
 /** Names a holder in a message. */
-export function describeHolder({ identity: { cluster }, election = "" }: Holder): string {
+export function describeHolder({ identity: { cluster }, election = "" }: FenceHolder): string {
   return election.startsWith(JOB_PREFIX)
     ? `the job ${describe(election.slice(JOB_PREFIX.length))}`
     : `the leader of ${describe(election || cluster)}`;
@@ -51,11 +51,11 @@ export class Waiter {
   /** Whether any try has found the row or the table locked by another transaction. */
   hasMetRival = false;
   readonly signal: AbortSignal;
-  readonly #holder: Holder;
+  readonly #holder: FenceHolder;
   readonly #since: number = SYSTEM_CLOCK.now();
   #triedAt: number = this.#since;
 
-  constructor(holder: Holder, signal: AbortSignal) {
+  constructor(holder: FenceHolder, signal: AbortSignal) {
     this.#holder = holder;
     this.signal = signal;
   }

@@ -10,7 +10,7 @@ import type { Resignation } from "../core/input.ts";
 import { describe, HandOverError } from "../base/errors.ts";
 import { emit, type EventSink, type LifecycleEvents } from "./events/events.ts";
 import { DEFAULTS } from "../base/limits.ts";
-import type { Holder, Identity } from "./holder.ts";
+import type { FenceHolder, Identity } from "./holder.ts";
 import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Roster } from "./roster.ts";
@@ -253,7 +253,7 @@ export class ElectionHandle {
     }
   }
 
-  #holder(token: number): Holder {
+  #holder(token: number): FenceHolder {
     const onRefused = (error: Error, remedy?: string): void => {
       if (this.token === token && this.#handOvers === 0) this.resignRefused(error, remedy!);
     };

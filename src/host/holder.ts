@@ -37,7 +37,7 @@ export function newIdentity(
 }
 
 /** One firing of a schedule, through all its attempts. */
-export interface Firing {
+export interface FiringId {
   readonly at: number;
   readonly isTriggered: boolean;
 }
@@ -51,18 +51,18 @@ export interface FailedFence {
 }
 
 /** One leadership, or one run of a job. */
-export interface Holder {
+export interface FenceHolder {
   readonly identity: Identity;
   /** The name; undefined for the default election. */
   readonly election: string | undefined;
   readonly token: number;
   /** Orders a member's runs that share a token. It is 0 for all work under one leadership. */
   readonly claim: number;
-  readonly firing?: Firing;
+  readonly firing?: FiringId;
   /** The job's other firings that may run again: those that `retry` offers, and one that waits for another attempt. */
-  readonly resumable?: readonly Firing[];
+  readonly resumable?: readonly FiringId[];
   /** Those of `firing` and `resumable` whose progress its last `fence` found evicted. The fence will always refuse them. */
-  evicted?: readonly Firing[];
+  evicted?: readonly FiringId[];
   /** When a `runOnce` was last removed. */
   readonly removedAt?: number;
   /** Of its last fenced transaction. `since` is on the machine's monotonic clock. */
@@ -77,7 +77,7 @@ export interface Holder {
 }
 
 /** Names the idle limit if it may be why the work has thrown. Most drivers only say that their connection is gone. */
-export function explainFailure({ idleLimit, identity }: Holder, error: unknown): void {
+export function explainFailure({ idleLimit, identity }: FenceHolder, error: unknown): void {
   if (idleLimit === undefined || SYSTEM_CLOCK.now() - idleLimit.since < idleLimit.ms) return;
   if (!/connection|ECONNRESET|EPIPE|already (?:released|complete)/iu.test(messagesIn(error).join())) return;
   identity.warnOnce(
@@ -92,11 +92,11 @@ export function explainFailure({ idleLimit, identity }: Holder, error: unknown):
 const HOLDER = Symbol.for("@polis/democracy/holder");
 
 /** Ties a holder to the signal of its work, which survives any copy of the work's argument. */
-export function setHolder(signal: AbortSignal, holder: Holder): void {
+export function setHolder(signal: AbortSignal, holder: FenceHolder): void {
   Object.defineProperty(signal, HOLDER, { value: holder });
 }
 
 /** Returns the holder behind the argument of some work, or undefined for anything else. */
-export function holderOf(context: unknown): Holder | undefined {
+export function holderOf(context: unknown): FenceHolder | undefined {
   return Object(context).signal?.[HOLDER];
 }

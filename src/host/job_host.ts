@@ -29,9 +29,9 @@ export interface JobHost {
   /** Each takes the usual ms of a wait, and returns this member's. */
   readonly waits: {
     /** A wait after a failure that no option has asked for. */
-    respite(ms: number): number;
+    failureDelay(ms: number): number;
     /** The time until a poll, or until a lease needs care. */
-    upkeep(ms: number): number;
+    pollDelay(ms: number): number;
   };
   readonly roster: Pick<Roster, "has" | "size">;
   /** Whether a test decides its elections. No rule of a job may depend on this. */
@@ -98,7 +98,7 @@ export function hostJobs(
     settings,
     settle: waits.settle,
     patience: waits.patience,
-    waits: { respite: (ms) => ms, upkeep: (ms) => ms },
+    waits: { failureDelay: (ms) => ms, pollDelay: (ms) => ms },
     roster,
     isFake: false,
     hasRecordLeases,

@@ -57,7 +57,7 @@ const MOST_RETRIES = 1000;
 const OTHER_NAMES = new Map([["timeout", "timeLimit"], ["retry", "retries"], ["attempts", "retries"]]);
 
 /** A job's validated arguments. */
-export interface JobTerms extends RetryOptions {
+export interface JobSettings extends RetryOptions {
   readonly host: JobHost;
   readonly name: string;
   readonly store: Witness;
@@ -74,7 +74,7 @@ export function readJob(
   work: unknown,
   options: JobOptions,
   more: string[],
-): JobTerms {
+): JobSettings {
   const host = jobHostOf(democracy);
   if (host === undefined) throw DECLARE.wrongType("democracy", "a Democracy", democracy);
   if (typeof name !== "string" || name !== name.trim()) {

@@ -55,21 +55,21 @@ export function runOnce(
   work: (context: JobContext) => unknown,
   options: RunOnceOptions = {},
 ): Promise<void> {
-  const terms = readJob(democracy, name, work, options, ["signal"]);
+  const settings = readJob(democracy, name, work, options, ["signal"]);
   const { signal } = options;
   if (signal !== undefined && typeof signal?.aborted !== "boolean") {
     throw DECLARE.wrongType("signal", "an AbortSignal", signal);
   }
-  const { declared } = MemberJobs.of(terms.host);
+  const { declared } = MemberJobs.of(settings.host);
   const earlier = declared.get(name);
   if (earlier?.isActive()) {
     if (earlier.result === undefined) throw DECLARE.wrongType("name", "one that no schedule has", name);
     return unlessAborted(earlier.result, signal);
   }
-  const job = new Job(terms);
+  const job = new Job(settings);
   const callOff = signal && onAbort(signal, () => void job.stop(signal.reason));
   const explain = (cause: unknown): never => {
-    if (cause !== terms.host.over.reason || Object(cause).code !== "closed") throw cause;
+    if (cause !== settings.host.over.reason || Object(cause).code !== "closed") throw cause;
     throw new ClosedError(`Cannot wait for the job ${describe(name)}: its member was closed, as by a signal`, {
       cause,
     });
@@ -84,7 +84,7 @@ export function runOnce(
   const result = stopped.then();
   const status = (): JobStatus => once.status();
   declared.set(name, {
-    store: terms.store,
+    store: settings.store,
     counts: job.counts,
     result,
     status,
@@ -93,7 +93,7 @@ export function runOnce(
   });
   // A run that was aborted records its outcome after the result has rejected.
   void Promise.allSettled([settled, stopped]).then(() => {
-    if (declared.get(name)?.result === result) declared.set(name, finishedJob(terms.store, job.counts, status()));
+    if (declared.get(name)?.result === result) declared.set(name, finishedJob(settings.store, job.counts, status()));
   });
   return result;
 }

@@ -121,8 +121,15 @@ export function schedule(
   work: (context: FiringContext) => unknown,
   options: ScheduleOptions = {},
 ): Schedule {
-  const terms = readJob(democracy, name, work, options, ["timezone", "catchUp", "rerun", "onError", "jitter", "poll"]);
-  const { host } = terms;
+  const settings = readJob(democracy, name, work, options, [
+    "timezone",
+    "catchUp",
+    "rerun",
+    "onError",
+    "jitter",
+    "poll",
+  ]);
+  const { host } = settings;
   const { timezone, catchUp = "last", rerun = true, onError } = options;
   const firings = new Firings(pattern, timezone);
   DECLARE.choice("catchUp", catchUp, ["none", "last", "all"]);
@@ -132,7 +139,7 @@ export function schedule(
   const poll = DECLARE.number("poll", options.poll ?? COMMAND_POLL, { min: 1000, max: BOUNDS.maxBackoff, unit: "ms" });
   const { declared } = MemberJobs.of(host);
   if (declared.get(name)?.isActive()) throw DECLARE.wrongType("name", "one that no other job of this member has", name);
-  const job = new Job(terms);
+  const job = new Job(settings);
   warnOfPattern(job, firings, options.timezone);
   // A signal may have closed the member during the runOnce before this call.
   if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
@@ -148,7 +155,7 @@ export function schedule(
   const declaredAt = host.clock.wall();
   const scheduler = new Scheduler(job, { starts, catchUp, declaredAt, rerun, poll, work, onError: report });
   const entry: Declared = {
-    store: terms.store,
+    store: settings.store,
     counts: job.counts,
     status: () => scheduler.status(),
     isActive: () => !job.signal.aborted,

@@ -12,7 +12,7 @@ import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 import { WitnessError } from "../base/errors.ts";
-import { shareTerms } from "../base/store_calls.ts";
+import { shareCallOptions } from "../base/store_calls.ts";
 import { sleep } from "../base/waits.ts";
 import { LIMITS } from "../base/limits.ts";
 import { type StoreTraits, withTraits } from "../options/store_traits.ts";
@@ -101,7 +101,7 @@ export class LeaseStore implements Witness {
         callOffs.push(onAbort(call.signal, abortIfUnneeded));
       };
       this.#calls.forEach(admit);
-      shareTerms(unneeded.signal, [...batch].map(({ signal }) => signal));
+      shareCallOptions(unneeded.signal, [...batch].map(({ signal }) => signal));
       try {
         const lease = await this.#lease.read(unneeded.signal);
         // That read may have missed a write that a later call has to see. A swap can join, since it would then conflict.

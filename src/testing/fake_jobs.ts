@@ -15,7 +15,7 @@ export function fakeJobs({ enter, log, patience }: JobHost, clock: Clock): Parti
     clock,
     store: new MemoryWitness(clock),
     // A test may let years pass. Its leases last until it ends them, and each `advance` reads the commands.
-    waits: { respite: () => 0, upkeep: () => Infinity },
+    waits: { failureDelay: () => 0, pollDelay: () => Infinity },
     // A fake stands in for a member that is configured elsewhere.
     isUnnamed: false,
     mayBypass: () => false,

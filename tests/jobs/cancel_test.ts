@@ -5,7 +5,7 @@ import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { CommandStore } from "../../src/jobs/records/commands.ts";
-import { JobStore } from "../../src/jobs/records/store.ts";
+import { RecordStore } from "../../src/jobs/records/store.ts";
 import { cluster, logged, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
 
 const FOR_EVER = 1e7;
@@ -197,7 +197,7 @@ for (const [outcome, isCancelled] of [["succeeded", undefined], ["failed", true]
     await using scene = await running("once");
     const host = jobHostOf(scene.runs[0].member);
     const client = new StoreClient(host, scene.jobs);
-    const store = new JobStore(host, client, client.healthFor({ host, signal: host.over }), "a");
+    const store = new RecordStore(host, client, client.healthFor({ host, signal: host.over }), "a");
     const { record } = await store.read(host.over);
     await scene.outside.cancel("a");
     const { key, swaps } = store.lastWrite({ ...record, last: { ...record.last, outcome }, thrown: 1 });

@@ -11,7 +11,7 @@ import { nextStep } from "../../src/jobs/rules/next_step.ts";
 import { Starts } from "../../src/jobs/rules/starts.ts";
 
 const HOURLY = new Starts(new Firings("0 * * * *"), "job", 0);
-const HOST = { settings: { timeout: 1000 }, waits: { respite: (ms) => ms } };
+const HOST = { settings: { timeout: 1000 }, waits: { failureDelay: (ms) => ms } };
 
 /** A firing whose last run began and ended at `ranAt`. */
 function firing(state, outcome, { at = 3600, ranAt = at ?? 3600, isTriggered = false, lostAt, ...counts }) {
@@ -126,12 +126,15 @@ function situationOf(row, isOnce) {
   if (retried) record = withEnded(record, retried);
   record = "record" in row ? row.record : parseJob(formatJob(withPostponed(withFiring(record, last), postponed)), "");
   const commands = { retries: retriableIn(record).map(({ id }) => id), cancelled: cancels && runIdOf(cancels.run) };
-  const [control, now, terms] = [{ ...commands, ...row.control }, (row.now ?? 3700) * 1000, { host: HOST, store: {} }];
+  const [control, now, settings] = [{ ...commands, ...row.control }, (row.now ?? 3700) * 1000, {
+    host: HOST,
+    store: {},
+  }];
   const situation = { age: 0, isLeader: true, ...row, record, control, now };
-  if (isOnce) return { ...situation, rules: rulesOf(terms) };
+  if (isOnce) return { ...situation, rules: rulesOf(settings) };
   const since = owedSince(timetable, record, control, 0);
   const calendar = { timetable, since, backlogSince: 0, inChargeSince: 0, stagger: () => 0, ...situation };
-  return { ...situation, calendar, rules: rulesOf({ ...terms, retries, backoff: 600_000 }, { rerun }) };
+  return { ...situation, calendar, rules: rulesOf({ ...settings, retries, backoff: 600_000 }, { rerun }) };
 }
 
 function describeStep({ kind, ms, reason, attempt, record, reports }) {

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { context, propagation, SpanStatusCode, trace } from "@opentelemetry/api";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { NodeTracerProvider } from "npm:@opentelemetry/sdk-trace-node@^2";
-import { termsOf } from "../../src/base/store_calls.ts";
+import { callOptionsOf } from "../../src/base/store_calls.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 
@@ -52,7 +52,7 @@ Deno.test("a store makes no spans, unlike listeners, the logger and whatever out
   const store = network.witness();
   const call = (method) => async (...values) => {
     void network.sleep(1000).then(() => mark("later"));
-    termsOf(values.at(-1))!.user!.warn("advice");
+    callOptionsOf(values.at(-1))!.user!.warn("advice");
     const answer = await store[method](...values);
     mark("store");
     return answer;

@@ -1,5 +1,5 @@
 /**
- * Follows a trace of `jobs_runs.qnt` on the real `run`, `RunLease`, `JobStore` and `takeoverAfter`. The trace stands in
+ * Follows a trace of `jobs_runs.qnt` on the real `run`, `RunLease`, `RecordStore` and `takeoverAfter`. The trace stands in
  * for the election, the clock and the store.
  *
  * @module
@@ -8,7 +8,7 @@
 import { assertEquals } from "@std/assert";
 import { formatJob, isRunning, NO_RUN, parseJob, withoutRun } from "../../src/jobs/records/record.ts";
 import { firstAttempt } from "../../src/jobs/rules/attempts.ts";
-import { JobStore } from "../../src/jobs/records/store.ts";
+import { RecordStore } from "../../src/jobs/records/store.ts";
 import type { Job } from "../../src/jobs/runs/job.ts";
 import { run } from "../../src/jobs/runs/run.ts";
 import { takeoverAfter } from "../../src/jobs/rules/takeover.ts";
@@ -94,7 +94,7 @@ class Process {
     settings: { id: "", timeout: 0, interval: 0, drift: DRIFT },
     over: new AbortController().signal,
     // It renews nothing on its own.
-    waits: { upkeep: (ms: number) => this.#mayWrite ? ms : Infinity },
+    waits: { pollDelay: (ms: number) => this.#mayWrite ? ms : Infinity },
     hasRecordLeases: true,
     isLeaving: () => false,
   };
@@ -122,9 +122,9 @@ class Process {
       host: this.#host,
       client,
       health,
-      store: new JobStore(this.#host as never, client as never, health as never, "job"),
+      store: new RecordStore(this.#host as never, client as never, health as never, "job"),
       shared: { news: { watch() {}, unwatch() {} } },
-      terms: {},
+      settings: {},
       history: { add() {} },
       enter: () => handle,
       watch: (_: unknown, work: () => unknown) => work(),

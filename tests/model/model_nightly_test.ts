@@ -57,9 +57,9 @@ function inTakeover(wait: string): readonly Change[] {
 
 /** Weakened rules in the code of jobs. */
 const JOB_DIFFERENCES: typeof DIFFERENCES = {
-  "1: a refused claim counts": [{ of: "JobStore.propose", swap: ["text", "text && next"] }],
+  "1: a refused claim counts": [{ of: "RecordStore.propose", swap: ["text", "text && next"] }],
   "1: work begins without a lease": [{ of: "RunLease.claim", without: ["withdraw", "#leftOfLease"] }],
-  "1: an unused claim stays": [{ of: "JobStore.withdraw", without: ["#unused", "set"] }],
+  "1: an unused claim stays": [{ of: "RecordStore.withdraw", without: ["#unused", "set"] }],
   "2: any member replaces a run without a lease": inTakeover("real(record, isLeader || !record.lease)"),
   "3: a shorter wait": inTakeover("real(record, isLeader) / 2"),
   "3: the winner does not wait": inTakeover("isLeader ? 0 : real(record, isLeader)"),

@@ -109,8 +109,8 @@ async function runOnSchedule(execution: JobExecution, pattern: string, command: 
   const { democracy, plan: { name, patience, retrying, options }, store, tell } = execution;
   const failed = new Promise<Error>((resolve) => democracy.once("error", resolve));
   await democracy.ready;
-  const terms: ScheduleOptions = { ...retrying, ...options, store, patience };
-  const next = schedule(democracy, name, pattern, (context) => command.run(context), terms).next();
+  const scheduleOptions: ScheduleOptions = { ...retrying, ...options, store, patience };
+  const next = schedule(democracy, name, pattern, (context) => command.run(context), scheduleOptions).next();
   const outlook = next === null ? "it will never fire again" : `its next firing is at ${timeOf(next)}`;
   tell(`Scheduled the job ${describe(name)} as ${democracy.id}; ${outlook}`);
   throw await Promise.race([failed, lastingDenial(democracy, name, "schedule")]);

@@ -10,7 +10,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { ClosedError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
-import { explainFailure, type Holder, setHolder } from "../holder.ts";
+import { explainFailure, type FenceHolder, setHolder } from "../holder.ts";
 import { StandAside } from "../stand_aside.ts";
 import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
@@ -51,7 +51,7 @@ export interface Office {
   /** The ms until the lease expires, unless it is renewed. */
   remaining(): number;
   /** Describes the leadership with this token to `fence()`, which guards the work's database transactions. */
-  holder(token: number): Holder;
+  holder(token: number): FenceHolder;
   /** Whether the member has begun to give up the lead, so that no new work may begin. */
   isHandingOver?(): boolean;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */

@@ -30,14 +30,14 @@ import {
   CommandStore,
   type Control,
   type ControlChange,
-  type Entry,
+  type ControlEntry,
   isStoredIn,
   pendingRetries,
   pendingTrigger,
   versionOf,
 } from "../records/commands.ts";
 import type { StoreHealth } from "../records/health.ts";
-import type { JobStore } from "../records/store.ts";
+import type { RecordStore } from "../records/store.ts";
 import { endsWithin, sleep } from "../../base/waits.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 
@@ -63,7 +63,7 @@ export interface WatchedJob {
   readonly signal: AbortSignal;
   readonly client: StoreClient;
   readonly health: StoreHealth;
-  readonly store: JobStore;
+  readonly store: RecordStore;
   readonly current: { cancel(id: string): void } | undefined;
   readonly log: Log;
   leader(): string | undefined;
@@ -183,12 +183,14 @@ export class CommandWatch {
   prepare(job: WatchedJob, readSince: number): Promise<void> | undefined {
     job.signal.throwIfAborted();
     const own = this.#jobs.get(job.name)!;
-    if (own.isUnknown || this.#needsRead(own, readSince, this.#demand())) return this.#learnOrDoubt(own, readSince);
+    if (own.isUnknown || this.#needsRead(own, readSince, this.#demand())) {
+      return this.#learnOrInvalidate(own, readSince);
+    }
     job.health.noteAnswer("commands");
     return undefined;
   }
 
-  async #learnOrDoubt(own: Watched, readSince: number): Promise<void> {
+  async #learnOrInvalidate(own: Watched, readSince: number): Promise<void> {
     const [{ job }, { clock, settings: { timeout } }] = [own, this.#host];
     try {
       await this.#learn(own, readSince, job.health);
@@ -196,7 +198,7 @@ export class CommandWatch {
     } catch (error) {
       if (job.signal.aborted || error instanceof JobError) throw error;
       job.health.noteFailure("commands", clock.now(), error);
-      job.store.doubt();
+      job.store.invalidate();
       await sleep(timeout, job.signal, clock);
     }
   }
@@ -245,7 +247,7 @@ export class CommandWatch {
 
   #demand(): Demand {
     const { clock, waits } = this.#host;
-    return { notices: this.#notices, freshSince: clock.now() - waits.upkeep(COMMANDS_STALE) };
+    return { notices: this.#notices, freshSince: clock.now() - waits.pollDelay(COMMANDS_STALE) };
   }
 
   #needsRead({ job, control }: Watched, readSince: number, { notices, freshSince }: Demand): boolean {
@@ -341,7 +343,7 @@ export class CommandWatch {
     const { clock, waits } = this.#host;
     this.#timer?.cancel();
     if (this.#jobs.size === 0) return;
-    const cancel = clock.after(waits.upkeep(ms), () => {
+    const cancel = clock.after(waits.pollDelay(ms), () => {
       this.#plan(this.#poll + (isPoll ? 0 : this.#lag()));
       this.#refresh(clock.now() - (isPoll ? this.#poll : 0))
         .then(() => isPoll && this.#tellOfPoll(), () => this.#plan(isPoll ? STORE_RETRY.longest : HEARD_GAP * 2));
@@ -398,7 +400,7 @@ export class CommandWatch {
   /** Takes changed commands, and wakes each job whose entry has changed or may have moved to its own key unseen. */
   #adopt(latest: Commands, before: Commands | undefined): void {
     this.#latest = latest;
-    const byName = (commands?: Commands): Map<string, Entry> =>
+    const byName = (commands?: Commands): Map<string, ControlEntry> =>
       new Map(commands?.entries.map((each) => [each.name, each]));
     const [entries, earlier] = [byName(latest), byName(before)];
     const mayHaveMissed = latest.moved > (before?.entries.at(-1)?.serial ?? 0);
@@ -409,7 +411,7 @@ export class CommandWatch {
       else this.#obey(own, entry);
       if (before === undefined) continue;
       // A command can come with a change of the record, as when the job is removed.
-      own.job.store.doubt();
+      own.job.store.invalidate();
       own.job.wake();
     }
   }

@@ -9,7 +9,7 @@ import type { Witness } from "../../host/witness.ts";
 import { StoreClient } from "../records/client.ts";
 import { Throttle } from "../records/throttle.ts";
 import type { Declared, JobList } from "../status.ts";
-import { News } from "./news.ts";
+import { JobNews } from "./news.ts";
 import { SkipLog } from "./skip_log.ts";
 
 /** The member keeps it, because the npm package has a copy of this module in several entry points. */
@@ -24,7 +24,7 @@ export class MemberJobs implements JobList {
   /** The number of runs that the member has claimed. */
   claims = 0;
   readonly #clients = new WeakMap<Witness, StoreClient>();
-  #news: News | undefined;
+  #news: JobNews | undefined;
 
   static of(host: JobHost): MemberJobs {
     return (host.jobs ??= new MemberJobs(host)) as MemberJobs;
@@ -37,8 +37,8 @@ export class MemberJobs implements JobList {
   }
 
   /** The member listens to its peers' jobs from the first use of this. */
-  get news(): News {
-    return this.#news ??= new News(this.host);
+  get news(): JobNews {
+    return this.#news ??= new JobNews(this.host);
   }
 
   /** Returns the member's one client for a store. */

@@ -31,7 +31,7 @@ interface FollowedJob extends WatchedJob {
 }
 
 /** The news of one member. */
-export class News {
+export class JobNews {
   readonly clocks: PeerClocks;
   readonly #host: JobHost;
   readonly #jobs = new Map<string, FollowedJob>();

@@ -11,7 +11,13 @@ import { JobError } from "../../base/errors.ts";
 import { kindOf } from "../../base/failure_kind.ts";
 import { DEFAULTS } from "../../base/limits.ts";
 import { type Action, SharedBackoff } from "../../base/shared_backoff.ts";
-import { callStore, type CallTerms, type Priority, type QueuedStore, type StoreUser } from "../../base/store_calls.ts";
+import {
+  type CallOptions,
+  callStore,
+  type Priority,
+  type QueuedStore,
+  type StoreUser,
+} from "../../base/store_calls.ts";
 import { sleep } from "../../base/waits.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import { type StoreTraits, traitsOf } from "../../options/store_traits.ts";
@@ -40,7 +46,7 @@ export interface Caller {
 }
 
 /** One read or swap. Times are in monotonic ms. */
-interface Call extends CallTerms {
+interface Call extends CallOptions {
   readonly action: Action;
   readonly key: string;
   readonly caller: Caller;

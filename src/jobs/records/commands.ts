@@ -62,7 +62,7 @@ type NextControl = (Control & { readonly command?: LoggedCommand }) | undefined;
 export type ControlChange = (control: Control) => NextControl | Promise<NextControl>;
 
 /** A job's control as of one change. */
-export interface Entry extends Control {
+export interface ControlEntry extends Control {
   readonly name: string;
   readonly serial: number;
 }
@@ -70,7 +70,7 @@ export interface Entry extends Control {
 /** One text of commands. */
 export interface Commands {
   /** The oldest first. Serials rise, and follow the clock so that they still do after the store has lost the text. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly ControlEntry[];
   /** The serial of the last entry that has moved to its job's own key, or 0. */
   readonly moved: number;
   /** The oldest first. Nothing is decided by it, and 0.3.0 drops it when it writes. */
@@ -99,7 +99,7 @@ export function retriesToKeep(control: Control, record: JobRecord | undefined): 
 }
 
 /** Whether a text of commands has this change or a later one of its job, or has moved that to the job's own key. */
-export function isStoredIn({ entries, moved }: Commands, { name, serial }: Entry): boolean {
+export function isStoredIn({ entries, moved }: Commands, { name, serial }: ControlEntry): boolean {
   return serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
 }
 
@@ -188,7 +188,7 @@ export class CommandStore {
   }
 
   /** Adds entries, which replace their jobs' earlier ones. Moves the oldest until the text fits. */
-  async #with(before: Commands, added: readonly Entry[], caller: Caller): Promise<Commands> {
+  async #with(before: Commands, added: readonly ControlEntry[], caller: Caller): Promise<Commands> {
     const kept = before.entries.filter(({ name }) => !added.some((each) => each.name === name));
     const entries = [...kept, ...added].sort((one, other) => one.serial - other.serial);
     const { log } = before;
@@ -200,7 +200,7 @@ export class CommandStore {
   }
 
   /** Copies an entry to its job's key, unless that has a later one. Returns its serial. */
-  async #move(entry: Entry, caller: Caller): Promise<number> {
+  async #move(entry: ControlEntry, caller: Caller): Promise<number> {
     const key = `${this.#key}/${entry.name}`;
     const replace = (text: string | undefined): string | undefined =>
       serialOf(parseCommands(text, key)) < entry.serial

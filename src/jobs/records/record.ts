@@ -67,7 +67,7 @@ export interface Plan {
 }
 
 /** A run's lease in its record. Its times are in ms, and count from when a member first sees the text. */
-export interface RecordLease {
+export interface StoredLease {
   /** After this time any member may take the job over. */
   readonly duration: number;
   /** The run's writes since its claim. */
@@ -107,7 +107,7 @@ export interface JobRecord extends StoredFiring {
   readonly plan: Plan | null;
   /** The runs in a row that have failed or were lost. */
   readonly failures: number;
-  readonly lease?: RecordLease;
+  readonly lease?: StoredLease;
   /** The `renewals` of a run without a lease. They keep a text from coming back, which a late swap could replace. */
   readonly renewals?: number;
   /** The skipped firings up to this time have been reported. */

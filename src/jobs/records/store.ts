@@ -31,10 +31,10 @@ export interface Version {
 }
 
 /** Reads and writes one job's record. Each method rejects once its signal aborts, or with a JobError. */
-export class JobStore {
+export class RecordStore {
   /** The last version that this member has seen, if any. */
   known: Version | undefined;
-  #isDoubtful = true;
+  #needsRead = true;
   readonly #host: JobHost;
   readonly #client: StoreClient;
   readonly #health: StoreHealth;
@@ -57,18 +57,18 @@ export class JobStore {
   }
 
   /** Whether `known` may be outdated or need a repair, so that nothing is to be decided before the next read. */
-  get isDoubtful(): boolean {
-    return this.#isDoubtful;
+  get needsRead(): boolean {
+    return this.#needsRead;
   }
 
   /** Asks for that read. */
-  doubt(): void {
-    this.#isDoubtful = true;
+  invalidate(): void {
+    this.#needsRead = true;
   }
 
   /** Reads until the store answers, and repairs the record if need be. */
   read(signal: AbortSignal): Promise<Version> {
-    this.#isDoubtful = true;
+    this.#needsRead = true;
     return this.#client.persist(signal, async () => {
       const sentAt = this.#host.clock.now();
       let version = this.#note(await this.#client.get(this.#key, { signal, health: this.#health }));
@@ -79,7 +79,7 @@ export class JobStore {
         version = await this.#put(base, next, { signal, health: this.#health });
         if (isLoss && version.text === next) this.#warnOfLoss(base);
       }
-      this.#isDoubtful = false;
+      this.#needsRead = false;
       return version;
     });
   }
@@ -90,11 +90,11 @@ export class JobStore {
     this.#unused.delete(next);
     try {
       const version = await this.#put(base, next, { signal, health: this.#health });
-      this.#isDoubtful = this.#repairOf(version) !== undefined;
+      this.#needsRead = this.#repairOf(version) !== undefined;
       if (version.text === next) return true;
     } catch (error) {
       if (isRunning(record)) this.withdraw(base, record);
-      this.#isDoubtful = true;
+      this.#needsRead = true;
       if (signal.aborted || error instanceof JobError) throw error;
     }
     return false;
@@ -102,7 +102,7 @@ export class JobStore {
 
   /** Takes a text that the leader with this token has stored, if it is later than the known one. Returns whether it was. */
   hear(text: string, token: number): boolean {
-    if (this.#isDoubtful) return false;
+    if (this.#needsRead) return false;
     const [known, heard] = [this.known!.record, parseJob(text, this.#key)];
     const [before, run] = [known?.last, heard.last];
     const latest = this.#host.clock.wall() + MISSED_AFTER;
@@ -122,7 +122,7 @@ export class JobStore {
     this.#unused.set(formatJob(claim), base.record ?? NO_RUN);
     if (this.#unused.size > UNUSED_CLAIMS) this.#unused.delete(this.#unused.keys().next().value!);
     this.#latest = base.record;
-    this.#isDoubtful = true;
+    this.#needsRead = true;
   }
 
   /**

@@ -5,7 +5,7 @@
  */
 
 import { BOUNDS } from "../../base/limits.ts";
-import type { JobTerms } from "../options.ts";
+import type { JobSettings } from "../options.ts";
 import {
   type Blocked,
   type Firing,
@@ -60,7 +60,7 @@ export interface Attempt {
 
 /** Returns a job's rules. Without `retries`, the failures and the losses of a `runOnce` share one limit. */
 export function rulesOf(
-  { retries, backoff, host, store }: JobTerms,
+  { retries, backoff, host, store }: JobSettings,
   schedule?: { readonly rerun: boolean },
 ): AttemptRules {
   const usual = BACKOFF_TIMEOUTS * host.settings.timeout;
@@ -69,9 +69,9 @@ export function rulesOf(
     retries: retries ?? (schedule === undefined ? MOST_LOSSES - 1 : 0),
     attempts: MOST_LOSSES + (retries ?? 0),
     rerun: schedule?.rerun ?? true,
-    backoff: isPlain ? host.waits.respite(usual) : backoff ?? usual,
+    backoff: isPlain ? host.waits.failureDelay(usual) : backoff ?? usual,
     growth: isPlain ? 1 : 2,
-    lossWait: host.waits.respite(LOSS_WAIT),
+    lossWait: host.waits.failureDelay(LOSS_WAIT),
     retriable: roomForRetries(store),
   };
 }

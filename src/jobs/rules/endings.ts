@@ -32,7 +32,7 @@ import { hasFiredSince } from "./calendar.ts";
 import type { Draft, Due, GivenUpBy, Report, Situation } from "./step.ts";
 
 /** How a run's work has ended. `error` is the text for the record. */
-export type Ending =
+export type WorkEnding =
   | { readonly kind: "succeeded" }
   /**
    * The work has thrown, or was aborted at its time limit or by a cancel. `lockLimit` is set if its last `fence` has failed
@@ -68,7 +68,7 @@ export interface EndedRun {
   /** The run as it was claimed, with its duration. */
   readonly run: RunInfo;
   readonly attempt: Attempt;
-  readonly ending: Ending;
+  readonly ending: WorkEnding;
   readonly interruption: Interruption | undefined;
   /** In ms since the Unix epoch. */
   readonly now: number;

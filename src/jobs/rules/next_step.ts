@@ -29,7 +29,7 @@ import {
 } from "./calendar.ts";
 import { droppedBy } from "./dropped.ts";
 import { endRun, endWaiting, makeRoom } from "./endings.ts";
-import type { Draft, Due, Report, RunStep, Situation, Step, Wait } from "./step.ts";
+import type { Draft, Due, Report, RunStep, Situation, Step, WaitStep } from "./step.ts";
 
 /** How often a member looks whether the former lock has been taken, in ms. */
 const FORMER_LOCK_LOOK = 1000;
@@ -67,7 +67,7 @@ function chooseStep(situation: Situation): Step {
   return changed.record === stored ? next : { kind: "write", ...changed };
 }
 
-function nextOfOnce(record: JobRecord, situation: Situation): Due | Wait {
+function nextOfOnce(record: JobRecord, situation: Situation): Due | WaitStep {
   const waiting = waitingIn(record);
   if (waiting.length === 0 && record.last !== null && !situation.isNewCall) return waitFor("ended", Infinity);
   if (situation.control.isPaused) return waitFor("pause", Infinity);
@@ -77,7 +77,7 @@ function nextOfOnce(record: JobRecord, situation: Situation): Due | Wait {
 }
 
 /** The first rule that applies wins. */
-function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situation): Due | Wait {
+function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situation): Due | WaitStep {
   const { timetable: { starts, catchUp }, control: { isPaused, exempt }, since, now } = calendar;
   const waiting = waitingIn(record);
   // 1. A pause postpones every firing but one that was triggered during it.
@@ -123,7 +123,7 @@ function hasRoom({ cause, attempt }: Due, waiting: readonly Firing[], { control 
 }
 
 /** Returns the earliest next attempt of some firings. `age` keeps a runner's wrong clock from prolonging the wait. */
-function again(firings: readonly Firing[], isHolding: boolean, { rules, now, age }: Situation): Due | Wait {
+function again(firings: readonly Firing[], isHolding: boolean, { rules, now, age }: Situation): Due | WaitStep {
   const lateByOf = (firing: Firing): number => {
     const { run: { outcome, startedAt, duration }, lostAt } = firing;
     if (outcome === "failed" || firing.blocked !== undefined) {
@@ -189,6 +189,6 @@ function due(cause: Due["cause"], attempt: Attempt, lateBy: number): Due {
   return { kind: "run", cause, attempt, lateBy };
 }
 
-function waitFor(reason: Wait["reason"], ms: number): Wait {
+function waitFor(reason: WaitStep["reason"], ms: number): WaitStep {
   return { kind: "wait", reason, ms };
 }

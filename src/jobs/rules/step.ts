@@ -66,11 +66,11 @@ export interface WriteStep extends Draft {
 }
 
 /** There is nothing to do for `ms`, unless the record or the commands change. */
-export interface Wait {
+export interface WaitStep {
   readonly kind: "wait";
   readonly reason: "next firing" | "backoff" | "second loss" | "pause" | "stagger" | "former lock" | "ended";
   readonly ms: number;
 }
 
 /** What a job does next. */
-export type Step = RunStep | WriteStep | Wait;
+export type Step = RunStep | WriteStep | WaitStep;

@@ -16,10 +16,10 @@ import type { StoreClient } from "../records/client.ts";
 import type { StoreHealth } from "../records/health.ts";
 import { History } from "../records/history.ts";
 import { warnOfKilledJob, warnOfSharedKeys } from "../member/warnings.ts";
-import type { JobTerms } from "../options.ts";
+import type { JobSettings } from "../options.ts";
 import { isRunning } from "../records/record.ts";
 import type { Counts } from "../status.ts";
-import { JobStore } from "../records/store.ts";
+import { RecordStore } from "../records/store.ts";
 import { MemberJobs } from "../member/member_jobs.ts";
 import type { RunLease } from "./run_lease.ts";
 import type { Fields, Line, LogEvent } from "../../base/log/events.ts";
@@ -43,12 +43,12 @@ export interface CurrentRun {
 
 /** The member enters the job's election when it first needs the lead. */
 export class Job {
-  readonly terms: JobTerms;
+  readonly settings: JobSettings;
   readonly host: JobHost;
   readonly name: string;
   readonly client: StoreClient;
   readonly health: StoreHealth;
-  readonly store: JobStore;
+  readonly store: RecordStore;
   readonly shared: MemberJobs;
   readonly counts: Counts = { skipped: 0, givenUp: 0, overruns: 0 };
   current: CurrentRun | undefined;
@@ -74,8 +74,8 @@ export class Job {
   #wakes = 0;
   #endSleep: (() => void) | undefined;
 
-  constructor(terms: JobTerms) {
-    const { host, name, store, patience } = this.terms = terms;
+  constructor(settings: JobSettings) {
+    const { host, name, store, patience } = this.settings = settings;
     this.shared = MemberJobs.of(host);
     warnOfSharedKeys(this.shared, store);
     warnOfKilledJob(host, patience);
@@ -83,7 +83,7 @@ export class Job {
     this.name = name;
     this.client = this.shared.clientOf(store);
     this.health = this.client.healthFor(this);
-    this.store = new JobStore(host, this.client, this.health, name);
+    this.store = new RecordStore(host, this.client, this.health, name);
     this.#callOff = onAbort(host.over, () => this.#end(host.over.reason));
   }
 
@@ -94,7 +94,7 @@ export class Job {
 
   /** Only a member that runs the job needs this. */
   get history(): History {
-    const { host, name } = this.terms;
+    const { host, name } = this.settings;
     return this.#history ??= new History(
       this.client,
       this.shared.throttle,
@@ -119,11 +119,11 @@ export class Job {
     if (this.#named !== undefined) return this.#named.handle;
     this.signal.throwIfAborted();
     const runs: Runs = {
-      patience: this.terms.patience,
+      patience: this.settings.patience,
       isLive: () => this.current?.isLive() === true,
       isWorking: () => this.#working > 0,
       onHandOver: () => this.current?.onHandOver(),
-      lastWrite: (store) => store === this.terms.store ? this.current?.lastWrite() : undefined,
+      lastWrite: (store) => store === this.settings.store ? this.current?.lastWrite() : undefined,
       reviewLease: () => this.current?.runLease.review(),
       abort: (reason) =>
         this.current?.runLease.expire(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
@@ -166,13 +166,15 @@ export class Job {
   /** Takes an event of the job's election. */
   dispatchEvent({ type }: Event): void {
     // The former leader may have written since the last read.
-    if (type === "elected") this.store.doubt();
+    if (type === "elected") this.store.invalidate();
     // The next leader may not know of this member's last run, and would repeat it if the store has lost it.
-    if (type === "resigned" && this.store.known?.record?.last?.runner === this.host.settings.id) this.store.doubt();
+    if (type === "resigned" && this.store.known?.record?.last?.runner === this.host.settings.id) {
+      this.store.invalidate();
+    }
     this.vacancy();
     this.current?.runLease.review();
     // The news of that run's end may never come.
-    if (this.store.known?.isHeard && isRunning(this.store.known.record)) this.store.doubt();
+    if (this.store.known?.isHeard && isRunning(this.store.known.record)) this.store.invalidate();
     this.wake();
   }
 

@@ -46,7 +46,7 @@ const SUSPICIOUS_SHUTDOWNS = 3;
 export class Once implements Agenda {
   readonly rules: AttemptRules;
   readonly signal: AbortSignal | undefined;
-  readonly deference: number;
+  readonly yieldTime: number;
   readonly leaderGrace: number;
   readonly #job: Job;
   readonly #work: (context: JobContext) => unknown;
@@ -72,11 +72,11 @@ export class Once implements Agenda {
     this.signal = signal;
     this.#waitsSince = job.host.clock.now();
     const { interval, timeout, stallTimeout } = job.host.settings;
-    this.deference = interval;
+    this.yieldTime = interval;
     // Only a lead outlasts a long block, because a lease in the record is renewed on this thread.
     const mayBlock = stallTimeout > Math.max(DEFAULTS.stallTimeout, 2 * timeout);
     this.leaderGrace = mayBlock ? RECOVERY_WAIT : 0;
-    this.rules = rulesOf(job.terms);
+    this.rules = rulesOf(job.settings);
   }
 
   /** A success that an earlier call on this member has seen is not logged again. */
@@ -124,7 +124,7 @@ export class Once implements Agenda {
     }
     if (!record?.last || isRunning(record)) return;
     if (!isAnswered) health.noteFailure("commands", clock.now(), new Error("no answer in time"));
-    if (!isAnswered || after !== version) store.doubt();
+    if (!isAnswered || after !== version) store.invalidate();
   }
 
   #watchCommands(): CommandWatch {
@@ -147,7 +147,7 @@ export class Once implements Agenda {
    * resume. A fake does not poll, so its calls keep reading.
    */
   #leavesPauseToPoll(record: JobRecord | undefined): boolean {
-    const isPolled = this.#job.host.waits.upkeep(PAUSED_POLL) < Infinity;
+    const isPolled = this.#job.host.waits.pollDelay(PAUSED_POLL) < Infinity;
     return isPolled && this.#pause !== undefined && this.#control.isPaused === true && !isRunning(record);
   }
 
@@ -204,7 +204,7 @@ export class Once implements Agenda {
     // The next read is far off, so it is made now if the record may change. A new leader is a sign of that: the former
     // leader may have claimed a run just before it learned of the pause, and leaves the election when that succeeds.
     if (before !== undefined && (!isPaused || job.leader() !== before.leader)) {
-      job.store.doubt();
+      job.store.invalidate();
       job.wake();
     }
   }

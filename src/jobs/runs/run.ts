@@ -14,7 +14,7 @@ import type { ElectionHandle } from "../../host/election_handle.ts";
 import { explainFailure, setHolder } from "../../host/holder.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { type AttemptRules, describeAttempt } from "../rules/attempts.ts";
-import { type Ending, type Interruption, judgeRun, withOutcome } from "../rules/endings.ts";
+import { type Interruption, judgeRun, withOutcome, type WorkEnding } from "../rules/endings.ts";
 import type { Due } from "../rules/step.ts";
 import { asCancelled, type Firing, lastFiring, retriableIn, withFiring, withoutRetriable } from "../records/firing.ts";
 import { CancelledRun, type JobContext, StoppedRun } from "../context.ts";
@@ -253,12 +253,12 @@ class Run {
     });
   }
 
-  async #work({ token, attempt, runner }: RunInfo): Promise<Ending> {
+  async #work({ token, attempt, runner }: RunInfo): Promise<WorkEnding> {
     const { runLease, runLease: { signal } } = this;
     const holder = this.#holder!;
     let thrown: { readonly error: unknown } | undefined;
     try {
-      const context = { token, signal, attempt, remaining: () => runLease.promise() };
+      const context = { token, signal, attempt, remaining: () => runLease.remainingForWork() };
       if (!signal.aborted) await this.#limit(() => this.#task.work(context));
     } catch (error) {
       thrown = { error };
@@ -282,7 +282,7 @@ class Run {
   /** Calls the work. Aborts it at the time limit or at a cancel, and stops waiting for it one `patience` later. */
   async #limit(work: () => unknown): Promise<void> {
     const { runLease } = this;
-    const { terms: { timeLimit, patience }, host: { clock, over, settings: { timeout } } } = this.#job;
+    const { settings: { timeLimit, patience }, host: { clock, over, settings: { timeout } } } = this.#job;
     const startedAt = clock.now();
     const worked = this.#job.watch(runLease.signal, work, () => this.#cutShort === undefined ? timeout : patience);
     this.#job.host.onWork?.(worked, runLease.signal);

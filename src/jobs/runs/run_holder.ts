@@ -6,24 +6,24 @@
 
 import { errorsIn } from "../../base/error_code.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
-import type { FailedFence, Firing, Holder, Identity } from "../../host/holder.ts";
+import type { FailedFence, FenceHolder, FiringId, Identity } from "../../host/holder.ts";
 import { lastFiring, resumableIn } from "../records/firing.ts";
 import { type JobRecord, recordedError } from "../records/record.ts";
-import type { Ending, Loss } from "../rules/endings.ts";
+import type { Loss, WorkEnding } from "../rules/endings.ts";
 import type { RunLease } from "./run_lease.ts";
 
 /** The errors of `fence` that another transaction has caused. */
 const FENCE_CONFLICTS = new WeakSet<object>();
 
 /** Names a run to the fence, and takes its verdicts. */
-export class RunHolder implements Holder {
+export class RunHolder implements FenceHolder {
   readonly identity: Identity;
   readonly election: string | undefined;
   readonly token: number;
   readonly claim: number;
-  readonly firing?: Firing;
-  readonly resumable: readonly Firing[];
-  evicted?: readonly Firing[];
+  readonly firing?: FiringId;
+  readonly resumable: readonly FiringId[];
+  evicted?: readonly FiringId[];
   readonly removedAt?: number;
   failedFence?: FailedFence;
   /** What the fence has done to the run, which decides how an abort counts. */
@@ -55,7 +55,7 @@ export class RunHolder implements Holder {
 
   onRefused(error: Error, remedy?: string): void {
     const runLease = this.#runLease;
-    if (runLease.promise() <= 0 || runLease.signal.aborted) return;
+    if (runLease.remainingForWork() <= 0 || runLease.signal.aborted) return;
     // The abort comes first, because a run that is handed over uses up no attempt, and would repeat without end.
     runLease.abort(error);
     this.lossAtAbort = remedy === undefined ? "refused for good" : "hindered";
@@ -72,7 +72,7 @@ export class RunHolder implements Holder {
   }
 
   /** Returns the run's ending if the work has thrown a conflict of the fence, or has caught one without fencing again. */
-  blockBehind(thrown: { readonly error: unknown } | undefined): Ending | undefined {
+  blockBehind(thrown: { readonly error: unknown } | undefined): WorkEnding | undefined {
     const cause = thrown ? errorsIn(thrown.error).find((error) => FENCE_CONFLICTS.has(error)) : this.#conflict;
     if (cause === undefined) return undefined;
     const error = recordedError(`another transaction was in the way of its fence: ${recordedError(cause)}`);

@@ -22,8 +22,8 @@ import type { ElectionHandle } from "../../host/election_handle.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import { STORE_RETRY } from "../records/client.ts";
 import type { StoreHealth } from "../records/health.ts";
-import type { JobRecord, RecordLease } from "../records/record.ts";
-import type { JobStore, Version } from "../records/store.ts";
+import type { JobRecord, StoredLease } from "../records/record.ts";
+import type { RecordStore, Version } from "../records/store.ts";
 import type { Fields, LogEvent } from "../../base/log/events.ts";
 
 const RENEWALS_PER_LEASE = 5;
@@ -39,7 +39,7 @@ const NO_END = Number.MAX_SAFE_INTEGER;
 /** What a run's lease needs of its job. */
 export interface RunLeaseOwner {
   readonly host: JobHost;
-  readonly store: JobStore;
+  readonly store: RecordStore;
   readonly health: StoreHealth;
   readonly current?: { readonly fields: Fields | undefined };
   warn(event: LogEvent, text: string, fields?: Fields): void;
@@ -93,7 +93,7 @@ export class RunLease {
   }
 
   /** As `remaining`, for the work, which may rely on it. Under a healthy lead it omits the lease that will be given back. */
-  promise(): number {
+  remainingForWork(): number {
     const remaining = this.remaining();
     if (remaining <= 0) {
       // Work that stops for this answer has not succeeded, even if it returns before any timer can fire.
@@ -136,7 +136,7 @@ export class RunLease {
    * Returns the lease that an exit leaves in the record. Threads and child processes work on while the exit waits, so it
    * outlasts that wait, and all that `remaining` has said.
    */
-  lastLease(): RecordLease {
+  lastLease(): StoredLease {
     const ms = Math.ceil(Math.max(LIMITS.exitWorkerWait, this.#job.host.settings.timeout, this.#lease?.ms ?? 0));
     const renewals = ++this.#renewals;
     return this.#needsWinner ? { duration: NO_END, renewals, leaderWaits: ms } : { duration: ms, renewals };
@@ -171,13 +171,13 @@ export class RunLease {
       this.wasStoreAway = !this.signal.aborted && this.isStoreAway();
       return this.expire(this.#whyLost());
     }
-    if (this.#writing === undefined && waits.upkeep(this.#untilWrite()) <= 0) {
+    if (this.#writing === undefined && waits.pollDelay(this.#untilWrite()) <= 0) {
       this.#writing = this.#write().finally(() => {
         this.#writing = undefined;
         this.review();
       });
     }
-    const wait = waits.upkeep(Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity));
+    const wait = waits.pollDelay(Math.min(remaining, this.#writing === undefined ? this.#untilWrite() : Infinity));
     this.#reviewsAt = clock.now() + wait;
     this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
   }
@@ -230,7 +230,7 @@ export class RunLease {
   }
 
   /** Returns the lease for the next write. A run whose lead is healthy again needs none, and is replaced sooner without. */
-  #nextLease(ms: number, renewals: number): RecordLease | undefined {
+  #nextLease(ms: number, renewals: number): StoredLease | undefined {
     if (!this.#job.host.hasRecordLeases) return undefined;
     if (this.#leftOfElection() <= 0) return { duration: ms, renewals };
     if (this.#isLeadHealthy() && this.#job.host.clock.now() >= this.#promisedUntil) return undefined;
@@ -297,6 +297,6 @@ export class RunLease {
 }
 
 /** Whether only the election's winner may take over a run with this lease in its record. */
-function needsWinner(lease: RecordLease | undefined): boolean {
+function needsWinner(lease: StoredLease | undefined): boolean {
   return lease === undefined || lease.leaderWaits !== undefined;
 }

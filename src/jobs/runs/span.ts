@@ -9,7 +9,7 @@ import type { RunInfo } from "../records/record.ts";
 import { CancelledRun } from "../context.ts";
 import type { Job } from "./job.ts";
 
-interface Span {
+interface TraceSpan {
   setAttribute(name: string, value: string): unknown;
   setStatus(status: { readonly code: number; readonly message?: string }): unknown;
   recordException(error: Error): void;
@@ -17,7 +17,7 @@ interface Span {
 }
 
 interface TracerProvider {
-  getTracer(name: string): { startSpan(name: string, options: object, context: TraceContext): Span };
+  getTracer(name: string): { startSpan(name: string, options: object, context: TraceContext): TraceSpan };
 }
 
 const STATUS_ERROR = 2;
@@ -26,11 +26,11 @@ const STATUS_ERROR = 2;
  * Calls `perform` in a root span, if there is an SDK. A run may begin days after the request that declared its job.
  * `onLost` ends the span at once, because work that hangs would never export it.
  */
-export function inRunSpan<Ending extends { readonly last: RunInfo; readonly err: unknown }>(
+export function inRunSpan<Result extends { readonly last: RunInfo; readonly err: unknown }>(
   { name, host }: Job,
   { at, attempt, token }: RunInfo,
-  perform: (onLost?: (error: string) => void) => Promise<Ending>,
-): Promise<Ending> {
+  perform: (onLost?: (error: string) => void) => Promise<Result>,
+): Promise<Result> {
   const { context, trace } = telemetry();
   if (context === undefined || trace === undefined) return perform();
   const attributes = {

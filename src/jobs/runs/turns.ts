@@ -34,7 +34,7 @@ export interface Agenda {
   /** Aborts the work. */
   readonly signal?: AbortSignal;
   /** How long a member that is hindered lets the others go first, in ms. */
-  readonly deference: number;
+  readonly yieldTime: number;
   /** How many ms longer than usual it waits for a leader, before it goes on without one. */
   readonly leaderGrace?: number;
   /** Reads whatever else `factsFor` needs. */
@@ -84,8 +84,8 @@ export class Turns {
     const { store, signal, host: { clock } } = this.#job;
     // A member that hears of the record makes no call that would show that its failures are long past.
     this.#job.health.review();
-    if (store.known !== this.#plannedFor && !store.isDoubtful) this.#planRead();
-    if (store.isDoubtful || clock.now() >= this.#readsAt) {
+    if (store.known !== this.#plannedFor && !store.needsRead) this.#planRead();
+    if (store.needsRead || clock.now() >= this.#readsAt) {
       const { text } = await store.read(signal);
       const unanswered = this.#unanswered;
       this.#unanswered = undefined;
@@ -107,7 +107,7 @@ export class Turns {
     if (job.isEnding()) return sleep(timeout, job.signal, clock);
     const handle = job.stand();
     const untilWoken = job.alarm();
-    if (job.store.isDoubtful || job.store.known !== base) return undefined;
+    if (job.store.needsRead || job.store.known !== base) return undefined;
     const situation = this.#situationAt(base);
     const step = nextStep(situation);
     this.#agenda.review(step, situation);
@@ -156,7 +156,7 @@ export class Turns {
       rerun: agenda.rules.rerun,
       isRunnerAlive: runner !== undefined && roster.has(runner),
       storeFailedAt: job.health.trouble?.at,
-      yieldTime: job.hasObstacle ? waits.respite(agenda.deference) : undefined,
+      yieldTime: job.hasObstacle ? waits.failureDelay(agenda.yieldTime) : undefined,
       role: isLeader ? "leader" : this.#roleWithoutLead(step, situation),
     };
   }
@@ -216,7 +216,7 @@ export class Turns {
     }
     this.#planRead();
     // A store that refuses writes answers at once, and must not be asked in a tight loop.
-    if (store.isDoubtful && health.trouble !== trouble) await sleep(timeout, signal, clock);
+    if (store.needsRead && health.trouble !== trouble) await sleep(timeout, signal, clock);
   }
 
   #showsOwnClaim(): boolean {

@@ -31,7 +31,7 @@ const DROPPED_COUNTED = 100;
 
 /** What may explain why firings never begin. Times are in ms since the Unix epoch. */
 export interface Skip {
-  readonly terms: Timetable & { readonly poll: number };
+  readonly settings: Timetable & { readonly poll: number };
   readonly control: Control;
   /** The run before them, as it was stored. */
   readonly last: RunInfo | null;
@@ -39,7 +39,7 @@ export interface Skip {
 
 /** Warns of the firings in a span that were due in no pause, if there are any, and counts them. */
 export function reportSkip(job: Job, span: Span, skip: Skip): void {
-  const { starts: { firings }, catchUp } = skip.terms;
+  const { starts: { firings }, catchUp } = skip.settings;
   for (const part of outsidePauses(firings, skip.control, span)) {
     reportSpan(job, part, firings, `${causeOf(job, firings.after(part[0]), skip)}. ${CATCH_UP_RULES[catchUp]}`);
   }
@@ -132,7 +132,7 @@ function timesIn(firings: Firings, [since, until]: Span, most: number): number[]
 
 /** Names what held the job up when the firing `first` had its last chance. */
 function causeOf({ health: { trouble }, host: { clock } }: Job, first: number, skip: Skip): string {
-  const { terms: { starts, starts: { firings }, catchUp, poll, declaredAt }, control, last } = skip;
+  const { settings: { starts, starts: { firings }, catchUp, poll, declaredAt }, control, last } = skip;
   const start = starts.of(first);
   const limit = catchUp === "none"
     ? start + MISSED_AFTER
@@ -208,9 +208,9 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
   }
 }
 
-function remedyFor({ host, terms }: Job): string {
+function remedyFor({ host, settings }: Job): string {
   if (host.isFake) return '; if it does real I/O, give advance() the option "awaitJobs"';
-  return terms.timeLimit === undefined
+  return settings.timeLimit === undefined
     ? '; if it hangs, cancel the run, and give the job a "timeLimit"'
     : " or runs out of time";
 }

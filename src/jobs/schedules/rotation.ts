@@ -24,7 +24,7 @@ export class Rotation {
   }
 
   /** How long this member lets the others go first if it is hindered, in ms. */
-  get deference(): number {
+  get yieldTime(): number {
     return TURN_WAIT * Math.min((this.#returnsAt ?? Infinity) - this.#failures(), MOST_TURNS);
   }
 

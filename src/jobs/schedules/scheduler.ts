@@ -46,7 +46,7 @@ const RECOUNT = 60_000;
 const ASKS_AFTER = 1000;
 
 /** A schedule's validated arguments. */
-export interface ScheduleTerms extends Timetable {
+export interface ScheduleSettings extends Timetable {
   readonly rerun: boolean;
   readonly poll: number;
   work(context: JobContext & { readonly at: Date }): unknown;
@@ -58,7 +58,7 @@ export interface ScheduleTerms extends Timetable {
 export class Scheduler implements Agenda {
   readonly rules: AttemptRules;
   readonly #job: Job;
-  readonly #terms: ScheduleTerms;
+  readonly #settings: ScheduleSettings;
   readonly #rotation: Rotation;
   readonly #commands: CommandWatch;
   /** Earlier firings are too many to make up, as of `countedAt`. */
@@ -69,18 +69,18 @@ export class Scheduler implements Agenda {
   /** The run whose next attempt the last step has waited for. */
   #awaited: RunInfo | null = null;
 
-  constructor(job: Job, terms: ScheduleTerms) {
+  constructor(job: Job, settings: ScheduleSettings) {
     this.#job = job;
-    this.#terms = terms;
-    this.rules = rulesOf(job.terms, terms);
+    this.#settings = settings;
+    this.rules = rulesOf(job.settings, settings);
     this.#rotation = new Rotation(job);
-    this.#commands = job.shared.news.follow(job, terms.poll);
+    this.#commands = job.shared.news.follow(job, settings.poll);
     void this.#repeat().finally(() => job.shared.throttle.leave(job));
   }
 
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
-    const [{ starts, catchUp }, record] = [this.#terms, known?.record];
+    const [{ starts, catchUp }, record] = [this.#settings, known?.record];
     const schedule = { starts, catchUp, since: this.#sinceIn(record), room: this.rules.retriable };
     return scheduleStatus(name, record, this.#control, schedule, clock.wall());
   }
@@ -100,20 +100,20 @@ export class Scheduler implements Agenda {
         const text = `The job ${describe(job.name)} cannot run: ${Object(error).message}`;
         this.#trouble.fail(job.host.clock.now(), { text });
         job.onFailure?.(error);
-        job.store.doubt();
+        job.store.invalidate();
         await sleep(RECORD_LOOK.others, job.signal, job.host.clock);
       }
     }
   }
 
-  get deference(): number {
-    return this.#rotation.deference;
+  get yieldTime(): number {
+    return this.#rotation.yieldTime;
   }
 
   prepare(): Promise<void> | undefined {
     const job = this.#job;
     const { record, readAt } = job.store.known!;
-    const { starts } = this.#terms;
+    const { starts } = this.#settings;
     // The next claim may drop the oldest firing that was given up, and an operator may have retried it since the last poll.
     if (
       record?.givenUp !== undefined && !job.isFollower() &&
@@ -129,7 +129,7 @@ export class Scheduler implements Agenda {
 
   readsIn(record: JobRecord | undefined, ranAgo: number): number {
     const job = this.#job;
-    const { starts } = this.#terms;
+    const { starts } = this.#settings;
     const looks = job.isLeader() ? [RECORD_LOOK.runner] : [RECORD_LOOK.runner, RECORD_LOOK.withoutLead];
     const own = looks.find((ms) => ms > ranAgo + RECORD_LOOK.early);
     // A Lease loses no write in a failover, and peers that have heard of the run can restore a deleted one.
@@ -146,7 +146,7 @@ export class Scheduler implements Agenda {
 
   factsFor(record: JobRecord | undefined, now: number): Pick<Situation, "control" | "calendar"> {
     if (unlessRemoved(record)?.plan === null) throw new JobError("runOnce has recorded that name");
-    const [job, timetable, control, since] = [this.#job, this.#terms, this.#control, this.#sinceIn(record)];
+    const [job, timetable, control, since] = [this.#job, this.#settings, this.#control, this.#sinceIn(record)];
     const [backlogSince, inChargeSince] = [this.#backlogAfter(since, now), job.host.inChargeSince()];
     const stagger = (): number => job.enter().token === null ? 0 : staggerOf(job);
     const gapStart = job.host.gapStart();
@@ -154,7 +154,7 @@ export class Scheduler implements Agenda {
   }
 
   review(step: Step, { record, control: { isPaused, trigger }, calendar, isLeader, now }: Situation): void {
-    const [job, { starts }, { since }] = [this.#job, this.#terms, calendar!];
+    const [job, { starts }, { since }] = [this.#job, this.#settings, calendar!];
     job.setObstacle(this, step.kind === "wait" && step.reason === "former lock");
     if (isLeader && trigger !== undefined && trigger === record?.trigger && !isRunning(record)) {
       this.#commands.confirm(job.name, trigger);
@@ -175,21 +175,21 @@ export class Scheduler implements Agenda {
 
   /** A leader with another pattern or another time has its own firings. */
   dueFor(step: RunStep | WriteStep, { record }: Situation): number | undefined {
-    if (step.kind !== "run" || !isPlanOf(this.#terms, record!.plan!)) return undefined;
+    if (step.kind !== "run" || !isPlanOf(this.#settings, record!.plan!)) return undefined;
     return this.#agreesWithLeader(record!, step.dueFor) ? step.dueFor : undefined;
   }
 
   report(report: Report, { record, control, calendar }: Situation): void {
     // Any other job that throws only has to wait for its next firing, and the failure has its own line.
-    const needsEachFiring = this.rules.retries > 0 || this.#terms.catchUp === "all";
+    const needsEachFiring = this.rules.retries > 0 || this.#settings.catchUp === "all";
     if (report.kind === "given up" && (needsEachFiring || report.firing.run.outcome === "lost")) {
       reportGivenUp(this.#job, report.firing, report.by, this.rules);
     }
-    if (report.kind === "catching up") reportCatchUp(this.#job, report.span, this.#terms.starts.firings, control);
-    if (report.kind === "takeover gap") reportGap(this.#job, report.span, this.#terms.starts.firings, control);
+    if (report.kind === "catching up") reportCatchUp(this.#job, report.span, this.#settings.starts.firings, control);
+    if (report.kind === "takeover gap") reportGap(this.#job, report.span, this.#settings.starts.firings, control);
     if (report.kind === "dropped") reportDropped(this.#job, report, calendar!);
     if (report.kind === "skipped") {
-      reportSkip(this.#job, report.span, { terms: this.#terms, control, last: record!.last });
+      reportSkip(this.#job, report.span, { settings: this.#settings, control, last: record!.last });
     }
   }
 
@@ -198,12 +198,12 @@ export class Scheduler implements Agenda {
   }
 
   work(context: JobContext, at: number): unknown {
-    const { starts, work } = this.#terms;
+    const { starts, work } = this.#settings;
     return watchOverrun(this.#job, starts.firings, at, () => work({ at: new Date(at), ...context }));
   }
 
   onError(error: unknown, at: number): boolean {
-    return this.#terms.onError(error, new Date(at));
+    return this.#settings.onError(error, new Date(at));
   }
 
   afterRun(record: JobRecord): void {
@@ -215,7 +215,7 @@ export class Scheduler implements Agenda {
   }
 
   #backlogAfter(since: number, now: number): number {
-    const { starts, catchUp } = this.#terms;
+    const { starts, catchUp } = this.#settings;
     if (catchUp === "all" && !this.#control.isPaused && Math.abs(now - this.#backlog.countedAt) >= RECOUNT) {
       const limit = starts.firings.limit(since, now, LIMITS.missedFirings);
       this.#backlog = { since: limit > since ? limit : 0, countedAt: now };
@@ -237,6 +237,6 @@ export class Scheduler implements Agenda {
   }
 
   #sinceIn(record: JobRecord | undefined): number {
-    return owedSince(this.#terms, record, this.#control, this.#job.host.inChargeSince() ?? 0);
+    return owedSince(this.#settings, record, this.#control, this.#job.host.inChargeSince() ?? 0);
   }
 }

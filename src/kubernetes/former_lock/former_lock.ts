@@ -10,7 +10,7 @@
 
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { describe, WitnessError } from "../../base/errors.ts";
-import { termsOf } from "../../base/store_calls.ts";
+import { callOptionsOf } from "../../base/store_calls.ts";
 import { endsWithin } from "../../base/waits.ts";
 import type { Witness } from "../../host/witness.ts";
 import { withKind } from "../../base/failure_kind.ts";
@@ -163,7 +163,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   async #checkFree(lock: Lock, key: string, signal: AbortSignal): Promise<void> {
     const old = this.#observe(lock);
     await this.#checkRights(key, signal);
-    const [{ title }, user] = [this.#lock, termsOf(signal)?.user];
+    const [{ title }, user] = [this.#lock, callOptionsOf(signal)?.user];
     if (old !== undefined) this.#checkEnded(old, lock);
     if (this.#onlyRenews) throw new Error(`the main thread is blocked, and only it may take the former lock ${title}`);
     const isNew = old === undefined && lock.record === undefined && this.#held === undefined;

@@ -11,12 +11,12 @@ import { LIMITS } from "../../base/limits.ts";
 import { EVERY_TEN_MINUTES, WarningLimiter } from "../../base/log/warning_limiter.ts";
 import { soon } from "../../base/soon.ts";
 import {
-  type CallTerms,
+  type CallOptions,
+  callOptionsOf,
   describeFailure,
   noAnswer,
   type Priority,
   type StoreUser,
-  termsOf,
 } from "../../base/store_calls.ts";
 import { endsWithin, runningTime, unlessAborted } from "../../base/waits.ts";
 import type { Call } from "./call_queue.ts";
@@ -33,7 +33,7 @@ export interface PooledStore<Opened> {
   isDenial(error: unknown): boolean;
   /** Returns the error that the caller gets. */
   explain?(error: unknown): unknown;
-  /** That of a call whose signal has no terms. */
+  /** That of a call whose signal has no options. */
   readonly priority: Priority;
 }
 
@@ -110,18 +110,18 @@ export class PooledCalls<Opened extends PoolLink> {
     key: string,
     signal: AbortSignal,
     send: (link: Opened) => Promise<Result>,
-    terms: CallTerms | undefined = termsOf(signal),
+    options: CallOptions | undefined = callOptionsOf(signal),
   ): Promise<Result> {
     if (signal.aborted) return Promise.reject(signal.reason);
     if (this.#loaded === undefined) {
-      return this.#untilLoaded(signal).then(() => this.call(action, key, signal, send, terms));
+      return this.#untilLoaded(signal).then(() => this.call(action, key, signal, send, options));
     }
     const { pool } = this.#loaded;
     // No member attaches to a store that keeps only jobs, or that the application has wrapped.
-    if (terms?.user && !this.#members.has(terms.user.signal)) this.join(terms.user).catch(ignore);
-    const lane = this.#isVotersKey(key) ? "voters" : terms?.priority ?? this.#store.priority;
+    if (options?.user && !this.#members.has(options.user.signal)) this.join(options.user).catch(ignore);
+    const lane = this.#isVotersKey(key) ? "voters" : options?.priority ?? this.#store.priority;
     // A member repeats a late call for the voters' record by itself, so those would pile up without their deadline.
-    const resumeDeadline = lane === "voters" ? undefined : terms?.suspendDeadline?.();
+    const resumeDeadline = lane === "voters" ? undefined : options?.suspendDeadline?.();
     this.#calls++;
     this.#hold ??= setInterval(ignore, HOLDING_INTERVAL);
     return new Promise((resolve, reject) => {
@@ -141,7 +141,7 @@ export class PooledCalls<Opened extends PoolLink> {
         lockedAt: undefined,
         isRejected: false,
         run: (link: Opened) => {
-          terms?.onSent?.();
+          options?.onSent?.();
           return send(link).then((result) => {
             end();
             resolve(result);

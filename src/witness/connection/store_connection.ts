@@ -49,13 +49,13 @@ export class StoreConnection implements Witness {
   }
 
   // The calls are own properties, so that the witness can be spread into another.
-  read: QueuedStore["read"] = (key, signal, terms) => {
-    const answer = this.#calls.call("read", key, signal, (link) => link.read(key, signal), terms);
+  read: QueuedStore["read"] = (key, signal, options) => {
+    const answer = this.#calls.call("read", key, signal, (link) => link.read(key, signal), options);
     return this.#isFollowed(key) ? answer.then((text) => (this.#tell(key, text), text)) : answer;
   };
 
-  swap: QueuedStore["swap"] = (key, expected, next, signal, terms) => {
-    const answer = this.#calls.call("swap", key, signal, (link) => link.swap(key, expected, next, signal), terms);
+  swap: QueuedStore["swap"] = (key, expected, next, signal, options) => {
+    const answer = this.#calls.call("swap", key, signal, (link) => link.swap(key, expected, next, signal), options);
     return this.#isFollowed(key) ? answer.then((isStored) => (isStored && this.#tell(key, next), isStored)) : answer;
   };
 

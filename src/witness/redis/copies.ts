@@ -6,7 +6,7 @@
 
 import { setTimeout } from "node:timers";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { termsOf } from "../../base/store_calls.ts";
+import { callOptionsOf } from "../../base/store_calls.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import { hasMethods } from "../clients.ts";
 import { BORROWING_TIME, type Connector, type Owner, sharingWarning, tryOpening } from "../connection/link.ts";
@@ -54,7 +54,7 @@ export function redisCopies(client: RedisClient): Connector {
         const copy = await neverTraced(() => tryOpening(owner, (own) => copyOf(client, database, own)));
         const evaluate = evaluateThrough(copy);
         return keyLink(async (script, key, values, signal) => {
-          const isStill = await selected.isStill(database, termsOf(signal)?.priority === "voters");
+          const isStill = await selected.isStill(database, callOptionsOf(signal)?.priority === "voters");
           if (!isStill) owner.onLost();
           signal.throwIfAborted();
           return (isStill ? evaluate : shared)(script, key, values, signal);

@@ -24,7 +24,7 @@ export const JOBS: readonly Mutant[] = [
   },
   {
     bug: "a runner writes over the run of the member that took over from it",
-    changes: [{ of: "JobStore.amend", without: ["isOwn", "isBehind"] }],
+    changes: [{ of: "RecordStore.amend", without: ["isOwn", "isBehind"] }],
     byTests: "tests/jobs/obstacles_slow_test.ts",
   },
   {
