@@ -19,7 +19,7 @@ const CAUSES = {
     await runUntil(scene, 55);
     scene.jobs.set({ away: false });
   },
-  "no member ran the job before this one": async (scene, declare) => {
+  "no member was running the job before this one": async (scene, declare) => {
     await scene.close(scene.members());
     await runUntil(scene, 55);
     scene.add(2).forEach(declare);

@@ -91,7 +91,7 @@ Deno.test("a trigger does not hide the long run for which firings are skipped", 
 
 Deno.test("a retry that has long ended is not blamed for a skipped firing", async () => {
   const { reports } = await play({ retries: 1, fails: (name) => name === "10:1" }, { 15: "close", 32: "start" }, 39);
-  assertMatch(reports, /^skipped its firing of 00:20, because no member ran the job.*$/);
+  assertMatch(reports, /^skipped its firing of 00:20, because no member was running the job.*$/);
 });
 
 const FAILING = { pattern: AT_10_S, retries: 2, backoff: 10 * SECOND, fails: () => true };

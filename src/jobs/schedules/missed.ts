@@ -145,7 +145,7 @@ function causeOf({ health: { trouble }, host: { clock } }: Job, first: number, s
   }
   if (trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= start) return `its store ${trouble.what}`;
   if (last?.at && last.outcome === "running") return `its run for ${timeText(last.at)} was lost, and held up the job`;
-  if (declaredAt > start) return `no member ran the job before this one declared it at ${timeText(declaredAt)}`;
+  if (declaredAt > start) return `no member was running the job before this one declared it at ${timeText(declaredAt)}`;
   if (resumedAt + poll >= limit && clock.wall() - resumedAt <= poll + MISSED_AFTER) {
     return `it was paused until ${timeText(resumedAt)}, and the members can take ${poll / 1000} s to learn of that`;
   }
