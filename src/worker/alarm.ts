@@ -29,7 +29,8 @@ export class Alarm {
   /** Rings at `due`, instead of the time that was set before. */
   set(due: number, now: number): void {
     this.#due = due;
-    // Most datagrams move the alarm to later. Cancelling would gain nothing, because Node still wakes up for the old timer.
+    // Most datagrams move the alarm to a later time. The old timer is then left running, and sets a new one when it
+    // fires early. Cancelling it would gain nothing, because Node still wakes up for a cancelled timer.
     if (due >= this.#firesAt) return;
     this.#cancel?.();
     this.#firesAt = due;

@@ -1,6 +1,7 @@
 /**
- * Batches the commands and reports about named elections. They come by the thousand, and a step of the core, a datagram
- * or a message between threads costs more than the election that it is about.
+ * Batches the commands and reports about named elections. There can be thousands at once, and without batches each
+ * would cost a step of the core, a datagram or a message between threads. That overhead exceeds the work for the
+ * election itself.
  *
  * @module
  */

@@ -15,7 +15,7 @@ export class DerivationLimit {
   readonly #member: MemberState;
   readonly #named: Bucket;
   readonly #others: Bucket;
-  /** When each voter's address last used its reserve. */
+  /** When each voter's address last got a datagram through `#takeReserve`. */
   readonly #reservedAt = new Map<string, number>();
 
   constructor(member: MemberState, now: number) {
@@ -30,7 +30,10 @@ export class DerivationLimit {
     return takeToken(bucket, LIMITS.derivations, now) || this.#takeReserve(source, now);
   }
 
-  /** Each voter has one datagram an interval in reserve, so that a flood from one member's address locks out no other. */
+  /**
+   * Allows one datagram per heartbeat interval from each voter, even if the shared budget is used up. A flood from one
+   * member's address thus cannot lock out the other voters.
+   */
   #takeReserve(source: string, now: number): boolean {
     if (!isVoter(this.#member, source)) return false;
     if (now - (this.#reservedAt.get(source) ?? -Infinity) < this.#member.context.config.interval) return false;

@@ -40,7 +40,7 @@ export interface InboxParts {
   readonly exchange: Exchange;
   readonly witness: WitnessLink;
   readonly admission: AdmissionLink;
-  /** Whether the core takes inputs yet. */
+  /** Whether the core has got its first list of peers. It takes no other input before that. */
   hasPeers(): boolean;
   step(input: Input): void;
   run(event: InputEvent): void;
@@ -60,15 +60,21 @@ export class Inbox {
   };
   readonly #parts: InboxParts;
   readonly #derivations: DerivationLimit;
-  /** Present if the record is the only discovery. */
+  /**
+   * Admits only peers that use the same store. Present if the members find each other only through the witness's
+   * record.
+   */
   readonly #gate: AdmissionGate | undefined;
-  /** Present with any witness, because a peer may have a gate. */
+  /**
+   * Proves to peers which store this member uses. Present with any witness, because a peer may ask even if this member
+   * has no gate.
+   */
   readonly #prover: Prover | undefined;
   /** The source of the datagram being processed. */
   #source: string | undefined;
-  /** Its message, once decoded. */
+  /** The message of the datagram being processed, once it is decoded. */
   #message: Message | undefined;
-  /** Whether it shows that the settings of its sender and this member do not fit. */
+  /** Whether the datagram being processed shows that its sender's settings do not fit this member's. */
   #isMismatch = false;
   readonly #mayDerive = (): boolean => this.#derivations.admits(this.#source ?? "", this.#parts.clock.now());
 
@@ -126,7 +132,7 @@ export class Inbox {
     const parts = this.#parts;
     const { from, cookie, payload } = packet;
     if (payload.kind === "admission") return this.#takeAdmission(from, payload);
-    // Members of an earlier version can give no proof.
+    // A member with an earlier version of the protocol cannot prove which store it uses, so it bypasses the gate.
     if (minor >= ADMISSION_MINOR && this.#gate?.admits(packet, source) === false) return this.drop("unadmitted");
     if (payload.kind === "data") return parts.exchange.take(from, cookie, payload, parts.clock.now());
     if (!parts.hasPeers()) return;
@@ -153,7 +159,8 @@ export class Inbox {
 
   #refuse(bytes: Uint8Array, source: string, { reason, notice }: Extract<Opened, { ok: false }>): void {
     const { counters, witness, notices, warnings, clock } = this.#parts;
-    // The peers of an earlier process at this address seal with a key that this member has yet to read.
+    // After a restart, peers still send to this address, and seal with the key in the witness's record. Until this
+    // member has read that key, a bad seal is no misconfiguration, so it is only counted.
     if (reason === "bad-seal" && witness.awaitsKey) return counters.dropped(reason, 1, source);
     notices.refuse(bytes, source, reason, clock.now());
     this.drop(reason, 1, bytes);

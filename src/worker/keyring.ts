@@ -9,8 +9,9 @@ import type { Settings } from "../options/settings.ts";
 import type { Secrets } from "../wire/wire.ts";
 
 /**
- * One member's keys. If the record is the only discovery, nothing but a seal makes a peer credible. So the record's key
- * then takes the place of unsealed datagrams: it serves without a secret, and for `null` in a list.
+ * One member's keys for sealing datagrams. If the members find each other only through the witness's record, no list of
+ * peers says whom to trust, so unsealed datagrams are never accepted. The key in the record is used instead: when the
+ * option `secret` is not set, and in place of `null` in a list of secrets.
  */
 export class Keyring {
   readonly #isOnlyDiscovery: boolean;
@@ -57,15 +58,20 @@ export class Keyring {
     if (this.sharesKey) this.#onChange(this.secrets);
   }
 
-  /** Returns the key for a write. Only a renewal replaces it: even the successor of a lost record keeps it. */
+  /**
+   * Returns the key to store in a write that replaces the record `base` by `next`. The key changes only in a renewal,
+   * in which members on a copy of the store start a cluster of their own. Even a record that replaces a lost one keeps
+   * the key.
+   */
   keyFor(base: WitnessRecord | null, next: WitnessRecord): string | undefined {
     const fresh = this.sharesKey ? this.#drawn : undefined;
     if (isRenewal(base, next)) return fresh;
-    // Members that share a secret pass new versions on without the key, so they would miss one that is added later.
+    // A member that has a secret adds no key to an existing record. Such members pass new versions of the record to
+    // each other without the key, so the others would never learn of a key that was added later.
     return this.#stored ?? (base === null || this.#given.length === 0 ? fresh : undefined);
   }
 
-  /** Returns the text without the keys that a write may have held. */
+  /** Hides the keys in an error's text, which may quote the record that was being written. */
   redact(text: string): string {
     return text.replaceAll(this.#drawn, "(hidden)").replaceAll(this.#stored ?? this.#drawn, "(hidden)");
   }

@@ -17,7 +17,7 @@ type Lease = Extract<Effect, { kind: "lease" }>;
 interface Entry {
   readonly view: LeaseView;
   readonly gate: MintGate | undefined;
-  /** The lease that its view points to, while it leads. */
+  /** The lease that `view` refers to. Undefined unless this member leads the election. */
   lease?: Published;
 }
 
@@ -27,13 +27,14 @@ interface Published {
   deadline: number;
 }
 
-/** The elections that this member stands in. The default one has no name here. */
+/** The elections that this member stands in. The name `undefined` means the default election. */
 export class Leads {
   readonly #leases: SharedLeases;
   readonly #entries = new Map<string | undefined, Entry>();
   readonly #makeGate: ((election: string | undefined) => MintGate) | undefined;
-  /** By slot. */
+  /** The published leases, indexed by their slot in `#leases`. */
   readonly #published: Published[] = [];
+  /** Whether any lead has got an earlier deadline since the last call of `takeShortened`. */
   #isShortened = false;
 
   readonly #run: (event: InputEvent) => void;
@@ -63,7 +64,10 @@ export class Leads {
     this.apply(early);
   }
 
-  /** Passes commands to the core in one step. None may follow a withdrawal from its election. */
+  /**
+   * Passes commands to the core in one step. After a `withdraw`, the list must have no further command for the same
+   * election, because the election's entry is deleted at the end.
+   */
   apply(commands: readonly ElectionCommand[]): void {
     const withdrawn = new Set(commands.filter(({ type }) => type === "withdraw").map(({ election }) => election));
     if (this.#early !== undefined) {

@@ -73,7 +73,7 @@ export class Loop {
   readonly #socket: Datagram;
   readonly #clock: Clock;
   readonly #alarm: Alarm;
-  /** Absent if the application runs on this thread. */
+  /** Watches the application's thread for stalls. Absent if the application runs on this thread. */
   readonly #stalls: StallWatch | undefined;
   readonly #counters: Counters;
   readonly #offset: ClockOffset;
@@ -94,11 +94,15 @@ export class Loop {
   readonly #latch: Latch;
   /** Whether a handover is still waiting for the voters' acknowledgements. */
   #handingOver = false;
-  /** The core must receive its peers before any other input. */
+  /** Whether the core has got its first list of peers, which must come before any other input. */
   #hasPeers = false;
-  /** A settled quorum status is not counted again before this time, unless a command or an event comes first. */
+  /**
+   * While a leader is known and all voters vote, ticks do not compute the quorum status again before this monotonic
+   * time. A command or an event resets the time.
+   */
   #recountAt = -Infinity;
   #over = false;
+  /** Set once the process is exiting. Checks whether the application's thread still has to wait. See `recordExit`. */
   #reviewExit: (() => void) | undefined;
 
   constructor(start: Start, port: LoopPort, socket: Datagram, clock: Clock) {
@@ -206,7 +210,8 @@ export class Loop {
   /** Executes a command from the application thread. */
   obey(command: Command): void {
     const isLeaving = command.type === "step-down" || command.type === "close";
-    // On the application's thread, the process may be exiting, and then no timer fires.
+    // If the loop runs on the application's thread, the process may be exiting, and no timer would fire again. So send
+    // the waiting messages now.
     if (isLeaving && this.#stalls === undefined) this.#exchange.finishNow();
     if (command.type === "close" && this.#exchange.isBusy) return this.#closeAfterMessages(command);
     if (command.type === "exit") {
@@ -224,7 +229,10 @@ export class Loop {
     }
   }
 
-  /** Peers take no messages from a member that has left. The hand-over need not wait for them. */
+  /**
+   * Delays the close until the waiting custom messages are sent, because peers accept no messages from a member that
+   * has left. The member steps down at once, so the hand-over is not delayed.
+   */
   #closeAfterMessages(close: Command): void {
     this.#exchange.finish(() => this.obey(close));
     this.#run({ kind: "step-down" });
@@ -279,7 +287,10 @@ export class Loop {
     }
   }
 
-  /** Lets the core notice a clock jump first, because nothing may be sealed until it has. */
+  /**
+   * Whether messages may still be sent. If the clock has jumped, the core is stepped first, because it must draw a new
+   * boot (the process's random id) before anything more is sealed.
+   */
   #maySend(): boolean {
     const at = { now: this.#clock.now(), wall: this.#clock.wall() };
     if (this.#hasPeers && hasClockJumped(this.#member, at)) this.#run({ kind: "tick" });
@@ -311,7 +322,8 @@ export class Loop {
     if (this.#over) return;
     this.#inbox.take(bytes, source);
     if (!this.#hasPeers) return;
-    // The leader's ping makes a heartbeat due at once. A timer would cost another wake-up, and wait for a burst to end.
+    // A datagram can make the core due at once, as the leader's ping does for a heartbeat. Tick right here, because a
+    // timer would cost another wake-up and would not fire until a burst of datagrams has ended.
     const due = wakeAt(this.#member);
     if (due <= this.#inbox.packet.now) this.#tick(this.#clock.now() - due);
     else this.#schedule();
@@ -366,7 +378,8 @@ export class Loop {
     if (this.#over) return;
     try {
       for (const effect of this.#saver.step(input)) {
-        // Sends need no token, so they bypass the gate, which allocates an array per pass.
+        // Sends and leases carry no fencing token, so they bypass the mint gate, which allocates an array for each
+        // effect.
         const isFree = this.#gate === undefined || effect.kind === "send" || effect.kind === "lease";
         const gate = isFree ? undefined : this.#leads.gateOf("election" in effect ? effect.election : undefined);
         if (gate === undefined) this.#perform(effect);
@@ -456,7 +469,10 @@ export class Loop {
   }
 }
 
-/** Seals the member's `leave` in advance. It never says "idle", because the member may still vote before it dies. */
+/**
+ * Seals the member's `leave` in advance, so that it can be sent when the loop no longer runs. The message never has
+ * `idle` set, because the member may still vote between now and its death.
+ */
 function prepareLeave(member: MemberState, wire: Wire): PreparedLeave {
   return leaveAddressees(member).map(({ address, cookie }) => ({
     address,

@@ -20,7 +20,8 @@ export function memberConfig(
   return {
     ...settings,
     ...start,
-    // A random id changes with each start, which would move the member's leads.
+    // Members are ranked for leads by a key. A random id changes with each start and would move the leads, so use the
+    // address.
     ...(settings.anonymous ? { rankKey: start.address } : {}),
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id) - (settings.witness ? RECORD_STATUS_BYTES : 0),
     ...sealingOf(settings.secrets),

@@ -14,11 +14,13 @@ type View = Extract<Effect, { kind: "lead" }>;
 export class MintGate {
   readonly #id: string;
   readonly #ask: (term: number | null) => void;
-  /** The leadership according to the core. */
+  /** The leadership according to the core. Undefined while the core does not lead. */
   #view: View | undefined;
+  /** The last term for which a token was requested. */
   #asked = 0;
-  /** The term whose token was minted last, and that token. */
+  /** The last term for which a token was minted. */
   #minted = 0;
+  /** The token that was minted for `#minted`. */
   #token = 0;
   /** Effects held until the token arrives. */
   #held: Effect[] = [];
@@ -47,7 +49,8 @@ export class MintGate {
       case "resigned": {
         const untold = this.#held.some(({ kind }) => kind === "elected");
         this.#held = this.#held.filter(({ kind }) => kind !== "elected");
-        // With quorum "none" the term may have been raised since its token was minted.
+        // Report the token that the application was given. With quorum "none", the term may have risen since that token
+        // was minted.
         return untold ? [] : [{ ...effect, token: this.#token }];
       }
       default:
@@ -56,9 +59,10 @@ export class MintGate {
   }
 
   /**
-   * Decides whether the term is raised above `token` and minted again, so that term and token agree. That happens once for a
-   * leadership: tokens from a clock, or from a sequence with steps, are ahead of every term. A token far ahead of `wall` (ms)
-   * only fences, because peers would refuse it as a term.
+   * Returns whether to raise the term above the minted `token` and mint again, so that term and token agree. This
+   * happens at most once before a token is accepted, because tokens from a clock, or from a sequence with gaps, would
+   * be ahead of every raised term. A token far ahead of `wall` (ms since 1970) is used for fencing only, because peers
+   * would refuse it as a term.
    */
   catchUp(term: number, token: number, wall: number): boolean {
     if (this.#caughtUp || this.#view?.term !== term || token <= term || token > wall + LIMITS.clockLead) return false;

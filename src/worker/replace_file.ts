@@ -26,7 +26,10 @@ export function replaceFile(link: string, text: string, maxWait: number): void {
   else syncPath(dirname(path), "r");
 }
 
-/** Retries with the same draft, because a scanner would open each new one. */
+/**
+ * Renames the draft, and retries while another program holds a file open. The draft is not written again, because a
+ * virus scanner would open each new one.
+ */
 function rename(draft: string, path: string, maxWait: number): void {
   for (let waited = 0;;) {
     try {

@@ -1,5 +1,6 @@
 /**
- * Steps the core and carries out its saves, so that the loop sees only effects that are safe to apply.
+ * Steps the core and writes its state file when the core asks for that. The loop gets the effects of such a step only
+ * after the write, so a vote is never sent before it is on the disk.
  *
  * @module
  */

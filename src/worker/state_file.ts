@@ -31,8 +31,9 @@ const START_ANEW = "delete the file, and the member starts with a quarantine";
 const SIZE_LIMIT = `the limit of ${LIMITS.stateFileBytes / 2 ** 20} MiB`;
 const DISK_FULL: ReadonlySet<string | undefined> = new Set(["ENOSPC", "EDQUOT"]);
 /**
- * How long a rename may be refused, in ms. A running member must not miss its heartbeats, and tries again with the next.
- * At the start, a lasting refusal is a mistake, such as a file that is mounted into a container without its directory.
+ * How long to retry a rename that the system refuses, in ms. A running member waits only briefly, because it must not
+ * miss its heartbeats, and saves again with the next heartbeat. A starting member waits longer and then fails, because
+ * a lasting refusal is a mistake, such as a file that is mounted into a container without its directory.
  */
 const RENAME_WAIT = { atStart: 2000, later: 50 } as const;
 
@@ -48,8 +49,9 @@ export class StateFile implements Storage {
   readonly saved: SavedState | undefined;
   readonly path: string;
   readonly #owner: StateOwner;
-  /** The content that this process last found in the file, and the last that it tried to write. */
+  /** The content that this process last found in the file. */
   #found: string | undefined;
+  /** The content that this process last tried to write. A failed write may still have reached the file. */
   #written: string | undefined;
 
   /**
@@ -98,7 +100,7 @@ export class StateFile implements Storage {
     }
     this.#found = found;
     const text = withHeader(`${JSON.stringify({ ...this.#owner, saved })}\n`);
-    // The next start could not read it.
+    // Refuse to write a file that would be too large for the next start to read.
     if (Buffer.byteLength(text) > LIMITS.stateFileBytes) throw new RangeError(`the votes exceed ${SIZE_LIMIT}`);
     this.#written = text;
     replaceFile(this.path, text, maxWait);
@@ -130,7 +132,8 @@ export class StateFile implements Storage {
           `give each member a file of its own and an "id" that stays the same, or ${START_ANEW}`,
       );
     }
-    // Votes count by address, and the file has no record of the votes given at this address.
+    // Votes count by address, and a file from another address says nothing of the votes that were given at this one. An
+    // empty `electorate` matches no set of voters, so the member starts with a quarantine, in which it does not vote.
     return saved === undefined || writer.address === this.#owner.address ? saved : { ...saved, electorate: "" };
   }
 

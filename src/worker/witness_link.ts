@@ -1,5 +1,6 @@
 /**
- * Translates between the core's records and the witness's texts.
+ * Translates between the records that the core works with and the texts that the witness stores. Each record has a
+ * _lineage_, a random id that is drawn when the record is created, and a version that grows with each write.
  *
  * @module
  */
@@ -20,17 +21,22 @@ export class WitnessLink {
   readonly #keyring: Keyring;
   /** The last record that was read, with its exact text. */
   #last: { readonly record: WitnessRecord; readonly text: string } | undefined;
-  /** The text that the newest writes replace, and when the first was sent. An earlier write may rightly answer with it. */
+  /**
+   * The text that the latest writes expect to replace, and when the first of them was sent, in monotonic ms. If one of
+   * these writes finds that text and yet leaves it in place, the witness's `swap` is broken. An earlier write may
+   * rightly answer with that text.
+   */
   #write: { readonly firstAt: number; readonly expected: string | undefined } | undefined;
   #hasAnswered = false;
   readonly #onLost: () => void;
-  /** The record of the latest answer if it has voters, and when its request was sent. Answers can overtake each other. */
+  /** The record in the answer to the newest request, if that record has voters. It serves to notice a lost record. */
   #known: WitnessRecord | undefined;
+  /** When the request behind `#known` was sent, in monotonic ms. Answers can overtake each other. */
   #readAt = -Infinity;
   #readFailure: Failure | undefined;
   #writeFailure: Failure | undefined;
 
-  /** `onLost` is called once for each lineage that the witness loses. */
+  /** `onLost` is called once each time the witness turns out to have lost its record. */
   constructor(cluster: string, keyring: Keyring, onLost: () => void) {
     this.#onLost = onLost;
     this.#cluster = cluster;
@@ -40,7 +46,8 @@ export class WitnessLink {
   /** Why the last read or the last write has failed. */
   get failure(): Failure | undefined {
     const failure = this.#readFailure ?? this.#writeFailure;
-    // Some clients quote a query's parameters, and this text goes to logs and pages.
+    // Some drivers quote a query's parameters in their errors, and so the record's key. This text goes to logs and
+    // status pages.
     return failure && { error: this.#keyring.redact(failure.error), errorKind: failure.errorKind };
   }
 
@@ -82,8 +89,9 @@ export class WitnessLink {
   }
 
   /**
-   * Passes a result to the core. A text that cannot be read makes the member `fail` if it is the first answer. Later it
-   * counts as an outage, so that one wrong write does not end all members at once.
+   * Passes a result to the core. If the witness's first answer is a text that cannot be parsed, the member is ended
+   * through `fail`. Later, such a text counts as an outage of the witness, so that one wrong write does not end all
+   * members at once.
    */
   take(
     { ticket, text, error, errorKind = "other" }: WitnessResult,
@@ -106,7 +114,10 @@ export class WitnessLink {
     run({ kind: "witness", ticket, record, isSplit: errorKind === "split", isLockedOut: errorKind === "former-lock" });
   }
 
-  /** A renewal continues the versions of the lineage before it, and is no loss. */
+  /**
+   * Calls `#onLost` if the record is gone, or has been replaced by another lineage without a higher version. A new
+   * lineage with a higher version is no loss: members have deliberately renewed the record and continued its versions.
+   */
   #follow(record: WitnessRecord | null, { sentAt }: Ticket): void {
     if (sentAt.now < this.#readAt) return;
     this.#readAt = sentAt.now;

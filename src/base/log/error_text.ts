@@ -57,7 +57,10 @@ export function withStack(message: string, failure: unknown): string {
   return `${message}: ${stackOf(failure)}`;
 }
 
-/** Later lines are indented, so that none can pass for a message. */
+/**
+ * Formats a failure and its causes, with their stacks. Every line after the first is indented, so that none can be
+ * mistaken for a log message of its own.
+ */
 function stackOf(failure: unknown): string {
   return chainOf(failure).flatMap((error, index) => {
     const lead = index === 0 ? "" : "  caused by ";
@@ -65,18 +68,25 @@ function stackOf(failure: unknown): string {
   }).map(withoutPasswords).map(asLogLine).join("\n");
 }
 
-/** A failure to reach a name with several addresses has no message of its own. */
+/**
+ * Returns an error's name and message. A failed connection to a host name with several addresses is an AggregateError
+ * without a message, so the messages of its inner errors are used.
+ */
 function titleOf(error: Error): string {
   return error.message ? String(error) : [error.name, ...messagesIn(error)].join(": ");
 }
 
 function framesOf({ stack, message }: Error): string[] {
-  // A message may quote another stack, such as that of a child process.
+  // The message may quote another stack, such as that of a child process. Remove it, so that those lines do not count
+  // as this error's frames.
   const lines = String(stack).replace(String(message).includes("\n") ? message : "", "").split("\n");
   return lines.filter((line) => /^ +at /u.test(line));
 }
 
-/** Returns an error as data. JSON would drop its message, and an HTTP client leaves cycles and credentials in it. */
+/**
+ * Returns an error as plain data. The error itself is unfit for a JSON logger: JSON drops its message, and an HTTP
+ * client attaches cyclic objects and credentials to it.
+ */
 export function plainError(error: unknown, hasStack: boolean): object {
   if (!(error instanceof Error)) return { type: typeof error, message: withoutPasswords(wordsOf(error)) };
   const code = codeOf(error);

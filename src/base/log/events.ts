@@ -1,5 +1,5 @@
 /**
- * The lines of the log. Users filter and alert by event, so a name never changes.
+ * The events and the shape of log lines. Users filter and alert by event, so the name of an event never changes.
  *
  * @module
  */
@@ -24,7 +24,7 @@ export type Subject =
   | "state-file"
   | "witness";
 
-/** `docs/logging.md` explains each. */
+/** The `event` field of a log line. `docs/logging.md` explains each value. */
 export type LogEvent =
   | `${Subject}-${"failed" | "recovered"}`
   | "joined"
@@ -69,13 +69,18 @@ export type LogEvent =
 /** The facts of a line. `err` is whatever was thrown, and `duration` is in ms. */
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** A line. Its text stands alone, and leaves `err` to the logger. */
+/**
+ * A log line. Its text must make sense without the fields. The text leaves out the error, which goes in `fields.err`.
+ */
 export type Line = [level: Level, event: LogEvent, text: string, fields?: Fields];
 
 /** Writes a line. It never throws. */
 export type Log = (...line: Line) => void;
 
-/** Whether a line is printed where nobody has asked for a log: trouble, its end, and what looks like a hang. */
+/**
+ * Whether a line is printed if the application has configured no logger. Warnings, errors and recoveries are printed,
+ * and so are the lines about a slow close, which would otherwise look like a hang.
+ */
 export function isPrintedByDefault(level: Level, event: string): boolean {
   return level === "warn" || level === "error" || event.endsWith("-recovered") || event.startsWith("close-");
 }

@@ -18,7 +18,8 @@ export function logTo(logger: Logger | undefined, common?: Fields): Log {
   const write = writerFor(logger);
   return (level, event, text, fields) => {
     const plain = asLogLine(text);
-    // A released logger may take any detail for an Error, and a thrown value may defy formatting.
+    // A logger that was written for an earlier release may throw, because it expects every extra argument to be an
+    // Error. Formatting `fields.err` may throw too. In both cases, log the text alone.
     if (throws(() => write(level, plain, { event, ...common, ...fields }))) {
       throws(() => (logger ?? console)[level](plain));
     }
@@ -45,7 +46,8 @@ function writerFor(logger: Logger | undefined): Writer {
   const isStd = "levelName" in logger && "handlers" in logger;
   return (level, text, fields) => {
     const hasStack = showsStack(fields);
-    // Released loggers find the error after the message. The JSON of @std/log has fields only if they stand alone.
+    // Loggers that were written for earlier releases expect the error right after the message. @std/log does not get
+    // the error there, because its JSON formatter treats an argument as fields only if it is the sole one.
     const error = "err" in fields && !hasStack && !isStd ? [fields.err] : [];
     logger[level](withError(text, fields), ...error, plainFields(fields, !hasStack));
   };
@@ -54,7 +56,8 @@ function writerFor(logger: Logger | undefined): Writer {
 function toPino(logger: Logger): Writer {
   return (level, text, fields) => {
     const plain = plainFields(fields, true);
-    // Its serializer takes the type from the constructor, or else from the name.
+    // pino's error serializer takes the type from the constructor's name, or else from `name`. Hide the constructor, so
+    // that the type is that of the original error and not "Object".
     if ("err" in plain) {
       Object.defineProperties(plain.err, { constructor: {}, name: { value: Object(plain.err).type } });
     }
@@ -110,12 +113,15 @@ function mayHaveSink(logger: Partial<LogTapeLogger>, level: "debug" | "info" | "
   return logger.isEnabledFor?.(level) ?? true;
 }
 
-/** The stack of a failed run is the application's own, and so worth its lines. */
+/**
+ * Whether the line shows the error's stack. Only a job's failed run does, because that stack points into the
+ * application's own code.
+ */
 function showsStack(fields: Fields): boolean {
   return fields.event === "run-failed" && "err" in fields;
 }
 
-/** For a logger that may print nothing but the message. */
+/** Appends the error to the text, for a logger that may print nothing but the message. */
 function withError(text: string, fields: Fields): string {
   return showsStack(fields) ? withStack(text, fields.err) : inOneLine(text, fields);
 }

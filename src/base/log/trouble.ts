@@ -1,27 +1,35 @@
 /**
- * Logs trouble when it begins, when it has lasted, and when it is over.
+ * Logs a fault that lasts for a while, such as an unreachable store, in a few lines. A _trouble_ is the time from the
+ * first failure of a subject to its recovery. It is logged as a warning when it begins, as an error once it has lasted,
+ * and at the level info when it is over. Failures in between are logged only if they have a new cause.
  *
  * @module
  */
 
 import { type Fields, type Log, secondsOf, type Subject } from "./events.ts";
 
-/** Trouble is an error after this many ms. The waits after a crash or at a first start are shorter. */
+/** Trouble becomes an error after this many ms. The normal waits after a crash or at a first start are shorter. */
 export const LASTING = 30_000;
 /** The most lines of each level for one trouble. */
 const LOGGED_CAUSES = 5;
-/** A member that has not tried for this many ms cannot tell whether the trouble has lasted, so a failure begins a new one. */
+/**
+ * After this many ms without a call of `fail`, the next failure begins a new trouble. Nothing was tried meanwhile, so
+ * nobody knows whether the earlier trouble has lasted.
+ */
 const UNTRIED = 600_000;
 
 /** One sign of trouble. */
 export interface Symptom {
   readonly text: string;
   readonly fields?: Fields;
-  /** When the trouble began, if that was earlier. */
+  /** When the trouble began, if that was before this symptom. Only the first symptom of a trouble sets the time. */
   readonly since?: number;
-  /** Names its cause. Each cause gets a line of its own. */
+  /** Names the cause of the symptom. Each distinct cause within one trouble gets a log line of its own. */
   readonly topic?: string;
-  /** Whether it is an error. By default it is, once it has lasted. */
+  /**
+   * Whether to log an error instead of a warning. By default, that depends on whether the trouble has lasted for
+   * `LASTING` ms.
+   */
   readonly isError?: boolean;
 }
 
@@ -30,7 +38,9 @@ export class TroubleLog {
   readonly #log: Log;
   readonly #subject: Subject;
   readonly #common: Fields | undefined;
+  /** When `fail` was last called. */
   #failedAt = -Infinity;
+  /** The current trouble: when it began, and the causes logged at each level. Undefined while all is well. */
   #open: { readonly since: number; readonly causes: Record<"warn" | "error", Set<string>> } | undefined;
 
   /** Each line gets the `common` fields. */
@@ -40,7 +50,7 @@ export class TroubleLog {
     this.#common = common;
   }
 
-  /** Call it at each sign of the trouble. */
+  /** Records a failure, and logs it unless it repeats a cause. Call this method at every failure. */
   fail(now: number, { text, fields, since = now, topic = "", isError }: Symptom): void {
     if (now - this.#failedAt > UNTRIED) this.#open = undefined;
     this.#failedAt = now;
@@ -48,7 +58,8 @@ export class TroubleLog {
     const duration = Math.round(now - open.since);
     isError ??= duration >= LASTING;
     const level = isError ? "error" : "warn";
-    // A store that restarts gives several reasons in a row. Numbers in them vary with each call.
+    // A store that restarts gives several reasons in a row, so the reason counts as part of the cause only for errors.
+    // Numbers are left out, because they vary with each call.
     const cause = `${topic} ${isError ? fields?.reason ?? "" : ""}`.replaceAll(/\d+/gu, "");
     const told = open.causes[level];
     if (told.has(cause) || (told.size > 0 && open.causes.warn.has(cause)) || told.size >= LOGGED_CAUSES) return;
@@ -57,7 +68,7 @@ export class TroubleLog {
     this.#log(level, `${this.#subject}-failed`, whole, { ...this.#common, ...fields, duration });
   }
 
-  /** Call it whenever all is well. */
+  /** Ends the current trouble and logs `text`. Does nothing if there is no trouble, so every success may call it. */
   recover(now: number, text: string): void {
     if (this.#open === undefined) return;
     const duration = Math.round(now - this.#open.since);

@@ -1,5 +1,5 @@
 /**
- * When an admission may call the store again.
+ * Paces the store calls of an admission, in which a new peer proves that it uses the same store. See `gate.ts`.
  *
  * @module
  */
@@ -7,14 +7,19 @@
 import { LIMITS } from "../../base/limits.ts";
 
 /**
- * A call without an answer is repeated once, because its connection or its thread may hang. Further ones would queue in a
- * slow store until none met its deadline. Times are monotonic ms.
+ * Decides when the next call may begin. A call that gets no answer is soon repeated once, because its connection or its
+ * thread may hang. Further repeats wait for at least the store's call timeout, or they would queue up in a slow store
+ * until no call met its deadline. Times are monotonic ms.
  */
 export class CallPace {
+  /** Whether a call has begun and has not ended. */
   #isOpen = false;
   #nextAt = -Infinity;
 
-  /** Returns whether a call may begin, and if so notes it. After `retryAfter` ms it may be repeated. */
+  /**
+   * Returns whether a call may begin, and if so records it. Without an answer, it may be repeated after `retryAfter`
+   * ms.
+   */
   begin(now: number, retryAfter: number): boolean {
     if (now < this.#nextAt) return false;
     this.#nextAt = now + (this.#isOpen ? Math.max(retryAfter, LIMITS.storeCallTimeout) : retryAfter);

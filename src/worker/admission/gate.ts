@@ -1,9 +1,14 @@
 /**
- * Keeps the datagrams of a process from the core until it has shown that it uses the same store. A copy of the store
- * has the cluster's addresses and key, so its members would otherwise join.
+ * Keeps the datagrams of an unknown process from the core until the process has proved that it uses the same store. A
+ * copy of the store, such as a restored backup, holds the cluster's addresses and key, so members that run on the copy
+ * would otherwise join this cluster.
  *
- * Two members talk only if both gates are open, because the handshake needs both directions. The copy's gate is open for
- * the voters in its record, and theirs stay shut.
+ * The gate asks the process for a proof. The process writes a random nonce to its store and sends the nonce back (see
+ * `prover.ts`). The gate then looks for the nonce in its own store, and admits the process if it is there. If not, that
+ * is a _miss_, and the process is told that it is refused. A process is identified by its _boot_, a random id.
+ *
+ * Two members talk only if each has admitted the other, because their handshake needs both directions. A member on the
+ * copy admits the voters that its record lists, but those voters do not admit it.
  *
  * @module
  */
@@ -19,26 +24,38 @@ import type { Packet } from "../../wire/wire.ts";
 import { CallPace } from "./call_pace.ts";
 import type { AdmissionLink } from "./link.ts";
 
-/** Timeouts for which a process is not asked again after its second miss, and at most. The first may be a lost nonce. */
+/**
+ * How long the gate waits before it asks a process for another proof, in multiples of the member's `timeout`. The wait
+ * is `first` after the second miss, and doubles up to `most`. One miss causes no wait, because the store may just have
+ * lost that nonce.
+ */
 const AFTER_MISSES = { first: 2, most: 120 };
 const UNSUPPORTED =
   "The witness does not serve the keys CLUSTER-admission-0 to 63, so members on a copy of its store " +
   "can join this cluster. Let it read and swap those keys too";
 
-/** A process that waits. Times are monotonic ms. */
+/** A process that waits to be admitted. Times are monotonic ms. */
 interface Waiting {
-  /** Where its datagrams come from, and where it receives. */
+  /** The address that the process's datagrams come from. */
   source: string;
+  /** The address at which the process receives: the one that it advertises, or `source` until that is known. */
   address: string;
-  /** Its latest packet, which passes once it is admitted. That saves it the wait for its next heartbeat. */
+  /**
+   * The process's latest packet. It goes to the core on admission, so the process need not wait for its next heartbeat.
+   */
   packet: Packet | undefined;
-  /** The nonce that is being looked for, and whether it has said that it stored that. */
+  /** The nonce that the gate has last looked for in the store. */
   nonce: string;
+  /** Whether the process has said that it stored `nonce`. */
   isStored: boolean;
-  /** Whether the store has shown that it serves the nonces. One that was not stored is then not worth a read. */
+  /**
+   * Whether a read has shown that the store serves the keys for nonces. Until then, even a nonce that the process
+   * failed to store is looked for, to find out whether the store supports admission at all.
+   */
   hasKey: boolean;
-  /** How many of its stored nonces the store has lacked. */
+  /** How many nonces the process claimed to have stored that this member's store did not have. */
   misses: number;
+  /** The earliest time at which the process may be asked for a proof again. */
   asksFrom: number;
   readonly looks: CallPace;
 }
@@ -47,12 +64,15 @@ interface Waiting {
 export class AdmissionGate {
   readonly #link: AdmissionLink;
   readonly #pass: (packet: Packet, source: string) => void;
-  /** It outlasts a peer's removal, because the store may be away when that peer returns. */
+  /**
+   * The admitted processes. An entry stays when its peer is removed, because the store may be unreachable when the peer
+   * returns.
+   */
   readonly #admitted = new Map<Boot, true>();
   readonly #waiting = new Map<Boot, Waiting>();
   readonly #warnOnce: (text: string) => void;
 
-  /** `pass` gets a packet that has had to wait. */
+  /** `pass` is called with the packet that was held back, once its sender is admitted. */
   constructor(link: AdmissionLink, pass: (packet: Packet, source: string) => void) {
     this.#link = link;
     this.#pass = pass;
@@ -84,7 +104,7 @@ export class AdmissionGate {
     remember(this.#waiting, LIMITS.waitingProcesses, from, waiting);
     waiting.source = source;
     if ("status" in packet.payload) waiting.address = packet.payload.status.address;
-    // Decoding reuses its objects.
+    // The decoder reuses its objects, so the packet must be copied.
     if (packet.payload.kind !== "data") waiting.packet = structuredClone(packet);
     if (now >= waiting.asksFrom) {
       waiting.asksFrom = now + this.#link.member.context.config.interval / 2;
@@ -107,7 +127,10 @@ export class AdmissionGate {
     this.#link.call({ action: "find", nonce, sender: from });
   }
 
-  /** Takes the store's answer. After a failure, the process's next packet is another try. */
+  /**
+   * Takes the store's answer to a search for a nonce. If the call has failed, the process's next packet starts another
+   * try.
+   */
   takeResult({ sender, nonce, outcome }: NonceResult): void {
     const waiting = this.#waiting.get(sender);
     if (waiting === undefined) return;

@@ -1,5 +1,5 @@
 /**
- * What both sides of an admission need of their loop.
+ * What the two sides of an admission, `gate.ts` and `prover.ts`, need from the loop.
  *
  * @module
  */
@@ -15,7 +15,7 @@ export interface AdmissionLink {
   /** Monotonic ms. */
   now(): number;
   send(to: string, message: Omit<AdmissionMessage, "kind" | "address">): void;
-  /** The result comes back as a command. */
+  /** Writes a nonce to the store, or looks for one. The result arrives later, through `takeResult`. */
   call(call: NonceCall): void;
   readonly log: Log;
 }

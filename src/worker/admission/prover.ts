@@ -1,5 +1,6 @@
 /**
- * Shows other members that this one uses their store, by a fresh nonce that it writes there.
+ * Proves to other members that this member uses the same store. When a member asks, the prover writes a fresh random
+ * nonce to the store and sends the nonce to that member, which looks for it in its own store (see `gate.ts`).
  *
  * @module
  */
@@ -14,11 +15,14 @@ import { CallPace } from "./call_pace.ts";
 import type { AdmissionLink } from "./link.ts";
 import { TroubleLog } from "../../base/log/trouble.ts";
 
-/** Timeouts for which a stored nonce serves all who ask. Later newcomers push it out of the store. */
+/**
+ * How long a stored nonce is reused for everyone who asks, in multiples of the member's `timeout`. The store keeps a
+ * limited number of nonces, so those of later newcomers displace it.
+ */
 const NONCE_SERVES = 10;
-/** Writes in a row that fail before it is worth a warning. */
+/** A warning is logged once this many writes of a nonce have failed in a row. */
 const FAILED_NONCES = 3;
-/** Timeouts after which a write that has not ended is taken for lost. */
+/** A write that has no answer after this many multiples of the member's `timeout` may be repeated. */
 const WRITE_TIMEOUTS = 4;
 
 /** One member's proofs. Times are monotonic ms. */
@@ -27,14 +31,16 @@ export class Prover {
   readonly #link: AdmissionLink;
   #boot: Boot;
   #formerBoots: readonly Boot[] = [];
-  /** The addresses that wait for the write. */
+  /** The addresses of the members that have asked for a proof and wait for the nonce to be written. */
   readonly #askers = new Map<string, true>();
   #nonce = "";
+  /** Until when `#nonce`, the last nonce that was stored, is reused. */
   #servesUntil = -Infinity;
   readonly #writes = new CallPace();
   #failures = 0;
-  /** The latest nonce that was refused, and whether the one before it was too. */
+  /** The latest nonce that a peer has refused, because it did not find the nonce in its store. */
   #refused: string | undefined;
+  /** Whether the nonce before the current one was refused. */
   #wasRefusedBefore = false;
 
   constructor(link: AdmissionLink) {
@@ -43,7 +49,10 @@ export class Prover {
     this.#boot = link.member.context.config.boot;
   }
 
-  /** Notes a new boot. Whoever has admitted a former one admits it without the store. */
+  /**
+   * Notes this member's new boot, the random process id that it replaces after a clock jump. A peer that has admitted
+   * one of the former boots admits the new one without a nonce.
+   */
   reboot(boot: Boot): void {
     this.#formerBoots = [...this.#formerBoots, this.#boot].slice(-LIMITS.formerBoots);
     this.#boot = boot;
@@ -61,7 +70,10 @@ export class Prover {
     this.#link.call({ action: "store", nonce: drawNonceText(member, now), sender: this.#boot });
   }
 
-  /** Takes the outcome of a write. Askers also hear of a failure, because their store may have no key for a nonce. */
+  /**
+   * Takes the outcome of a write, and tells the members that have asked. They hear of a failure too, because the store
+   * may not support nonces at all. Their own read shows that, and they then admit this member without a proof.
+   */
   takeResult({ nonce, outcome, error }: NonceResult): void {
     const isStored = outcome === "present";
     this.#failures = isStored ? 0 : this.#failures + 1;
@@ -80,7 +92,10 @@ export class Prover {
     this.#askers.clear();
   }
 
-  /** Takes a refusal, and returns whether to believe it. One nonce may have been deleted, so that takes two in a row. */
+  /**
+   * Takes a peer's refusal, and returns whether to conclude that the peer uses another store. A single nonce may have
+   * been deleted before the peer looked, so that takes two refused nonces in a row.
+   */
   takeRefusal({ nonce }: AdmissionMessage): boolean {
     if (nonce === "" || nonce !== this.#nonce) return false;
     this.#refused = nonce;

@@ -13,7 +13,10 @@ export interface DropTexts {
   readonly hint?: string;
   /** Why the receiver ignores a voter, as `quorum()` shows it. */
   readonly voter?: string;
-  /** Why the sender is ignored, once the receiver's notice has told it. `cluster` is the sender's own. */
+  /**
+   * What the sender logs when the receiver's notice tells it why its datagrams are dropped. `cluster` is the sender's
+   * own cluster.
+   */
   readonly notice?: (notice: Notice, cluster: string) => string;
 }
 

@@ -18,7 +18,10 @@ interface SeenProblem extends VoterProblem {
   readonly seenAt: number;
 }
 
-/** Timeouts without another such drop after which the voter is reported as merely silent. */
+/**
+ * A voter is reported as merely silent once none of its datagrams has been dropped for this many multiples of
+ * `timeout`.
+ */
 const FRESH_TIMEOUTS = 5;
 
 /** Tracks a member's problems with its voters. Times are monotonic ms. */

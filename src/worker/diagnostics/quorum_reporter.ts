@@ -57,7 +57,10 @@ export class QuorumReporter {
     return report;
   }
 
-  /** A member that was never heard has no id to go by. */
+  /**
+   * Adds the platform's names, such as pod names, to the addresses of members that have never answered. Their ids are
+   * unknown.
+   */
   #withNames(status: WitnessStatus): WitnessStatus {
     const { wait } = status;
     if (wait?.reason !== "unheard") return status;

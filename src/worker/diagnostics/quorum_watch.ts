@@ -8,19 +8,28 @@ import type { Log } from "../../base/log/events.ts";
 import { LASTING, TroubleLog } from "../../base/log/trouble.ts";
 import { listsTooFew, type QuorumReport, reasonOf } from "../../ipc/quorum.ts";
 
-/** Timeouts without a quorum before the first warning, since members start at different times. */
+/**
+ * The quiet time before the first warning of a missing quorum, in multiples of `timeout`. Members start at different
+ * times, so a short lack is normal.
+ */
 const QUIET_TIMEOUTS = 2;
-/** How many times as long a leader must last to end a trouble with late answers. */
+/** Trouble that late answers have caused is over only after this many quiet times without late answers. */
 const LASTING_LEAD = 5;
 
 /** Watches a member's default election. Times are monotonic ms. */
 export class QuorumWatch {
   readonly #quietTime: number;
   readonly #trouble: TroubleLog;
-  /** Since when there is no timely quorum, or the record keeps the members waiting. */
+  /**
+   * Since when the election is blocked: too few voters answer in time, or the members must wait because of the
+   * witness's record.
+   */
   #blockedSince: number | undefined;
+  /** Since when the cluster seems to have no leader. */
   #vacantSince: number | undefined;
+  /** When late answers last kept the cluster from electing a leader. */
   #lateAt = -Infinity;
+  /** The cause that was last reported. See `topicOf`. */
   #topic = "";
 
   /** `timeout` is the member's timeout, in ms. */
@@ -31,15 +40,17 @@ export class QuorumWatch {
 
   /** Logs what is due. `wall` is in ms since 1970. `isStarting` holds a warning back. Call it on every tick. */
   look(report: QuorumReport, hasLeader: boolean, now: number, wall: number, isStarting: boolean = false): void {
-    // An old pod leads.
+    // The members do not hold the application's former lock yet, so a pod of the old version still leads. That is no
+    // trouble.
     if (report.errorKind === "former-lock") return this.#blockedSince = this.#vacantSince = undefined;
     const { isQuorum, isLate, wait, reachable, needed } = report;
     const isBlocked = !isQuorum || isLate || wait !== undefined;
     this.#blockedSince = isBlocked ? this.#blockedSince ?? now : undefined;
-    // Voters that are out of reach have a leader among them.
+    // "unreachable" means that the voters run and only this member cannot reach them, so they are assumed to have a
+    // leader.
     this.#vacantSince = hasLeader || (wait?.reason === "unreachable" && !isLate) ? undefined : this.#vacantSince ?? now;
     if (isLate) this.#lateAt = now;
-    // Under late answers, leaders come and go.
+    // While answers come late, leaders come and go. Logging a recovery for each of them would flood the log.
     if (hasLeader && !isBlocked && this.#topic === "late" && now - this.#lateAt < LASTING_LEAD * this.#quietTime) {
       return;
     }
@@ -49,7 +60,8 @@ export class QuorumWatch {
     // The warning that the witness cannot be used says the same.
     const isSaid = wait?.reason === "unread" && Boolean(report.witness?.error);
     if (!isError && (isSaid || isStarting || now - blockedSince < this.#quietTime)) return;
-    // The election that ends a long wait is no new trouble.
+    // Once the block is gone, the election still takes a moment. Keep the previous cause, so that this moment is not
+    // logged as a new one.
     const topic = this.#topic = isBlocked ? topicOf(report) : this.#topic;
     const fields = { reachable, needed, ...wait && { waitsFor: wait.reason } };
     const since = Math.min(blockedSince, vacantSince);
@@ -57,7 +69,11 @@ export class QuorumWatch {
   }
 }
 
-/** Discovery may drop voters long after they fell silent. A refusal may come as late, and explains their silence. */
+/**
+ * Names the cause of a blocked election. Each distinct cause gets a log line. A wait for silent voters ("notice") has
+ * three causes, because its explanation can arrive long after the first line: discovery stops listing the voters
+ * ("gone"), or they refuse this member for using a copy of their store ("copy").
+ */
 function topicOf(report: QuorumReport): string {
   const { wait } = report;
   if (report.isLate) return "late";

@@ -1,6 +1,6 @@
 /**
- * Tells the start with a distant store from an outage. The login, a new table, the first record and admission take about
- * twenty round trips.
+ * Distinguishes a slow start with a distant store from an outage, so that a healthy start logs no warning. Logging in,
+ * creating the table, writing the first record and being admitted by the peers take about twenty round trips.
  *
  * @module
  */
@@ -8,16 +8,22 @@
 import { DEFAULTS } from "../../base/limits.ts";
 import type { QuorumStatus } from "../../core/step.ts";
 
-/** In timeouts, of the default length at most: how long the first answer may take, and the whole start. */
+/**
+ * How long the store's first answer and the whole start may take, in multiples of the member's `timeout`. A `timeout`
+ * above the default counts as the default.
+ */
 const START_TIMEOUTS = { firstAnswer: 5, start: 10 } as const;
-/** How many times as long as its first answer a start may take. So a near store delays no warning. */
+/**
+ * The start may take this many times as long as the store's first answer took. With a nearby store, warnings are thus
+ * hardly delayed.
+ */
 const START_PER_ANSWER = 4;
 
 /** Follows one member's start. Times are monotonic ms. */
 export class SlowStart {
   readonly #timeout: number;
   readonly #startedAt: number;
-  /** How long the start may take. Unknown until the witness answers. */
+  /** How long the start may take. Undefined until the witness answers, and 0 once the start has failed or succeeded. */
   #allowed: number | undefined;
 
   constructor(timeout: number, now: number) {
@@ -25,7 +31,7 @@ export class SlowStart {
     this.#startedAt = now;
   }
 
-  /** Whether the store's distance may be all that is wrong. Call it on every tick. */
+  /** Whether to hold warnings back, because the member may only be starting slowly. Call this method on every tick. */
   excuses({ witness, hasLeader, isQuorum }: QuorumStatus, now: number, error: string | undefined): boolean {
     if (witness === undefined) return false;
     const age = now - this.#startedAt;
@@ -34,7 +40,8 @@ export class SlowStart {
       this.#allowed ??= Math.min(START_PER_ANSWER * age, START_TIMEOUTS.start * this.#timeout);
     }
     const reason = witness.wait?.reason;
-    // A write that is on its way, or has lost the race to found the record, counts as unwritten.
+    // "unwritten" is normal at the start too: the first write is still on its way, or another member has created the
+    // record first.
     const isUsual = reason === undefined || reason === "unread" || reason === "founding" || reason === "unwritten";
     return isUsual && age < (this.#allowed ?? START_TIMEOUTS.firstAnswer * this.#timeout);
   }

@@ -4,7 +4,10 @@
  * @module
  */
 
-/** That takes this many timers `within` so many ms, each late `by` so many. One pause of the process delays only one. */
+/**
+ * The member is short of CPU if `count` timers within the last `within` ms have each fired at least `by` ms late. A
+ * single pause of the process does not count, because it delays only one timer.
+ */
 const LATE_TIMERS = { count: 3, within: 10_000, by: 300 };
 
 /** Follows the loop's timer. Times are monotonic ms. */

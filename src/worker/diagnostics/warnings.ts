@@ -1,5 +1,5 @@
 /**
- * Warnings for operators about dropped datagrams and mismatches between members.
+ * Warnings for operators about dropped datagrams, mismatches between members, the witness and the quorum.
  *
  * @module
  */
@@ -45,7 +45,7 @@ export class Warnings {
   readonly #log: Log;
   readonly #witness: TroubleLog;
   readonly #start: SlowStart;
-  /** Ends the latest trouble with the witness. */
+  /** The text to log when the current trouble with the witness is over. */
   #recoveryText = "";
 
   constructor(own: OwnSettings & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
@@ -105,7 +105,7 @@ export class Warnings {
     });
   }
 
-  /** Takes what discovery says for display. */
+  /** Takes discovery's unresolved host names and its names for members, which the reports on the quorum show. */
   discovered({ unresolved = [], names = {} }: Extract<LoopCommand, { type: "peers" }>, now: number): void {
     this.#reporter.noteUnresolved(unresolved, now);
     this.#reporter.noteNames(names);
@@ -120,7 +120,8 @@ export class Warnings {
     this.#problems.expire(now);
     const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
     const isStarting = this.#start.excuses(quorumStatus, now, error);
-    // A member that is short of CPU hears the store late too.
+    // A member that is short of CPU also gets the store's answers late, so silence without an error is then not blamed
+    // on the store.
     const isToBlame = isAway && !isStarting && (error !== undefined || !isStarved);
     if (errorKind === "former-lock") {
       this.#recoveryText = "The members hold the former lock";
@@ -128,7 +129,8 @@ export class Warnings {
     } else if (isToBlame) {
       this.#recoveryText = "This member can use the witness again";
       const text = isSilent ? awayText(quorum.witness!, errorKind, wall) : refusedWritesText(quorum.witness!);
-      // A block must not hide a store that fails at the same time.
+      // A blocked main thread is a cause of its own, so that its warning does not suppress one about a store that fails
+      // at the same time.
       const topic = `${isSilent} ${errorKind === "blocked-thread"}`;
       this.#witness.fail(now, { text, topic, fields: { reason: error ?? "it does not answer" } });
     } else if (!isAway && error === undefined) this.#witness.recover(now, this.#recoveryText);
@@ -159,7 +161,10 @@ export class Warnings {
   }
 }
 
-/** Whether late answers explain why nobody leads. Voters that answer very late look silent, and so does the store. */
+/**
+ * Whether late answers explain why nobody leads. Voters or a store whose answers come very late look silent, so
+ * lateness is blamed only if the reason for the wait could be such silence.
+ */
 function isLatenessToBlame(status: QuorumStatus, isStarved: boolean, error: string | undefined): boolean {
   if (status.hasLeader || status.candidates === 0) return false;
   const reason = status.witness?.wait?.reason;

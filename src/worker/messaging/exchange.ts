@@ -1,5 +1,6 @@
 /**
- * Exchanges custom messages with peers. Sends to all live peers and accepts only messages with a valid cookie.
+ * Exchanges custom messages with peers. Sends to all live peers, and accepts only messages with a valid cookie. A
+ * _cookie_ is a value that the receiver has issued to the sender, and that the sender puts in each datagram.
  *
  * @module
  */
@@ -63,8 +64,9 @@ export class Exchange {
   }
 
   /**
-   * Sends a message to all peers, when its turn comes. The library's own messages go at once. Their senders pace them,
-   * and a member that lacks the news of a job asks the store or runs the job, which adds load when there is too much.
+   * Queues a message for all peers in the pacer. The library's own messages bypass the pacer, because their senders
+   * already pace them. Delaying them would also add load: a member that lacks the news of a job asks the store, or runs
+   * the job.
    */
   spread(message: EncodedMessage): void {
     this.#unsent.add(message);
@@ -93,10 +95,13 @@ export class Exchange {
     if (this.#unsent.delete(message)) this.#parts.outgoing.taken(message);
   }
 
-  /** Sends the messages that were waiting for this process's cookie. They are older than all others that wait. */
+  /**
+   * Sends the messages that were waiting for this process's cookie. They are older than any message in the pacer, so
+   * they go first.
+   */
   introduced(boot: Boot): void {
     const pieces = this.#waiting.take(boot);
-    // The core's step that brought the cookie is still under way, and sending may cause another.
+    // Send later, because the core is still in the step that brought the cookie, and sending may step the core again.
     if (pieces.length > 0) soon(() => this.#pacer.add(this.#catchingUp(boot, pieces), true));
   }
 

@@ -1,9 +1,9 @@
 /**
  * Spreads the sending of custom messages over time, so that heartbeats go first.
  *
- * Heartbeats share this thread, its socket and each receiver's buffer with the messages. So a burst gets only a share of
- * the thread's time. That follows the speed of the machine, as no fixed rate would. It protects the receivers too,
- * because a datagram costs about as much to open as to seal.
+ * Heartbeats share this thread, its socket and each receiver's buffer with the messages. So a burst of messages gets
+ * only a share of the thread's time. Unlike a fixed rate, a share of time adapts to the speed of the machine. It
+ * protects the receivers too, because a datagram costs about as much to decrypt as to encrypt.
  *
  * @module
  */
@@ -11,17 +11,21 @@
 import type { Clock } from "../../base/clock.ts";
 
 /**
- * The share of the time for sending. It falls to the least while a peer is slow to answer, whose buffer may be full.
- * Otherwise it grows, slowly enough for the next heartbeats to show whether the receivers keep up.
+ * The share of the thread's time that sending may take. It starts at `first`, and falls to `least` while a peer is slow
+ * to answer, because that peer's buffer may be full. Otherwise it grows towards `most`, slowly enough for the next
+ * heartbeats to show whether the receivers keep up.
  */
 const SHARE = { least: 1 / 16, first: 1 / 2, most: 7 / 8 } as const;
 const INTERVALS_TO_DOUBLE = 3;
-/** The most sending time that can be saved up, in ms and in intervals. Ordinary use stays below it, and never waits. */
+/**
+ * The most sending time that can be saved up while idle: `ms`, or this fraction of a heartbeat interval if that is
+ * less. Ordinary traffic needs less than that, and so never waits.
+ */
 const SAVED = { ms: 20, intervals: 1 / 10 } as const;
 /** The datagrams that may wait in the socket ahead of a heartbeat: at the start of a burst, and after its first pause. */
 const QUEUED = { atFirst: 512, later: 64 } as const;
 
-/** Sends a few datagrams at each step. */
+/** A message that is being sent. Each call of `next` sends a few of its datagrams. */
 export type Sending = Iterator<void, void>;
 
 /** What the pacer asks of the loop. */
@@ -89,7 +93,8 @@ export class Pacer {
     const passed = start - this.#creditAt;
     const credit = Math.min(this.#mostCredit, this.#credit + passed * this.#share);
     this.#sendWhile(() => this.#clock.now() - start < credit && this.#link.queued() < mostQueued);
-    // The debt is limited, because the time may have gone to a pause of the whole process.
+    // Overspent time makes the credit negative. That debt is limited, because the time may have gone to a pause of the
+    // whole process.
     this.#credit = Math.max(-this.#mostCredit / 2, credit - (this.#clock.now() - start));
     this.#creditAt = start;
     this.#share = this.#nextShare(passed, credit === this.#mostCredit);
@@ -101,7 +106,10 @@ export class Pacer {
     });
   }
 
-  /** A share that was not used up has not been tried on the receivers, so it grows no further than the first. */
+  /**
+   * Returns the share after `passed` ms. If the share was not used up, nothing has shown that the receivers can keep up
+   * with it, so it is capped at `SHARE.first`.
+   */
   #nextShare(passed: number, wasUnused: boolean): number {
     if (this.size > 0 && this.#link.isCongested()) return SHARE.least;
     const grown = this.#share * 2 ** (passed / (INTERVALS_TO_DOUBLE * this.#interval));

@@ -1,5 +1,15 @@
 /**
- * One member's use of its witness's thread, from the first need to a long calm.
+ * One member's use of the _witness's thread_, an extra thread that calls the store while the application's thread is
+ * blocked. Several members can share that thread. One member's worker, the _keeper_, runs it, and the members that use
+ * it are its _guests_ (see `keeper.ts`).
+ *
+ * The member is in one of these states:
+ * - "resting": It does not use the thread. It joins when the need arises.
+ * - "joining": It has asked the keeper for the thread, which may still be starting.
+ * - "joined": The thread runs, but has not answered a call yet.
+ * - "answering": The thread has answered a call.
+ * - "failed": The thread could not run. The member rests again after `RETRY_PAUSE`.
+ * - "closed": The member has ended.
  *
  * @module
  */
@@ -13,19 +23,20 @@ import type { ThreadAnswer, ThreadCall, ThreadReply, ThreadRequest } from "../..
 import type { ThreadWiring } from "../../ipc/thread_wiring.ts";
 import { ThreadKeeper } from "./keeper.ts";
 
-/** In ms: the time without a need after which the member leaves the thread, and the pause after a failure. */
+/** The member leaves the thread after it has not needed it for this many ms. */
 const LONG_CALM = 600_000;
+/** After the thread has failed, the member does not try it again for this many ms. */
 const RETRY_PAUSE = 60_000;
-/** The ms in which a thread should start even if CPU is short, and again those in which it should log in and answer. */
+/** The thread gets this many ms to start, even if CPU is short, and as long again to log in to the store and answer. */
 const STARTING_TIME = 10_000;
-/** The keeper's own number among its guests. */
+/** The guest number of the member whose worker is the keeper. */
 const SELF = 0;
 
 /** The member that uses the thread. */
 export interface AccessOwner {
   readonly cluster: string;
   readonly timeout: number;
-  /** Whether it needs the thread all the time. */
+  /** Whether the member uses the thread all the time, and not only while the application's thread lags. */
   readonly isLasting: boolean;
   readonly clock: Clock;
   readonly log: Log;
@@ -37,7 +48,7 @@ export interface AccessOwner {
 export class ThreadAccess {
   /** Whether the thread is sure to reach the store that the application's thread reaches. */
   isSameStore = false;
-  /** Where the latest connection of the application's thread has gone, if its driver shows that. */
+  /** The server that the application's thread has last connected to, if the store's driver reveals it. */
   destination: string | undefined;
   readonly #owner: AccessOwner;
   readonly #onAnswer: (answer: ThreadAnswer) => void;
@@ -45,7 +56,7 @@ export class ThreadAccess {
   #port: Port<ThreadRequest, ThreadReply> | undefined;
   #keeper: ThreadKeeper | undefined;
   #cancelRest: (() => void) | undefined;
-  /** When it began to join, or has joined. */
+  /** When the state last became "joining" or "joined", in monotonic ms. */
   #since = -Infinity;
   #lastFailure: string | undefined;
   #onExit: ((record?: string) => void) | undefined;
@@ -55,12 +66,15 @@ export class ThreadAccess {
     this.#onAnswer = onAnswer;
   }
 
-  /** Whether calls can be sent. They wait until the thread runs. */
+  /** Whether calls can be sent. While the thread is starting, they are queued. */
   get takesCalls(): boolean {
     return this.#state === "joining" || this.#state === "joined" || this.#state === "answering";
   }
 
-  /** A thread is `"coming"` if it is too new to have an answer, or can be expected to start once it is needed. */
+  /**
+   * Whether the member can count on the thread. It is `"coming"` if it is too new to have answered, or can be expected
+   * to start once it is needed.
+   */
   get presence(): "absent" | "coming" | "working" {
     const age = this.#owner.clock.now() - this.#since;
     if (this.#state === "answering") return "working";
@@ -81,19 +95,26 @@ export class ThreadAccess {
     else this.#keeper!.serve(wiring.guest, portOf(wiring.port));
   }
 
-  /** Joins if that is possible, or stays for longer. */
+  /**
+   * Notes that the member needs the thread now. Joins the thread if possible, and restarts the wait for `LONG_CALM`.
+   */
   need(): void {
     if (this.#port === undefined) return;
     if (this.#state === "resting") this.#join();
     if (this.takesCalls && !this.#owner.isLasting) this.#restAfter(LONG_CALM);
   }
 
-  /** The call gets no answer if the thread dies or changes its keeper. */
+  /**
+   * Sends a call to the thread. The call gets no answer if the thread dies, or if another worker becomes the keeper.
+   */
   send(call: ThreadCall): void {
     this.#port!.post(call);
   }
 
-  /** Joins and sends the last writes. `answer` gets the record after them, or nothing on a failure. */
+  /**
+   * Joins the thread and gives it the last writes of an exiting process. `answer` gets the text of the witness's record
+   * after those writes, or undefined on a failure.
+   */
   exit(writes: readonly LastWrite[], answer: (record?: string) => void): void {
     this.need();
     if (!this.takesCalls) return answer();
@@ -114,7 +135,7 @@ export class ThreadAccess {
       if (reply.type === "answer") this.#onAnswer(reply);
       else if (reply.type === "exit") this.#onExit!(reply.record);
       else if (reply.type === "store-warning") this.#owner.post(reply);
-      // That a former keeper's thread has started or failed no longer matters.
+      // The remaining replies say that the thread has started or failed. Ignore them if they come from a former keeper.
       else if (port !== this.#port) return;
       else if (reply.type === "failed") this.#fail(reply.reason);
       else [this.#state, this.#since] = ["joined", this.#owner.clock.now()];

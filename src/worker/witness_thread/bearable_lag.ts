@@ -1,5 +1,7 @@
 /**
- * Decides how much lag of the application's thread is worth a witness's thread.
+ * Decides how long a call to the witness may wait for a blocked application thread before the member starts the
+ * _witness's thread_, an extra thread that makes the call instead. That thread costs memory, so it starts only if
+ * needed.
  *
  * @module
  */
@@ -9,26 +11,27 @@ import type { MemberState } from "../../core/step.ts";
 import { isGoing } from "../../core/witness/choice.ts";
 import type { RelayCall } from "../../ipc/protocol.ts";
 
-/** A thread takes about this many ms to start. */
+/** The least lag that starts the thread, in ms. The thread itself takes about that long to start. */
 const LEAST_LAG = 300;
 /** The ms after a member's start in which its application may still be loading. */
 const LOADING_TIME = 15_000;
 
-/** Returns the ms of lag that a call may suffer. The member has a witness. */
+/** Returns for how many ms the application's thread may hold up `call`. The member must have a witness. */
 export function bearableLag(member: MemberState, call: RelayCall): number {
   const { witness, membership, lease, context: { now, config } } = member;
   const { shortOutage } = witness!.config;
   const [urgent, period] = [Math.max(config.timeout / 2, LEAST_LAG), shortOutage / LIMITS.readsPerOutage];
-  // Such a voter waits only a few timeouts for the write that replaces it.
+  // A voter that is leaving waits only a few timeouts for the write that replaces it, so that write must not be late.
   if (member.closing !== undefined || isVoterGoing(member)) return urgent;
-  // A late write could choose voters that have left meanwhile.
+  // A write that is held up could name peers as voters that have left meanwhile.
   if (call.type === "witness" && call.swap !== undefined && membership.byBoot.size > 0) return urgent;
   const loadingTime = Math.min(shortOutage, LOADING_TIME);
   // This member cannot lead before it has a record, so all of this wait delays its start.
   if (call.type === "witness" && witness!.recorded.record === undefined) return loadingTime / LIMITS.readsPerOutage;
-  // An application that is still loading its modules blocks once.
+  // An application blocks once while it loads its modules. That block alone should not start the thread, so allow more
+  // lag.
   if (now - lease.startedAt < loadingTime) return 2 * loadingTime / LIMITS.readsPerOutage;
-  // An admission may be the beginning of a deploy.
+  // A call about a nonce admits a new peer. That may be the beginning of a deploy, so the call is urgent.
   return call.type === "nonce" ? urgent : period;
 }
 

@@ -1,6 +1,13 @@
 /**
- * Records what an exit would cut off, through the witness's thread, and tells the application's thread how far that is.
- * An exit that cuts off no run, and leaves a majority of the voters behind, needs nothing of the store.
+ * Handles an exit of the process, during which the application's thread runs no more tasks and so cannot call the
+ * store. The store may still have to learn that this voter has ended, and how the jobs' runs have ended. Those writes
+ * go through the _witness's thread_, an extra thread with its own connection.
+ *
+ * The application's thread blocks on three latches, which this module opens: `mayLeave` lets it announce the member's
+ * departure, `mayExit` lets the process end, and `recorded` says that nothing is left unrecorded.
+ *
+ * An exit needs no write if it interrupts no run and a majority of the voters confirm that they stay, because those
+ * voters will record this member's end.
  *
  * @module
  */
@@ -25,7 +32,10 @@ export interface ExitOwner {
   pingVoters(): void;
 }
 
-/** Returns a function to call now, after each step, and when the loop ends. */
+/**
+ * Begins the exit. Returns a function that checks its progress and opens the latches. Call that function at once, after
+ * each step of the core, and when the loop ends.
+ */
 export function recordExit(
   { writes, hasRuns, mayLeave, mayExit, recorded }: ExitCommand,
   { member, route, clock, isOver, pingVoters }: ExitOwner,

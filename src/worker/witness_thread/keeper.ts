@@ -1,5 +1,7 @@
 /**
- * Runs a witness's thread for as long as a member needs it.
+ * Runs the _witness's thread_, an extra thread that calls the store while the application's thread is blocked. The
+ * members that share a witness object share that thread too. They are the keeper's _guests_, and the thread runs for as
+ * long as one of them needs it.
  *
  * @module
  */
@@ -9,10 +11,12 @@ import type { ThreadCommand, ThreadReply, ThreadReport, ThreadRequest } from "..
 import type { ThreadRecipe } from "../../ipc/thread_wiring.ts";
 import { freeMemory } from "./free_memory.ts";
 
-/** In MiB. The thread takes about half of this with most drivers. */
+/** The thread starts on demand only if this many MiB are free. With most drivers it takes about half of that. */
 const LEAST_FREE_MEMORY = 40;
 
-/** It serves its guests until this worker is terminated, which ends the thread too. */
+/**
+ * Starts and stops the thread. The keeper serves its guests until this worker is terminated, which ends the thread too.
+ */
 export class ThreadKeeper {
   readonly #recipe: ThreadRecipe;
   readonly #freeMemory: () => number;
@@ -32,7 +36,8 @@ export class ThreadKeeper {
         this.#joined.set(guest, port);
         if (this.#thread === undefined) this.#start(request.need === "lasting" ? Infinity : this.#freeMemory());
       }
-      // The application's thread will neither use nor close its connections, and may have the last one.
+      // The process is exiting, so the application's thread will neither use nor close its connections. It may hold all
+      // that are allowed, so stop counting them, or the witness's thread could open none.
       if (request.type === "exit") Atomics.store(this.#recipe.taken, 0, 0);
       if (this.#joined.has(guest)) this.#thread!.post({ guest, request });
     });

@@ -1,6 +1,10 @@
 /**
- * Sends the calls to the witness through the application's thread, and through the witness's own if that lags. A call may
- * so be made twice. That is harmless, because no text of a record ever returns, and so only one swap can succeed.
+ * Chooses the thread that makes each call to the witness. Calls normally go through the application's thread. While
+ * that thread _lags_, which means that it is blocked with a call open, they also go through the _witness's thread_, an
+ * extra thread with its own connection to the store.
+ *
+ * A call may thus be made twice. That is harmless: a record never has the same text twice, so only one of two equal
+ * compare-and-swaps can succeed.
  *
  * @module
  */
@@ -14,14 +18,20 @@ import type { ThreadAnswer } from "../../ipc/witness_thread.ts";
 import { type AccessOwner, ThreadAccess } from "./access.ts";
 
 const OTHER_STORE = "the main thread is blocked, and the witness's thread does not find this cluster's record";
-/** While calls are open, the application's thread is asked for a stamp this often, in ms. */
+/**
+ * While calls are open, the route checks this often whether the application's thread has run, in ms. That thread shows
+ * it by writing the time to a shared `Stamp`.
+ */
 const LAG_STEP = 100;
-/** Further calls are sent, but not followed. */
+/**
+ * The most open calls that are tracked. Further calls are still sent to the application's thread, but never copied to
+ * the witness's.
+ */
 const MOST_OPEN = 256;
 
 /** What the route needs of the loop. */
 export interface RouteOwner extends AccessOwner {
-  /** Absent if the application runs on this thread. */
+  /** When the application's thread last ran. Absent if the application runs on this thread. */
   readonly stamp: Pick<Stamp, "read"> | undefined;
   readonly link: {
     /** Whether this member has read a record. */
@@ -37,16 +47,19 @@ export interface RouteOwner extends AccessOwner {
 /** A call that the application's thread has yet to answer. */
 interface OpenCall {
   readonly call: RelayCall;
-  /** For how many ms that thread has lagged since, and for how many it has run. */
+  /** For how many ms the application's thread has been blocked since the call was sent. */
   lag: number;
+  /** For how many ms the application's thread has been running since the call was sent. */
   ran: number;
+  /** How far the witness's thread has got with the same call. */
   onThread: "unsent" | "sent" | "answered";
 }
 
 /**
- * The witness's thread has its own copy of the driver, without the application's settings such as `pg.defaults`. That
- * could lead to another database. So it is believed only about the record that this member knows, and creates none. The
- * exception is a member's first record, if the store needs no driver or both threads have connected to the same place.
+ * Routes one member's calls. The witness's thread has its own copy of the driver, without the application's settings
+ * such as `pg.defaults`, so it could reach another database. Its answers are therefore believed only if it finds the
+ * record that this member already knows, and it may not create a record. The exception is a member's first record, if
+ * the store needs no driver or both threads have connected to the same server.
  */
 export class WitnessRoute {
   readonly thread: ThreadAccess;
@@ -61,7 +74,10 @@ export class WitnessRoute {
     this.thread = new ThreadAccess(owner, (answer) => this.#takeFromThread(answer));
   }
 
-  /** Says whom the open calls have mostly waited for. With `"thread"`, that is about to take them over. */
+  /**
+   * Returns what the open calls have mostly been waiting for: the store, or the blocked application. `"thread"` means
+   * that the application is blocked, but the witness's thread is about to take the calls over.
+   */
   waitsFor(): "store" | "application" | "thread" {
     const [oldest] = this.#open.values();
     if (oldest === undefined || oldest.lag <= oldest.ran) return "store";
@@ -71,7 +87,8 @@ export class WitnessRoute {
 
   send(given: RelayCall): void {
     const call = { id: ++this.#lastId, ...given };
-    // One call on the application's thread is enough to show when its lag ends.
+    // While the application's thread lags, new calls go only to the witness's thread. The call that is already open is
+    // enough to show when the lag ends.
     if ((this.#isExiting || this.#lag() > 0) && this.#suitsThread(call)) this.#sendToThread(call);
     else this.#post(call, "unsent");
   }
@@ -82,7 +99,8 @@ export class WitnessRoute {
     this.#open.delete(answer.id);
     const lateness = open !== undefined && open.lag > open.ran ? latenessOf(answer) : undefined;
     if (lateness !== undefined) {
-      // If the witness's thread has the call, its answer shows how the store is.
+      // The call may have timed out only because the application was blocked. If the witness's thread has the same
+      // call, drop this answer, because that thread's answer shows the true state of the store.
       if (open!.onThread === "unsent") this.#owner.onAnswer({ ...answer, ...lateness });
     } else if (open?.onThread !== "answered" || (answer.type === "witness" && answer.errorKind === "split")) {
       this.#owner.onAnswer(answer);
@@ -107,12 +125,16 @@ export class WitnessRoute {
     return this.#open.values().next().value?.lag ?? 0;
   }
 
-  /** Whether the thread may find or create this member's first record. */
+  /** Whether the witness's thread may read or create this member's first record. */
   #mayThreadBegin(): boolean {
     return (this.thread.isSameStore || this.thread.destination !== undefined) && !this.#owner.link.hasRecord;
   }
 
-  /** Without a record to go by, the thread's answer is believed as it is. So the thread must check its destination. */
+  /**
+   * Sends a call to the witness's thread. Before this member has a record, nothing in the answer can show that it comes
+   * from the right store. The call then names the `destination` server, and the thread makes it only if it has
+   * connected there too.
+   */
   #sendToThread(call: RelayCall): void {
     this.thread.send({ ...call, destination: this.#owner.link.hasRecord ? undefined : this.thread.destination });
   }
@@ -134,7 +156,10 @@ export class WitnessRoute {
     this.#owner.post(call);
   }
 
-  /** A look counts the same however late it is, so a pause of the whole process is no lag. */
+  /**
+   * Checks after `LAG_STEP` whether the application's thread has run. Each check counts as one step however late its
+   * timer fires, so a pause of the whole process does not count as lag.
+   */
   #lookLater(): void {
     const { clock, stamp } = this.#owner;
     const before = stamp!.read();
@@ -174,13 +199,17 @@ export class WitnessRoute {
       if (open !== undefined) open.onThread = "answered";
       return this.#owner.onAnswer(answer);
     }
-    // The application's thread may answer between two blocks, and only it can tell that the record is lost.
+    // The witness's thread has failed, so give the call to the application's thread too. That thread may answer between
+    // two blocks, and only its answer can show that the record is lost.
     if (open === undefined) this.#post(call, "sent");
     if (answer.type === "witness") this.#owner.onAnswer({ ...answer, text: undefined, error });
   }
 }
 
-/** Takes the answer to a call that blocks have held up. Returns a better error if they may have made it miss a deadline. */
+/**
+ * Takes the answer to a call that a blocked application has held up. If the call has missed a deadline, returns a
+ * failure that names the block as a possible cause.
+ */
 function latenessOf({ error, errorKind }: RelayAnswer): Failure | undefined {
   if (errorKind === "overdue") return BLOCKED_THREAD;
   if (errorKind !== "timeout") return undefined;
