@@ -5,17 +5,23 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import { Command, runCli } from "../support/harness/command.ts";
 import { until } from "../support/harness/waiting.ts";
 import { commandsLike } from "../doc_pages.ts";
+import { temporaryFolder } from "../repository_copy.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
 /** A lease that outlasts a busy machine, without the wait of a cold start. */
 const PATIENT = { DEMOCRACY_TIMEOUT: "30s", DEMOCRACY_QUARANTINE: "until-idle" };
 
-/** The arguments of each documented command that matches. */
-async function documented(pattern: RegExp): Promise<string[][]> {
+/** The arguments of each documented command that matches. A file of secrets that it names is written to `folder`. */
+async function documented(pattern: RegExp, folder?: string): Promise<string[][]> {
   const [address] = await freeAddresses(1);
+  const secretFile = `${folder}/secret.txt`;
+  if (folder !== undefined) await Deno.writeTextFile(secretFile, crypto.randomUUID(), { mode: 0o600 });
   const commands = await commandsLike(pattern);
-  return commands.map((command) => command.replaceAll(/(--source|--peers) \S+/gu, `$1 ${address}`).split(" ").slice(1));
+  return commands.map((command) =>
+    command.replace(/--peers \S+/u, `--peers ${address}`).split(" ").slice(1)
+      .map((word) => word === "secret.txt" ? secretFile : word)
+  );
 }
 
 Deno.test("the documented manifests commands print a workload", async () => {
@@ -29,7 +35,11 @@ Deno.test("the documented manifests commands print a workload", async () => {
 Deno.test(
   skipIf(LACKS.processGroups, "the documented exec command runs its program with a token"),
   async () => {
-    const [args = []] = await documented(/^democracy exec --source \S+ --peers \S+ -- node scheduler\.js$/u);
+    using folder = temporaryFolder();
+    const [args = []] = await documented(
+      /^democracy exec --peers \S+ --secret-file \S+ -- node scheduler\.js$/u,
+      folder.cwd,
+    );
     const { code, stdout, stderr } = await runCli([...args.slice(0, -2), "printenv", "DEMOCRACY_TOKEN"], PATIENT);
     assertEquals(code, 0, `exec should exit with its program: ${stderr}`);
     assertMatch(stdout, /^\d+$/mu);
@@ -37,7 +47,8 @@ Deno.test(
 );
 
 Deno.test("the documented status command reports the documented sidecar's lead", async () => {
-  const [args = []] = await documented(/^democracy sidecar --source \S+ --peers \S+$/u);
+  using folder = temporaryFolder();
+  const [args = []] = await documented(/^democracy sidecar --peers \S+ --secret-file \S+$/u, folder.cwd);
   const [status = []] = await documented(/^democracy status$/u);
   const sidecar = new Command(args, { ...PATIENT, DEMOCRACY_HTTP: "127.0.0.1:0", DEMOCRACY_ID: "documented" });
   try {

@@ -6,11 +6,12 @@ import { capture, type RunResult } from "../support/harness/process.ts";
 import { docBlock } from "../doc_pages.ts";
 import { toolTest } from "../tools.ts";
 
-/** Saves `text` as `file` in an empty folder, and runs a command there that must succeed. */
+/** Saves `text` as `file` in a folder that has only the secret's file, and runs a command there that must succeed. */
 async function validate(file: string, text: string, [program = "", ...args]: readonly string[]): Promise<RunResult> {
   const cwd = await Deno.makeTempDir({ prefix: "democracy_example_" });
   try {
     await Deno.writeTextFile(`${cwd}/${file}`, text);
+    await Deno.writeTextFile(`${cwd}/secret.env`, "DEMOCRACY_SECRET=shared\n");
     const result = await capture(program, args, { cwd, timeout: 120_000 });
     assert(result.ok, `${program} should accept ${file}: ${result.stdout}${result.stderr}`);
     return result;
@@ -21,16 +22,21 @@ async function validate(file: string, text: string, [program = "", ...args]: rea
 
 const COMPOSE = { program: "docker-compose", probe: ["--version"], debian: "docker-compose" };
 
-await toolTest(COMPOSE, "Compose accepts the example, and its services are the peers", async () => {
-  const { stdout } = await validate("compose.yaml", await docBlock("yaml", "# compose"), [
-    COMPOSE.program,
-    "config",
-  ]);
-  const { services } = parse(stdout);
-  const names = Object.keys(services);
-  const peers = names.map((name) => `${name}:12345`).join();
-  assertEquals(names.map((name) => services[name].environment.DEMOCRACY_PEERS), [peers, peers, peers]);
-});
+await toolTest(
+  COMPOSE,
+  "Compose accepts the example, and its services are the peers and share the secret",
+  async () => {
+    const { stdout } = await validate("compose.yaml", await docBlock("yaml", "# compose"), [
+      COMPOSE.program,
+      "config",
+    ]);
+    const { services } = parse(stdout);
+    const names = Object.keys(services);
+    const peers = names.map((name) => `${name}:12345`).join();
+    assertEquals(names.map((name) => services[name].environment.DEMOCRACY_PEERS), [peers, peers, peers]);
+    for (const name of names) assertEquals(services[name].environment.DEMOCRACY_SECRET, "shared");
+  },
+);
 
 const SYSTEMD = { program: "systemd-analyze", probe: ["--version"], debian: "systemd" };
 

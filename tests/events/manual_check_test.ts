@@ -77,7 +77,7 @@ Deno.test("so are the times in its notes", () => {
   expectTime(filledIn(CHOOSING, "Replaced in 2 to … |")[0], MOST_GONE, STORES);
   expectTime(filledIn(CHOOSING, "Free when it expires | Replaced in … |")[0], CRASH, STORES);
   expectStay(filledIn(CHOOSING, "Kept for 10 or … |")[0], SETTLED);
-  const [afterSplit] = filledIn(CHOOSING, "right afterwards, the others wait for …");
+  const [afterSplit] = filledIn(CHOOSING, "are then lost. The others wait for …");
   expectTime(afterSplit, ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
 });
 
