@@ -1,5 +1,7 @@
 /**
- * The nonces of recent newcomers in the store. A copy of the store lacks those that were written after it was made.
+ * Stores and finds the nonces of _admission_, by which a new member proves that it uses the same store as its peers.
+ * The newcomer writes a random nonce to its store, and a peer looks for that nonce in its own. A copy of the store,
+ * such as a restored dump, lacks the nonces that were written after the copy was made.
  *
  * @module
  */
@@ -10,25 +12,32 @@ import type { NonceOutcome } from "../ipc/protocol.ts";
 
 const NONCES_FIELD = "democracy-admission";
 const NONCES_FORMAT = 1;
-/** A nonce's last byte is the number of its key. Newcomers use the first few, and the rest only after a conflict. */
+/**
+ * A cluster has `all` keys for nonces, and a nonce's last byte is the number of its key. A first attempt uses one of
+ * the first `usual` keys. The others are used only after a conflict with another newcomer.
+ */
 const NONCE_KEYS = { usual: 8, all: 64 };
 const NONCES_PER_KEY = 32;
-/** Each further attempt means that another newcomer has succeeded. */
+/** The most attempts to store a nonce. An attempt fails only because another newcomer has just written the same key. */
 const STORE_ATTEMPTS = 32;
-/** Without a slash, because a witness that serves no jobs may take its key for the name of a file. */
+/** Matches a key for nonces. It has no slash, because a witness that stores no jobs may use its keys as file names. */
 const NONCE_KEY = /^(.*)-admission-\d+$/su;
-/** How an ACL of Redis denies a key. It may have been written for the record alone. */
+/** The error by which an ACL of Redis denies a key. An ACL may allow only the key of the cluster's record. */
 const DENIED = /\bNOPERM\b/u;
 
-/** Stores a nonce that differs from `drawn` in its last byte, and returns it. The oldest under its key gives way. */
+/**
+ * Stores a nonce and returns it. It is the random `drawn`, with its last byte replaced by the number of the chosen key.
+ * If that key is full, its oldest nonce is dropped.
+ */
 export async function storeNonce(store: CheckedStore, cluster: string, drawn: string): Promise<string> {
   for (let attempt = 0; attempt < STORE_ATTEMPTS; attempt++) {
-    // Each attempt goes by another of the seven random bytes that stay.
+    // Each attempt chooses its key by another of the nonce's first seven bytes, which are random.
     const byte = parseInt(drawn.slice(attempt % 7 * 2).slice(0, 2), 16);
     const number = byte % (attempt === 0 ? NONCE_KEYS.usual : NONCE_KEYS.all);
     const nonce = drawn.slice(0, -2) + number.toString(16).padStart(2, "0");
     const key = nonceKey(cluster, nonce);
-    // A witness that ignores the key would put the nonce in the place of a missing record.
+    // The cluster's record must exist. Otherwise a witness that ignores the key, and keeps only one text, would store
+    // the nonce where the record belongs.
     const [text, record] = await Promise.all([store.read(key), attempt > 0 || store.read(cluster)]);
     if (record === undefined) throw new Error("it has no record");
     const nonces = noncesIn(text);
@@ -39,7 +48,11 @@ export async function storeNonce(store: CheckedStore, cluster: string, drawn: st
   throw new Error(`other members were faster in each of ${STORE_ATTEMPTS} attempts`);
 }
 
-/** Looks for a newcomer's nonce. Only a store that says that it has no such key is excused: any other may be failing. */
+/**
+ * Looks for a newcomer's nonce. Returns `"unsupported"` if the store cannot hold nonces, because it returns the
+ * cluster's record for every key or because its ACL denies the key. Any other failure throws, since the store may just
+ * be down.
+ */
 export async function findNonce(store: CheckedStore, cluster: string, nonce: string): Promise<NonceOutcome> {
   try {
     const text = await store.read(nonceKey(cluster, nonce));
@@ -47,7 +60,7 @@ export async function findNonce(store: CheckedStore, cluster: string, nonce: str
     return noncesIn(text)?.includes(nonce) ? "present" : "missing";
   } catch (error) {
     if (!DENIED.test(String(Object(error).message))) throw error;
-    // A user that may do nothing at all gets the same answer.
+    // A login without any rights gets NOPERM too. In that case this read of the record throws.
     await store.read(cluster);
     return "unsupported";
   }
@@ -62,7 +75,7 @@ function nonceKey(cluster: string, nonce: string): string {
   return `${cluster}-admission-${parseInt(nonce.slice(-2), 16) % NONCE_KEYS.all}`;
 }
 
-/** Returns undefined for a text of another format. */
+/** Parses the text of a key for nonces. Returns undefined if it has another format. */
 function noncesIn(text: string | undefined): readonly unknown[] | undefined {
   if (text === undefined) return [];
   try {

@@ -1,5 +1,5 @@
 /**
- * Says what a close waits for, which would otherwise look like a hang.
+ * Logs which work a slow `close()` is waiting for, because the wait would otherwise look like a hang.
  *
  * @module
  */
@@ -9,11 +9,14 @@ import { secondsOf } from "../base/log/events.ts";
 import { endsWithin } from "../base/waits.ts";
 import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
 
-/** A shorter wait needs no explanation, in ms. A second Ctrl-C counts by then. */
+/**
+ * The ms after which the wait is logged. The line suggests a second Ctrl-C, which only works a second after the first.
+ */
 const UNEXPLAINED_WAIT = 1500;
+/** The most jobs and elections that the line names. */
 const NAMED_WAITS = 5;
 
-/** Logs once for all `handles` if their work is slow to end, and again when it has `ended`. */
+/** Logs one line if `ended`, the end of the work of all `handles`, is slow to come, and another when it has come. */
 export async function logCloseWait(
   ended: Promise<void>,
   handles: readonly ElectionHandle[],

@@ -33,8 +33,9 @@ export function deliver({ target, hears }: Listener, { name, body, from }: Recei
     target.dispatchEvent(new CustomMessageEvent(type, decoded.value, from));
     return undefined;
   }
-  // `EventTarget.prototype.addEventListener` may have added a listener all the same. The sender controls the cost of
-  // decoding, so that waits until somebody reads the payload.
+  // No listener is known, but one may have been added directly with `EventTarget.prototype.addEventListener`, so the
+  // event is still dispatched. A peer can send payloads that are costly to decode, so the payload is decoded only if a
+  // listener reads it.
   let decoded: ReturnType<typeof decodeValue> | null = null;
   const get = (): unknown => (decoded === null ? decoded = decodeValue(body) : decoded)?.value;
   target.dispatchEvent(Object.defineProperty(new CustomMessageEvent(type, undefined, from), "detail", { get }));

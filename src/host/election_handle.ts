@@ -1,5 +1,16 @@
 /**
- * The application thread's side of one election: its leadership state, dependent work and events.
+ * The application thread's side of one election: its leadership state, dependent work and events. The election itself
+ * is run by the _loop_, usually in a worker, which takes commands from this handle and sends it reports.
+ *
+ * A _hand-over_ gives the lead away without letting the work of two leaders overlap. It has three steps:
+ *
+ * - If a successor is named, the loop checks that this member can lead. Otherwise the hand-over fails, and the work
+ *   goes on.
+ * - The work is aborted, and gets `patience` to end. The lease is kept meanwhile, but the view is _silenced_, so that
+ *   `isLeader()` is false. A job's run first gets time to finish by itself.
+ * - The loop is told to resign.
+ *
+ * `quit` aborts the work in the same way when the member closes or withdraws, and no work ever begins after it.
  *
  * @module
  */
@@ -45,7 +56,7 @@ export type HandleCommand =
   | { readonly type: "last-resort"; readonly isLastResort: boolean; readonly election?: string }
   | { readonly type: "minted"; readonly term: number; readonly token: number; readonly election?: string };
 
-/** The member that has the handle. */
+/** What a handle needs of its member. */
 export interface HandleOwner {
   readonly identity: Identity;
   readonly roster: Roster;
@@ -54,9 +65,9 @@ export interface HandleOwner {
   readonly requests: Requests<string | undefined>;
   readonly minter: Minter | undefined;
   readonly clock: Clock;
-  /** The timers that end a hand-over's patience. */
+  /** The timers for a hand-over's wait for the work. They differ from `clock` only in tests. */
   readonly timers: Pick<Clock, "after">;
-  /** Wraps the promise of a hand-over that has to wait for work. */
+  /** Only in tests: wraps the promise of a hand-over that has to wait for work. */
   readonly watch?: (handOver: Promise<void>) => Promise<void>;
   /** Time between lease checks, in ms. */
   readonly period: number;
@@ -64,19 +75,22 @@ export interface HandleOwner {
   readonly log: Log;
 }
 
-/** The runs of a job. They may outlast the lead, so a hand-over waits for them before it aborts them. */
+/**
+ * What a handle needs to know of a job's runs. A run may go on after the lead has ended. A hand-over lets it continue
+ * for `patience`, and only then aborts it.
+ */
 export interface Runs {
   /** How long a hand-over lets a run go on, in ms. */
   readonly patience: number;
-  /** Whether a run is in progress and has not been aborted. It is never rebalanced. */
+  /** Whether a run is in progress and has not been aborted. Rebalancing does not move the lead during such a run. */
   isLive(): boolean;
-  /** Whether the application's work has begun and not returned. Otherwise only the store can hold up a hand-over. */
+  /** Whether the application's function has begun and not returned. If not, a run can only be waiting for the store. */
   isWorking(): boolean;
-  /** Called when a hand-over begins to wait for that run. */
+  /** Called when a hand-over begins to wait for the current run. */
   onHandOver(): void;
-  /** Returns what an exit has to write to this store for that run. */
+  /** Returns what must be written to this store for the current run, if the process exits during the run. */
   lastWrite(store: Witness): LastWrite | undefined;
-  /** Called when the lead may have got an earlier deadline. */
+  /** Called when the lease of the lead may end earlier than it last said, so that the run checks it again. */
   reviewLease(): void;
   /** Called when `patience` has run out. */
   abort(reason: ResignReason): void;
@@ -90,9 +104,12 @@ export interface HandleOptions {
   readonly settle: number;
   /** How long a hand-over waits for work, in ms. */
   readonly patience: number;
-  /** A shard counts as owned until its work has ended. Any other lead is hidden as soon as its work is aborted. */
+  /**
+   * Whether the election is a shard. During a hand-over, a shard counts as owned until its work has ended. In any other
+   * election, `isLeader()` turns false as soon as the work is aborted.
+   */
   readonly isShard?: boolean;
-  /** Set for a job. */
+  /** Set if this is the election of a job. */
   readonly runs?: Runs;
 }
 
@@ -114,17 +131,25 @@ export class ElectionHandle {
   readonly #minting: Minting | undefined;
   /** The leadership for which `elected` has been emitted but `resigned` has not. */
   #office: LifecycleEvents["elected"] | undefined;
-  /** The number of hand-overs that the loop has not confirmed. No work begins meanwhile. */
+  /** The number of hand-overs that are under way. No work begins while there is one. */
   #handOvers = 0;
-  /** What to tell the loop once the work has ended. Later requests are merged into it. */
+  /** The resignation to send to the loop once the work has ended. Further requests until then are merged into it. */
   #resignation: Resignation | undefined;
-  /** The successor that the loop has asked for during a job's run. */
+  /**
+   * The member to which the loop wanted to move the lead during a job's run. `relocateIfAsked` acts on it afterwards.
+   */
   #deferred: string | undefined;
-  /** The times for which the member stands aside after the fence has refused its work. Created at the first refusal. */
+  /**
+   * How long the member stays out of the election after `fence()` has refused its token. Created at the first refusal.
+   */
   #refused: StandAside | undefined;
+  /** Set for good by `quit`. */
   #hasQuit = false;
+  /** Whether all of the application's work in this election is cancelled or stuck. */
   #isIdle = false;
+  /** See `setObstacle`. */
   #hasObstacle = false;
+  /** What the loop was last told: whether this member should lead only if no other member can. */
   #isLastResort = false;
 
   /** Events are dispatched on `target`. */
@@ -157,6 +182,7 @@ export class ElectionHandle {
     this.running = new RunningWork({
       patience,
       timers,
+      // A job's run that only waits for its store is not stuck work of the application, and gets no warning.
       warn: (message) => void (options.runs?.isWorking() === false || log("warn", "work-stuck", message)),
     });
     this.work = new Work({
@@ -166,7 +192,8 @@ export class ElectionHandle {
       isHandingOver: () => this.#handOvers > 0 || this.#hasQuit,
       giveAway: (reason, aside) => {
         const handOver = this.giveAway({ reason, aside });
-        // The other work may be waiting for this call.
+        // If other work of this election still runs, do not make the caller wait for the hand-over. The hand-over waits
+        // for that work, which may in turn be awaiting the caller, as with nested calls of `lead`.
         return this.work.isRunning ? Promise.resolve() : handOver;
       },
       setIdle: (isIdle) => {
@@ -185,7 +212,7 @@ export class ElectionHandle {
     return this.view.term() ?? null;
   }
 
-  /** The name of the job whose election this is. */
+  /** The job's name if this is the election of a job, otherwise undefined. */
   get job(): string | undefined {
     return this.#runs && this.election!.slice(JOB_PREFIX.length);
   }
@@ -212,7 +239,9 @@ export class ElectionHandle {
     return known?.id === id ? null : known;
   }
 
-  /** Explains why nobody leads. `general` is the explanation that the state of the voters gives. */
+  /**
+   * Explains why nobody leads. `general` is the explanation from the voters' state, for when this handle has no better.
+   */
   whyNobody(general: string): string {
     const { term, failure } = this.#minting ?? {};
     if (this.#resignation !== undefined) return "This member is handing over, and waits for its work to end";
@@ -240,7 +269,7 @@ export class ElectionHandle {
         if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
         if (!isCheck) return;
       }
-      // If the member began to leave meanwhile, it has yet to name its successor.
+      // Recorded even if the member has begun to close meanwhile, so that `release` still names the chosen successor.
       this.#resignation = merged(this.#resignation, resignation);
       const ended = this.#hasQuit ? undefined : this.#endWork(reason);
       if (ended !== undefined) await ended;
@@ -261,12 +290,15 @@ export class ElectionHandle {
     return { identity: this.identity, election: this.election, token, claim: 0, hasLease, onRefused };
   }
 
-  /** Handles the fence's refusal of work whose lease holds. Only a new lead has a higher token. */
+  /**
+   * Called when `fence()` has refused this member's token although its lease holds. The same token would be refused
+   * again, and only a new leadership has a higher one, so the member logs the error and resigns.
+   */
   resignRefused({ message }: Error, remedy: string): void {
     const { clock } = this.#owner;
     const refused = this.#refused ??= StandAside.exact(DEFAULTS.firstBackoff, DEFAULTS.longestBackoff, clock);
     const now = clock.now();
-    // A job runs without the lead while its member stands aside.
+    // A job can run without the lead, and be refused again while its member stands aside. That is no new failure.
     if (this.token === null && now < refused.endsAt) return;
     this.#owner.log("error", "fence-refused", `${message}. ${remedy}`);
     if (now >= refused.endsAt + refused.longest) refused.reset();
@@ -278,11 +310,14 @@ export class ElectionHandle {
   relocate(to: string | undefined): void {
     if (to !== undefined && this.#handOvers > 0) return;
     if (to !== undefined && this.#runs?.isLive()) return void (this.#deferred = to);
-    // If the successor is gone, the lead stays, and the loop asks again when there is another.
+    // If the successor cannot lead any more, this member keeps the lead, and the loop asks again when it has another.
     this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
   }
 
-  /** Called between two runs of a job, which may leave the loop no other moment to move the lead. */
+  /**
+   * Carries out a move of the lead that was put off during a job's run. It is called between two runs, because a job
+   * whose runs follow each other without a pause would otherwise never be rebalanced.
+   */
   relocateIfAsked(): void {
     const to = this.#deferred;
     this.#deferred = undefined;
@@ -303,7 +338,7 @@ export class ElectionHandle {
     return this.#endWork(reason);
   }
 
-  /** Hands over after {@linkcode quit}, ahead of the member's other leads. */
+  /** Resigns in this election after {@linkcode quit}, without waiting for the member to leave or withdraw. */
   release(reason: "closed" | "requested"): void {
     this.#resignation = merged(this.#resignation, { reason });
     void this.#resignNow();
@@ -331,21 +366,24 @@ export class ElectionHandle {
     return ended?.then(() => this.view.silence(true));
   }
 
-  /** The work has ended, so the lead has to end too, even if the successor is gone by now. */
+  /**
+   * Tells the loop to resign. If the named successor can no longer lead, it resigns without naming one, because the
+   * work has already been stopped.
+   */
   async #resignNow(): Promise<void> {
     const resignation = this.#resignation ?? {};
     this.#resignation = undefined;
     if (await this.#ask(resignation) !== undefined) await this.#ask({ ...resignation, to: undefined });
   }
 
-  /** Resolves with the reason why the named successor cannot lead, if any. */
+  /** Sends a resignation to the loop. Resolves with the reason why the named successor cannot lead, if there is one. */
   #ask(resignation: Resignation & { readonly isCheck?: boolean }): Promise<string | undefined> {
     const { over, requests, post } = this.#owner;
     if (over.aborted) return Promise.resolve(undefined);
     return requests.open((request) => post({ type: "resign", request, ...resignation, ...this.#scope }));
   }
 
-  /** Sets whether something keeps this member from using the lead, so that any other should have it. */
+  /** Sets whether a local problem keeps this member from doing the work. It then leads only if no other member can. */
   setObstacle(hasObstacle: boolean): void {
     this.#hasObstacle = hasObstacle;
     this.#reviewLastResort();
@@ -358,17 +396,18 @@ export class ElectionHandle {
     this.#owner.post({ type: "last-resort", isLastResort, ...this.#scope });
   }
 
-  /** Handles this member's election. */
+  /** Handles the report that this member was elected. */
   take(office: LifecycleEvents["elected"]): void {
     this.#office = office;
     this.#tell("elected", office);
     this.work.begin(office.token);
   }
 
-  /** Handles a change of leader, which the roster already has. */
+  /** Handles the report of a new leader. The roster must have been updated first. */
   follow(leader: LeaderInfo | null): void {
     this.#tell("leader", leader);
-    // With quorum "none" a leader that meets another continues under a higher token, without a new `elected`.
+    // With quorum "none", a leader that meets another leader may continue under a higher token, without a new
+    // `elected`.
     if (leader !== null && leader.id === this.#office?.id && leader.token !== this.#office.token) {
       this.work.begin(leader.token);
     }
@@ -379,12 +418,12 @@ export class ElectionHandle {
     const office = this.#office;
     if (office === undefined) return;
     this.#office = undefined;
-    // Reports lag behind the shared view: work may already run under the next leadership.
+    // Reports arrive later than the shared view changes, so work may already run under a newer token. That is spared.
     this.work.end(reason, this.view.term());
     this.#tell("resigned", { ...office, reason });
   }
 
-  /** Returns what an exit has to write to this store for a job's run. */
+  /** Returns what must be written to this store for a job's run, if the process exits during the run. */
   lastWrite(store: Witness): LastWrite | undefined {
     return this.#runs?.lastWrite(store);
   }
@@ -394,25 +433,28 @@ export class ElectionHandle {
     return this.#runs?.isWorking() === true;
   }
 
-  /** Wakes a run that sleeps until its lease runs low. */
+  /** Makes a job's run check its lease again, because the lease may end earlier than the run expects. */
   reviewLease(): void {
     this.#runs?.reviewLease();
   }
 
-  /** Requests a token for the term. `null` cancels the request. */
+  /** Requests a token for the term from the option `fencing`. `null` cancels the request. */
   mint(term: number | null): void {
     void this.#minting?.request(this.#hasQuit ? null : term);
   }
 
   #tell<Name extends keyof ElectionEvents>(name: Name, detail: LifecycleEvents[Name]): void {
-    // Each deploy moves all jobs and shards, and every member hears of every move.
+    // Jobs and shards log at the level debug, because each deploy moves all of them, and every member logs every move.
     const isRoutine = this.#runs !== undefined || this.#isShard;
     this.#owner.log(isRoutine ? "debug" : "info", name, EVENT_TEXTS[name](detail), { ...detail ?? { id: null } });
     emit(this.#target, name, detail);
   }
 }
 
-/** Prepares a hand-over of these handles for the application, whose work may await it. */
+/**
+ * Returns the promise that the application gets for a hand-over of these handles. If the caller is work that the
+ * hand-over waits for, the promise resolves early, or the two would wait for each other. See `running_work.ts`.
+ */
 export function awaitable(
   handles: readonly ElectionHandle[],
   { watch }: Pick<HandleOwner, "watch">,
@@ -423,7 +465,7 @@ export function awaitable(
   return RunningWork.forCaller(handOver, busy) ?? watch?.(handOver) ?? handOver;
 }
 
-/** Combines two requests to resign. The application's wishes prevail over the loop's. */
+/** Combines two requests to resign. A request by the application replaces the loop's rebalancing (`"outweighed"`). */
 function merged(earlier: Resignation | undefined, later: Resignation): Resignation {
   if (earlier === undefined || earlier.reason === "outweighed") return later;
   if (later.reason === "outweighed") return earlier;

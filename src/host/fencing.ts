@@ -39,8 +39,8 @@ export interface MintRequest {
  */
 export interface Fencing {
   /**
-   * How long `mint` may take, in ms. A member that leads because no other can allows twice as long after each failure,
-   * up to a minute.
+   * How long `mint` may take, in ms. A member whose last mint has failed leads only if no other member can. While that
+   * lasts, each failure doubles this time, up to a minute.
    *
    * @default Five times the member's `timeout`, and at least 5000
    */
@@ -49,8 +49,9 @@ export interface Fencing {
    * Mints the token of a new leadership. The member does not lead until this resolves. It gives the lead away and backs
    * off if this rejects, or takes longer than `mintTimeout`.
    *
-   * If the token is above the term, the member raises its term and calls once more. It accepts the second token as it is.
-   * Peers know only the term, so their `leader().token` may then be lower than the leader's own `token`.
+   * If the token is above the term, the member raises its term and calls `mint` once more. It accepts the second token
+   * even if that is above the new term. Peers know only the term, so their `leader().token` may then be lower than the
+   * leader's own `token`.
    *
    * @param request The leadership that needs a token.
    * @returns The token: a safe integer, at least `request.term`.

@@ -1,5 +1,5 @@
 /**
- * Handing over all of a member's leads.
+ * Hands over all of a member's leads when it closes. Each lead is kept until the work under it has ended.
  *
  * @module
  */
@@ -8,14 +8,16 @@ import { endsWithin } from "../base/waits.ts";
 import type { ClosedError } from "../base/errors.ts";
 import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
 
-/** Returns the elections whose leads the loop must keep until their work has ended. The default one has no name. */
+/**
+ * Returns the names of the elections whose leads must be kept until their work has ended. "" is the default election.
+ */
 export function keptBy(handles: readonly ElectionHandle[]): string[] {
   return handles.filter(({ isBusy }) => isBusy).map(({ election }) => election ?? "");
 }
 
 /** What closing needs if there is work to wait for. */
 export interface Closing {
-  /** Tells the loop to stop standing, and to hand over all other leads. */
+  /** Tells the loop to stop being a candidate, and to hand over all leads except those in `keep`. */
   stepDown(keep: readonly string[]): void;
   /** Creates the error that ends the waits for a lead. */
   error(): ClosedError;
@@ -39,7 +41,11 @@ export function quitAll(
   return releaseEach(ending, owner);
 }
 
-/** The leave releases all named leads in one message, so they wait for each other, but only for one period. */
+/**
+ * Releases each lead once its work has ended. When the member leaves, one message releases all of its named leads,
+ * which is cheaper than a resignation for each. So a named lead waits up to one `period` for the rest of the work, and
+ * is released by itself only if that takes longer, or if it has a named successor.
+ */
 async function releaseEach(
   ending: ReadonlyMap<ElectionHandle, Promise<void>>,
   { period, clock }: HandleOwner,

@@ -1,5 +1,10 @@
 /**
- * The seam through which `@polis/democracy/fence` learns whose work calls it.
+ * Tells `@polis/democracy/fence` whose work calls it. `fence()` guards a database transaction: it locks the election's
+ * _row_ in a table of its own, and _refuses_ the work if the row has seen a higher token. The row also keeps the
+ * _progress_ that the work saves.
+ *
+ * Each leadership and each run of a job is described by a _holder_, which is attached to the work's abort signal. The
+ * fence reads the token from the holder, and reports back through it.
  *
  * @module
  */
@@ -13,7 +18,7 @@ import { randomBoot } from "../ipc/random_boot.ts";
 /** A member, as the fence's table names it. */
 export interface Identity {
   readonly cluster: string;
-  /** Random, because two processes can have one `id`. */
+  /** A random id. The member's own `id` would not do, because two processes can have the same. */
   readonly member: string;
   /** Whether nobody chose the cluster's name, so that another service may have the same. */
   readonly isUnnamed: boolean;
@@ -22,7 +27,9 @@ export interface Identity {
   warnOnce(text: string): void;
 }
 
-/** Returns a new member's identity. `scope` is that of a test. */
+/**
+ * Returns a new member's identity. `scope` is set only in a test, and keeps its rows apart from those of other tests.
+ */
 export function newIdentity(
   { cluster, isUnnamed, scope }: Pick<Identity, "cluster" | "isUnnamed"> & { readonly scope: string | undefined },
   log: Log,
@@ -36,17 +43,17 @@ export function newIdentity(
   };
 }
 
-/** One firing of a schedule, through all its attempts. */
+/** One time at which a schedule is due or was triggered by hand. All attempts to run it share this value. */
 export interface FiringId {
   readonly at: number;
   readonly isTriggered: boolean;
 }
 
-/** What the fence knows when it has failed to get its row. */
+/** What is known after `fence()` has failed to lock its row. */
 export interface FailedFence {
   /** The ms for which a frozen process can keep the row locked. */
   readonly lockLimit: number;
-  /** Whether it has seen another transaction hold the row. Without that, the database may only be slow or away. */
+  /** Whether `fence()` saw another transaction hold the row. If not, the database may only have been slow or down. */
   readonly hasMetRival: boolean;
 }
 
@@ -56,27 +63,45 @@ export interface FenceHolder {
   /** The name; undefined for the default election. */
   readonly election: string | undefined;
   readonly token: number;
-  /** Orders a member's runs that share a token. It is 0 for all work under one leadership. */
+  /** Orders the runs of a job that one member makes under the same token. It is 0 for work that is not a job. */
   readonly claim: number;
   readonly firing?: FiringId;
-  /** The job's other firings that may run again: those that `retry` offers, and one that waits for another attempt. */
+  /**
+   * The job's other firings that may run again, after the command `retry` or as a further attempt. The fence keeps
+   * their progress when it drops that of old firings.
+   */
   readonly resumable?: readonly FiringId[];
-  /** Those of `firing` and `resumable` whose progress its last `fence` found evicted. The fence will always refuse them. */
+  /**
+   * Set by `fence()`: the firings among `firing` and `resumable` whose progress may have been dropped from the row. The
+   * fence will always refuse them, because they could repeat writes that they have already committed.
+   */
   evicted?: readonly FiringId[];
-  /** When a `runOnce` was last removed. */
+  /** When the record of this `runOnce` job was last removed, in Unix ms. Progress from before that is discarded. */
   readonly removedAt?: number;
-  /** Of its last fenced transaction. `since` is on the machine's monotonic clock. */
+  /**
+   * Set by `fence()`: the ms without a statement after which Postgres ends the last fenced transaction, and when that
+   * transaction was fenced, on the machine's monotonic clock.
+   */
   idleLimit?: { readonly ms: number; readonly since: number };
-  /** Of its last `fence` that has not got the row. */
+  /** Set by the last call of `fence()` that failed to lock the row. */
   failedFence?: FailedFence;
   hasLease(): boolean;
-  /** `remedy` is for a holder whose lease still holds. There is none if a higher token would not help. */
+  /**
+   * Called when the fence refuses this holder. `remedy` is advice to log if the holder's lease still holds. It is
+   * absent if a higher token would not help.
+   */
   onRefused(error: Error, remedy?: string): void;
-  /** Called with the error if another transaction kept this holder from its row, and without once it has the row. */
+  /**
+   * Called with the error if another transaction kept `fence()` from locking the row, and without arguments once the
+   * row is locked. `awaitsTable` says that the other transaction was creating the fence's table.
+   */
   setConflict?(error?: unknown, awaitsTable?: boolean): void;
 }
 
-/** Names the idle limit if it may be why the work has thrown. Most drivers only say that their connection is gone. */
+/**
+ * Warns if the work may have failed because Postgres ended its fenced transaction for being idle. Most drivers would
+ * only say that their connection is gone.
+ */
 export function explainFailure({ idleLimit, identity }: FenceHolder, error: unknown): void {
   if (idleLimit === undefined || SYSTEM_CLOCK.now() - idleLimit.since < idleLimit.ms) return;
   if (!/connection|ECONNRESET|EPIPE|already (?:released|complete)/iu.test(messagesIn(error).join())) return;
@@ -91,7 +116,9 @@ export function explainFailure({ idleLimit, identity }: FenceHolder, error: unkn
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const HOLDER = Symbol.for("@polis/democracy/holder");
 
-/** Ties a holder to the signal of its work, which survives any copy of the work's argument. */
+/**
+ * Attaches a holder to the signal of its work. The signal is still there if the application copies the work's argument.
+ */
 export function setHolder(signal: AbortSignal, holder: FenceHolder): void {
   Object.defineProperty(signal, HOLDER, { value: holder });
 }

@@ -1,5 +1,9 @@
 /**
- * The application's side of the loop. Starts the loop in a worker or on this thread, and detects when it dies.
+ * The application's side of the _loop_, which is the code that runs the election and owns the socket. This module
+ * starts the loop in a worker or on this thread, passes on commands and reports, and detects when the loop dies.
+ *
+ * It also writes _stamps_: the current time, stored in shared memory by a timer. When the stamps stop, the worker knows
+ * that this thread is blocked.
  *
  * @module
  */
@@ -52,7 +56,7 @@ export interface HostStart {
   /** How to find the address to bind, if the settings have none. */
   readonly search?: SourceSearch;
   readonly log: Log;
-  /** Replaces the machine in tests of applications. */
+  /** A test's replacement for the real clock and loop. */
   readonly platform: Platform | undefined;
 }
 
@@ -63,19 +67,26 @@ export interface HostHandlers extends Pick<StoreUser, "silentPeers" | "mayLead">
   onReport(report: News): void;
   /** Called at most once, if the loop ends without being closed. No other handler is called afterwards. */
   onDeath(error: Error): void;
-  /** The loop prepares its leave only if this is given. */
+  /**
+   * Receives ready-made datagrams by which another process can announce this member's leave after it has died. The loop
+   * makes them only if this is given.
+   */
   readonly onLeave?: LeaveListener;
 }
 
 /** Maximum time between two stamps, in ms. A short `stallTimeout` lowers it to a tenth of that timeout. */
 const STAMP_PERIOD = 1000;
-/** Maximum time for the loop to announce its leave, and the grace period after that, in ms. */
+/** The most time that a close allows the loop for announcing its leave, in ms. */
 const LONGEST_FAREWELL = 10_000;
+/** The ms that a close adds to all of the loop's own time limits, before it terminates the worker. */
 const CLOSE_GRACE = 1000;
 const OTHER_DATE =
   "Date.now() differs between this thread and the worker, so this member may never lead. If a preload " +
   'or a test changes Date, do the same in the module of "workerUrl", or use isolation: "none"';
-/** A message arrives within a turn or two. If the timer of the stamps fires this often first, it was held back. */
+/**
+ * A worker's message normally arrives within a turn or two of the event loop. If the stamp timer fires this many times
+ * between the sending of `ready` and its arrival, the runtime is holding messages back.
+ */
 const OVERTAKING_STAMPS = 4;
 const HELD_BACK =
   "This member's start was delayed, and its events will be too, because the runtime holds back messages. " +
@@ -83,13 +94,16 @@ const HELD_BACK =
 
 /** A loop and the memory that it shares with this thread. */
 export class Host {
-  /** This member, as its stores see it. */
+  /** What the calls to a store need of this member, such as its timeout and where warnings go. */
   readonly user: StoreUser;
   readonly clock: Clock;
   readonly view: LeaseView;
   readonly leases: SharedLeases = new SharedLeases();
   readonly counters: Counters = new Counters();
-  /** Whether the host will prove this member's end, so that nothing is lost if it cannot record that. */
+  /**
+   * Whether a successor on this machine will be able to prove that this member has ended. If so, the successor need not
+   * wait even if this member exits without recording its end in the witness.
+   */
   isEndProvable = false;
   readonly #incoming = new Backlog("incoming");
   readonly #outgoing = new Backlog("outgoing");
@@ -98,18 +112,21 @@ export class Host {
   readonly #settings: Settings;
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
-  /** In ms since 1970. */
+  /** When this object was created, in ms since 1970. */
   readonly #createdAt: number;
   readonly #stamps: ReturnType<typeof setInterval> | undefined;
   readonly #relay: WitnessRelay | undefined;
   readonly #threadPlan: ThreadPlan | undefined;
-  /** When the latest stamps before the loop's `ready` were made, in ms since 1970. */
+  /** The times of the last few stamps before the loop's `ready` arrived, in ms since 1970. See `#isHeldBack`. */
   #earlyStamps: number[] = [];
   #unshareThread: (() => void) | undefined;
   /** Aborts once the loop has ended, or will never start. */
   readonly #ended = new AbortController();
+  /** Whether the loop has been sent its `start`. */
   #isStarted = false;
+  /** Whether the loop has reported `ready`, so its socket is bound. */
   #bound = false;
+  /** Whether the loop has been terminated or has died. Commands and reports are dropped from then on. */
   #over = false;
   #closing: Promise<void> | undefined;
   #closed: (() => void) | undefined;
@@ -120,7 +137,7 @@ export class Host {
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
     this.#createdAt = this.clock.wall();
     this.view = new LeaseView(this.leases, undefined, new LeaseClock(this.clock));
-    // The members of a test have only the hosts of their addresses.
+    // Simulated members all run on one kernel, so only the hosts in their addresses tell their machines apart.
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
     const log = retraced(start.log);
@@ -146,7 +163,10 @@ export class Host {
         this.#die(error));}
   }
 
-  /** Finds this member's address, and makes it known to its witness. */
+  /**
+   * Completes the settings before the loop starts. It finds this member's address if none was given, and registers the
+   * member with a witness that can prove the end of other members.
+   */
   async #prepare(
     given: Settings,
     { search, log }: HostStart,
@@ -187,7 +207,7 @@ export class Host {
     });
   }
 
-  /** Sends a command to the loop. Does nothing if the loop has ended, or for a message if too many wait. */
+  /** Sends a command to the loop. It is dropped if the loop has ended, and so is a `send` if too many are queued. */
   post(command: LoopCommand, transfer?: readonly object[]): void {
     if (this.#over) return;
     if (command.type === "send" && !this.#outgoing.admits(command)) return;
@@ -262,7 +282,7 @@ export class Host {
       this.#lastRun.write(this.clock.now());
       return this.#relay?.serve(report, (answer) => this.post(answer));
     }
-    // Send a second clock reading, because thread startup delayed the first.
+    // On `ready`, the loop gets a second reading of this thread's clock, because the worker's start delayed the first.
     if (report.type === "ready") {
       this.#bound = true;
       this.#unshareThread = this.#threadPlan?.share(this);
@@ -276,7 +296,10 @@ export class Host {
     this.#handlers.onReport(report);
   }
 
-  /** Whether this thread has had several turns since the loop sent its `ready`. One period is allowed for the sending. */
+  /**
+   * Whether the runtime has held back the loop's `ready`, sent at `sentAt`: this thread was free to run several timers
+   * before the message arrived. Stamps within one period of `sentAt` do not count, because the sending takes time.
+   */
   #isHeldBack(sentAt: number): boolean {
     const overtaking = this.#earlyStamps.filter((at) => at > sentAt + STAMP_PERIOD);
     return overtaking.length === OVERTAKING_STAMPS;
@@ -296,7 +319,8 @@ export class Host {
     this.#unshareThread?.();
     clearInterval(this.#stamps);
     if (!this.#isStarted) this.#ended.abort();
-    // The abort frees the votes for this member, so its loop must have stopped.
+    // On this abort, a witness may tell other members that this one has ended, and they then take over at once. So the
+    // loop must have stopped first.
     return this.#thread.terminate().then(() => this.#ended.abort());
   }
 
@@ -320,7 +344,7 @@ export class Host {
       this.#die(explainWorkerFailure(error, { url, isGiven: given !== undefined, hasStarted: this.#bound }));
     try {
       url ??= workerEntry();
-      // The state file needs fsync, which no flag allows in a confined thread.
+      // The worker is kept out of Node's permission model, which forbids the fsync that the state file needs.
       return spawn(url, `democracy ${this.#settings.id}`, failed, flagsForThread({ isConfined: false }));
     } catch (error) {
       soon(() => failed(error instanceof Error ? error : new Error(String(error))));
@@ -329,7 +353,9 @@ export class Host {
   }
 }
 
-/** Names the running kernel as the member's machine, unless its witness names another. */
+/**
+ * Uses Linux's boot id as the name of the member's machine, if `adaptiveOutage` needs one and the witness gives none.
+ */
 function withMachine(settings: Settings): Settings {
   const { witness } = settings;
   if (witness?.isAdaptive !== true || witness.machine !== undefined) return settings;

@@ -1,5 +1,8 @@
 /**
- * The seam through which `@polis/democracy/jobs` uses a member.
+ * The interface through which `@polis/democracy/jobs` uses a member.
+ *
+ * Some of it concerns a _former lock_: the Kubernetes lock of the election library that the application used before
+ * this one. During that migration the old pods may still run the jobs, so members run none until they hold the lock.
  *
  * @module
  */
@@ -26,43 +29,62 @@ export interface JobHost {
   readonly settle: number;
   /** The member's own `patience`, in ms. */
   readonly patience: number;
-  /** Each takes the usual ms of a wait, and returns this member's. */
+  /**
+   * Lets the fake member of tests change the waits of jobs. Each function takes the usual length of a wait in ms, and
+   * returns the length to use. A real member returns it unchanged.
+   */
   readonly waits: {
-    /** A wait after a failure that no option has asked for. */
+    /** For a wait after a failure, unless the application has set its length with an option. */
     failureDelay(ms: number): number;
-    /** The time until a poll, or until a lease needs care. */
+    /** For the time until the store is polled, or until a run's lease is checked or renewed. */
     pollDelay(ms: number): number;
   };
   readonly roster: Pick<Roster, "has" | "size">;
-  /** Whether a test decides its elections. No rule of a job may depend on this. */
+  /**
+   * Whether this is a fake member, whose elections a test decides. The rules for running jobs must not depend on this.
+   */
   readonly isFake: boolean;
-  /** Whether a run may rest on a lease in its record. A former lock covers only the elections' leases. */
+  /**
+   * Whether a run may be protected by a lease in the job's record, and so outlast the lead. It is false with a former
+   * lock, which keeps the old pods out only for as long as the elections' leases last.
+   */
   readonly hasRecordLeases: boolean;
   readonly clock: Clock;
   /** The default store for job records. */
   readonly store: Witness | undefined;
-  /** This member, as its stores see it. */
+  /** What the calls to a store need of this member, such as its timeout and where warnings go. */
   readonly user: StoreUser;
   /** Whether nobody chose the cluster's name, so that another service may have the same. */
   readonly isUnnamed: boolean;
   /** Aborts with a reason once the member has closed or failed. */
   readonly over: AbortSignal;
-  /** Its `MemberJobs`, which the library never loads. */
+  /**
+   * The `MemberJobs` that all jobs of this member share. It has no type here, as this entry point never loads the jobs.
+   */
   jobs?: unknown;
-  /** Called when a test lets the time of a fake pass. */
+  /** Called when a test advances the clock of a fake member. */
   onAdvance?: () => void;
-  /** Returns the Unix ms up to which the pods of a former lock ran the schedules, or undefined while that is unknown. */
+  /**
+   * Returns when the members took the former lock from the old pods, in Unix ms, or 0 if there was none to take.
+   * Returns undefined while they do not hold it.
+   */
   inChargeSince(): number | undefined;
-  /** Returns the Unix ms after which those pods may have run no more firings, if that is known. */
+  /**
+   * Returns when the old pods last renewed the former lock, in Unix ms, if that is known. Firings between then and
+   * `inChargeSince` may have run nowhere.
+   */
   gapStart(): number | undefined;
-  /** Whether it waits for a former lock, without which no job runs. */
+  /** Whether the member is waiting for the former lock. No job runs meanwhile. */
   isLockedOut(): boolean;
   isLeaving(): boolean;
-  /** Whether the voters run beyond its reach. */
+  /** Whether the voters are running, but this member cannot reach them. */
   isCutOff(): boolean;
-  /** Whether it may begin a run without the lead: it is eligible, and needs no minted token. */
+  /**
+   * Whether the member may begin a run without leading the job's election. It must be eligible, have no former lock,
+   * and not need a token from the option `fencing`.
+   */
   mayBypass(): boolean;
-  /** Whether the platform does not list it, and a member that it lists is alive. */
+  /** Whether the platform, such as Kubernetes, does not list this member, while a member that it does list is alive. */
   isBesideListed(): boolean;
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;
@@ -70,10 +92,10 @@ export interface JobHost {
   enter(election: string, runs: Runs, target: EventSink): NamedHandle;
   /** Sends a value to the jobs of all live peers, at best effort. */
   publish(value: unknown): void;
-  /** Takes what the jobs of peers send, from now on. */
+  /** Sets the listener for the values that the jobs of peers publish from now on. */
   subscribe(listener: (value: unknown, from: string) => void): void;
   readonly onWork?: Platform["onWork"];
-  /** Called before each wait for a lead. */
+  /** Only for a fake member: called before a job waits for the lead of its election. */
   readonly onWait?: (election: string) => void;
   readonly log: Log;
 }
@@ -81,7 +103,7 @@ export interface JobHost {
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const JOB_HOST = Symbol.for("@polis/democracy/job-host");
 
-/** Members that have not subscribed, as those of 0.2.0, drop its messages in silence. */
+/** The channel on which jobs publish. Members that have not subscribed, such as those of 0.2.0, ignore its messages. */
 const JOB_CHANNEL = "@polis/democracy/jobs";
 
 /** Makes `member` the host of the jobs that are given `democracy`. */

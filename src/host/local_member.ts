@@ -1,5 +1,10 @@
 /**
- * The application thread's side of a member. It stores the loop's reports, emits events and acts on them.
+ * The application thread's side of a member. The election is run by the _loop_, usually in a worker. This class stores
+ * the loop's reports, emits events and acts on them.
+ *
+ * A member is _joining_ until its socket is bound, and then _running_. A close first waits for the application's work,
+ * while the member keeps the leads that the work needs. The member is then _over_, and the loop leaves the cluster. It
+ * is also over if the loop dies.
  *
  * @module
  */
@@ -52,7 +57,7 @@ export class LocalMember {
   /** Resolves when the socket is bound. */
   readonly ready: WatchedPromise<void>;
   readonly settings: Settings;
-  /** The defaults for all of its elections. */
+  /** The default `settle` and `patience` for all of this member's elections. */
   readonly waits: Waits;
   readonly log: Log;
   readonly host: Host;
@@ -71,7 +76,10 @@ export class LocalMember {
   readonly #takesCtrlC: boolean;
   /** Aborts with a reason when this member closes or fails. */
   readonly #over = new AbortController();
-  /** Resignations, withdrawals and updates that await the loop. An answer says why a named successor cannot lead. */
+  /**
+   * Resignations, withdrawals and updates that the loop has yet to confirm. The answer is undefined, or the reason why
+   * the successor that a resignation names cannot lead.
+   */
   readonly #requests = new Requests<string | undefined>();
   /** Unregisters the handlers of the process's exit and signals. */
   readonly #callOffExit: () => void;
@@ -79,7 +87,9 @@ export class LocalMember {
   /** False once any call has asked to close without grace. */
   #isGraceful = true;
   #joined = false;
+  /** Without a witness: whether the list of voters includes this member. */
   #isVoter = true;
+  /** Whether this member has been removed from the list of peers, and so must not lead. */
   #isDelisted = false;
   #quorumReport = NO_QUORUM;
   #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
@@ -195,17 +205,17 @@ export class LocalMember {
     return this.#over.signal.aborted || this.#closing !== undefined;
   }
 
-  /** Whether it has joined, and has not begun to close. */
+  /** Whether the member has joined, and has not begun to close. */
   isRunning(): boolean {
     return this.#joined && !this.isLeaving();
   }
 
-  /** Whether it is willing to lead, and listed. */
+  /** Whether the member has joined, is `eligible`, and has not been removed from the list of peers. */
   mayLead(): boolean {
     return this.roster.self.eligible && this.#joined && !this.#isDelisted;
   }
 
-  /** See `Following`. */
+  /** Whether the platform, such as Kubernetes, does not list this member, while a member that it does list is alive. */
   isBesideListed(): boolean {
     return this.#following.isBesideListed();
   }
@@ -224,12 +234,15 @@ export class LocalMember {
     return this.awaitable(handles, Promise.all([applied, ...handOvers]).then(() => {}));
   }
 
-  /** Prepares a hand-over of these handles for the application, whose work may await it. */
+  /**
+   * Returns the promise that the application gets for a hand-over of these handles. If the caller is work that the
+   * hand-over waits for, the promise resolves early, or the two would wait for each other.
+   */
   awaitable(handles: readonly ElectionHandle[], handOver: Promise<void>): Promise<void> {
     return awaitable(handles, this.#owner, handOver);
   }
 
-  /** Whether it has joined, may vote if it is a voter, and has not begun to close. */
+  /** Whether the member has joined, may vote if it is a voter, and has not begun to close. */
   isReady(): boolean {
     return this.roster.ready && this.#closing === undefined;
   }
@@ -243,7 +256,10 @@ export class LocalMember {
     return { needed, reachable, voters, why, ...this.settings.witness && { witness } };
   }
 
-  /** Whether its witness waits for a former lock. */
+  /**
+   * Whether the member is waiting for a _former lock_: the Kubernetes lock of the election library that the application
+   * used before, which its old pods may still hold.
+   */
   isLockedOut(): boolean {
     return !this.#over.signal.aborted && this.#quorumReport.errorKind === "former-lock";
   }
@@ -260,7 +276,7 @@ export class LocalMember {
     return [this.handle, ...this.named.all()];
   }
 
-  /** Sends a message to all others. */
+  /** Sends a custom message to all peers. */
   spread(message: EncodedMessage): void {
     this.#wantMember(message.channel ? "publish" : "send");
     this.host.post({ type: "send", ...message }, transferOf(message));
@@ -282,7 +298,7 @@ export class LocalMember {
     signal.throwIfAborted();
   }
 
-  /** Warns of how the member is set up. */
+  /** Logs a warning about the member's configuration. */
   advise(text: string): void {
     this.log("warn", "configuration", text);
   }
@@ -295,22 +311,28 @@ export class LocalMember {
     return this.awaitable(this.#handles(), this.#end({ graceful }));
   }
 
-  /** `signal` is set if its abort caused the close. */
+  /**
+   * Begins to close, or returns the close that is under way. `end.signal` is the signal whose abort caused it, if any.
+   */
   #end(end: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void> {
     if (!end.graceful) {
       this.#isGraceful = false;
-      // This ends a graceful stay. It does not cut short work that is still ending.
+      // If the work has ended, the member may be staying only to vote for its peers, and this makes it leave at once.
+      // Work that is still ending is not cut short.
       if (this.#over.signal.aborted) void this.#leave();
     }
     if (this.#closing !== undefined) return this.#closing;
-    // Abort listeners run before `#close` returns, and must find the member closing.
+    // `#closing` is set first, because `#close` aborts the work, whose abort listeners must find the member closing.
     let begin = (_: Promise<void>): void => {};
     this.#closing = new Promise((resolve) => begin = resolve);
     begin(this.#close(end.signal));
     return this.#closing;
   }
 
-  /** Tells the loop to leave. Until then the member may hold leases, so it has to follow the list. */
+  /**
+   * Tells the loop to leave. During a graceful close the member may still hold leases, so discovery keeps updating its
+   * list of peers until the loop has ended.
+   */
   #leave(): Promise<void> {
     const closed = this.host.close(this.#isGraceful);
     if (!this.#isGraceful) this.#following.stop();
@@ -324,7 +346,7 @@ export class LocalMember {
       error: () => closedError("lead", id, signal),
     });
     this.#observer?.review();
-    // Capturing a stack trace would delay the hand-over.
+    // The error is created only if it is needed, because capturing its stack trace would delay the hand-over.
     if (!this.#joined) this.#settle.reject(closedError("join", id, signal));
     if (ended !== undefined) {
       void logCloseWait(ended, this.#handles(), this.#owner, this.#takesCtrlC);
@@ -380,7 +402,8 @@ export class LocalMember {
       case "quorum":
         return void (this.#quorumReport = news.quorum);
       case "log":
-        // A member that closes stands no more, and may wait long for its jobs.
+        // A closing member is no candidate, so a failed election is not its concern, however long it waits for its
+        // jobs.
         return this.isLeaving() && news.line[1] === "election-failed" ? undefined : this.log(...news.line);
       default:
         // Only `done` remains. Any other unhandled report would fail to compile here.
@@ -449,7 +472,8 @@ export class LocalMember {
     this.#following.stop();
     this.#settle.reject(error);
     this.#over.abort(error);
-    // Two handles can share an election, while the earlier one withdraws.
+    // Found before the loop below clears the roster, because two handles can share an election while the earlier one
+    // withdraws, and both must learn that its leader is gone.
     const withLeader = new Set(this.#handles().filter(({ known }) => known !== null));
     for (const handle of this.#handles()) {
       handle.view.silence(true);
@@ -462,7 +486,8 @@ export class LocalMember {
     const peers = this.roster.clear();
     for (const peer of peers) this.#emit("removed", peer);
     this.#endRequests();
-    // Fall back to the console only for errors that reach the application in no other way.
+    // Without any configured logger the line would go to the console. It is left out if the application gets the error
+    // anyway, through an `error` listener or by awaiting `ready`.
     const isHeard = this.#listener.hears("error") || (!this.#joined && this.ready.isAwaited);
     if (this.#hasLogger || !isUnconfigured() || !isHeard) {
       this.log("error", "member-failed", "The election failed on this machine", { err: error });

@@ -1,5 +1,7 @@
 /**
- * Requests fencing tokens, with a deadline and a backoff.
+ * _Mints_ fencing tokens: requests them from the option `fencing`, with a deadline, when this member has won an
+ * election. After a failure the member resigns and _stands aside_, so that another member can try. For a longer time it
+ * is also a _last resort_, which leads only if no other member can.
  *
  * @module
  */
@@ -15,26 +17,35 @@ import { StandAside } from "./stand_aside.ts";
 import { TroubleLog } from "../base/log/trouble.ts";
 import type { Log } from "../base/log/events.ts";
 
-/** The default deadline is this many timeouts, and at least `least` ms. Doubling ends at `most` ms. */
+/**
+ * The default deadline of a request is `timeouts` times the member's `timeout`, and at least `least` ms. Failures
+ * double it, up to `most` ms.
+ */
 const DEADLINE = { timeouts: 5, least: 5000, most: 60_000 };
-/** The longest time that a member stands aside after a failed mint, in ms. It bounds the recovery of a whole cluster. */
+/**
+ * The longest time that a member stands aside after a failed mint, in ms. If all members have failed, the cluster gets
+ * a leader within this time once `fencing` works again.
+ */
 const LONGEST_ASIDE = 30_000;
-/** How long it then leads only if no other member can, in ms. Each turn that it takes leaves the election idle. */
+/**
+ * How long a member is a last resort after a failed mint, in ms. It doubles with each failure in a row, because the
+ * election has no working leader during each attempt that fails.
+ */
 const AS_LAST_RESORT = { first: 30_000, longest: 480_000 };
 
 /** A member's access to its `fencing`. It limits concurrent requests, so that many elections do not flood the server. */
 export class Minter {
   readonly clock: Clock;
-  /** One for all elections. */
+  /** Logs failures and the recovery. All elections share it, so that one outage is not logged for each of them. */
   readonly trouble: TroubleLog;
   readonly #fencing: Fencing;
   readonly #timeout: number;
   readonly #deadline: number;
   readonly #requests = new Semaphore(LIMITS.mints);
-  /** When `fencing` last answered. */
+  /** When `fencing` last answered, in monotonic ms. */
   #answeredAt = -Infinity;
 
-  /** `timeout` is the member's, in ms. */
+  /** `timeout` is the member's option of that name, in ms. */
   constructor(fencing: Fencing, timeout: number, clock: Clock, log: Log) {
     this.clock = clock;
     this.trouble = new TroubleLog(log, "mint");
@@ -43,7 +54,10 @@ export class Minter {
     this.#deadline = fencing.mintTimeout ?? Math.max(DEADLINE.least, DEADLINE.timeouts * timeout);
   }
 
-  /** Returns one election's times aside after failed mints. None is below the two timeouts after any resignation. */
+  /**
+   * Returns the backoff for one election's failed mints. It starts at four timeouts, so that even with jitter it is not
+   * shorter than the two timeouts for which any resignation keeps a member out.
+   */
   newStandAside(): StandAside {
     const first = 4 * this.#timeout;
     return new StandAside(first, Math.max(first, LONGEST_ASIDE), this.clock);
@@ -67,7 +81,7 @@ export class Minter {
     try {
       return await this.#requests.run(() => {
         startedAt = clock.now();
-        // A `fencing` that ignores the signal must not keep its place.
+        // The wait ends on the abort, so that a `fencing` that ignores its signal does not block the queue.
         return unlessAborted(this.#ask({ ...request, signal }), signal);
       }, signal);
     } finally {
@@ -88,7 +102,7 @@ export class Minter {
   }
 }
 
-/** Result callbacks. The first two are not called after the leadership has ended. */
+/** Receives the results of minting. `onToken` and `onFailure` are not called after the leadership has ended. */
 export interface MintingHandlers {
   onToken(term: number, token: number): void;
   /** The member should stand aside for `aside` ms. */
@@ -119,7 +133,7 @@ export class Minting {
     return this.#term;
   }
 
-  /** Why the last request failed, for as long as the member should leave the lead to others. */
+  /** Why the last request failed. It is set for as long as the member should be a last resort. */
   get failure(): string | undefined {
     return this.#failure?.text;
   }
@@ -131,7 +145,7 @@ export class Minting {
     if (term === null) return;
     const { signal } = this.#current = new AbortController();
     try {
-      // A member that leads as the last resort holds up nobody, so a slow `fencing` gets more time.
+      // A last resort is elected only if no other member can lead, so a longer deadline keeps nobody waiting.
       const token = await this.#minter.mint({ ...this.#for, term, signal }, this.#failure ? this.#aside.failures : 0);
       if (signal.aborted) return;
       this.#term = undefined;

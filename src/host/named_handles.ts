@@ -26,8 +26,8 @@ export interface NamedHandle {
 export class NamedHandles {
   readonly #handles = new Map<string, NamedHandle>();
   /**
-   * Handles that have withdrawn and keep their lease while their work ends. The name is free at once, so the commands of a
-   * later handle wait here.
+   * Handles that are withdrawing, and keep their lease until their work has ended. The application may enter the same
+   * election again meanwhile. The new handle's commands then wait in `held` until the old one has withdrawn.
    */
   readonly #leaving = new Map<string, { readonly handle: ElectionHandle; readonly held: LoopCommand[] }>();
   readonly #host: Host;
@@ -48,7 +48,7 @@ export class NamedHandles {
     this.#owner.log("warn", "configuration", advice);
   }
 
-  /** The handle that the loop's reports on that election are about. */
+  /** Returns the handle that gets the reports on this election. A withdrawing handle comes before a newer one. */
   get(election: string): ElectionHandle | undefined {
     return (this.#leaving.get(election) ?? this.#handles.get(election))?.handle;
   }
@@ -96,7 +96,7 @@ export class NamedHandles {
     let withdrawal: Promise<void> | undefined;
     const withdraw = (): Promise<void> => {
       if (withdrawal === undefined) {
-        // An abort listener may call this again.
+        // Set first, because the withdrawal aborts the work, and an abort listener may call `withdraw` again.
         withdrawal = Promise.resolve();
         if (!owner.over.aborted) withdrawal = this.#withdraw(election, handle, post);
       }
@@ -113,7 +113,8 @@ export class NamedHandles {
     const { roster: { self }, requests, over } = this.#owner;
     handle.work.withdraw(new ClosedError(`Cannot lead: ${self.id} has withdrawn from ${describe(election)}`));
     const ended = handle.quit("requested");
-    // Abort listeners have run by now. If one had entered this election again, the withdrawal would end the new handle.
+    // The name is freed only now, after the work's abort listeners have run. If a listener could enter the election
+    // again before that, the withdrawal below would end its new handle.
     this.#handles.delete(election);
     const held: LoopCommand[] = [];
     if (ended !== undefined) {

@@ -8,7 +8,7 @@ import { onAbort } from "../base/abort.ts";
 import { isHotReloaded, optionalVariable } from "../base/permission.ts";
 import type { Options } from "../options/options.ts";
 
-/** A reload may evaluate this module again too. */
+/** The key of the registry of members. It is global, because a reload may evaluate this module again too. */
 const MEMBERS = Symbol.for("@polis/democracy/reloadable-members");
 /** Matches the stack of code that Vite, SvelteKit or Next.js has loaded. */
 const RELOADER = /node_modules[\\/](vite|@sveltejs[\\/]kit)[\\/]|[\\/]\.next[\\/]|webpack-internal:/u;
@@ -21,14 +21,15 @@ const RELOADED =
 interface ReloadableMember {
   /** Aborts when the member closes or fails. */
   readonly over: AbortSignal;
-  /** Whether it has joined, and has not begun to close. */
+  /** Whether the member has joined, and has not begun to close. */
   isRunning(): boolean;
   advise(text: string): void;
 }
 
 /**
- * Call it from the member's constructor. Members that are created together, or are given different ids or addresses, are
- * taken to be meant.
+ * Warns if a running member of this process was given the same cluster, id and address. Members that are created
+ * together get no warning, because none has joined yet. Call this from the member's constructor, so that the stack
+ * shows which tool has loaded the caller.
  */
 export function warnOfReload(
   member: ReloadableMember,
@@ -43,7 +44,10 @@ export function warnOfReload(
   onAbort(member.over, () => members.delete(member));
 }
 
-/** Whether a development server runs the caller. Many shells set NODE_ENV too, and Vitest loads tests with Vite. */
+/**
+ * Whether a development server runs the caller. NODE_ENV alone does not show that, because many shells set it, so the
+ * stack is checked too. Vitest is excluded, because it loads tests with Vite.
+ */
 function isReloadable(): boolean {
   if (isHotReloaded()) return true;
   return optionalVariable("NODE_ENV") === "development" && !optionalVariable("VITEST") &&

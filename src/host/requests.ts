@@ -1,5 +1,5 @@
 /**
- * Tracks pending requests to the loop.
+ * Matches the answers of the loop, which runs the election, to the requests that this thread has sent it.
  *
  * @module
  */

@@ -37,7 +37,7 @@ export type Self = Mutable<Pick<NodeInfo, "id" | "source" | "weight" | "eligible
 /** The members of one cluster, seen by one of them. */
 export class Roster {
   readonly self: Self;
-  /** Whether the local member is ready. */
+  /** Whether the local member has joined and, if it is a voter, may vote. */
   ready = false;
   readonly #peers = new Map<Boot, MemberInfo>();
   /** The last reported leader of each election that has one. The default election has no name. */
@@ -70,7 +70,9 @@ export class Roster {
     return [...this.#peers.values()].some(({ eligible }) => eligible);
   }
 
-  /** Returns an election's last reported leader. Only its lease says whether the local member still leads. */
+  /**
+   * Returns an election's last reported leader. If that is the local member, check its lease, which may have expired.
+   */
   leaderOf(election: string | undefined): LeaderInfo | null {
     return this.#leaders.get(election) ?? null;
   }
@@ -88,7 +90,8 @@ export class Roster {
   /** Updates a member's metadata in every election that it leads. */
   refreshLeaders({ id, source, metadata }: MemberInfo): void {
     for (const [election, leader] of this.#leaders) {
-      // A leader can be removed before its lease ends, and anybody may then take its id.
+      // The address must match too: a leader can be removed before its lease ends, and a new member may then take its
+      // id.
       if (leader.id !== id || leader.source !== source) continue;
       this.#leaders.set(election, { id, source, token: leader.token, ...(metadata && { metadata }) });
     }

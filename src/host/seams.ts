@@ -14,39 +14,51 @@ import type { StoreUser } from "../base/store_calls.ts";
 import type { Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 
-/** One member's use of a witness. */
+/** What a member gives its witness when it starts, so that the witness can tell it which other members have ended. */
 export interface Attachment extends StoreUser {
+  /** The key of the cluster's record. */
   readonly key: string;
-  /** Stands for this member in `Ends`, and in the record's text while it is a voter: 16 random hex digits. */
+  /** 16 random hex digits that identify this member in `Ends`, and in the cluster's record while it is a voter. */
   readonly id: string;
-  /** Identifies the member. Its jobs see the same object. */
+  /** The member's settings. They serve as a key for the member, because its jobs get the same object. */
   readonly settings?: object;
-  /** Takes what the host has proved about other members. A false proof can cause two leaders. */
+  /** Takes proofs, found on this machine, that other members have ended. A false proof can cause two leaders. */
   onEnds(ends: Ends): void;
-  /** Called once this member's successors can expect a proof of its end. */
+  /** Called once the witness is set up so that later members on this machine can prove this member's end. */
   onProvable?(): void;
   /** Takes each text that a `StoreConnection` has read or stored under `key`. */
   onText?(text: string): void;
 }
 
-/** The member neither votes nor reads before this resolves. If it rejects, so does `ready`. */
+/**
+ * Registers a starting member with its witness. The member neither votes nor reads the record before this resolves. If
+ * it rejects, so does the member's `ready`.
+ */
 export type Attach = (attachment: Attachment) => Promise<void>;
 
-/** The worker of a member that may use its witness's thread. */
+/**
+ * The worker of a member that may use the _witness's thread_, which calls the witness while the main thread is blocked.
+ */
 export type ThreadUser = Pick<Thread<LoopCommand, LoopReport>, "post">;
 
-/** Lets a worker use the thread. Call the result just before that worker is terminated. */
+/** Lets a worker use the witness's thread. Call the returned function just before that worker is terminated. */
 export type ShareThread = (user: ThreadUser) => () => void;
 
-/** A `WitnessThread`. It is `"needless"` where no application can block the main thread. */
+/**
+ * A witness's offer of such a thread, usually a `WitnessThread`. It is `"needless"` if no application code runs on the
+ * main thread, as in the `democracy` command.
+ */
 export type ThreadOffer = { locate(): ShareThread } | "needless";
 
 /** A test's replacement for the real clock and loop. */
 export interface Platform {
   readonly clock: Clock;
-  /** Keeps its rows in the fence's table from those of other tests, whose tokens and times begin at the same values. */
+  /**
+   * Keeps this test's rows in the table of `fence()` apart from those of other tests, whose tokens and times begin at
+   * the same values.
+   */
   readonly scope: string;
-  /** Ends the patience of hand-overs, if `clock` never would. */
+  /** The timers for a hand-over's wait for the work. Set them if `clock` does not advance by itself. */
   readonly timers?: Pick<Clock, "after">;
   /** Wraps the promise of a hand-over that has to wait for work. */
   readonly watch?: (handOver: Promise<void>) => Promise<void>;
@@ -75,5 +87,5 @@ export function platformOf(options: object): Platform | undefined {
   return Reflect.get(options, PLATFORM);
 }
 
-/** Sets the elections of jobs apart from the application's own. */
+/** The prefix of the name of a job's election, which sets it apart from the application's own elections. */
 export const JOB_PREFIX = "job:";

@@ -8,8 +8,8 @@ import { Backoff } from "../base/backoff.ts";
 import type { Clock } from "../base/clock.ts";
 
 /**
- * The times for which a member stands aside after one kind of failure. Each failure in a row doubles the time. The
- * owner decides what ends a row, and then calls `reset`. All times are in ms, on the monotonic clock.
+ * The times for which a member stands aside after one kind of failure. Each consecutive failure doubles the time, until
+ * the caller decides that the trouble is over and calls `reset`. All times are in ms, on the monotonic clock.
  */
 export class StandAside {
   /** The limit of the doubling. */
@@ -54,7 +54,7 @@ export class StandAside {
     return ms;
   }
 
-  /** Makes the next failure the first of a new row. */
+  /** Forgets the failures so far, so that the next one gets the first time again. */
   reset(): void {
     this.#backoff.reset();
   }

@@ -29,16 +29,17 @@
  */
 export interface Witness {
   /**
-   * Names the network namespace of this process, with a name that no other ever gets, such as a pod's UID. A member
-   * that binds an address there proves that its earlier holder has ended, which speeds up recovery after a restart. A name
-   * that two machines share can cause two leaders.
+   * Names the network namespace of this process. No other namespace may ever get the same name, so use something like a
+   * pod's UID. A member that binds an address in that namespace thereby proves that the earlier member at the address
+   * has ended, which speeds up recovery after a restart. A name that two machines share can cause two leaders.
    *
    * @default No proof
    */
   readonly place?: string;
   /**
-   * The default for the option `patient`. Set it if the store can lose a text by itself. With `adaptiveOutage`, such a
-   * store has only the short default `outage`.
+   * The default for the option `patient`, which makes members wait before they replace a missing record. Set it if the
+   * store can lose data, as Redis without persistence can. With `adaptiveOutage`, such a store keeps the short default
+   * `outage`, which is never raised.
    *
    * @default false
    */

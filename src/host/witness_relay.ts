@@ -1,5 +1,7 @@
 /**
- * Carries out the loop's requests to the witness.
+ * Calls the witness on behalf of the loop that runs the election, whose worker does not have the witness object. The
+ * calls read or swap the cluster's record, or store or find the nonce by which a new member proves that it uses the
+ * same store.
  *
  * @module
  */
@@ -27,8 +29,9 @@ export class WitnessRelay {
   readonly #limits: Omit<CallLimits, "priority">;
   readonly #runningTime: CallLimits["clock"];
   /**
-   * The kinds of which a call is open whose deadline ignores blocks. Without such a call, a busy thread might never get
-   * its first record. With more, they would pile up.
+   * The kinds of call that have an open call whose deadline stands still while this thread is blocked. Without such a
+   * call, every call of an often blocked thread could time out, and the member might never get its first record. Each
+   * kind has only one at a time, because such calls can last long and would pile up.
    */
   readonly #ignoresBlocks = new Set<Kind>();
 
@@ -55,7 +58,10 @@ export class WitnessRelay {
     this.#run("read", (store) => store.read(this.#key), answer, () => answer(undefined));
   }
 
-  /** As `peek`, after these writes. It finds nothing if one is refused. */
+  /**
+   * Makes the last writes of an exiting process, and then passes on the record's text like `peek`. It passes undefined
+   * if the store has refused a write.
+   */
   finish(writes: readonly LastWrite[], answer: (text: string | undefined) => void): void {
     const use = async (store: CheckedStore): Promise<string | undefined> => {
       const stored = await Promise.all(writes.map(async ({ key, swaps }) => {
@@ -110,7 +116,10 @@ export class WitnessRelay {
   }
 }
 
-/** Turns an error into data for the worker. `ignoresBlocks` says that the call's deadline stood still during blocks. */
+/**
+ * Turns an error into data that can be sent to the worker. `ignoresBlocks` says that the call's deadline stood still
+ * while this thread was blocked. Otherwise a missed deadline is `"overdue"`, since a block may have caused it.
+ */
 function failureOf(cause: unknown, ignoresBlocks: boolean): Failure {
   const [error, errorKind] = [describeFailure(cause), kindOf(cause)];
   if (errorKind !== "other") return { error, errorKind };

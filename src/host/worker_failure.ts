@@ -10,7 +10,7 @@ import { missingNodeFlag } from "../base/permission.ts";
 
 /** What is known of a worker that has failed. */
 export interface FailedWorker {
-  /** Undefined if not even that could be found. */
+  /** The URL of the worker's module, or undefined if that could not be determined. */
   readonly url: string | undefined;
   /** Whether the URL is the option `workerUrl`. */
   readonly isGiven: boolean;
@@ -18,12 +18,12 @@ export interface FailedWorker {
 }
 
 const WORKER_IMPORT = `'import "@polis/democracy/worker";'`;
-/** As Node, Deno and Bun say it. */
+/** Matches the errors by which Node, Deno and Bun report a missing module. */
 const MISSING_MODULE = /Cannot find (?:module|package)|Module ?not ?found/iu;
 /** Longer URLs are truncated in messages, because a URL may contain the whole worker. */
 const LONGEST_URL = 200;
 
-/** Returns the error for the application. */
+/** Returns an error for the application that names the cause and a remedy. */
 export function explainWorkerFailure(cause: Error, { url, isGiven, hasStarted }: FailedWorker): Error {
   const { message } = cause;
   if (hasStarted) {
