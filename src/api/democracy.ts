@@ -71,7 +71,10 @@ export class Democracy extends TypedEvents implements Election {
     return this.#member.settings.id;
   }
 
-  /** The address that others know this member by, `ip:port`. With port 0, a host name or no `source`, read it after `ready`. */
+  /**
+   * The `ip:port` by which peers know this member. If the option `source` has port 0 or a host name, or is absent, the
+   * value is final only after `ready`.
+   */
   get source(): string {
     return this.#member.roster.self.source;
   }
@@ -184,8 +187,8 @@ export class Democracy extends TypedEvents implements Election {
    * Distributes shards across all members that spread the same names. Each shard has one owner, which runs `start`.
    * Before a shard is handed to another member, `stop` finishes or times out.
    *
-   * While another member has called `election(name)` with the name of a shard, that shard is placed by rank, so the
-   * shards can be uneven.
+   * If another member has called `election(name)` with the name of a shard, that shard goes to the best-ranked
+   * candidate like any named election, whatever else that candidate owns. The shards can then be uneven.
    *
    * @param names The shard names. Each shard is a separate election.
    * @param handlers `start` and `stop` are called for each shard that this member owns.
@@ -297,7 +300,8 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Hands leadership to the heaviest peer. In this form the method can be a callback for any argument.
+   * Hands leadership to the heaviest peer. This overload lets the method be used as a callback, whatever arguments the
+   * caller passes.
    *
    * @returns A promise that resolves once the peers have been notified.
    */
@@ -320,8 +324,9 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Changes the weight, eligibility, metadata or secrets of this member without a restart. Up to ten members learn of it
-   * within two intervals, more by gossip; each emits `updated`. Secrets are never sent.
+   * Changes the weight, eligibility, metadata or secrets of this member without a restart. In a cluster of up to ten
+   * members, all learn of the change within two intervals. In a larger one it spreads by gossip. Each member emits
+   * `updated`. Secrets are never sent.
    *
    * With `eligible: false`, `isLeader()` is false when the call returns, and each lead moves once its work has ended.
    *
@@ -400,9 +405,9 @@ export class Democracy extends TypedEvents implements Election {
 
   /**
    * Checks whether this member participates fully. Readiness probes and rolling updates should wait for this rather
-   * than for leadership. Once joined, a member stays ready even if it loses its peers. With a witness, a member is
-   * ready too if the network keeps it from running voters, or if it only waits out an `outage`. So a ready member may
-   * know no leader.
+   * than for leadership. Once joined, a member stays ready even if it loses its peers. With a witness, a member is also
+   * ready if the voters are running but it cannot reach them, or if it is only waiting for an `outage` to pass. So a
+   * ready member may know no leader.
    *
    * @returns `true` if the member has joined, it may vote (if it is a voter), and it is not closing.
    */
@@ -411,7 +416,7 @@ export class Democracy extends TypedEvents implements Election {
   }
 
   /**
-   * Leaves the cluster. In this form the method can be a callback for any argument.
+   * Leaves the cluster. This overload lets the method be used as a callback, whatever arguments the caller passes.
    *
    * @returns A promise that resolves once the socket, worker, timers and channels are released.
    */

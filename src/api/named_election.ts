@@ -17,14 +17,15 @@ export interface NamedElectionOwner {
   readonly id: string;
   /** Enters the election. Its events are dispatched on `target`. */
   enter(target: EventTarget): NamedHandle;
-  /** Frees the name for a new object. */
+  /** Makes the member forget this object, so that the next `election(name)` creates a new one. */
   forget(): void;
   /** Logs a usage hint as a warning. */
   advise(text: string): void;
 }
 
 /**
- * One of many elections over one membership: `democracy.election("invoices")`. Its events are `elected`, `resigned` and `leader`.
+ * An election with its own leader, among the members of an existing cluster: `democracy.election("invoices")`. Its
+ * events are `elected`, `resigned` and `leader`.
  *
  * @example
  * ```ts
@@ -147,8 +148,8 @@ export class NamedElection extends TypedEvents implements Election {
   }
 
   /**
-   * Hands over once running work has ended, and stops being a candidate. This member still votes. A later `democracy.election(name)` call
-   * creates a new object.
+   * Hands over once running work has ended, and stops being a candidate. This member still votes. A later
+   * `democracy.election(name)` call creates a new object.
    *
    * @returns A promise that resolves once the member has withdrawn.
    */

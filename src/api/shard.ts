@@ -21,16 +21,17 @@ export interface Shard {
 /** The application's handlers for its shards. */
 export interface SpreadHandlers {
   /**
-   * Called when this member gets the shard. It may return at once, or run until the signal aborts. If it throws before the signal
-   * aborts, the shard is stopped and goes to another member.
+   * Called when this member gets the shard. It may return at once, or run until the signal aborts. If it throws before
+   * the signal aborts, the shard is stopped and goes to another member.
    *
    * @param shard The name, the fencing token, and a signal that aborts when the shard has to move.
    * @returns An optional promise for the work. Its value is ignored.
    */
   start(shard: Shard): unknown;
   /**
-   * Called once for each `start`, as soon as the signal aborts or `start` throws; `start` may still be running. A hand-over waits
-   * for both to end, for `patience` at most. A lease that expires cannot wait.
+   * Called once for each `start`, as soon as the signal aborts or `start` throws. `start` may still be running. A
+   * hand-over waits for both to end, for `patience` at most. If the lease expires instead, the next owner does not wait
+   * for them.
    *
    * @param shard The shard that `start` received.
    * @returns An optional promise for the clean-up. Its value is ignored.
@@ -73,11 +74,12 @@ export class ShardRunner {
     const { running, work } = this.handle;
     const { name, signal } = shard;
     const stop = async (): Promise<void> => {
-      // The application's own abort listeners come first.
+      // Lets the application's own abort listeners run before its `stop`.
       await undefined;
       await handlers.stop?.(shard);
     };
-    // `stop` has to count as running when the abort returns, or the hand-over would not wait for it.
+    // `stop` is registered as running work within the abort listener. A hand-over looks for running work right after
+    // the abort, and would otherwise not wait for it.
     const aborted = new Promise<void>((resolve) =>
       signal.addEventListener("abort", () => {
         running.run(stop).catch((err) =>

@@ -52,7 +52,7 @@ export interface SpreadOptions {
 export class Spread {
   readonly #member: LocalMember;
   readonly #context: ShardContext;
-  /** Includes the shards that are still stopping. */
+  /** The runner of each shard by name, including removed shards that are still stopping. */
   readonly #runners = new Map<string, ShardRunner>();
   #wanted: ReadonlySet<string> = new Set();
   #isClosed = false;

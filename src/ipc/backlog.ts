@@ -47,7 +47,7 @@ export class Backlog {
     return hasRoom;
   }
 
-  /** Frees the room of a message that waits no longer. */
+  /** Frees the room that `admits` has reserved, once the message has left the queue. */
   taken(message: EncodedMessage): void {
     const size = sizeOf(message);
     if (Atomics.sub(this.#cells, BYTES, size) === size) Atomics.notify(this.#cells, BYTES);

@@ -15,7 +15,7 @@ export type DropReason =
   | CoreDrop
   | WireDrop
   | FragmentDrop
-  /** The sender has not shown that it uses the same store. */
+  /** The sender has not proved that its witness is the same store as this member's. */
   | "unadmitted"
   /** A custom message expired before all of its fragments arrived. */
   | "incomplete-message"

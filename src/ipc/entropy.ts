@@ -1,6 +1,6 @@
 /**
- * The unpredictable values of one start. The application's thread draws them, so that a worker without a secret never
- * loads the runtime's cryptography.
+ * The random values that a member needs at its start. The application's thread draws them, so that the worker of a
+ * member without a secret never has to load the runtime's cryptography.
  *
  * @module
  */
@@ -9,9 +9,12 @@ import type { MemberConfig } from "../core/input.ts";
 import { NONCE_SEED_WORDS } from "../core/util/nonce.ts";
 import { randomBoot } from "./random_boot.ts";
 
-/** Values for one loop. They must never be used again. */
+/** The values for one start of one member. They must never be used for another. */
 export interface Entropy extends Pick<MemberConfig, "boot" | "nonceSeed"> {
-  /** A key for the witness's record: 64 hex digits. */
+  /**
+   * An encryption key for the cluster, used if this member has to put a new one into the witness's record: 64 hex
+   * digits.
+   */
   readonly key: string;
 }
 

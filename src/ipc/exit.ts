@@ -1,25 +1,38 @@
 /**
- * What passes between the threads while an exit waits for the store.
+ * The command by which an exiting process has its worker make the last writes to the witness. The application's thread
+ * blocks meanwhile, and learns of the progress through latches in shared memory.
  *
  * @module
  */
 
-/** A write that an exit would cut off. `swaps` has one for each text that may be stored, the oldest first. */
+/**
+ * A write for a running job that must reach the store before the process exits. An earlier write may be in flight, so
+ * the stored text is not certain. `swaps` has a compare-and-swap for each possible text, oldest first, and they are
+ * tried until one succeeds.
+ */
 export interface LastWrite {
   readonly key: string;
   readonly swaps: readonly { readonly expected: string; readonly next: string }[];
 }
 
-/** Says that the application's thread will never run another task. Each buffer is that of a `Latch`. */
+/**
+ * Tells the worker that the application's thread is exiting, and runs no more tasks. Each buffer belongs to a `Latch`.
+ */
 export interface ExitCommand {
   readonly type: "exit";
   readonly writes: readonly LastWrite[];
-  /** Whether the exit cuts off a job's run. A run whose record is in another store has no entry in `writes`. */
+  /**
+   * Whether the exit interrupts a job's run. A run whose record is in another store counts, but has no entry in
+   * `writes`.
+   */
   readonly hasRuns: boolean;
-  /** Opened once the leave has nothing to wait for. */
+  /** Opened once the member may leave the cluster: `writes` are stored, are not needed, or have failed. */
   readonly mayLeave: SharedArrayBuffer;
-  /** Opened once the exit has nothing to wait for. */
+  /** Opened once the process may end: the member's end is recorded too, need not be, or cannot be. */
   readonly mayExit: SharedArrayBuffer;
-  /** Opened before that, if the store lacks nothing, or the voters that stay will write what it lacks. */
+  /**
+   * Opened before `mayExit` if the exit has succeeded: the store has all that it needs, or a majority of the voters
+   * stays and will record this member's end.
+   */
   readonly recorded: SharedArrayBuffer;
 }

@@ -1,10 +1,10 @@
 /**
- * Stores the most recent sender addresses in shared memory.
+ * Stores, in shared memory, the address that last sent a dropped datagram, for each reason of a drop.
  *
  * @module
  */
 
-/** The longest is `[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535`. */
+/** The length of the longest address, `[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535`. */
 const LONGEST_SOURCE = 47;
 /** Slot layout: a version that is incremented before and after each write, the text's length, and the text. */
 const VERSION_BYTES = Int32Array.BYTES_PER_ELEMENT;

@@ -1,6 +1,9 @@
 /**
  * A latch in shared memory. One thread opens it, and another can block on it.
  *
+ * It also counts requests. The waiting thread calls `shut` for each request that it sends. The other thread calls
+ * `acknowledge` when it has acted on a request, and `open` when the outcome is complete, which may be later.
+ *
  * @module
  */
 

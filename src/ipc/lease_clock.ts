@@ -7,7 +7,7 @@
 
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
 
-/** Maximum age of the cached monotonic time, in microseconds. See {@linkcode LeaseClock.isBefore}. */
+/** The most by which the cached monotonic time can be behind, in microseconds. It is added to each reading. */
 const CHECK_AGE = 1_001;
 
 /** Checks deadlines cheaply enough to be called many times per millisecond. */
@@ -23,8 +23,8 @@ export class LeaseClock {
 
   /**
    * Whether neither deadline has passed. `deadline` is in monotonic microseconds and `wallDeadline` in Unix ms. The
-   * monotonic clock is reread only when the wall clock changes, which halves the cost in a busy loop. The comparison
-   * allows for that millisecond.
+   * monotonic clock is reread only when the wall clock changes, which halves the cost in a busy loop. The cached
+   * reading can so be a millisecond old, and the comparison assumes that it is.
    */
   isBefore(deadline: number, wallDeadline: number): boolean {
     const wall = this.clock.wall();

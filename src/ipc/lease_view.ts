@@ -1,6 +1,10 @@
 /**
- * Leadership in shared memory, so that the application sees its end without waiting for a message. Each election has a
- * cell that points to a lease. Many elections share one lease, so a renewal writes the deadline only once.
+ * Leadership in shared memory, so that the application sees its end without waiting for a message from the loop that
+ * runs the election.
+ *
+ * A member's leases are kept in a table of _slots_. Each election has a _cell_ that names the slot of its lease. Many
+ * elections share one lease, so a renewal writes the deadline only once. A slot is reused with a new _generation_, and
+ * a cell counts only while its generation matches that of the slot.
  *
  * @module
  */
@@ -97,7 +101,7 @@ export class LeaseView {
   isLeader(): boolean {
     for (let attempt = 0; attempt < ATTEMPTS && !this.#silence.isOn; attempt++) {
       const holds = this.#holds();
-      // If the cell has changed, the lead has ended or moved, and the lease that was read says nothing about it.
+      // If the cell has changed meanwhile, the lease that was read may no longer be this election's, so read again.
       if (this.#cell.version === this.#leadVersion) return holds;
     }
     return false;
@@ -105,7 +109,7 @@ export class LeaseView {
 
   #holds(): boolean {
     if (!this.#isFresh()) return false;
-    // Array patterns would run an iterator on every call.
+    // Object patterns are used, because array destructuring would run an iterator on every call of this hot path.
     const { 0: leading, 3: generation } = this.#lead;
     const { 0: taken, 1: deadline, 2: wallDeadline } = this.#lease;
     return leading === 1 && taken === generation && this.#clock.isBefore(deadline!, wallDeadline!);
@@ -139,8 +143,8 @@ export class LeaseView {
 }
 
 /**
- * The application's veto on a view, as a flag in shared memory. `resign()`, `close()` and a lost worker end a lead in all
- * threads before the loop can write anything.
+ * A flag in shared memory by which the application's thread overrides the view. It lets `resign()`, `close()` and the
+ * death of the worker end a lead for all threads at once, without waiting for the loop to write the cell.
  */
 class Silence {
   /** The size of the flag. */

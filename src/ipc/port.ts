@@ -34,7 +34,7 @@ export interface Thread<Sent, Received> extends Port<Sent, Received> {
   flush(): void;
 }
 
-/** After one burst of elections, V8 would otherwise keep up to 32 MiB for new objects. */
+/** Limits the worker's young generation. After one burst of elections, V8 would otherwise keep up to 32 MiB for it. */
 const WORKER_HEAP = { maxYoungGenerationSizeMb: 6 };
 
 const isDeno = "Deno" in globalThis;
@@ -109,7 +109,7 @@ function startNodeWorker(url: string, name: string, flags: string[]): NodeWorker
     return start(flags);
   } catch (error) {
     if (codeOf(error) !== "ERR_WORKER_INVALID_EXEC_ARGV") throw error;
-    // In older versions of Node, this flag holds for the whole process.
+    // Older versions of Node accept --use-system-ca only for the whole process, and refuse it for a thread.
     return start(flags.filter((flag) => !/use.system.ca$/u.test(flag)));
   }
 }
@@ -164,7 +164,7 @@ function webParent<Sent, Received>(): Port<Sent, Received> {
   };
 }
 
-// The type definitions in use describe a window's global scope, not a worker's.
+// A worker's global scope. It is declared here, because the type definitions in use describe a window's.
 interface WorkerScope<Received> {
   postMessage(message: unknown, transfer: object[]): void;
   onmessage: ((event: MessageEvent<Received>) => void) | null;

@@ -1,6 +1,7 @@
 /**
- * A member's `leave`, sealed in advance, which another process can send after the member has died. `democracy exec`
- * uses it, so that its guard needs no secret.
+ * The datagrams by which a member announces that it leaves, encoded and encrypted in advance. Another process can send
+ * them after the member has died, so that its peers take over at once. `democracy exec` gives them to the process that
+ * guards its command, which therefore does not need the cluster's secret.
  *
  * @module
  */
@@ -8,7 +9,7 @@
 /** One datagram for each peer. Sending them ends all of the member's leases, so its work must be over first. */
 export type PreparedLeave = readonly { readonly address: string; readonly base64: string }[];
 
-/** Receives a new leave at least once an interval. Old ones fall out of the peers' replay windows. */
+/** Receives new datagrams at least once an interval, because peers would reject old ones as replays. */
 export type LeaveListener = (leave: PreparedLeave) => void;
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.

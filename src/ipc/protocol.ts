@@ -1,5 +1,9 @@
 /**
- * The messages between the application thread and the loop.
+ * The messages between the application thread and the _loop_, which runs the election, usually in a worker. _Commands_
+ * go to the loop, and _reports_ come back.
+ *
+ * The loop does not call the witness itself. It sends each call to the application thread or, while that is blocked, to
+ * the _witness's thread_, which has its own connection to the store.
  *
  * @module
  */
@@ -37,15 +41,18 @@ export interface WitnessResult extends Partial<Failure> {
   readonly text?: string;
 }
 
-/** A request to store this member's nonce, or to find that of another process. */
+/**
+ * A request to store this member's nonce in the witness, or to find a peer's. A member that finds a peer's nonce knows
+ * that both use the same store.
+ */
 export interface NonceCall {
   readonly action: "store" | "find";
   readonly nonce: string;
-  /** The boot that the nonce belongs to. */
+  /** The boot, which is the random id of one start, of the member that the nonce belongs to. */
   readonly sender: string;
 }
 
-/** Whether a nonce is in the store. With `"unsupported"`, the store has no key for it. */
+/** Whether a nonce is in the store. `"unsupported"` means that the store cannot hold nonces. */
 export type NonceOutcome = "present" | "missing" | "unsupported";
 
 /** The outcome of a {@linkcode NonceCall}, or why it has failed. After a write, `nonce` is the one that was stored. */
@@ -53,7 +60,10 @@ export interface NonceResult extends NonceCall, Partial<Failure> {
   readonly outcome?: NonceOutcome;
 }
 
-/** A call from the loop to a thread that has the witness. `isCopy` says that the other thread has it too. */
+/**
+ * A call to the witness, which the loop sends to the application thread or to the witness's thread. `isCopy` is set for
+ * the witness's thread if the application thread was sent the same call and has not answered.
+ */
 export type RelayCall =
   & { readonly id?: number; readonly isCopy?: boolean }
   & (({ readonly type: "witness" } & WitnessCall) | ({ readonly type: "nonce" } & NonceCall));
@@ -63,7 +73,10 @@ export type RelayAnswer =
   & { readonly id?: number }
   & (({ readonly type: "witness" } & WitnessResult) | ({ readonly type: "nonce" } & NonceResult));
 
-/** Advice that a store has given on the witness's thread. Some is given only once, to whoever creates its table. */
+/**
+ * A warning that a store has given on the witness's thread, for the member's log. It has to be passed on, because a
+ * store gives some warnings only once, to the connection that creates its table.
+ */
 export interface StoreWarning {
   readonly type: "store-warning";
   readonly text: string;
@@ -75,20 +88,20 @@ export type LoopCommand =
     readonly type: "start";
     readonly settings: Settings;
     readonly entropy: Entropy;
-    /** See `Stamp`. */
+    /** The `Stamp` that shows when the application thread last ran. */
     readonly stamp: SharedArrayBuffer;
-    /** Whether the witness's thread runs all the time. */
+    /** Whether the witness's thread runs all the time, and not only once the application thread lags. */
     readonly isThreadLasting?: boolean;
     /** The default election's `LeaseView`. */
     readonly view: SharedArrayBuffer;
-    /** See `SharedLeases`. */
+    /** The member's `SharedLeases`. */
     readonly leases: SharedArrayBuffer;
-    /** See `Counters`. */
+    /** The member's `Counters`. */
     readonly counters: SharedArrayBuffer;
     /** The `Backlog` of each direction. */
     readonly incoming: SharedArrayBuffer;
     readonly outgoing: SharedArrayBuffer;
-    /** Opened when this member has handed over, or left; see `Latch`. */
+    /** The `Latch` that the loop opens when this member has handed over, or left. An exiting process blocks on it. */
     readonly latch: SharedArrayBuffer;
     /** When this was sent, in ms on the monotonic clock of the application's thread. */
     readonly sentAt: number;
@@ -99,7 +112,9 @@ export type LoopCommand =
     /** Whether the loop reports `prepared-leave` at each tick. */
     readonly preparesLeave?: boolean;
   }
-  /** Another reading of the application thread's clock; see `ClockOffset`. */
+  /**
+   * Another reading of the application thread's monotonic clock, from which the loop estimates the offset to its own.
+   */
   | { readonly type: "clock"; readonly sentAt: number }
   | {
     readonly type: "peers";
@@ -108,7 +123,7 @@ export type LoopCommand =
     readonly clusterSize: number;
     /** Peer entries whose host names did not resolve. */
     readonly unresolved?: readonly string[];
-    /** See `DiscoveryUpdate`. */
+    /** This field and the next four are what the platform says of the members, as documented in `DiscoveryUpdate`. */
     readonly terminating?: readonly string[];
     readonly jobPods?: readonly string[];
     readonly unlisted?: boolean;
@@ -118,11 +133,11 @@ export type LoopCommand =
   /** The last `peers` list may be stale, or is current again. */
   | { readonly type: "stale"; readonly isStale: boolean }
   /**
-   * Answered by a `done` with the same `request`, once the loop has resigned or found an obstacle. With `isCheck` it only
-   * looks for the obstacle.
+   * Resigns. Answered by a `done` with the same `request`, whose `obstacle` says why the named successor cannot lead,
+   * if so. With `isCheck`, the loop only checks the successor, and does not resign.
    */
   | ({ readonly type: "resign"; readonly request: number; readonly isCheck?: boolean } & Resignation)
-  /** Answered by a `done` with the same `request`, once the changes are in force. */
+  /** Changes options. Answered by a `done` with the same `request`, once the changes are in force. */
   | ({ readonly type: "update"; readonly request: number } & SettingsUpdate & Kept)
   /** Enters a named election. `view` shows whether this member leads it. See `LeaseView`. */
   | ({ readonly type: "enter"; readonly election: string; readonly view: SharedArrayBuffer } & Ranking)
@@ -138,16 +153,17 @@ export type LoopCommand =
   /** Drops the messages that wait to be sent. */
   | { readonly type: "drop-messages" }
   | { readonly type: "subscribe" | "unsubscribe"; readonly channel: string }
-  /** See the core's input. */
+  /** The member is about to close: it stops being a candidate, and hands over all leads except those in `keep`. */
   | ({ readonly type: "step-down" } & Kept)
+  /** Sets whether the member leads this election only while no other member can. */
   | { readonly type: "last-resort"; readonly isLastResort: boolean; readonly election?: string }
-  /** Answered by `closed`; see the core's input. */
+  /** Leaves the cluster. With `graceful`, the member first stays while peers need its vote. Answered by `closed`. */
   | { readonly type: "close"; readonly graceful?: boolean };
 
 /** The commands that an application may give for thousands of elections at once. */
 export type ElectionCommand = Extract<LoopCommand, { type: "enter" | "withdraw" | "resign" | "last-resort" }>;
 
-/** Several of those, all of one type. */
+/** Several election commands of one type, sent as one message. */
 export interface CommandBatch {
   readonly type: "batch";
   readonly commands: readonly ElectionCommand[];
@@ -176,21 +192,24 @@ export type LoopReport =
   }
   /** This member won `term` and leads once its token is `minted`. `null` means that it has since lost the term. */
   | { readonly type: "mint"; readonly term: number | null; readonly election?: string }
-  /** Some lead ends sooner than its view has said. */
+  /** A lease's deadline has moved earlier, so code that sleeps until the old deadline must check again. */
   | { readonly type: "lease-shortened" }
   /** The lead should move to member `to`, or to any member. */
   | { readonly type: "relocate"; readonly election?: string; readonly to?: string }
-  /** The work has failed while the witness was away, which has now returned. */
+  /**
+   * The work in this election failed while the witness was unreachable, and the witness is back. The failure was
+   * probably not this member's fault, so its backoff starts over.
+   */
   | { readonly type: "pardon"; readonly election?: string }
   | { readonly type: "listing"; readonly isDelisted: boolean }
   | ({ readonly type: "message"; readonly from: MemberInfo } & EncodedMessage)
   | RelayCall
-  /** Asks for a `Stamp`, as a call does too. */
+  /** Asks the application thread to write its `Stamp`, to show that it is not blocked. A `RelayCall` does that too. */
   | { readonly type: "pulse" }
   | StoreWarning
   /** The current state of the voters. */
   | { readonly type: "quorum"; readonly quorum: QuorumReport }
-  /** A peer's behavior or report needs attention. */
+  /** A line for the member's log. */
   | { readonly type: "log"; readonly line: Line }
   /** Completes a request. `obstacle` is set if it was not carried out. */
   | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
@@ -212,7 +231,10 @@ export function isOwnMessage({ name }: EncodedMessage): boolean {
   return name.startsWith("@polis/democracy/");
 }
 
-/** Whether an exiting process waits for this command. The host shuts the latch for it, and the loop acknowledges it. */
+/**
+ * Whether an exiting process waits for the loop to act on this command. The application thread shuts the `latch` when
+ * it sends such a command, and the loop acknowledges the command there.
+ */
 export function isLatched({ type }: LoopCommand): boolean {
   return type === "resign" || type === "close";
 }

@@ -52,9 +52,12 @@ export interface WitnessInfo {
   readonly error: string | null;
   /** When the witness last answered this member or, as far as it knows, a peer. `null` if never. */
   readonly lastContact: number | null;
-  /** Until when the cluster can have a leader without another answer. `null` if no answer has allowed a lease yet. */
+  /**
+   * Until when the cluster can have a leader if the witness never answers again. `null` if no answer of the witness has
+   * allowed a lease yet.
+   */
   readonly lastsUntil: number | null;
-  /** The version of this member's record, or `null` while it has none. */
+  /** The version of the cluster's record that this member knows, or `null` while it has none. */
   readonly version: number | null;
   /** The `outage` that the record gives the current voters, in ms. Absent while this member has no record. */
   readonly outage?: number;
@@ -114,9 +117,9 @@ export interface QuorumReport extends Omit<QuorumInfo, "why"> {
   readonly size: number | null;
   /** The number of live, eligible members. */
   readonly candidates: number;
-  /** Whether late answers are why nobody leads. */
+  /** Whether nobody leads because the voters' answers arrive too late to give a lease. */
   readonly isLate?: boolean;
-  /** What the record keeps the cluster waiting for. */
+  /** What the cluster has to wait for, because of the witness or its record, before it can elect a leader. */
   readonly wait?: Wait;
   /** The kind of `witness.error`, if there is one. */
   readonly errorKind?: FailureKind;
@@ -132,7 +135,7 @@ export const NO_QUORUM: QuorumReport = {
   candidates: 0,
 };
 
-/** The witness before the loop's first report. */
+/** The state of the witness before the loop's first report. */
 export const NO_CONTACT: WitnessInfo = {
   isAway: false,
   error: null,
@@ -213,7 +216,7 @@ function adviceOn(report: QuorumReport): string {
       'check that "peers" finds them; if the cluster was scaled down for good, lower its size on every member ' +
       '("clusterSize" or "voters"; in Kubernetes, apply the manifests with the new --replicas)';
   }
-  // A fixed list, or a cached answer, goes on naming members that are gone.
+  // A fixed list of peers, or a cached answer of the discovery, goes on naming members that are gone.
   const missing = voters.filter(({ state }) => state !== "votes" && state !== "quarantined");
   if (missing.length > 0 && missing.every(({ state, since }) => state === "silent" && since !== null)) {
     return "They answered before: check whether they were stopped, scaled away or cut off";

@@ -1,10 +1,11 @@
 /**
- * The time at which the application's thread last ran, in memory that the loop reads.
+ * The time at which the application's thread last ran, in shared memory. From its age, the worker that runs the
+ * election knows for how long that thread has been blocked.
  *
  * @module
  */
 
-/** A time in ms on the application thread's monotonic clock. It keeps microseconds. */
+/** A time in ms on the application thread's monotonic clock, with a precision of one microsecond. */
 export class Stamp {
   /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;

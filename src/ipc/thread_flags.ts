@@ -1,6 +1,7 @@
 /**
- * Chooses which of the application's Node flags a thread gets. Node would run the preloads of `NODE_OPTIONS` again in
- * each thread, and refuses to start one that is given a flag for the whole process. So only known flags are passed on.
+ * Chooses which of the application's Node flags a thread gets. Passing all of them would fail in two ways: Node would
+ * run the application's preloads again in each thread, and it refuses to start a thread with a flag that applies to the
+ * whole process. So only known flags are passed on.
  *
  * @module
  */
@@ -14,10 +15,14 @@ const PASSED_ON = [
   // Diagnostics
   /^(?:enable-source-maps|(?:redirect-)?warnings|disable-warning|deprecation|(?:cpu|heap)-prof(?:-dir|-interval)?)$/u,
 ];
-/** `--allow-natives-syntax` and the like are V8's. */
+/**
+ * The flags of Node's permission model. They are listed by name, because V8 also has flags that begin with `allow-`.
+ */
 const PERMISSION = /^(?:permission|allow-(?:fs-read|fs-write|net|worker|addons|child-process))$/u;
 const PRELOAD = /^(?:r|require|import|loader)$/u;
-/** Yarn's Plug'n'Play, without which a thread finds no package. */
+/**
+ * The preloads of Yarn's Plug'n'Play. They are the only ones passed on, because a thread finds no package without them.
+ */
 const PNP_FILE = /(?:^|[/\\=])\.pnp\.(?:c?js|loader\.mjs)$/u;
 
 /** A flag without its prefixes, and its words as they were given. */
@@ -26,10 +31,11 @@ interface Flag {
   readonly words: string[];
 }
 
-/** Returns a thread's `execArgv`. The command line's permission model applies to it only if `isConfined`. */
+/** Returns a thread's `execArgv`. A `--permission` from the command line applies to the thread only if `isConfined`. */
 export function threadFlags(nodeOptions: string, execArgv: readonly string[], isConfined: boolean): string[] {
   const variable = flagsIn(wordsIn(nodeOptions));
-  // A model that the variable turns on needs the grants of both. Node refuses grants without a model.
+  // A `--permission` in NODE_OPTIONS is always passed on, and then needs the `--allow-*` flags of both sources. Without
+  // `--permission` those flags are dropped, because Node would refuse them.
   const hasModel = isConfined || variable.some(({ name }) => name === "permission");
   return [...variable, ...flagsIn(execArgv)].filter(({ name, words }) => {
     if (PERMISSION.test(name)) return hasModel;
@@ -44,7 +50,7 @@ function wordsIn(text: string): string[] {
     .map((word) => word.replace(/"((?:\\.|[^"\\])*)"/gsu, unquote));
 }
 
-/** A value that is a word of its own never begins with a dash. */
+/** Groups words into flags. A word that does not begin with a dash is the value of the flag before it. */
 function flagsIn(words: readonly string[]): Flag[] {
   const flags: Flag[] = [];
   for (const word of words) {

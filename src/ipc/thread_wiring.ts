@@ -1,6 +1,7 @@
 /**
- * How workers reach a witness's thread. A blocked application cannot start that thread, so a worker does. The members of
- * one witness object share it: the worker of the eldest is its keeper, and the others are that worker's guests.
+ * How workers reach the _witness's thread_, which calls the witness while the application's thread is blocked. A
+ * blocked application could not start that thread, so a worker does. All members that use one witness object share the
+ * thread. The worker of the oldest member is the _keeper_, which runs it, and the other workers are its _guests_.
  *
  * @module
  */
@@ -13,13 +14,28 @@ export interface ThreadRecipe<Store = unknown> {
   readonly entry: string;
   readonly flags: string[];
   readonly store: Store;
-  /** A shared cell that is 1 while the thread runs. The application's thread then leaves it a connection. */
+  /**
+   * A shared cell that is 1 while the thread runs. The application's thread then uses one connection fewer to the
+   * store.
+   */
   readonly running: Int32Array;
-  /** A shared cell that counts the connections of the application's thread, which may have taken all before. */
+  /**
+   * A shared cell that counts the open connections of the application's thread. If it had reached the limit before the
+   * witness's thread started, the witness's thread opens none until one has closed.
+   */
   readonly taken: Int32Array;
 }
 
-/** From the application's thread to a worker. A guest without a port has ended. */
+/**
+ * The commands by which the application's thread connects a worker to the witness's thread.
+ *
+ * - `thread-keep`: the worker becomes the keeper.
+ * - `thread-destination`: names the address and database that the application's thread has connected to.
+ * - `thread-guest`: gives the keeper the port of a new guest. Without a port, that guest has ended.
+ * - `thread-visit`: gives a guest its port to the keeper.
+ *
+ * `isSameStore` says that the witness's thread is sure to reach the same store as the application's.
+ */
 export type ThreadWiring =
   | { readonly type: "thread-keep"; readonly recipe: ThreadRecipe; readonly isSameStore: boolean }
   | { readonly type: "thread-destination"; readonly destination: string | undefined }

@@ -13,9 +13,11 @@ export interface ViewHandle {
   readonly format: string;
   /** The election's state. */
   readonly view: SharedArrayBuffer;
-  /** The member's leases. Version 0.1 gives none for the default election, whose view has another layout there. */
+  /** The member's leases. A handle from version 0.1 lacks them for the default election, and has another layout. */
   readonly leases?: SharedArrayBuffer;
 }
 
-/** Change this with the layout of the buffers: a thread may load another version of the package. */
+/**
+ * Change this whenever the buffers' layout changes, because the other thread may load another version of the package.
+ */
 export const VIEW_FORMAT = "democracy-view/1";

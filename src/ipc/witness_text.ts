@@ -1,5 +1,5 @@
 /**
- * Explains what the witness keeps a cluster waiting for.
+ * The texts that explain trouble with the witness, and why its record keeps a cluster from electing a leader.
  *
  * @module
  */
@@ -86,7 +86,10 @@ export function waitText(
   }
 }
 
-/** A member that has read the record takes its deletion for a loss and waits anew, so all must stop first. */
+/**
+ * Advice for ending a wait early. It says to stop the members first, because a running member that has read the record
+ * would take its deletion for data loss, and begin a new wait.
+ */
 const END_THE_WAIT = " If no old member runs, as after an uninstall, you can end the wait: stop the new ones, " +
   "delete the witness's record (in Kubernetes, its Lease), and start them again.";
 
@@ -110,7 +113,7 @@ export function awayText({ error, lastsUntil }: Contact, errorKind: FailureKind 
   }. ${outlook}, and the voters cannot change`;
 }
 
-/** Why a witness has not answered, if that is not its fault. */
+/** The failure to report if the witness has not answered because this process's main thread was blocked. */
 export const BLOCKED_THREAD: Failure = {
   error: "the main thread, which calls it, was blocked",
   errorKind: "blocked-thread",
@@ -124,7 +127,7 @@ export const LOST_RECORD_TEXT: string =
   "The witness's record was deleted or replaced while this member ran, as by a dropped " +
   "table, a restore or a store that restarted empty. The leader may change, and finished jobs may run again";
 
-/** Warns that the witness answers only reads. */
+/** Warns that the witness answers reads, but that writes to it fail. */
 export function refusedWritesText({ error }: Contact): string {
   return `Cannot write to the witness: ${error ?? "it does not answer"}. The voters cannot change`;
 }

@@ -1,5 +1,7 @@
 /**
- * The messages between a member, the keeper of its witness's thread, and that thread.
+ * The messages of the _witness's thread_, which calls the witness while the application's thread is blocked. Several
+ * members can share it. Each sends its requests to the _keeper_, the worker that runs the thread, which passes them on
+ * with the member's number as a _guest_.
  *
  * @module
  */
@@ -8,17 +10,27 @@ import type { LastWrite } from "./exit.ts";
 import type { RelayAnswer, RelayCall, StoreWarning } from "./protocol.ts";
 import type { ThreadRecipe } from "./thread_wiring.ts";
 
-/** From a member to the keeper. A `"lasting"` need is the user's choice, and holds even if memory is short. */
+/**
+ * From a member to the keeper. The `need` of a `join` is `"lasting"` if the member's options call for the thread all
+ * the time, and the keeper then starts it even if memory is short. It is `"passing"` if the application's thread just
+ * lags.
+ */
 export type ThreadRequest =
   | { readonly type: "join"; readonly cluster: string; readonly timeout: number; readonly need: "lasting" | "passing" }
   | { readonly type: "leave" }
   | { readonly type: "exit"; readonly writes: readonly LastWrite[] }
   | ThreadCall;
 
-/** With a `destination`, the thread makes the call only if its own connection has gone there too. */
+/**
+ * A call to the witness. `destination` names the address and database that the application's thread has connected to.
+ * If it is set, the witness's thread makes the call only if its own connection has reached the same.
+ */
 export type ThreadCall = RelayCall & { readonly destination?: string };
 
-/** `record` is the text that the thread has found under the cluster's key. */
+/**
+ * Answers a call. `record` is the cluster's record as the thread has read it, by which the member checks that the
+ * thread uses the right store.
+ */
 export interface ThreadAnswer {
   readonly type: "answer";
   readonly call: RelayCall;
@@ -26,7 +38,7 @@ export interface ThreadAnswer {
   readonly record: string | undefined;
 }
 
-/** Answers `exit`. It has the record only if the store has taken all writes. */
+/** Answers `exit`. `record` is the cluster's record if the store has accepted all writes, and otherwise undefined. */
 interface ExitAnswer {
   readonly type: "exit";
   readonly record: string | undefined;
@@ -39,7 +51,7 @@ interface JoinAnswer {
 
 type ThreadNews = ThreadAnswer | JoinAnswer | ExitAnswer | StoreWarning;
 
-/** From the keeper to a member. After a failure, the member has left. */
+/** From the keeper to a member. After `failed`, the thread has ended, and the member must join again to use it. */
 export type ThreadReply = ThreadNews | { readonly type: "failed"; readonly reason: string };
 
 /** From the keeper to the thread. The recipe comes first. */

@@ -1,5 +1,5 @@
 /**
- * Turns a handle back into a view.
+ * Turns the handle from `share()` into a view of the member's leadership, in any thread of the process.
  *
  * @module
  */
@@ -48,7 +48,7 @@ export interface View {
 export function attach(handle: ViewHandle): View {
   checkHandle(handle);
   const view = new LeaseView(new SharedLeases(handle.leases), handle.view, new GuestClock());
-  // The first lease check calibrates the clocks.
+  // The first check of a lease measures the offset between this thread's clocks, so make it now. See `GuestClock`.
   view.isLeader();
   return new AttachedView(view);
 }
@@ -75,7 +75,7 @@ class AttachedView implements View {
 
 function checkHandle(handle: ViewHandle): void {
   if (handle?.format !== VIEW_FORMAT || handle.leases === undefined) {
-    // Avoid `describe`: in the npm package, importing errors.ts loads the whole library.
+    // The library's `describe` is not used, because in the npm package importing errors.ts loads the whole library.
     const given = inspect(handle, { depth: 0 });
     throw new TypeError(
       `Cannot attach: "handle" must come from share() of this version of the library, got ${given}`,

@@ -1,17 +1,18 @@
 /**
- * Deadlines on a thread that does not own the member.
+ * Checks a lease's deadlines on a _guest_: a thread other than the _owner_, which created the member.
  *
  * A lease has a deadline on the owner's monotonic clock and one on the wall clock. Deno and Bun give threads no common
- * monotonic clock, and the owner may be blocked, so it cannot be asked. The guest therefore translates the wall deadline
- * to its own monotonic clock. It measures the distance between these two clocks at the first lease, and again only when
- * a lease shows that the wall clock was set. Setting the wall clock back thus does not prolong earlier leases.
+ * monotonic clock, and the owner may be blocked, so it cannot be asked. The guest therefore translates the wall
+ * deadline to its own monotonic clock. It measures the offset between those two clocks at the first lease, and again
+ * only when the offset between a lease's two deadlines changes, which shows that the wall clock was set. Setting the
+ * wall clock back thus does not prolong earlier leases.
  *
  * @module
  */
 
 import { LeaseClock } from "../ipc/lease_clock.ts";
 
-/** The distance between a lease's two deadlines varies by this many ms through rounding. */
+/** Rounding makes the offset between a lease's two deadlines vary by up to this many ms. */
 const SKEW_NOISE = 2;
 
 /** A lease clock for any thread. */
@@ -33,7 +34,8 @@ export class GuestClock extends LeaseClock {
     const ownerSkew = wallDeadline - deadline / 1000;
     if (Math.abs(ownerSkew - this.#ownerSkew) > SKEW_NOISE) {
       this.#ownerSkew = ownerSkew;
-      // An interruption makes a sample too large, which would shorten every lease.
+      // A pause between the two clock readings makes a sample too large, which would shorten every lease. So the
+      // smallest of three is used.
       this.#skew = Math.min(this.#sample(), this.#sample(), this.#sample()) + SKEW_NOISE;
     }
     return (wallDeadline - this.#skew) * 1000;
