@@ -1,8 +1,10 @@
 /**
- * Shares one abort listener among many waiters.
+ * Shares one abort listener among many waiters, and links a signal to others.
  *
  * @module
  */
+
+import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
@@ -40,6 +42,40 @@ export function onAbort(signal: AbortSignal, act: () => void): () => void {
     waiting.delete(signal);
     signal.removeEventListener("abort", aborted);
   };
+}
+
+/**
+ * An abort controller that also aborts when one of its sources does, with that source's reason. Unlike
+ * `AbortSignal.any`, which needs Node 20.3, it can be released from sources that outlive it.
+ */
+export class LinkedController {
+  readonly #controller = new AbortController();
+  readonly #callOffs: readonly (() => void)[];
+  #cancelTimer = nothing;
+
+  constructor(...sources: readonly AbortSignal[]) {
+    this.#callOffs = sources.map((source) => onAbort(source, () => this.abort(source.reason)));
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  abort(reason?: unknown): void {
+    this.#controller.abort(reason);
+  }
+
+  /** Aborts after `ms`, with an Error that has this message. Replaces the time limit of an earlier call. */
+  abortAfter(ms: number, message: string, clock: Pick<Clock, "after"> = SYSTEM_CLOCK): void {
+    this.#cancelTimer();
+    if (!this.signal.aborted) this.#cancelTimer = clock.after(ms, () => this.abort(new Error(message)));
+  }
+
+  /** Stops following the sources and cancels the time limit. It does not abort. */
+  release(): void {
+    this.#cancelTimer();
+    for (const callOff of this.#callOffs) callOff();
+  }
 }
 
 function nothing(): void {}

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
+import { LinkedController, onAbort } from "../base/abort.ts";
 import { type Address, formatAddress, parseAddress } from "../base/address.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 import { NamedPeer, type PeerContext } from "./named_peer.ts";
@@ -81,8 +81,7 @@ export class StaticPeers implements Discovery {
     yield this.#update(names, peerContext);
     if (names.length === 0) return;
 
-    const stop = new AbortController();
-    const callOff = onAbort(context.signal, () => stop.abort());
+    const stop = new LinkedController(context.signal);
     const changes = new Changes(stop.signal);
     try {
       const following: Following = { signal: stop.signal, peerContext, onChange: () => changes.report() };
@@ -91,7 +90,7 @@ export class StaticPeers implements Discovery {
       while (await changes.next()) yield this.#update(names, peerContext);
     } finally {
       stop.abort();
-      callOff();
+      stop.release();
     }
   }
 

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
+import { LinkedController } from "../base/abort.ts";
 import type { Clock } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
@@ -67,9 +67,9 @@ export class Minter {
   async mint(request: MintRequest, doublings: number): Promise<number> {
     const { clock } = this;
     const deadline = Math.max(this.#deadline, Math.min(this.#deadline * 2 ** doublings, DEADLINE.most));
-    const call = new AbortController();
+    // The link needs no release, because each request has a signal of its own.
+    const call = new LinkedController(request.signal);
     const { signal } = call;
-    onAbort(request.signal, () => call.abort(request.signal.reason));
     let startedAt = Infinity;
     const expire = (): void => {
       // Time in the queue does not count while the requests ahead get answers.

@@ -7,8 +7,8 @@
  * @module
  */
 
-import { onAbort } from "../base/abort.ts";
-import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
+import { LinkedController } from "../base/abort.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import type { StoreUser } from "../base/store_calls.ts";
 import { runningTime } from "../base/waits.ts";
@@ -101,16 +101,20 @@ export class ApiClient {
   async *watch(request: ApiRequest, seconds: number): AsyncGenerator<JsonObject, void, void> {
     const silence = seconds * 1000 + API_LIMITS.watchGrace;
     const query = { ...request.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds: String(seconds) };
-    const limit = limited(request.signal, API_LIMITS.request);
+    const limit = new LinkedController(request.signal);
+    // The wait for the response leaves out the blocks of this thread, because a new connection takes many turns of the
+    // event loop. Each later wait is one plain timer, so that an idle watch does not wake the process.
+    limit.abortAfter(API_LIMITS.request, silentFor(API_LIMITS.request), runningTime(SYSTEM_CLOCK));
+    const extend = (): void => limit.abortAfter(silence, silentFor(silence));
     try {
       const link = new ApiLink(this.#server, this.#folder, limit.signal);
       const response = await untraced(() => link.send({ ...request, query, signal: limit.signal }));
-      limit.extend(silence);
+      extend();
       const { statusCode: status = 0 } = response;
       if (status !== 200) {
         throw errorOfAnswer(status, await textOf(response, API_LIMITS.bodyBytes), response.headers["retry-after"]);
       }
-      for await (const line of linesOf(response, API_LIMITS.lineBytes, () => limit.extend(silence))) {
+      for await (const line of linesOf(response, API_LIMITS.lineBytes, extend)) {
         const event = parseObject(line);
         if (event === undefined) throw new Error(`The API server sent ${describe(line)}, which is not an event`);
         yield event;
@@ -119,8 +123,14 @@ export class ApiClient {
       throw limit.signal.aborted ? limit.signal.reason : error;
     } finally {
       limit.release();
+      // Close the connection if the response was not fully read.
+      limit.abort(new Error("The request has ended"));
     }
   }
+}
+
+function silentFor(ms: number): string {
+  return `The API server was silent for ${ms} ms`;
 }
 
 /** Returns a verdict instead of throwing it, because the pool replaces a connection on which a call fails. */
@@ -156,37 +166,4 @@ export function serverOf(given: string | undefined, variables: Environment): URL
     );
   }
   return new URL(`https://${host.includes(":") ? `[${host}]` : host}:${port}`);
-}
-
-interface Limit {
-  readonly signal: AbortSignal;
-  /** Restarts the timeout. */
-  extend(ms: number): void;
-  release(): void;
-}
-
-/**
- * Creates a signal that aborts with `outer` or after `ms`. That first wait leaves out the blocks of this thread, because a
- * new connection takes many turns. An extension is one timer, so that an idle watch wakes nobody.
- */
-function limited(outer: AbortSignal, ms: number): Limit {
-  const controller = new AbortController();
-  const abort = (): void => controller.abort(outer.reason);
-  let cancel: (() => void) | undefined;
-  const extend = (wait: number, clock: Pick<Clock, "after"> = SYSTEM_CLOCK): void => {
-    cancel?.();
-    cancel = clock.after(wait, () => controller.abort(new Error(`The API server was silent for ${wait} ms`)));
-  };
-  const callOff = onAbort(outer, abort);
-  if (!outer.aborted) extend(ms, runningTime(SYSTEM_CLOCK));
-  return {
-    signal: controller.signal,
-    extend,
-    release: () => {
-      cancel?.();
-      callOff();
-      // Close the connection if the response was not fully read.
-      controller.abort(new Error("The request has ended"));
-    },
-  };
 }

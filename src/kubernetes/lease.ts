@@ -5,7 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { onAbort } from "../base/abort.ts";
+import { LinkedController } from "../base/abort.ts";
 import { sleep } from "../base/waits.ts";
 import { describe, DiscoveryError, PermissionError } from "../base/errors.ts";
 import type { Fencing, MintRequest } from "../host/fencing.ts";
@@ -136,10 +136,7 @@ class LeaseFencing implements Fencing {
       signal.throwIfAborted();
       const left = this.#patience - (performance.now() - started);
       if (left <= 0) throw new Error(`Cannot mint a token: the API server did not answer for ${this.#patience} ms`);
-      const limit = new AbortController();
-      // `AbortSignal.any` needs Node 20.3.
-      const callOffs = [signal, AbortSignal.timeout(Math.ceil(left))]
-        .map((each) => onAbort(each, () => limit.abort(each.reason)));
+      const limit = new LinkedController(signal, AbortSignal.timeout(Math.ceil(left)));
       try {
         return await this.#attempt(request, contested, limit.signal);
       } catch (error) {
@@ -154,7 +151,7 @@ class LeaseFencing implements Fencing {
         }
         await sleep(wait, signal);
       } finally {
-        for (const callOff of callOffs) callOff();
+        limit.release();
       }
     }
   }

@@ -18,7 +18,7 @@ import process from "node:process";
 import { codeOf } from "../base/error_code.ts";
 import { builtin } from "../base/builtin.ts";
 import { isGranted } from "../base/permission.ts";
-import { onAbort } from "../base/abort.ts";
+import { LinkedController, onAbort } from "../base/abort.ts";
 import { Semaphore } from "../base/semaphore.ts";
 import { LIMITS } from "../base/limits.ts";
 import { addressesIn, candidatesOf, isLocalhost, searchRulesIn } from "./name_files.ts";
@@ -124,16 +124,11 @@ async function ask<Answer>(
   }
 }
 
-/** A signal that aborts when `outer` does, or when a look-up has taken too long. */
-function bounded(host: string, outer: AbortSignal): { readonly signal: AbortSignal; release(): void } {
-  const stop = new AbortController();
-  const callOff = onAbort(outer, () => stop.abort(outer.reason));
-  const limit = setTimeout(() => stop.abort(new Error(`No name server answers for "${host}"`)), altogether);
-  const release = (): void => {
-    callOff();
-    clearTimeout(limit);
-  };
-  return { signal: stop.signal, release };
+/** Returns a controller that aborts when `outer` does, or when a look-up has taken too long. */
+function bounded(host: string, outer: AbortSignal): LinkedController {
+  const bounds = new LinkedController(outer);
+  bounds.abortAfter(altogether, `No name server answers for "${host}"`);
+  return bounds;
 }
 
 /**

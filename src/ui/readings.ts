@@ -4,8 +4,9 @@
  * @module
  */
 
-import { clearTimeout, setTimeout } from "node:timers";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { escapeUnprintable } from "../base/printable.ts";
+import { endsWithin } from "../base/waits.ts";
 
 /** The last value that could be read, and why a later read has failed. */
 export interface Reading<Value> {
@@ -43,7 +44,8 @@ export class SharedReading<Value> {
     if (performance.now() < this.#goodUntil) return this.#last;
     const { timeout } = this.#options;
     const pending = this.#pending ??= this.#begin();
-    await within(pending.waitsUntil - performance.now(), pending.done);
+    const wait = pending.waitsUntil - performance.now();
+    if (wait > 0) await endsWithin(pending.done, wait, SYSTEM_CLOCK);
     // Timers may fire a little early.
     const isLate = this.#pending === pending && performance.now() - pending.since >= timeout * 0.99;
     return isLate ? { ...this.#last, error: `The store has not answered within ${timeout / 1000} s` } : this.#last;
@@ -72,16 +74,4 @@ export class SharedReading<Value> {
     const pending = { done, since, waitsUntil: since + (since - this.#goodUntil < timeout ? wait : timeout) };
     return pending;
   }
-}
-
-/** Resolves when `done` does, or after `ms`. */
-function within(ms: number, done: Promise<void>): Promise<void> {
-  if (ms <= 0) return Promise.resolve();
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms);
-    void done.then(() => {
-      clearTimeout(timer);
-      resolve();
-    });
-  });
 }

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { onAbort } from "../../src/base/abort.ts";
+import { LinkedController, onAbort } from "../../src/base/abort.ts";
 import { Democracy } from "../../mod.ts";
 import { quiet } from "../support/harness/members.ts";
 
@@ -68,4 +68,31 @@ Deno.test("twenty waiters for the lead share one listener on the signal and one 
   assertEquals([count(), most(), listeners], [1, 1, 0]);
   controller.abort("enough");
   assertEquals(new Set(await Promise.all(reasons)), new Set(["enough"]));
+});
+
+Deno.test("a linked controller aborts with the reason of its first source to abort, until it is released", () => {
+  const [one, other] = [counted(), counted()];
+  const link = () => new LinkedController(one.controller.signal, other.controller.signal);
+  const [released, linked] = [link(), link()];
+  released.release();
+  other.controller.abort("enough");
+  assertEquals([released.signal.aborted, linked.signal.reason, one.count()], [false, "enough", 1]);
+  linked.release();
+  assertEquals(one.count(), 0);
+  assertEquals(link().signal.reason, "enough");
+});
+
+Deno.test("a linked controller has one time limit at most, and none once it is released or aborted", () => {
+  const timers = new Map();
+  const clock = { after: (ms, run) => (timers.set(ms, run), () => timers.delete(ms)) };
+  const linked = new LinkedController();
+  linked.abortAfter(1, "first", clock);
+  linked.abortAfter(2, "second", clock);
+  assertEquals([...timers.keys()], [2]);
+  timers.get(2)();
+  assertEquals(linked.signal.reason.message, "second");
+  linked.release();
+  assertEquals(timers.size, 0);
+  linked.abortAfter(3, "third", clock);
+  assertEquals(timers.size, 0);
 });

@@ -71,9 +71,13 @@ Deno.test("a store's failure is a 503, and its error has no control or bidi char
 Deno.test("a read of the voters ends at its deadline, also if the store ignores its signal", async () => {
   const store = new LoggedStore();
   const { after } = SYSTEM_CLOCK;
-  SYSTEM_CLOCK.after = (_ms, run) => after(0, run);
+  store.read = (key) => {
+    if (key !== "shop") return Promise.resolve(undefined);
+    // The next timer is this call's deadline. Only that one is cut short, so that the page still waits for the call.
+    SYSTEM_CLOCK.after = (_ms, run) => (SYSTEM_CLOCK.after = after)(0, run);
+    return new Promise(() => {});
+  };
   try {
-    store.read = (key) => key === "shop" ? new Promise(() => {}) : Promise.resolve(undefined);
     assertStringIncludes((await overviewFrom(page({ cluster: "shop", store }))).error, "no answer within 10000 ms");
   } finally {
     SYSTEM_CLOCK.after = after;

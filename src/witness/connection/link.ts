@@ -6,7 +6,7 @@
 
 import type { Socket } from "node:net";
 import { clearTimeout, setTimeout } from "node:timers";
-import { onAbort } from "../../base/abort.ts";
+import { LinkedController } from "../../base/abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { withKind } from "../../base/failure_kind.ts";
 import { endsWithin, runningTime } from "../../base/waits.ts";
@@ -113,9 +113,8 @@ export async function tryOpening<Opened>(
   owner: Owner,
   open: (owner: Owner) => Opened | Promise<Opened>,
 ): Promise<Opened> {
-  const closing = new AbortController();
+  const closing = new LinkedController(owner.closed);
   let isOpen = false;
-  onAbort(owner.closed, () => closing.abort());
   try {
     const opened = await open({ ...owner, closed: closing.signal, onLost: () => isOpen && owner.onLost() });
     isOpen = true;

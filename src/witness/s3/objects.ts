@@ -5,7 +5,7 @@
  */
 
 import { createHash, randomUUID } from "node:crypto";
-import { onAbort } from "../../base/abort.ts";
+import { LinkedController } from "../../base/abort.ts";
 import type { Link, Owner } from "../connection/link.ts";
 import type { Bucket, S3Write } from "./bucket.ts";
 import { type ConditionProbe, ifUnchanged, pauseAfter, WRITE_TRIES } from "./probe.ts";
@@ -31,9 +31,8 @@ export function objectLink(bucket: Bucket, probe: ConditionProbe, { closed, warn
   const run = <Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
     if (bucket.isBusy()) warn(S3_WARNINGS.busy);
     // The SDK adds a listener to the signal for each request, and Node warns of eleven.
-    const own = new AbortController();
-    const callOffs = [signal, closed].map((each) => onAbort(each, () => own.abort(each.reason)));
-    return call(own.signal).finally(() => callOffs.forEach((callOff) => callOff()));
+    const own = new LinkedController(signal, closed);
+    return call(own.signal).finally(() => own.release());
   };
   return {
     read: (key, signal) =>
