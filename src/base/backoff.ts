@@ -6,6 +6,11 @@
 
 import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 
+/** Returns `first` after it has been doubled `times` times, but at most `longest`. For callers with their own jitter. */
+export function doubled(first: number, times: number, longest = Infinity): number {
+  return Math.min(first * 2 ** times, longest);
+}
+
 /** Exponential backoff with jitter, so that pods that fail together do not retry together. Durations are in ms. */
 export class Backoff {
   readonly #first: number;
@@ -35,7 +40,7 @@ export class Backoff {
    * exceed the cap.
    */
   next(atLeast = 0): number {
-    const wait = Math.min(this.#first * 2 ** Math.min(this.#failures, 20), this.#longest);
+    const wait = doubled(this.#first, Math.min(this.#failures, 20), this.#longest);
     this.#failures++;
     return Math.max(wait * (0.5 + 0.5 * this.#clock.jitter()), atLeast);
   }

@@ -9,6 +9,7 @@ import { describe } from "../base/errors.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";
+import { lookUpPause } from "./look_up_pause.ts";
 import { isOwnAddress } from "./own_addresses.ts";
 import { PartialAnswers } from "./partial_answers.ts";
 import { sleep } from "../base/waits.ts";
@@ -155,8 +156,7 @@ class DnsPeers implements Discovery {
           logger.warn(`Cannot resolve "${this.#host}": keeping the peers known so far, and trying again`, error);
         }
       }
-      const wait = failures === 0 ? this.#refresh : FIRST_RETRY * 2 ** Math.min(failures - 1, 16);
-      await sleep(Math.min(wait, this.#refresh) * (0.8 + 0.4 * Math.random()), signal);
+      await sleep(lookUpPause(failures, FIRST_RETRY, this.#refresh), signal);
     }
   }
 

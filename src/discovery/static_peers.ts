@@ -7,6 +7,7 @@
 import { LinkedController, onAbort } from "../base/abort.ts";
 import { type Address, formatAddress, parseAddress } from "../base/address.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
+import { lookUpPause } from "./look_up_pause.ts";
 import { NamedPeer, type PeerContext } from "./named_peer.ts";
 import { localHosts } from "../transport/interfaces.ts";
 import { systemNames } from "../transport/names.ts";
@@ -122,9 +123,7 @@ export class StaticPeers implements Discovery {
       await this.#look(name, signal, peerContext);
       if (signal.aborted) return;
       if (name.found !== before) onChange();
-      const wait = name.failures === 0 ? this.#refresh : this.#retry * 2 ** Math.min(name.failures - 1, 16);
-      // Add jitter so that members that start together do not keep querying in lockstep.
-      await sleep(Math.min(wait, this.#refresh) * (0.8 + 0.4 * Math.random()), signal);
+      await sleep(lookUpPause(name.failures, this.#retry, this.#refresh), signal);
     }
   }
 

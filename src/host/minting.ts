@@ -7,6 +7,7 @@
  */
 
 import { LinkedController } from "../base/abort.ts";
+import { doubled } from "../base/backoff.ts";
 import type { Clock } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
@@ -66,7 +67,7 @@ export class Minter {
   /** Returns a token, or rejects when the request is cancelled or late. The first deadline is doubled `doublings` times. */
   async mint(request: MintRequest, doublings: number): Promise<number> {
     const { clock } = this;
-    const deadline = Math.max(this.#deadline, Math.min(this.#deadline * 2 ** doublings, DEADLINE.most));
+    const deadline = Math.max(this.#deadline, doubled(this.#deadline, doublings, DEADLINE.most));
     // The link needs no release, because each request has a signal of its own.
     const call = new LinkedController(request.signal);
     const { signal } = call;
@@ -164,7 +165,7 @@ export class Minting {
   }
 
   #fail(term: number, error: unknown): void {
-    const ms = Math.min(AS_LAST_RESORT.first * 2 ** this.#aside.failures, AS_LAST_RESORT.longest);
+    const ms = doubled(AS_LAST_RESORT.first, this.#aside.failures, AS_LAST_RESORT.longest);
     const text = error instanceof Error ? error.message : describe(error);
     this.#term = undefined;
     this.#failure?.cancel();

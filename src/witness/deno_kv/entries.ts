@@ -4,6 +4,7 @@
  * @module
  */
 
+import { doubled } from "../../base/backoff.ts";
 import { describe } from "../../base/errors.ts";
 import { sleep } from "../../base/waits.ts";
 import type { Link } from "../connection/link.ts";
@@ -37,14 +38,14 @@ export function entryLink(database: () => DenoKvClient | Promise<DenoKvClient>):
 /** Repeats an attempt that another process's write has made fail. SQLite has then changed nothing. */
 export async function whenUnlocked<Value>(signal: AbortSignal, attempt: () => Promise<Value>): Promise<Value> {
   const end = performance.now() + KV_LOCK.patience;
-  for (let pause = 2;; pause = Math.min(2 * pause, KV_LOCK.pause)) {
+  for (let tries = 0;; tries++) {
     signal.throwIfAborted();
     try {
       return await attempt();
     } catch (error) {
       if (!/^database is locked/u.test(Object(error).message) || performance.now() > end) throw error;
     }
-    await sleep(Math.random() * pause, signal);
+    await sleep(Math.random() * doubled(2, tries, KV_LOCK.pause), signal);
   }
 }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { doubled } from "../../base/backoff.ts";
 import { sleep } from "../../base/waits.ts";
 import { ignore } from "../connection/link.ts";
 import type { Bucket, S3Object, WriteCondition } from "./bucket.ts";
@@ -27,7 +28,7 @@ export const CONDITION_IGNORED = "ConditionIgnored";
 
 /** Waits before another try, for a random time so that rivals part. */
 export function pauseAfter(tries: number, signal: AbortSignal): Promise<unknown> {
-  return sleep(Math.random() * 20 * 2 ** tries, signal);
+  return sleep(Math.random() * doubled(20, tries), signal);
 }
 
 /** Returns the condition that an object is still as it was found, or still missing. */
