@@ -5,6 +5,7 @@
  */
 
 import { canonicalHost, formatAddress, parseAddress } from "../base/address.ts";
+import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 import { localHosts } from "../transport/interfaces.ts";
@@ -107,11 +108,7 @@ class DnsPeers implements Discovery {
   readonly #resolver: DnsResolver;
 
   constructor(options: DnsPeersOptions) {
-    for (const name of Object.keys(options)) {
-      if (!DNS_OPTIONS.includes(name)) {
-        throw new TypeError(`Unknown option ${describe(name)}; expected one of ${DNS_OPTIONS.join(", ")}`);
-      }
-    }
+    new Checks("find peers by DNS").known(options, DNS_OPTIONS);
     const { host, port, refresh = DNS_REFRESH, resolver = systemNames } = options;
     if (typeof host !== "string" || !/^[a-z0-9_]([a-z0-9_.-]{0,251}[a-z0-9_.])?$/iu.test(host)) {
       throw new TypeError(`"host" must be a host name without a port, got ${describe(host)}`);

@@ -8,6 +8,7 @@ import type { Discovery } from "../discovery/discovery.ts";
 import { SizedByService } from "./sized_by_service.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { dnsPeers } from "../discovery/dns_peers.ts";
+import { JOIN } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import type { Fencing } from "../host/fencing.ts";
 import type { Witness } from "../host/witness.ts";
@@ -208,11 +209,7 @@ const ANY = 1;
  * ```
  */
 export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
-  for (const name of Object.keys(options)) {
-    if (!KUBERNETES_OPTIONS.includes(name)) {
-      throw new TypeError(`Unknown option ${describe(name)}; expected one of ${KUBERNETES_OPTIONS.join(", ")}`);
-    }
-  }
+  JOIN.known(options, KUBERNETES_OPTIONS);
   const variables = options.environment ?? environment();
   const pod = podIdentity(variables);
   const port = checkPort("port", options.port ?? numberOf(variables, "DEMOCRACY_PORT") ?? PORT);

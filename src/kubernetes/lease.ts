@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { LinkedController } from "../base/abort.ts";
 import { sleep } from "../base/waits.ts";
+import { Checks } from "../base/checks.ts";
 import { describe, DiscoveryError, PermissionError } from "../base/errors.ts";
 import type { Fencing, MintRequest } from "../host/fencing.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
@@ -107,11 +108,7 @@ class LeaseFencing implements Fencing {
   readonly #highest = new Map<string, number>();
 
   constructor(options: KubernetesLeaseOptions) {
-    for (const name of Object.keys(options)) {
-      if (!LEASE_OPTIONS.includes(name)) {
-        throw new TypeError(`Unknown option ${describe(name)}; expected one of ${LEASE_OPTIONS.join(", ")}`);
-      }
-    }
+    new Checks("mint tokens on a Lease").known(options, LEASE_OPTIONS);
     this.name = checkName("name", options.name);
     this.#namespace = options.namespace === undefined ? undefined : checkName("namespace", options.namespace);
     const { patience = MINTING_TIME } = options;

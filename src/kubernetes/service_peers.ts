@@ -5,6 +5,7 @@
  */
 
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../discovery/discovery.ts";
+import { Checks } from "../base/checks.ts";
 import { describe, DiscoveryError } from "../base/errors.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { type EndpointRules, type Found, type Including, readEndpoints, readSlices } from "./endpoints.ts";
@@ -137,11 +138,7 @@ class ServicePeers implements Discovery {
   readonly #kind: Kind;
 
   constructor(options: ServicePeersOptions, kind: Kind) {
-    for (const name of Object.keys(options)) {
-      if (!SERVICE_OPTIONS.includes(name)) {
-        throw new TypeError(`Unknown option ${describe(name)}; expected one of ${SERVICE_OPTIONS.join(", ")}`);
-      }
-    }
+    new Checks("find a Service's peers").known(options, SERVICE_OPTIONS);
     checkName("service", options.service);
     if (options.namespace !== undefined) checkName("namespace", options.namespace);
     const { including = "running" } = options;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { describe } from "../base/errors.ts";
+import { Checks } from "../base/checks.ts";
 import type { Witness } from "../host/witness.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { checkName, environment, textOf } from "./environment.ts";
@@ -46,11 +46,7 @@ const KUBERNETES_STORE_OPTIONS = ["name", "namespace", ...API_OPTIONS];
  * ```
  */
 export function kubernetesStore(options: KubernetesStoreOptions = {}): Witness {
-  for (const name of Object.keys(options)) {
-    if (!KUBERNETES_STORE_OPTIONS.includes(name)) {
-      throw new TypeError(`Unknown option ${describe(name)}; expected one of ${KUBERNETES_STORE_OPTIONS.join(", ")}`);
-    }
-  }
+  new Checks("keep jobs on a Lease").known(options, KUBERNETES_STORE_OPTIONS);
   const client = new ApiClient(options);
   const variables = options.environment ?? environment();
   const service = textOf(variables, "DEMOCRACY_SERVICE");

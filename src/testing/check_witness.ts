@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, LIMITS } from "../base/limits.ts";
 import type { Witness } from "../host/witness.ts";
@@ -191,16 +192,9 @@ async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
  * ```
  */
 export async function checkWitness(witness: Witness, options: WitnessCheckOptions = {}): Promise<void> {
-  const {
-    key = `democracy-check-${crypto.randomUUID()}`,
-    timeout = LIMITS.storeCallTimeout,
-    second = witness,
-    ...rest
-  } = options;
-  const [unknown] = Object.keys(rest);
-  if (unknown !== undefined) {
-    throw new TypeError(`Unknown option ${describe(unknown)}; expected key, second or timeout`);
-  }
+  const { key = `democracy-check-${crypto.randomUUID()}`, timeout = LIMITS.storeCallTimeout, second = witness } =
+    options;
+  new Checks("check the witness").known(options, ["key", "second", "timeout"]);
   if ([witness, second].some((each) => typeof Object(each).read !== "function" || typeof each.swap !== "function")) {
     throw new TypeError("Cannot check the witness: it must be an object with the methods read and swap");
   }

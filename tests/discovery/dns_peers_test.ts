@@ -102,7 +102,7 @@ Deno.test("dnsPeers refuses wrong options early", () => {
     [{ host: "app", port: 70_000 }, /"port" must be a port from 1 to 65535, got 70000/],
     [{ host: "_e._udp.app", port: 7 }, /"port" must be left out, because SRV records have one, got 7/],
     [{ host: "app", port: 7, refresh: 1 }, /"refresh" must be from 10 to 86400000 ms, got 1/],
-    [{ host: "app", port: 7, ttl: 5 }, /Unknown option "ttl"/],
+    [{ host: "app", port: 7, ttl: 5 }, /unknown option "ttl"; expected one of host/],
   ];
   for (const [options, message] of wrong) {
     const error = assertThrows(() => dnsPeers(options as Parameters<typeof dnsPeers>[0]));

@@ -185,7 +185,7 @@ Deno.test("kubernetesStore says what is missing or wrong", () => {
     [{ environment: {}, name: "jobs" }, "POD_NAMESPACE"],
     [{ environment: POD, name: "../secrets" }, '"name" must be'],
     [{ environment: POD, namespace: "a/b" }, '"namespace" must be'],
-    [{ environment: POD, lease: "jobs" }, 'Unknown option "lease"'],
+    [{ environment: POD, lease: "jobs" }, 'unknown option "lease"'],
   ] as const;
   for (const [options, text] of cases) assertThrows(() => kubernetesStore({ ...NOWHERE, ...options }), TypeError, text);
 });

@@ -211,7 +211,7 @@ Deno.test("kubernetesPeers refuses wrong options early", () => {
     [{ port: "7" }, TypeError, /"port" must be a port number, got "7"/],
     [{ including: "all" }, TypeError, /"including" must be "running", "serving" or "ready", got "all"/],
     [{ server: "http://127.0.0.1" }, TypeError, /"server" must be a URL like https/],
-    [{ servise: "app" }, TypeError, /Unknown option "servise"/],
+    [{ servise: "app" }, TypeError, /unknown option "servise"; did you mean "service"/],
   ];
   for (const [change, type, message] of wrong) {
     const error = assertThrows(() => kubernetesPeers({ ...fine, ...change }), type);

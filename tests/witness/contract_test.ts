@@ -87,7 +87,7 @@ Deno.test("checkWitness passes on the witness's error, overwrites no text, and r
   await assertRejects(() => checkWitness(undefined), TypeError, "read and swap");
   await assertRejects(() => checkWitness(used, { key: "" }), TypeError, '"key"');
   await assertRejects(() => checkWitness(used, { timeout: 0 }), RangeError, '"timeout"');
-  await assertRejects(() => checkWitness(used, { keys: "a" }), TypeError, '"keys"');
+  await assertRejects(() => checkWitness(used, { keys: "a" }), TypeError, '"keys"; did you mean "key"?');
 });
 
 Deno.test("a second client reveals a witness that is atomic only within one client", async () => {
