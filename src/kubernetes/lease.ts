@@ -12,13 +12,14 @@ import { describe, DiscoveryError, PermissionError } from "../base/errors.ts";
 import type { Fencing, MintRequest } from "../host/fencing.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
+import { isConflict, remedyFor } from "./api_object.ts";
 import { Backoff } from "../base/backoff.ts";
 import { checkName, type Environment, environment } from "./environment.ts";
 import { isJobElection, JobTokens } from "./job_tokens.ts";
 import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";
 import { ELECTION, FORMER, TERM, TOKEN } from "./labels.ts";
 import { at, type JsonObject, numberAt, textAt } from "./json.ts";
-import { isConflict, type LeaseChange, LeaseObject, remedyFor } from "./lease_object.ts";
+import { type LeaseChange, LeaseObject } from "./lease_object.ts";
 
 /** Options for {@linkcode kubernetesLease}. */
 export interface KubernetesLeaseOptions extends ApiOptions {

@@ -9,9 +9,10 @@ import { createHash } from "node:crypto";
 import { describe, PermissionError, WitnessError } from "../base/errors.ts";
 import type { ApiClient } from "./api_client.ts";
 import { type ApiError, hasStatus } from "./api_error.ts";
+import { isConflict, remedyFor } from "./api_object.ts";
 import { at, isObject, type JsonObject, textAt } from "./json.ts";
 import { FORMER, RECORD, TOKEN } from "./labels.ts";
-import { isConflict, type LeaseChange, LeaseObject, remedyFor } from "./lease_object.ts";
+import { type LeaseChange, LeaseObject } from "./lease_object.ts";
 
 /** Which Lease it is. */
 export interface RecordLeaseOptions {
@@ -26,13 +27,11 @@ export class RecordLease {
   /** Names the Lease in messages. */
   readonly title: string;
   readonly #lease: LeaseObject;
-  readonly #name: string;
   readonly #setting: string;
 
   constructor(client: ApiClient, { name, namespace, setting }: RecordLeaseOptions) {
     this.title = `Lease "${name}" in namespace "${namespace}"`;
     this.#lease = new LeaseObject(client, namespace, name);
-    this.#name = name;
     this.#setting = setting;
   }
 
@@ -92,7 +91,7 @@ export class RecordLease {
     const verb = /cannot (create|update)/u.exec(cause.message)?.[1] ?? tried;
     // The server's words come last, because a warning may show only the start.
     const what = `The API server forbids "${verb}" on the ${this.title}`;
-    return new PermissionError(`${what}; ${remedyFor(this.#name)} (${cause.message.trim()})`, { cause });
+    return new PermissionError(`${what}; ${remedyFor(this.#lease.name)} (${cause.message.trim()})`, { cause });
   }
 }
 

@@ -7,9 +7,8 @@
 import { PermissionError, WitnessError } from "../../base/errors.ts";
 import type { ApiClient } from "../api_client.ts";
 import { hasStatus } from "../api_error.ts";
-import type { ApiRequest } from "../api_link.ts";
+import { ApiObject, isConflict, remedyFor } from "../api_object.ts";
 import { type JsonObject, numberAt, objectAt, parseObject, textAt } from "../json.ts";
-import { isConflict, remedyFor } from "../lease_object.ts";
 import type { LockChoice } from "./choice.ts";
 
 /** One version of a lock. */
@@ -38,10 +37,6 @@ export interface Renewal {
 const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 /** Holds the last takeover's gap as `START/END`. The member that takes the lock need not be the one that runs a job. */
 const GAP_ANNOTATION = "democracy.polis/takeover-gap";
-const LOCK_KINDS = {
-  lease: { kind: "Lease", root: "apis", apiVersion: "coordination.k8s.io/v1", resource: "leases" },
-  endpoints: { kind: "Endpoints", root: "api", apiVersion: "v1", resource: "endpoints" },
-} as const;
 /** No object has this resource version. Without one, a PUT would overwrite Endpoints that were created meanwhile. */
 const NO_VERSION = "1";
 
@@ -61,27 +56,17 @@ export function gapStartIn(lock: Lock): number | undefined {
 export class LockObject {
   /** Names the object in messages. */
   readonly title: string;
-  readonly #client: Pick<ApiClient, "request">;
+  readonly #object: ApiObject;
   readonly #kind: LockChoice["kind"];
-  readonly #name: string;
-  readonly #path: string;
 
   constructor(client: Pick<ApiClient, "request">, kind: LockChoice["kind"], namespace: string, name: string) {
-    const { root, apiVersion, resource } = LOCK_KINDS[kind];
     this.title = `${kind}/${name} in namespace "${namespace}"`;
-    this.#client = client;
+    this.#object = new ApiObject(client, kind, namespace, name);
     this.#kind = kind;
-    this.#name = name;
-    this.#path = `/${root}/${apiVersion}/namespaces/${namespace}/${resource}/${name}`;
   }
 
   async read(signal: AbortSignal): Promise<Lock> {
-    try {
-      return this.#lockIn(await this.#request({ signal }));
-    } catch (error) {
-      if (hasStatus(error, 404) && error.reason === "NotFound") return this.#lockIn(undefined);
-      throw error;
-    }
+    return this.#lockIn(await this.#object.read(signal).catch((error) => this.#rethrow(error)));
   }
 
   /** Writes the lock. Returns the result, or undefined if the object is no longer `before`. */
@@ -111,19 +96,19 @@ export class LockObject {
       ...!isLease && { [LEADER_ANNOTATION]: JSON.stringify(record) },
     };
     const body = { ...object, metadata: { ...metadata, annotations }, ...isLease && { spec: record } };
-    const written = await this.#put({ body, signal });
+    const written = await this.#unlessConflict(this.#object.write(body, signal));
     return written && this.#lockIn(written);
   }
 
   /** Throws unless this pod may read and write the object. The server checks the rights before it finds a conflict. */
   async checkRights(signal: AbortSignal): Promise<void> {
     const { object: body = this.#newObject() } = await this.read(signal);
-    await this.#put({ body, query: { dryRun: "All" }, signal });
+    await this.#unlessConflict(this.#object.rehearse(body, signal));
   }
 
   #newObject(): JsonObject {
-    const { apiVersion, kind } = LOCK_KINDS[this.#kind];
-    return { apiVersion, kind, metadata: { name: this.#name, resourceVersion: NO_VERSION } };
+    const { typeMeta, name } = this.#object;
+    return { ...typeMeta, metadata: { name, resourceVersion: NO_VERSION } };
   }
 
   #lockIn(object: JsonObject | undefined): Lock {
@@ -140,24 +125,16 @@ export class LockObject {
     throw new WitnessError(`The annotation ${LEADER_ANNOTATION} of ${this.title} is not a JSON object`);
   }
 
-  async #put(request: Omit<ApiRequest, "path">): Promise<JsonObject | undefined> {
-    try {
-      return await this.#request({ method: "PUT", ...request });
-    } catch (error) {
-      if (isConflict(error)) return undefined;
-      throw error;
-    }
+  #unlessConflict<Result>(write: Promise<Result>): Promise<Result | undefined> {
+    return write.catch((error) => isConflict(error) ? undefined : this.#rethrow(error));
   }
 
-  async #request(request: Omit<ApiRequest, "path">): Promise<JsonObject> {
-    try {
-      return await this.#client.request({ path: this.#path, ...request });
-    } catch (cause) {
-      if (!hasStatus(cause, 403)) throw cause;
-      const remedy = remedyFor(this.#name, LOCK_KINDS[this.#kind].resource);
-      throw new PermissionError(`The API server forbids the use of ${this.title}; ${remedy} (${cause.message})`, {
-        cause,
-      });
-    }
+  /** Throws the error, or for a 403 one that says how to grant the rights. */
+  #rethrow(cause: unknown): never {
+    if (!hasStatus(cause, 403)) throw cause;
+    const remedy = remedyFor(this.#object.name, this.#kind);
+    throw new PermissionError(`The API server forbids the use of ${this.title}; ${remedy} (${cause.message})`, {
+      cause,
+    });
   }
 }
