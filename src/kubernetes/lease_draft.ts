@@ -12,7 +12,7 @@ import { isRemovedJob } from "../jobs/records/record.ts";
 import type { JsonObject } from "./json.ts";
 import { RECORD } from "./labels.ts";
 import { STORE_LIMITS } from "./limits.ts";
-import { annotationBytesOf, annotationOf, annotationsOf } from "./record_lease.ts";
+import { annotationBytesOf, annotationOf, annotationsOf } from "./annotated_lease.ts";
 
 /** The size of all annotations beyond which histories give way. */
 const ROOM_WITH_HISTORIES = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes;

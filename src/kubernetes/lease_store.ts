@@ -21,7 +21,7 @@ import type { ApiClient } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
 import { LeaseDraft } from "./lease_draft.ts";
 import { STORE_LIMITS } from "./limits.ts";
-import { RecordLease, textIn } from "./record_lease.ts";
+import { AnnotatedLease, textIn } from "./annotated_lease.ts";
 
 /** All records share the annotations of one Lease, which belongs to one Service. */
 export const LEASE_TRAITS: StoreTraits = {
@@ -45,7 +45,7 @@ interface Call {
 
 /** The record of the jobs. It sends no request before its first call, and creates the Lease with its first swap. */
 export class LeaseStore implements Witness {
-  readonly #lease: RecordLease;
+  readonly #lease: AnnotatedLease;
   readonly #clock: Clock;
   /** The calls that have not ended, oldest first. */
   readonly #calls = new Set<Call>();
@@ -58,7 +58,7 @@ export class LeaseStore implements Witness {
 
   constructor(client: ApiClient, namespace: string, name: string, clock: Clock = SYSTEM_CLOCK) {
     this.#clock = clock;
-    this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
+    this.#lease = new AnnotatedLease(client, { name, namespace, setting: "DEMOCRACY_JOBS_LEASE=NAME" });
   }
 
   read(key: string, signal: AbortSignal): Promise<string | undefined> {

@@ -9,7 +9,7 @@ import type { Witness } from "../host/witness.ts";
 import { ApiClient, type ApiOptions } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
 import { LeaseStore } from "./lease_store.ts";
-import { RecordLease, textIn } from "./record_lease.ts";
+import { AnnotatedLease, textIn } from "./annotated_lease.ts";
 
 /** Where the records are kept. */
 export interface LeaseWitnessOptions extends ApiOptions {
@@ -34,7 +34,7 @@ export class LeaseWitness implements Witness {
   readonly machine: string | undefined;
   /** On another Lease, so that no job's write conflicts with one that a leader's lease depends on. */
   readonly jobs: Witness;
-  readonly #lease: RecordLease;
+  readonly #lease: AnnotatedLease;
   /** The Lease as last seen. It saves a swap its read, which matters to a leader whose lease is running out. */
   #seen: JsonObject | undefined;
   /** Whether the Lease has existed, or the right to create it has been checked. */
@@ -45,7 +45,7 @@ export class LeaseWitness implements Witness {
     this.place = place;
     this.machine = machine;
     this.jobs = new LeaseStore(client, namespace, jobs);
-    this.#lease = new RecordLease(client, { name, namespace, setting: "DEMOCRACY_WITNESS=kubernetes:NAME" });
+    this.#lease = new AnnotatedLease(client, { name, namespace, setting: "DEMOCRACY_WITNESS=kubernetes:NAME" });
   }
 
   async read(key: string, signal: AbortSignal): Promise<string | undefined> {

@@ -7,7 +7,7 @@ import { runOnce } from "../../src/jobs/mod.ts";
 import { FORMER, TOKEN } from "../../src/kubernetes/labels.ts";
 import { leaseNameOf } from "../../src/kubernetes/lease.ts";
 import { kubernetes, kubernetesLease, kubernetesStore } from "../../src/kubernetes/mod.ts";
-import { annotationOf } from "../../src/kubernetes/record_lease.ts";
+import { annotationOf } from "../../src/kubernetes/annotated_lease.ts";
 import { FakeApiServer, statusOf } from "./fake/api_server.ts";
 import { objectsOf, workloadOf } from "./manifest_objects.ts";
 

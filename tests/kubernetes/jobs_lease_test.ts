@@ -15,7 +15,7 @@ import { formatJob, recordedError } from "../../src/jobs/records/record.ts";
 import { jobsLeaseOf } from "../../src/kubernetes/jobs_lease.ts";
 import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
 import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
-import { annotationBytesOf, annotationOf } from "../../src/kubernetes/record_lease.ts";
+import { annotationBytesOf, annotationOf } from "../../src/kubernetes/annotated_lease.ts";
 import { checkWitness } from "../../src/testing/mod.ts";
 import { FakeApiServer, statusOf } from "./fake/api_server.ts";
 import { largestRecord } from "./largest_record.ts";

@@ -3,7 +3,7 @@ import { withTraits } from "../../src/options/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, runOnce } from "../../src/jobs/mod.ts";
 import { LeaseDraft } from "../../src/kubernetes/lease_draft.ts";
-import { annotationOf } from "../../src/kubernetes/record_lease.ts";
+import { annotationOf } from "../../src/kubernetes/annotated_lease.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 
 Deno.test("removed jobs give way in a Lease, and a finished one does not", async () => {

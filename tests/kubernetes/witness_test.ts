@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { PermissionError, WitnessError } from "../../src/base/errors.ts";
-import { annotationOf } from "../../src/kubernetes/record_lease.ts";
+import { annotationOf } from "../../src/kubernetes/annotated_lease.ts";
 import { kubernetes, type KubernetesOptions } from "../../src/kubernetes/mod.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { checkWitness } from "../../src/testing/mod.ts";

@@ -35,8 +35,8 @@ const PAUSE_WAIT = 3000;
 
 /** What the pool needs to know of the members. */
 export interface PoolUsers {
-  /** How long a connection may be silent. */
-  patience(): number;
+  /** How long a connection may leave its calls unanswered before the pool drops it, in ms. */
+  silenceTimeout(): number;
   mostConnections(): number;
   /** Told how many there are. */
   onConnections?(count: number): void;
@@ -146,15 +146,15 @@ export class Pool {
     this.#isTicking = false;
     this.#time += Math.min(elapsed, 2 * POOL_TICK);
     this.#slowness = Math.min(Math.max(1, SLOWNESS.decay * this.#slowness, elapsed / (2 * POOL_TICK)), SLOWNESS.most);
-    const patience = this.#users.patience();
-    for (const silent of this.#waitingFor(patience)) {
+    const silenceTimeout = this.#users.silenceTimeout();
+    for (const silent of this.#waitingFor(silenceTimeout)) {
       this.#silentAt = Math.min(this.#silentAt, this.#clock.now());
-      this.#failure = noAnswer(patience);
+      this.#failure = noAnswer(silenceTimeout);
       this.#drop(silent);
       for (const call of silent.calls) call.reject(this.#failure);
     }
-    const limit = this.#time - patience;
-    if (this.#servedAt <= limit) this.#queue.reject(this.#failure ?? noAnswer(patience), limit);
+    const limit = this.#time - silenceTimeout;
+    if (this.#servedAt <= limit) this.#queue.reject(this.#failure ?? noAnswer(silenceTimeout), limit);
     this.#dispatch();
     this.#grow();
   }
@@ -263,7 +263,7 @@ export class Pool {
     const now = this.#clock.now();
     const waited = error instanceof LockedError ? now - (call.lockedAt ??= now) : Infinity;
     // The caller should hear of the lock before a deadline of its own.
-    if (waited >= this.#users.patience() / 2) return call.reject(error);
+    if (waited >= this.#users.silenceTimeout() / 2) return call.reject(error);
     const pause = Math.min(LOCKED_PAUSE.first + waited, LOCKED_PAUSE.longest);
     this.#clock.after(pause * (1 + this.#clock.jitter()) / 2, () => this.add(call));
   }

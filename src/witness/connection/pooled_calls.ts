@@ -94,7 +94,8 @@ export class PooledCalls<Opened extends PoolLink> {
     this.#loaded ??= {
       connector,
       pool: new Pool(connector, {
-        patience: () => Math.max(LIMITS.storeCallTimeout, ...[...this.#members.values()].map(({ timeout }) => timeout)),
+        silenceTimeout: () =>
+          Math.max(LIMITS.storeCallTimeout, ...[...this.#members.values()].map(({ timeout }) => timeout)),
         mostConnections: () => LIMITS.storeConnections,
         ...this.#share,
         hasMembers: () => this.#members.size > 0,

@@ -14,7 +14,7 @@ const KV_NAMESPACE = "democracy";
 /** Deno KV takes 2048 bytes, with the namespace and its own encoding. */
 const LONGEST_KV_KEY = 2000;
 /** How long a locked file is tried, and the longest pause between two attempts, in ms. */
-const KV_LOCK = { patience: 9000, pause: 50 };
+const KV_LOCK = { retryFor: 9000, longestPause: 50 };
 /** No remote client repeats a request sooner than this many ms after the first. */
 const KV_RESEND_PAUSE = 200;
 const KV_ENCODER = new TextEncoder();
@@ -37,7 +37,7 @@ export function entryLink(database: () => DenoKvClient | Promise<DenoKvClient>):
 
 /** Repeats an attempt that another process's write has made fail. SQLite has then changed nothing. */
 export async function whenUnlocked<Value>(signal: AbortSignal, attempt: () => Promise<Value>): Promise<Value> {
-  const end = performance.now() + KV_LOCK.patience;
+  const end = performance.now() + KV_LOCK.retryFor;
   for (let tries = 0;; tries++) {
     signal.throwIfAborted();
     try {
@@ -45,7 +45,7 @@ export async function whenUnlocked<Value>(signal: AbortSignal, attempt: () => Pr
     } catch (error) {
       if (!/^database is locked/u.test(Object(error).message) || performance.now() > end) throw error;
     }
-    await sleep(Math.random() * doubled(2, tries, KV_LOCK.pause), signal);
+    await sleep(Math.random() * doubled(2, tries, KV_LOCK.longestPause), signal);
   }
 }
 

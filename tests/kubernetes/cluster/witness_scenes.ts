@@ -10,7 +10,7 @@ import type { Json } from "../../support/kubernetes/admin_client.ts";
 import { DEFAULTS } from "../../../src/base/limits.ts";
 import { currentOf } from "../../../src/core/message/record.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
-import { textIn } from "../../../src/kubernetes/record_lease.ts";
+import { textIn } from "../../../src/kubernetes/annotated_lease.ts";
 import { parseRecord } from "../../../src/wire/record_text.ts";
 import type { Application, PodState } from "./application.ts";
 import type { Cluster } from "./cluster.ts";

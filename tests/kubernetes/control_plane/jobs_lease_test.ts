@@ -7,7 +7,7 @@ import { at } from "../../../src/kubernetes/json.ts";
 import { STORE_LIMITS } from "../../../src/kubernetes/limits.ts";
 import { manifests } from "../../../src/kubernetes/manifests/manifests.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
-import { annotationOf } from "../../../src/kubernetes/record_lease.ts";
+import { annotationOf } from "../../../src/kubernetes/annotated_lease.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
 import { largestRecord } from "../largest_record.ts";
 import { FINE } from "../manifest_objects.ts";

@@ -15,7 +15,7 @@ import { FORMER, RECORD, TOKEN } from "./labels.ts";
 import { type LeaseChange, LeaseObject } from "./lease_object.ts";
 
 /** Which Lease it is. */
-export interface RecordLeaseOptions {
+export interface AnnotatedLeaseOptions {
   readonly name: string;
   readonly namespace: string;
   /** The setting that chooses another Lease, for error messages. */
@@ -23,13 +23,13 @@ export interface RecordLeaseOptions {
 }
 
 /** Reads and writes the texts of one Lease, and explains a missing right or a Lease that is in other use. */
-export class RecordLease {
+export class AnnotatedLease {
   /** Names the Lease in messages. */
   readonly title: string;
   readonly #lease: LeaseObject;
   readonly #setting: string;
 
-  constructor(client: ApiClient, { name, namespace, setting }: RecordLeaseOptions) {
+  constructor(client: ApiClient, { name, namespace, setting }: AnnotatedLeaseOptions) {
     this.title = `Lease "${name}" in namespace "${namespace}"`;
     this.#lease = new LeaseObject(client, namespace, name);
     this.#setting = setting;
@@ -58,7 +58,7 @@ export class RecordLease {
     return this.annotate(before, annotations, signal);
   }
 
-  /** Like {@linkcode RecordLease.write}, but by the names of annotations. */
+  /** Like {@linkcode AnnotatedLease.write}, but by the names of annotations. */
   async annotate(
     before: JsonObject | undefined,
     annotations: LeaseChange["annotations"],
