@@ -43,9 +43,15 @@ import { TroubleLog } from "../../base/log/trouble.ts";
 
 /** The default time between two polls, in ms. */
 export const COMMAND_POLL = 24_000;
-/** A member that hears of a poll plans its own up to this many ms after the next one, so that one member keeps polling. */
+/**
+ * A member that hears of a peer's poll plans its own next poll up to this many ms later than the peer's next one. The
+ * peer then comes first again, and stays the only member that polls.
+ */
 const POLL_LAG = 800;
-/** Commands that were last confirmed this many ms ago are read before a job decides. It allows for a slow default poll. */
+/**
+ * Commands that were last confirmed this many ms ago are read again before a job decides. It exceeds `COMMAND_POLL` by
+ * enough for a poll that is slow.
+ */
 const COMMANDS_STALE = 35_000;
 /** The least time between two reads that messages cause, in ms. */
 const HEARD_GAP = 250;
@@ -53,7 +59,10 @@ const HEARD_GAP = 250;
 /** What a member tells its peers of commands. */
 export interface CommandNews {
   readonly version: number;
-  /** Set after a poll: "" for the member's own store, and for any other the name of a job in it. */
+  /**
+   * Names the store that was polled: "" for the member's witness, or else the name of any job in that store. Undefined
+   * if the message announces a new command.
+   */
   readonly store?: string;
 }
 
@@ -74,9 +83,9 @@ export interface WatchedJob {
 /** A job whose commands are followed. */
 interface Watched {
   readonly job: WatchedJob;
-  /** The longest time between two polls that it allows, in ms. */
+  /** The longest time between two polls that this job allows, in ms. */
   poll: number;
-  /** What is asked of the job, with the times of its pause corrected to this member's clock. */
+  /** The effect of all commands to the job. The times of a pause are corrected to this member's clock by `#obey`. */
   control: Control;
   /** Whether `control` has yet to be looked up, in the latest commands or in the job's own key. */
   isUnknown: boolean;
@@ -86,15 +95,18 @@ interface Watched {
 
 /** The moment at which a read was sent. */
 interface ReadStart {
-  /** Counts the reads from 1. It orders them also on a fake, whose clock stands still. */
+  /** Numbers the reads from 1. `sentAt` cannot order them under a test's clock, which stands still. */
   readonly number: number;
   /** In monotonic ms. */
   readonly sentAt: number;
-  /** How often the member had been told of a change by then. */
+  /** The value of `#notices` when the read was sent. The read covers all changes that were announced until then. */
   readonly notices: number;
 }
 
-/** What the commands must show before a job decides: all changes that were told so far, and a recent confirmation. */
+/**
+ * How fresh the commands must be before a job decides: read after `notices` announcements of a change, and confirmed at
+ * `freshSince` or later.
+ */
 interface Demand {
   readonly notices: number;
   /** In monotonic ms. */
@@ -115,12 +127,17 @@ export class CommandWatch {
   /** The newest commands that a read has found, and their `versionOf`. */
   #latest: Commands | undefined;
   #version = 0;
-  /** The newest answered read. A peer's poll does not count, because it may be older than a job's record or a message. */
+  /**
+   * The newest of this member's own reads that was answered. A peer's poll does not count here, because the peer may
+   * have read before a change of which this member already knows.
+   */
   #lastRead: ReadStart = { number: 0, sentAt: -Infinity, notices: 0 };
   #readsSent = 0;
-  /** How often this member was told that the commands may have changed. A count orders events within one instant. */
+  /**
+   * Counts the announcements that the commands may have changed. Unlike a time, a count orders events in one instant.
+   */
   #notices = 0;
-  /** When its own read or a peer's poll last confirmed `#latest`, in monotonic ms. */
+  /** When this member's read or a peer's poll last confirmed `#latest`, in monotonic ms. */
   #confirmedAt = -Infinity;
   /** The read that was sent last, while it is open. */
   #reading: ReadStart & { readonly done: Promise<void> } | undefined;
@@ -134,7 +151,7 @@ export class CommandWatch {
     this.#tell = tell;
   }
 
-  /** Follows the commands to a job, at least every `poll` ms. */
+  /** Begins to follow the commands for a job. The store is then polled at least every `poll` ms. */
   add(job: WatchedJob, poll: number): void {
     const before = this.#poll;
     this.#shortestPoll = this.#jobs.has(job.name) ? undefined : Math.min(before, poll);
@@ -170,15 +187,16 @@ export class CommandWatch {
     return this.#jobs.size > 0;
   }
 
-  /** Returns what is known to be asked of a job. */
+  /** Returns the effect of the known commands on a job, such as a pause or a trigger. */
   controlOf(name: string): Control {
     return this.#jobs.get(name)?.control ?? {};
   }
 
   /**
-   * Reads the commands that a schedule needs to decide on its known record, with a read that was sent at the monotonic
-   * time `readSince` or later. If that fails, the record becomes doubtful. The schedule then decides nothing, and its next
-   * read of the record shows whether the whole store is away. Returns undefined if no read is needed, as is usual.
+   * Makes sure that a schedule has fresh commands before it decides, from a read that was sent at the monotonic time
+   * `readSince` or later. If the read fails, the job's record is invalidated. The schedule then decides nothing, and
+   * its next read of the record shows whether the whole store is away. Returns undefined if no read is needed, as is
+   * usual.
    */
   prepare(job: WatchedJob, readSince: number): Promise<void> | undefined {
     job.signal.throwIfAborted();
@@ -218,8 +236,9 @@ export class CommandWatch {
   }
 
   /**
-   * Resolves once a read with a higher number has been answered. An older read that hangs can outlast the caller's wait,
-   * so it is overtaken. It gets half a `timeout` first, which bounds the open reads however many calls begin.
+   * Resolves once a read with a higher number than `number` has been answered. An earlier read that hangs could outlast
+   * the caller's wait, so a new read is sent beside it. The earlier read gets half a `timeout` first, which bounds the
+   * number of open reads however many calls of `runOnce` begin.
    */
   async #readAfter(number: number, signal: AbortSignal): Promise<void> {
     const { clock, settings: { timeout } } = this.#host;
@@ -235,7 +254,8 @@ export class CommandWatch {
   }
 
   async #learn(own: Watched, readSince: number, health?: StoreHealth): Promise<void> {
-    // Only messages up to now ask for a read. A steady stream of them would otherwise keep the job from ever deciding.
+    // Only the announcements up to now require a read. Otherwise a steady stream of them would keep the job from
+    // deciding.
     const demand = this.#demand();
     for (;;) {
       own.job.signal.throwIfAborted();
@@ -316,7 +336,10 @@ export class CommandWatch {
       .finally(() => this.#confirming.delete(name));
   }
 
-  /** Takes the news of the member `from`. Another version causes a read, and a leader's poll of the same spares one. */
+  /**
+   * Handles a message from the member `from`. If it names another version of the commands, this member reads them. If a
+   * job's leader has polled and found the same version, this member puts off its own poll.
+   */
   hear({ version, store }: CommandNews, from: string): void {
     const { clock } = this.#host;
     const isOurs = store === ""
@@ -370,7 +393,7 @@ export class CommandWatch {
     this.#noteRead(latest, before, start);
   }
 
-  /** Takes the answer to a read. `before` is what `#latest` was when that read was sent. */
+  /** Applies the answer to a read. `before` is what `#latest` was when that read was sent. */
   #noteRead(answer: Commands, before: Commands | undefined, start: ReadStart): void {
     const [known, version] = [this.#latest, versionOf(answer)];
     // A store may serve overlapping reads in either order, so only the serials show which answer is the newer.
@@ -386,7 +409,10 @@ export class CommandWatch {
     for (const own of this.#jobs.values()) if (own.isUnknown && own.job.current) this.#lookUpDuringRun(own);
   }
 
-  /** A job does not call `prepare` while it runs, and the command that cancels it may have moved to its own key. */
+  /**
+   * Looks up the commands of a job whose work is running. Such a job does not call `prepare`, and a cancel for its run
+   * may have moved from the shared text to the job's own key.
+   */
   #lookUpDuringRun(own: Watched): void {
     this.#lookUp(own).catch(() => this.#plan(STORE_RETRY.longest, false));
   }
@@ -397,7 +423,10 @@ export class CommandWatch {
     if (latest === this.#latest) this.#obey(own, control);
   }
 
-  /** Takes changed commands, and wakes each job whose entry has changed or may have moved to its own key unseen. */
+  /**
+   * Makes `latest` the current commands. Wakes each job whose entry has changed, or may have been added and moved to
+   * the job's own key between two reads.
+   */
   #adopt(latest: Commands, before: Commands | undefined): void {
     this.#latest = latest;
     const byName = (commands?: Commands): Map<string, ControlEntry> =>

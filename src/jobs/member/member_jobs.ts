@@ -12,11 +12,14 @@ import type { Declared, JobList } from "../status.ts";
 import { JobNews } from "./news.ts";
 import { SkipLog } from "./skip_log.ts";
 
-/** The member keeps it, because the npm package has a copy of this module in several entry points. */
+/** It is stored on the host and not in this module, of which the npm package has a copy in several entry points. */
 export class MemberJobs implements JobList {
   readonly host: JobHost;
   readonly declared = new Map<string, Declared>();
-  /** A schedule has a place there from its waking until it sleeps again, or its work begins. */
+  /**
+   * Limits how many jobs use the store at once. A schedule holds a place from waking until it sleeps or begins its
+   * work.
+   */
   readonly throttle: Throttle;
   readonly skipLog: SkipLog;
   /** The subjects of the warnings that a member gives only once. */
@@ -36,7 +39,7 @@ export class MemberJobs implements JobList {
     this.skipLog = new SkipLog(host);
   }
 
-  /** The member listens to its peers' jobs from the first use of this. */
+  /** The exchange of messages with the peers' jobs. The member subscribes to those messages at the first use. */
   get news(): JobNews {
     return this.#news ??= new JobNews(this.host);
   }

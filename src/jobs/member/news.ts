@@ -14,29 +14,32 @@ import { isText, isWhole, listOf, optional, shaped } from "../records/format.ts"
 import { PeerClocks } from "./peer_clocks.ts";
 import { sleep } from "../../base/waits.ts";
 
-/** In ms: how long records are collected, so that a short run is told once, and the pause between two messages. */
+/**
+ * In ms. Written records are collected for `first`, so that the claim and the outcome of a short run need only one
+ * message. Further messages follow `between` apart.
+ */
 const NEWS_PACE = { first: 300, between: 25 } as const;
-/** About the most characters in one message. A message is lost if any of its datagrams is. */
+/** A message is closed once its records exceed this many characters, because it is lost if any of its datagrams is. */
 const NEWS_SIZE = 4000;
-/** The pauses before each sending of the news of a command, in ms. */
+/** A new command is announced three times, since messages can be lost. These are the pauses before each time, in ms. */
 const COMMAND_REPEATS = [0, 200, 300] as const;
-/** A member with more stores probably creates one for each job. */
+/** More stores than this get a warning, because the application probably creates a store object for each job. */
 const USUAL_STORES = 3;
 
-/** What the news need of a schedule. */
+/** What `JobNews` needs of a schedule. */
 interface FollowedJob extends WatchedJob {
   onStored: (() => void) | undefined;
   onEnd: (() => void) | undefined;
   enter(): ElectionHandle;
 }
 
-/** The news of one member. */
+/** Sends and receives the messages of one member's jobs, and owns the member's `CommandWatch` for each store. */
 export class JobNews {
   readonly clocks: PeerClocks;
   readonly #host: JobHost;
   readonly #jobs = new Map<string, FollowedJob>();
   readonly #watches = new Map<Witness, CommandWatch>();
-  /** The texts that are still to be told, by job. */
+  /** The written records that have yet to be sent to the peers, by the job's name. */
   readonly #untold = new Map<string, string>();
   readonly #warnOnce: (text: string) => void;
 
@@ -48,7 +51,9 @@ export class JobNews {
     host.onAdvance = () => this.#watches.forEach((watch) => void watch.reread());
   }
 
-  /** Shares a schedule's news until it ends. Returns the watch of its commands. */
+  /**
+   * Exchanges a schedule's records with the peers until the schedule ends. Returns the watch that follows its commands.
+   */
   follow(job: FollowedJob, poll: number): CommandWatch {
     const { name } = job;
     const watch = this.watch(job, poll);
@@ -77,7 +82,9 @@ export class JobNews {
     return watch;
   }
 
-  /** Drops the watch of a store with its last job, so that the store is no longer polled or kept in memory. */
+  /**
+   * Stops following a job's commands. A store's watch ends with its last job, so the store is neither polled nor kept.
+   */
   unwatch(job: WatchedJob): void {
     const store = job.client.witness;
     if (!this.#watches.get(store)?.delete(job)) this.#watches.delete(store);
@@ -139,12 +146,12 @@ export class JobNews {
     if (!listOf(listOf(isText))(records)) return;
     for (const [name = "", text = ""] of records as string[][]) {
       const job = this.#jobs.get(name);
-      // Only the job's leader is believed.
+      // A record is accepted only from the job's leader, and not while this member runs the job itself.
       if (job === undefined || job.current !== undefined || job.leader() !== from) continue;
       try {
         if (job.store.hear(text, job.enter().leader()!.token)) job.wake();
       } catch {
-        // The next read tells what is wrong with this text, if it is stored.
+        // The text cannot be parsed. If the store really holds it, the next read reports the error.
       }
     }
   }

@@ -1,5 +1,7 @@
 /**
- * Compares this member's wall clock with a peer's. A leader that seems late may only have the better clock.
+ * Compares this member's wall clock with a peer's. A follower runs a firing that its leader seems to have left undone,
+ * but the leader may only seem late because the follower's clock is ahead. So the follower first asks for the leader's
+ * time.
  *
  * @module
  */
@@ -9,13 +11,16 @@ import { isTime } from "../records/format.ts";
 
 /** In ms: the least time between two questions to one peer, and for how long its answer holds. */
 const CLOCK_QUESTION = { gap: 1000, holds: 60_000 } as const;
-/** The most ms by which this member's clock may be ahead. A follower gives its leader at least as long. */
+/**
+ * This member's clock agrees with a peer's if it is at most this many ms ahead. A follower waits at least as long for
+ * its leader to claim a run, so such a difference does no harm.
+ */
 export const MOST_AHEAD = 4000;
 
 /** What one member knows of its peers' clocks. */
 export class PeerClocks {
   readonly #host: JobHost;
-  /** By the id of each peer that was asked. `until` is in monotonic ms. */
+  /** Whether the clocks agree, by the id of each peer that was asked. An entry expires at `until`, in monotonic ms. */
   readonly #verdicts = new Map<string, { readonly agrees: boolean; readonly until: number }>();
 
   constructor(host: JobHost) {
@@ -33,7 +38,7 @@ export class PeerClocks {
     return this.#verdicts.get(id)!.agrees;
   }
 
-  /** Takes a question or an answer. Returns whether it has just learned that its clock agrees with the peer's. */
+  /** Handles a peer's question or answer. Returns whether the answer newly shows that the two clocks agree. */
   hear({ of, time }: Record<string, unknown>, from: string): boolean {
     const { clock, publish, settings: { id } } = this.#host;
     if (of === id) publish({ clock: { time: Math.floor(clock.wall()) } });

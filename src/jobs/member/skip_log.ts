@@ -1,5 +1,5 @@
 /**
- * One line for the `runOnce` jobs that a member finds done.
+ * Logs one line for all the `runOnce` jobs that a member skips because they have succeeded before.
  *
  * @module
  */
@@ -8,12 +8,12 @@ import { onAbort } from "../../base/abort.ts";
 import { describe } from "../../base/errors.ts";
 import type { JobHost } from "../../host/job_host.ts";
 
-/** The line names the last jobs, because those are the newest migrations. */
+/** The line names only this many jobs. It takes the last ones, because those are the newest migrations. */
 const LOGGED_NAMES = 10;
-/** It waits for another job for these ms, and for the time of some reads. */
+/** The line is written once no job has been added for `QUIET` ms plus `QUIET_READS` times the latency of a read. */
 const QUIET = 1000;
 const QUIET_READS = 4;
-/** A stream of jobs delays it by at most these ms. */
+/** A steady stream of jobs delays the line by at most this many ms. */
 const LONGEST_DELAY = 60_000;
 
 /** Gathers jobs until no more come, or the member closes. */

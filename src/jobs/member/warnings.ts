@@ -17,14 +17,20 @@ const SHARED_KEYS =
   `without one, and skips the jobs that have run there. Set "cluster" to "${DEFAULTS.cluster}" to keep the records, or ` +
   "stop all members and give this service its own name, under which finished jobs run again.";
 
-/** Warns once for each member. Other keys would be no remedy: an upgrade would then run finished jobs again. */
+/**
+ * Warns once if a member without a `cluster` name may share its jobs' keys with another service. The library cannot
+ * just choose other keys, because finished jobs would then run again after an upgrade.
+ */
 export function warnOfSharedKeys({ host, warnedOf }: MemberJobs, store: Witness): void {
   if (!host.isUnnamed || traitsOf(store).isOfOneService || warnedOf.has("shared keys")) return;
   warnedOf.add("shared keys");
   host.log("warn", "configuration", SHARED_KEYS);
 }
 
-/** One for the member's default `patience`, and two while the others need its vote. */
+/**
+ * How many `timeout`s a member with fixed voters needs to close: one for its default `patience`, and two more in which
+ * the other members still need its vote.
+ */
 const TIMEOUTS_WITH_FIXED_VOTERS = 3;
 
 /** Warns if this process runs under PM2 with too short a `kill_timeout` for a job with this `patience`. */

@@ -1,6 +1,10 @@
 /**
  * A job that one member has declared: its election, its record and its lifetime.
  *
+ * Each job has an election of its own, whose leader normally runs the job, and a record in a store, which shows the
+ * last run. The job's loop in `turns.ts` sleeps between its steps, and `wake` ends that sleep. An obstacle is anything
+ * that makes this member a poor runner, such as a failing store or stuck work.
+ *
  * @module
  */
 
@@ -29,19 +33,19 @@ const NO_OBSTACLES: readonly object[] = [];
 /** A run on this member, from its claim until its outcome is recorded. */
 export interface CurrentRun {
   readonly runLease: RunLease;
-  /** What identifies it in the log, once it is claimed. */
+  /** The fields that identify the run in log lines. Undefined until its claim has been sent. */
   readonly fields: Fields | undefined;
-  /** Whether a hand-over has to give it the job's patience. */
+  /** Whether a hand-over of the lead must wait for the run, for up to the job's `patience`. */
   isLive(): boolean;
-  /** Called when a close or another hand-over begins to wait for it. */
+  /** Called when the member begins to close or to hand the lead over, and so waits for the run to end. */
   onHandOver(): void;
-  /** Returns what to write if the process exits now, after a signal. */
+  /** Returns the write that leaves the record up to date if the process exits now, after a signal. */
   lastWrite(): LastWrite | undefined;
-  /** Ends it without a retry, if it has this id. */
+  /** Cancels the run if its `runIdOf` is `id`. No further attempt follows. */
   cancel(id: string): void;
 }
 
-/** The member enters the job's election when it first needs the lead. */
+/** One job on one member. The member enters the job's election only at the first call of `enter`. */
 export class Job {
   readonly settings: JobSettings;
   readonly host: JobHost;
@@ -52,26 +56,33 @@ export class Job {
   readonly shared: MemberJobs;
   readonly counts: Counts = { skipped: 0, givenUp: 0, overruns: 0 };
   current: CurrentRun | undefined;
-  /** Called when this member has stored a text that its peers may want to know. */
+  /** Called when this member has written the job's record, so that a schedule can send the new text to its peers. */
   onStored: (() => void) | undefined;
-  /** Told why the record cannot be used: at once if it is unreadable, and otherwise once the store is away. */
+  /**
+   * Called with the error when the record cannot be used: at once if its text is unreadable, and for failing calls only
+   * once they have failed for so long that the store counts as away.
+   */
   onFailure: ((error: unknown) => void) | undefined;
-  /** Called as `signal` aborts. A listener there takes a kilobyte. */
+  /** Called when the job ends. It is a plain callback because a listener on `signal` takes a kilobyte for each job. */
   onEnd: (() => void) | undefined;
   #history: History | undefined;
   readonly #ended = new AbortController();
   /** The same as `signal.aborted`, which is slow in Node 20. */
   #hasEnded = false;
   readonly #callOff: () => void;
-  /** Whatever keeps this member from running the job. It then leads only while no other member can. */
+  /** The causes that make this member a poor runner. While there is any, it leads only if no other member can. */
   #obstacles: readonly object[] = NO_OBSTACLES;
   #named: NamedHandle | undefined;
-  /** The calls of the application's work that have not returned. */
+  /** How many calls of the application's work have not returned yet. */
   #working = 0;
   /** Since when this member has known no leader of the job, in monotonic ms. */
   #vacantSince: number | undefined;
-  /** The number of calls of `wake`, and the loop's wait that the next one ends. A signal would slow a burst of jobs. */
+  /**
+   * Counts the calls of `wake`, so that `alarm` notices a call that comes before its sleep begins. An AbortSignal could
+   * do the same, but would slow down a burst of jobs.
+   */
   #wakes = 0;
+  /** Ends the sleep of the job's loop. Set only while the loop sleeps. */
   #endSleep: (() => void) | undefined;
 
   constructor(settings: JobSettings) {
@@ -92,7 +103,7 @@ export class Job {
     return this.#ended.signal;
   }
 
-  /** Only a member that runs the job needs this. */
+  /** The writer of the job's history. It is created at first use, because only a member that runs the job needs it. */
   get history(): History {
     const { host, name } = this.settings;
     return this.#history ??= new History(
@@ -114,7 +125,9 @@ export class Job {
     return this.#hasEnded || this.host.isLeaving();
   }
 
-  /** Stands in the election. Throws if its name is taken, or the member has closed. */
+  /**
+   * Joins the job's election as a candidate, if not done yet. Throws if its name is taken, or the member has closed.
+   */
   enter(): ElectionHandle {
     if (this.#named !== undefined) return this.#named.handle;
     this.signal.throwIfAborted();
@@ -134,7 +147,7 @@ export class Job {
     return this.#named.handle;
   }
 
-  /** As `enter`, before a wait for the lead. */
+  /** Calls `enter`, and tells the host that the job is about to wait for its lead. */
   stand(): ElectionHandle {
     const handle = this.enter();
     this.host.onWait?.(JOB_PREFIX + this.name);
@@ -163,17 +176,18 @@ export class Job {
     return now - (this.#vacantSince ??= now);
   }
 
-  /** Takes an event of the job's election. */
+  /** Handles an event of the job's election, such as a change of leader. */
   dispatchEvent({ type }: Event): void {
     // The former leader may have written since the last read.
     if (type === "elected") this.store.invalidate();
-    // The next leader may not know of this member's last run, and would repeat it if the store has lost it.
+    // If the store has lost this member's last run, the next leader would repeat that run. A read restores the record.
     if (type === "resigned" && this.store.known?.record?.last?.runner === this.host.settings.id) {
       this.store.invalidate();
     }
     this.vacancy();
     this.current?.runLease.review();
-    // The news of that run's end may never come.
+    // A leader's message has told of a run in progress. After a change in the election, the message about the end of
+    // that run may never come, so the store is asked.
     if (this.store.known?.isHeard && isRunning(this.store.known.record)) this.store.invalidate();
     this.wake();
   }
@@ -184,7 +198,10 @@ export class Job {
     this.#endSleep?.();
   }
 
-  /** Calls the application's work. If it outlives its signal by `graceMs()`, this member cannot begin the next run. */
+  /**
+   * Calls the application's work. If the work is still running `graceMs()` after `signal` has aborted, this logs a
+   * warning, and counts the work as an obstacle until it returns.
+   */
   async watch(signal: AbortSignal, work: () => unknown, graceMs: () => number): Promise<void> {
     const { clock, over } = this.host;
     const onStuck = (): void => {
@@ -213,10 +230,14 @@ export class Job {
     this.#named?.handle.setObstacle(this.hasObstacle);
   }
 
-  /** Tells `listener` of each failure to use the record, until this member has shown that it can. */
+  /**
+   * Reports each failure to use the record to `listener`, as long as this member has never used the record
+   * successfully.
+   */
   whileUnrecorded(listener: (error: unknown) => void): void {
     this.onFailure = (error) => {
-      // A record that was readable once may be so again, as when it has a newer member's lease.
+      // An unreadable schedule record is not reported if it was readable before, because the cause may pass. A member
+      // of a newer release, for example, may write a newer format only while it holds a lease in the record.
       const hasWorked = error instanceof JobError ? this.store.known?.record?.plan : this.health.hasWritten;
       if (!hasWorked) listener(error);
     };
@@ -232,7 +253,7 @@ export class Job {
     this.log("warn", event, text, fields);
   }
 
-  /** Returns a function that waits for some ms, or until anything has called `wake` since now. */
+  /** Returns a function that sleeps for `ms`. A call of `wake` at any time after this call ends or skips that sleep. */
   alarm(): (ms: number) => Promise<void> {
     const wakes = this.#wakes;
     return (ms) =>
@@ -249,7 +270,9 @@ export class Job {
       });
   }
 
-  /** Leaves the election, once a run has finished or had its patience. */
+  /**
+   * Ends the job. Resolves once the member has left the election, which waits up to `patience` for a run in progress.
+   */
   stop(reason: unknown): Promise<void> {
     this.#end(reason);
     this.#callOff();

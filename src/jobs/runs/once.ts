@@ -29,17 +29,19 @@ import { warnOfShutdowns } from "./run_log.ts";
 import { takeoverAfter } from "../rules/takeover.ts";
 import { type Agenda, Turns } from "./turns.ts";
 
-/** A wait that is worth a warning, in ms. */
+/** A call that has waited for this many ms logs a warning. */
 const LONG_WAIT = 60_000;
-/** Time for the short outage after a crash, and for the election that follows it, in ms. */
+/** The ms that members need to get a new leader after a crash: the witness's `shortOutage`, and then an election. */
 const RECOVERY_WAIT = DEFAULTS.shortOutage + 5000;
-/** The commands get the time of this many answers of a slow store. */
+/** The wait for the operators' commands lasts one `timeout`, plus this many times the store's latest read latency. */
 const ANSWERS_FOR_COMMANDS = 4;
 /** The time between two polls of a paused call, in ms. It is short because a process may await the call as it starts. */
 const PAUSED_POLL = 4000;
 /** The time between two reads of a paused call's record, in ms, unless a command or a new leader causes one. */
 const PAUSED_READ = 30_000;
-/** A deploy can cut off a run or two. This many suggest that every run will be. */
+/**
+ * After shutdowns have cut off this many runs, a warning says that the job may never finish. A deploy explains fewer.
+ */
 const SUSPICIOUS_SHUTDOWNS = 3;
 
 /** One call of `runOnce` on one member. */
@@ -50,16 +52,21 @@ export class Once implements Agenda {
   readonly leaderGrace: number;
   readonly #job: Job;
   readonly #work: (context: JobContext) => unknown;
-  /** The last run of a failure from before this call, which does not count against it. */
+  /**
+   * If the job had used up its attempts before this call, its last run. This call then tries anew instead of rejecting.
+   */
   #earlier: RunInfo | null = null;
-  /** When the call began, or was last held by a pause or a former lock, in monotonic ms. */
+  /**
+   * The start of the wait that `LONG_WAIT` limits, in monotonic ms. A pause or a wait for a former lock restarts it.
+   */
   #waitsSince: number;
+  /** What the work threw in its latest run on this member. It becomes the `cause` of the call's JobError. */
   #cause: unknown;
   #hasWarned = false;
   #hasWarnedOfLock = false;
   /** Follows the commands, from the first read that finds no success until the job ends. */
   #commands: CommandWatch | undefined;
-  /** What was asked of the job when it ended. */
+  /** The operators' commands as of the job's end, which `status` reports once `#commands` is gone. */
   #lastControl: Control = {};
   /** The wait for commands that is in progress, and the version of the record that was known when it began. */
   #learning: { readonly after: Version; readonly done: Promise<void> } | undefined;
@@ -73,13 +80,18 @@ export class Once implements Agenda {
     this.#waitsSince = job.host.clock.now();
     const { interval, timeout, stallTimeout } = job.host.settings;
     this.yieldTime = interval;
-    // Only a lead outlasts a long block, because a lease in the record is renewed on this thread.
+    // A raised `stallTimeout` suggests that the work blocks the main thread. The election's lease survives such a
+    // block, but a lease in the record is renewed on the main thread and would expire. So the call waits longer for a
+    // leader before it runs without one.
     const mayBlock = stallTimeout > Math.max(DEFAULTS.stallTimeout, 2 * timeout);
     this.leaderGrace = mayBlock ? RECOVERY_WAIT : 0;
     this.rules = rulesOf(job.settings);
   }
 
-  /** A success that an earlier call on this member has seen is not logged again. */
+  /**
+   * Resolves once the job has succeeded on any member, and rejects once it has failed for good. `isKnownAsDone` says
+   * that an earlier call on this member has seen the success, so that the skipped job is not logged again.
+   */
   async untilSettled(isKnownAsDone: boolean): Promise<void> {
     const job = this.#job;
     const turns = new Turns(job, this);
@@ -90,7 +102,7 @@ export class Once implements Agenda {
       this.#reviewLock();
       this.#reviewWait(version);
       await turns.take(version);
-      // A runner that closes knows the outcome, but can no longer read.
+      // If this member has run the job while closing, it knows of the success but can no longer read the store.
       if (this.#hasSucceeded(job.store.known!.record)) return;
       job.signal.throwIfAborted();
       version = await turns.look();
@@ -103,8 +115,9 @@ export class Once implements Agenda {
   }
 
   /**
-   * Waits for commands that show a pause, or a cancel that the last runner did not learn of. If they do not come in
-   * time, a first run or a takeover goes ahead without them, and a new attempt waits.
+   * Waits for the operators' commands, which may hold a pause, or a cancel that the last runner did not learn of. If
+   * the store does not deliver them in time, a first run or a takeover goes ahead without them, but a further attempt
+   * after a recorded failure or loss waits.
    */
   async prepare(): Promise<void> {
     const job = this.#job;
@@ -113,7 +126,7 @@ export class Once implements Agenda {
     const { record } = version;
     if (record?.last?.outcome === "succeeded" || job.signal.aborted) return;
     const commands = this.#commands ??= this.#watchCommands();
-    // Only the leader can take this run over, so this member has nothing to decide.
+    // The record shows a run that only the job's leader may take over, so this follower needs no commands.
     if (job.isFollower() && takeoverAfter(record, false) === Infinity) return;
     const needsNewRead = !this.#leavesPauseToPoll(record);
     const { after, done } = this.#learning ??= { after: version, done: commands.learn(job, needsNewRead) };
@@ -143,8 +156,8 @@ export class Once implements Agenda {
   }
 
   /**
-   * Whether a pause has held up the last step, nothing that is known suggests another next step, and a poll will show a
-   * resume. A fake does not poll, so its calls keep reading.
+   * Whether the call can stop reading the commands itself, because it is paused, no run is in progress, and the
+   * member's regular poll will show a resume. The fake member of tests never polls, so its calls keep reading.
    */
   #leavesPauseToPoll(record: JobRecord | undefined): boolean {
     const isPolled = this.#job.host.waits.pollDelay(PAUSED_POLL) < Infinity;
@@ -162,7 +175,8 @@ export class Once implements Agenda {
 
   review(step: Step): void {
     this.#reviewPause(step.kind === "wait" && step.reason === "pause");
-    // The member that took the job over may be unable to run it at all.
+    // After a failure here, this member lets others go first. If the next attempt is overdue, the member that has the
+    // lead may be unable to run the job at all, so this member competes again.
     if (step.kind === "run" && step.lateBy > MISSED_AFTER) this.#job.setObstacle(this, false);
   }
 
@@ -185,7 +199,7 @@ export class Once implements Agenda {
   }
 
   afterRun(record: JobRecord): void {
-    // The cause may lie in this member, so the next attempt goes to another if there is one.
+    // The failure may be this member's fault, so it lets another member make the next attempt if there is one.
     if (record.last!.outcome === "failed") this.#job.setObstacle(this, true);
   }
 
@@ -201,15 +215,19 @@ export class Once implements Agenda {
     this.#waitsSince = job.host.clock.now();
     if (before === undefined) job.warn("job-waiting", 'waits, because it is paused. To let it run, "resume" it');
     if (before === undefined || !isPaused) this.#commands?.setPoll(job, isPaused ? PAUSED_POLL : COMMAND_POLL);
-    // The next read is far off, so it is made now if the record may change. A new leader is a sign of that: the former
-    // leader may have claimed a run just before it learned of the pause, and leaves the election when that succeeds.
+    // A paused call rarely reads the record, so it reads now if the pause has ended or the leader has changed. The
+    // former leader may have claimed a run just before it learned of the pause, and leaves the election once that run
+    // succeeds.
     if (before !== undefined && (!isPaused || job.leader() !== before.leader)) {
       job.store.invalidate();
       job.wake();
     }
   }
 
-  /** Warns once if a former lock holds this call up. The old pods may keep that lock until this pod is ready. */
+  /**
+   * Warns once if the call waits for a former lock: the lock of the election library from which the service is
+   * migrating. That wait can block a rollout, because the old pods may keep the lock until this pod is ready.
+   */
   #reviewLock(): void {
     const job = this.#job;
     if (job.isEnding() || !job.host.isLockedOut()) return;
@@ -223,7 +241,7 @@ export class Once implements Agenda {
     );
   }
 
-  /** Warns once if this call has waited for long, for a run or for a member that begins one. */
+  /** Warns once if the call has waited for `LONG_WAIT`, either for a run to end or for any member to begin one. */
   #reviewWait({ record }: Version): void {
     const job = this.#job;
     const { clock, whyNobody, isCutOff } = job.host;
@@ -239,7 +257,7 @@ export class Once implements Agenda {
     job.warn("job-waiting", `${waited}, and this member knows of none that runs it.${advice} ${why}`);
   }
 
-  /** Throws if the job cannot succeed. */
+  /** Whether the record shows a success. Throws a JobError if the attempts are used up, or a schedule has the name. */
   #hasSucceeded(record: JobRecord | undefined): boolean {
     const { plan = null, last } = unlessRemoved(record) ?? {};
     const name = describe(this.#job.name);

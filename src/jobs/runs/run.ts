@@ -4,6 +4,10 @@
  * A run is first claiming, then working, and then recording. A hand-over or a cancel can interrupt it at any of these
  * stages. This file only observes how the work ends. `judgeRun` decides what that means for the firing.
  *
+ * A firing is one due time of a schedule, or the single task of a `runOnce`, and may take several runs. A hand-over is
+ * the member giving up the job's lead, as when it closes. A run fails if its work throws, and is lost if its runner
+ * dies or has to abort it. The fence is `fence()`, which guards the work's database transactions.
+ *
  * @module
  */
 
@@ -28,7 +32,10 @@ import { logCancel, logOutcome, runFields, warnOfEvicted } from "./run_log.ts";
 import { inRunSpan } from "./span.ts";
 import type { Fields } from "../../base/log/events.ts";
 
-/** How long a member that cannot record an outcome keeps the job from members that can use the store, in ms. */
+/**
+ * How long a runner that cannot store a run's outcome holds up a hand-over of the job's lead, in ms. After that, a
+ * member that can use the store may get the job.
+ */
 const OUTCOME_WAIT = 60_000;
 
 /** What to run. */
@@ -40,10 +47,13 @@ export interface Task extends Pick<Due, "cause" | "attempt"> {
   readonly signal?: AbortSignal;
   /** Called once the claim is stored. */
   onBegin?(): void;
-  /** Called with the outcome if another member's record has taken the place of the run. It may have been stored before. */
+  /**
+   * Called with the record of the outcome if another member has replaced the run's record. An earlier write of the
+   * outcome, whose answer was lost, may have been stored before that.
+   */
   onReplaced?(outcome: JobRecord): void;
   work(context: JobContext): unknown;
-  /** Returns whether the application has been told. */
+  /** Passes on what the work has thrown. Returns whether a callback of the application has received the error. */
   onError(error: unknown): boolean;
 }
 
@@ -73,16 +83,18 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
     job.current = undefined;
   }
   const record = await recorded;
-  // The next run should not begin beside work that has ignored its signal, if another member can take it.
+  // The work has ignored its signal and may still be running here, so the lead goes to another member for the next run.
   if (current.isAbandoned && job.host.roster.size > 1 && !job.isEnding()) await handle.giveAway({ reason: "failed" });
   return record;
 }
 
 class Run {
   readonly runLease: RunLease;
-  /** Whether the work has outlasted the job's patience after its time limit or a cancel. */
+  /**
+   * Whether the work was still running one `patience` after its time limit or a cancel, so that nobody waits for it.
+   */
   isAbandoned = false;
-  /** The reason of the abort at the time limit or at a cancel, once there has been one. */
+  /** The error with which the work was aborted at its time limit or by a cancel. Undefined if neither has happened. */
   #cutShort: Error | undefined;
   readonly #job: Job;
   readonly #handle: ElectionHandle;
@@ -90,10 +102,11 @@ class Run {
   #interruption: Interruption | undefined;
   /** Ends the wait for the work at a cancel. */
   #stopWaiting: (() => void) | undefined;
-  /** Set once it is sent, because a cancel can overtake the store's answer. */
+  /** The record that claims the run. Set before the write, because a cancel can arrive before the store's answer. */
   #claim: JobRecord | undefined;
-  /** Set once the claim is stored. */
+  /** Identifies the run to the fence. Set once the claim is stored. */
   #holder: RunHolder | undefined;
+  /** The record with the run's outcome. Set once the work has ended. */
   #outcome: JobRecord | undefined;
 
   constructor(job: Job, handle: ElectionHandle, runLease: RunLease, task: Task) {
@@ -133,7 +146,10 @@ class Run {
     return record && this.#job.store.lastWrite(record);
   }
 
-  /** The record says at once what follows a loss, because the process may be killed before the work ends. */
+  /**
+   * Writes a cancel or a hand-over into the record while the work still runs. If the process is killed before the work
+   * ends, the next runner then knows that a cancelled run gets no retry, and that a handed-over run uses up no attempt.
+   */
   #amendClaim(): void {
     if (this.#holder === undefined || this.#interruption === undefined) return;
     this.runLease.change(this.#amended());
@@ -145,7 +161,7 @@ class Run {
     return withFiring({ ...this.#claim!, shutdowns: this.#shutdownsAfter("lost") }, amended);
   }
 
-  /** Returns the record's `shutdowns` if this run ends in that way. */
+  /** Returns how many runs of a `runOnce` a shutdown has cut off, counting this run if it ends with `outcome`. */
   #shutdownsAfter(outcome: RunInfo["outcome"]): number | undefined {
     const { plan, shutdowns } = this.#claim!;
     if (plan !== null || outcome === "succeeded") return undefined;
@@ -159,7 +175,9 @@ class Run {
     const { runLease } = this;
     const { before, cause, attempt, rules } = this.#task;
     const claim = this.#claim = this.#claimAfter(before);
-    // There the history shares the claim's request. Until then, readers find the last run in the record.
+    // A store whose writes all conflict, such as a Kubernetes Lease, sends concurrent writes in one request. So the
+    // previous run is added to the history only now, together with the claim. Until now, readers found it in the
+    // record.
     if (this.#job.client.traits.writesConflict && !isRunning(base.record)) this.#job.history.add(before.last);
     if (!await runLease.claim(base, claim)) return undefined;
     this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.shared.claims);
@@ -170,7 +188,7 @@ class Run {
     this.#task.onBegin?.();
     if (cause === "retry") this.#job.log("info", "run-started", "begins a run, because it was retried", this.fields);
     else if (cause === "earlier attempt" && before.last?.outcome === "lost" && before.last.at === attempt.at) {
-      // A runner that could record its loss has warned of it.
+      // If the previous runner recorded the loss itself, it has logged a warning already.
       const level = isRunning(base.record) ? "warn" : "info";
       this.#job.log(level, "run-repeated", `runs again, because ${before.last.error}`, this.fields);
     } else if (!attempt.isTriggered) this.#job.log("debug", "run-started", "begins a run", this.fields);
@@ -185,7 +203,7 @@ class Run {
       const firing = judgeRun({ run, attempt, ending, interruption: this.#interruption, now: clock.wall() }, rules);
       const hasFailed = ending.kind === "failed";
       const err = hasFailed ? ending.thrown : undefined;
-      // The cause of an abort has had its own warning.
+      // An aborted run needs no second warning, because the cause of the abort was logged when it happened.
       const isReported = hasFailed ? this.#task.onError(err) : "wasAborted" in ending;
       const isExcused = (firing.blocked?.runs ?? 0) > (attempt.blocked?.runs ?? 0);
       const attemptText = rules.retries > 0 || run.at === null ? describeAttempt(attempt, rules) : undefined;
@@ -198,7 +216,7 @@ class Run {
     );
   }
 
-  /** Stops offering the firings whose retry the fence would refuse, and warns of them. */
+  /** Marks the firings whose saved progress the fence has dropped as no longer retriable, and warns of them. */
   #withoutEvicted(record: JobRecord): JobRecord {
     const { evicted } = this.#holder!;
     if (!evicted?.length) return record;
@@ -232,7 +250,8 @@ class Run {
       // The store's record differs if it has kept a cancel that this member had not learned of.
       const stored = store.known!.record!;
       if (stored.last!.isCancelled && !record.last!.isCancelled) logCancel(this.#job, stored.last!);
-      // No later run will replace the success of a `runOnce` in its record.
+      // The success of a `runOnce` needs no history entry, because it stays in the record for good. In a store whose
+      // writes all conflict, the entry is written with the next claim.
       if (!isFinished(record) && !client.traits.writesConflict) this.#job.history.add(stored.last);
       return stored;
     }
@@ -265,7 +284,7 @@ class Run {
       runLease.review();
     }
     if (this.#cutShort !== undefined) thrown = { error: this.#cutShort };
-    // Work that was told to stop may have returned early.
+    // Aborted work counts as lost even if it has returned normally, because it may have stopped before it was done.
     else if (signal.aborted || thrown?.error instanceof StoppedRun) {
       const wasStoreAway = signal.aborted ? runLease.wasStoreAway : runLease.isStoreAway();
       const cause = recordedError(signal.aborted ? signal.reason : thrown!.error);
@@ -295,7 +314,8 @@ class Run {
     if (timeLimit === undefined) await ended;
     else {
       const left = (): number => timeLimit - (clock.now() - startedAt);
-      // Work that blocks the thread ends before any timer can fire.
+      // The clock is checked as well, because work that blocks the thread past its limit ends before the timer can
+      // fire.
       isInTime = await endsWithin(unlessAborted(ended, over), Math.max(0, left()), clock) && left() >= 0;
     }
     if (isInTime && !this.#isCancelled) return await worked;
@@ -303,7 +323,7 @@ class Run {
       this.#cutShort = this.#isCancelled
         ? new CancelledRun("The run was cancelled, and is not tried again")
         : new DOMException(`The run has reached its time limit of ${timeLimit} ms`, "TimeoutError");
-      // Its frames would show nothing of the work.
+      // The stack trace would show only this library and nothing of the work, so it is left out.
       Object.defineProperty(this.#cutShort, "stack", { value: String(this.#cutShort) });
       this.#job.log("info", "run-aborted", `is told to stop. ${this.#cutShort.message}`, this.fields);
       runLease.abort(this.#cutShort);
@@ -325,7 +345,7 @@ class Run {
   }
 }
 
-/** Returns a run's token. Only one runner's runs can share one. */
+/** Returns the fencing token of a new run. It is higher than the last run's, or equal if both have the same runner. */
 function tokenAfter(last: RunInfo | null, runner: string, wanted: number): number {
   if (last === null || wanted > last.token) return wanted;
   return wanted === last.token && runner === last.runner ? wanted : last.token + 1;

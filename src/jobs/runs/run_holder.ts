@@ -1,5 +1,8 @@
 /**
- * A run, as the fence sees it.
+ * The link between a run and `fence()`, which the work calls to guard its database transactions. The fence locks one
+ * row for each job, and refuses a run if a later run has committed. It tells the `RunHolder` of refusals and of
+ * conflicts with other transactions, and those decide whether the run counts as failed or as lost (see
+ * `rules/endings.ts`).
  *
  * @module
  */
@@ -15,7 +18,7 @@ import type { RunLease } from "./run_lease.ts";
 /** The errors of `fence` that another transaction has caused. */
 const FENCE_CONFLICTS = new WeakSet<object>();
 
-/** Names a run to the fence, and takes its verdicts. */
+/** Identifies a run to the fence, and remembers how the run's calls of `fence` have fared. */
 export class RunHolder implements FenceHolder {
   readonly identity: Identity;
   readonly election: string | undefined;
@@ -26,13 +29,16 @@ export class RunHolder implements FenceHolder {
   evicted?: readonly FiringId[];
   readonly removedAt?: number;
   failedFence?: FailedFence;
-  /** What the fence has done to the run, which decides how an abort counts. */
+  /** The kind of loss that is recorded if the run is aborted. A refusal or a conflict in the fence changes it. */
   lossAtAbort: Exclude<Loss, "store away"> = "aborted";
   readonly #handle: ElectionHandle;
   readonly #runLease: RunLease;
   /** The error of the run's last `fence`, if another transaction has caused it. */
   #conflict: unknown;
-  /** A run that has had the row is probably in its own way, and every repetition would be too. */
+  /**
+   * Whether any `fence` of this run has locked the row. A later conflict is then probably with the run's own
+   * transaction, and every repetition would meet it too, so the run is not excused as blocked.
+   */
   #hasHadRow = false;
 
   /** `record` is the one that has claimed the run. */
@@ -56,7 +62,8 @@ export class RunHolder implements FenceHolder {
   onRefused(error: Error, remedy?: string): void {
     const runLease = this.#runLease;
     if (runLease.remainingForWork() <= 0 || runLease.signal.aborted) return;
-    // The abort comes first, because a run that is handed over uses up no attempt, and would repeat without end.
+    // The run is aborted before the member resigns. Otherwise it would count as handed over, which uses up no attempt,
+    // and a run that the fence always refuses would repeat without end.
     runLease.abort(error);
     this.lossAtAbort = remedy === undefined ? "refused for good" : "hindered";
     if (remedy !== undefined) this.#handle.resignRefused(error, remedy);
@@ -71,7 +78,10 @@ export class RunHolder implements FenceHolder {
     else if (error !== undefined || this.lossAtAbort === "awaited table") this.lossAtAbort = "hindered";
   }
 
-  /** Returns the run's ending if the work has thrown a conflict of the fence, or has caught one without fencing again. */
+  /**
+   * Returns the run's ending if a conflict in the fence has stopped the work, and otherwise undefined. The work has
+   * either thrown the conflict's error, or has caught it and returned without another successful `fence`.
+   */
   blockBehind(thrown: { readonly error: unknown } | undefined): WorkEnding | undefined {
     const cause = thrown ? errorsIn(thrown.error).find((error) => FENCE_CONFLICTS.has(error)) : this.#conflict;
     if (cause === undefined) return undefined;
@@ -82,8 +92,9 @@ export class RunHolder implements FenceHolder {
   }
 
   /**
-   * Returns the ms for which the row can stay locked, if the run's last `fence` has failed behind another transaction.
-   * The work's error cannot show that: each driver words its time limit differently, and a failed ROLLBACK replaces it.
+   * If the run's last `fence` failed while another transaction held the row, returns the ms for which that transaction
+   * can keep the row locked. The error that the work throws cannot show this case: each driver words its timeout
+   * differently, and the error of a failed ROLLBACK replaces the original one.
    */
   lockLimit(): number | undefined {
     return this.failedFence?.hasMetRival && !this.#hasHadRow ? this.failedFence.lockLimit : undefined;

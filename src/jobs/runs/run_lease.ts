@@ -10,6 +10,10 @@
  * A write may be stored without an answer. So the runner gives up what a write takes away when it sends it, and counts on
  * what it adds only after the answer.
  *
+ * The lead is this member's leadership in the job's election. It is healthy while its lease is renewed on time, and the
+ * record then needs no lease. When the election's lease runs low, the runner writes a lease into the record and renews
+ * it there, so that the run survives the loss of the lead.
+ *
  * @module
  */
 
@@ -29,9 +33,12 @@ import type { Fields, LogEvent } from "../../base/log/events.ts";
 const RENEWALS_PER_LEASE = 5;
 /** A healthy lead's lease is up to this many intervals old, because a voter answers with its next heartbeat. */
 const RENEWAL_LAG = 2;
-/** The lease is low below this part of what is left then. The guard of `exec` by default stops its command later. */
+/**
+ * The election's lease counts as low below this fraction of the least that a healthy lead has left. By default, the
+ * guard process of `democracy exec` stops its command only later, which leaves time to write a lease into the record.
+ */
 const LOW_PART = 0.8;
-/** A lease in the record outlasts this many answers of a slow store. */
+/** A lease in the record lasts at least this many times the store's latest latency. */
 const ANSWERS_PER_LEASE = 4;
 /** The `duration` of a lease with `leaderWaits`. Version 0.2.0 reads only this, and must not take such a run over. */
 const NO_END = Number.MAX_SAFE_INTEGER;
@@ -49,21 +56,30 @@ export interface RunLeaseOwner {
 export class RunLease {
   /** The token of the lead under which the run begins, or `null` if it begins under a lease in the record. */
   readonly token: number | null;
-  /** Whether the leases have ended because the store was away. */
+  /** Whether the run has lost its leases because the store failed or did not answer. */
   wasStoreAway = false;
   readonly #job: RunLeaseOwner;
   readonly #handle: ElectionHandle;
   readonly #aborted = new AbortController();
   readonly #backoff: Backoff;
-  /** The token of the lead that has covered the run without a gap, by itself or after the record's lease. */
+  /**
+   * The token of the lead on which the run may count, or `null`. A lead that is won during the run counts only if it
+   * began while the record's lease still held, so that the run was never without a lease.
+   */
   #lead: number | null;
-  /** Whether every text that may be stored can be taken over only by the election's winner. */
+  /**
+   * Whether only the election's winner can take the run over, whichever of this run's writes the store now holds. Only
+   * then does the election's lease protect the run.
+   */
   #needsWinner: boolean;
-  /** The lease that is known to be in the record. Like a lease from votes, it counts from the sending. */
+  /** The lease that is known to be in the record. Its `ms` count from when the write was sent, not from the answer. */
   #lease: { readonly sentAt: Instant; readonly ms: number } | undefined;
-  /** Until when the work may rely on that lease, in monotonic ms. */
+  /**
+   * Until when `remainingForWork` has promised the record's lease to the work, in monotonic ms. It is kept until then.
+   */
   #promisedUntil = -Infinity;
   #record: JobRecord | undefined;
+  /** Whether `#record` has a change that is not stored yet. */
   #isChanged = false;
   #renewals = 0;
   #writing: Promise<void> | undefined;
@@ -92,11 +108,14 @@ export class RunLease {
     return this.#state === "held" ? Math.max(this.#leftOfLead(), this.#leftOfLease()) : 0;
   }
 
-  /** As `remaining`, for the work, which may rely on it. Under a healthy lead it omits the lease that will be given back. */
+  /**
+   * As `remaining`, but the answer goes to the work, so it must never be taken back. While the lead is healthy, it
+   * leaves out the lease in the record, because the next write removes that lease.
+   */
   remainingForWork(): number {
     const remaining = this.remaining();
     if (remaining <= 0) {
-      // Work that stops for this answer has not succeeded, even if it returns before any timer can fire.
+      // Abort the signal now. Work that reads 0 may return before any timer fires, and must not count as succeeded.
       this.review();
       return 0;
     }
@@ -114,7 +133,8 @@ export class RunLease {
     this.#needsWinner = needsWinner(lease);
     if (!await store.propose(base, claim, host.over)) return false;
     this.#lease = lease && { sentAt, ms };
-    // The first renewal would come too late. The next claim asks for a lease in the record, or for a longer one.
+    // The claim is withdrawn if the run was aborted meanwhile, or if the write took so long that the first renewal
+    // would come too late. In that case the next claim asks for a lease in the record, or for a longer one.
     if (this.signal.aborted || (!this.#isLeadHealthy() && this.#leftOfLease() < ms / 2)) {
       store.withdraw(base, claim);
       return false;
@@ -125,7 +145,7 @@ export class RunLease {
     return true;
   }
 
-  /** Writes another record of the run in progress. */
+  /** Replaces the record of the run in progress. It is written as soon as possible, with the lease that is due. */
   change(record: JobRecord): void {
     this.#record = record;
     this.#isChanged = true;
@@ -133,8 +153,9 @@ export class RunLease {
   }
 
   /**
-   * Returns the lease that an exit leaves in the record. Threads and child processes work on while the exit waits, so it
-   * outlasts that wait, and all that `remaining` has said.
+   * Returns the lease to leave in the record when the process exits during the run. Threads and child processes keep
+   * working while the exit waits for its last writes. So the lease outlasts that wait, and any time that `remaining`
+   * has reported.
    */
   lastLease(): StoredLease {
     const ms = Math.ceil(Math.max(LIMITS.exitWorkerWait, this.#job.host.settings.timeout, this.#lease?.ms ?? 0));
@@ -142,7 +163,7 @@ export class RunLease {
     return this.#needsWinner ? { duration: NO_END, renewals, leaderWaits: ms } : { duration: ms, renewals };
   }
 
-  /** Tells the work to stop. The leases are kept until it has. */
+  /** Tells the work to stop. The leases are still renewed until the work has ended. */
   abort(reason: unknown): void {
     this.#aborted.abort(reason);
   }
@@ -182,7 +203,10 @@ export class RunLease {
     this.#cancelTimer = clock.after(Math.max(1, wait), () => this.review());
   }
 
-  /** Whether the store keeps it from renewing its leases. A lead under a former lock rests on that store too. */
+  /**
+   * Whether the store is to blame if the leases cannot be renewed. While a service migrates from another library's lock
+   * (a former lock), the record holds no leases, but the lead itself depends on the store, so the store gets the blame.
+   */
   isStoreAway(): boolean {
     return !this.#wasBlocked() && (!this.#job.host.hasRecordLeases || this.#storeTrouble() !== undefined);
   }
@@ -210,7 +234,7 @@ export class RunLease {
     return Math.max(0, leaseLength(ms, this.#job.host.settings.drift) - ageOf(sentAt, this.#moment()));
   }
 
-  /** Returns the ms until the election's lease runs low. If nothing can take its place, it serves to its end. */
+  /** Returns the ms until the election's lease runs low, or until it ends if the record cannot hold a lease instead. */
   #untilLow(): number {
     const { hasRecordLeases, settings: { interval, timeout, drift } } = this.#job.host;
     if (!hasRecordLeases) return this.#leftOfElection();
@@ -229,7 +253,10 @@ export class RunLease {
     return Math.max(this.#isChanged ? 0 : due, this.#writesAt - this.#job.host.clock.now());
   }
 
-  /** Returns the lease for the next write. A run whose lead is healthy again needs none, and is replaced sooner without. */
+  /**
+   * Returns the lease for the next write. Under a healthy lead the record needs none, and without one a successor can
+   * take over sooner after a crash.
+   */
   #nextLease(ms: number, renewals: number): StoredLease | undefined {
     if (!this.#job.host.hasRecordLeases) return undefined;
     if (this.#leftOfElection() <= 0) return { duration: ms, renewals };
@@ -257,7 +284,10 @@ export class RunLease {
     this.#lease = lease && { sentAt, ms };
   }
 
-  /** Between two renewals at least as much is left as of a lease from votes, which the guard of `exec` counts on. */
+  /**
+   * Returns the length of the next lease in the record, in ms. Even just before a renewal, at least as much is left of
+   * it as of an election's lease. The guard process of `democracy exec` relies on that to stop its command in time.
+   */
   #duration(): number {
     const { health: { latency: { read, swap } }, host: { settings: { timeout } } } = this.#job;
     const needed = Math.max(DEFAULTS.shortOutage, 2 * timeout, ANSWERS_PER_LEASE * Math.max(read, swap));
@@ -265,12 +295,13 @@ export class RunLease {
     return Math.ceil(Math.max(needed, this.#lease?.ms ?? 0));
   }
 
+  /** Whether the timer is more than a `timeout` late, which shows that the thread was blocked or the process paused. */
   #wasBlocked(): boolean {
     const { clock, settings: { timeout } } = this.#job.host;
     return clock.now() - this.#reviewsAt > timeout;
   }
 
-  /** Continues "its store". */
+  /** Describes the store's recent failure or slowness, if any, in words that follow "its store" in a message. */
   #storeTrouble(): string | undefined {
     const { health: { trouble }, host: { clock } } = this.#job;
     const isRecent = trouble !== undefined && clock.now() - trouble.at < this.#duration();

@@ -12,15 +12,15 @@ import { LOSS_WAIT } from "../rules/attempts.ts";
 import type { Job } from "./job.ts";
 import { CancelledRun } from "../context.ts";
 
-/** What the record does not say of an outcome. */
+/** The facts about a run's outcome that the log needs and the record does not hold. */
 export interface OutcomeDetails {
   /** Such as "2 of 3", if the job has retries. */
   readonly attemptText: string | undefined;
   /** What a failed run has thrown. */
   readonly err: unknown;
-  /** Whether the application or an earlier warning reports the trouble. */
+  /** Whether `onError` or an earlier warning has reported the problem. The line is then only informational. */
   readonly isReported: boolean;
-  /** Whether the run has found the fence's row locked, and uses up no attempt. */
+  /** Whether the run uses up no attempt, because another transaction had locked the row that `fence()` needs. */
   readonly isExcused: boolean;
 }
 

@@ -23,8 +23,9 @@ interface TracerProvider {
 const STATUS_ERROR = 2;
 
 /**
- * Calls `perform` in a root span, if there is an SDK. A run may begin days after the request that declared its job.
- * `onLost` ends the span at once, because work that hangs would never export it.
+ * Calls `perform` in a new span, if the application has an OpenTelemetry SDK. The span has no parent, because a run may
+ * begin days after the request that declared its job. `perform` can end the span early through `onLost`, because a span
+ * is exported only when it ends, and aborted work may hang for ever.
  */
 export function inRunSpan<Result extends { readonly last: RunInfo; readonly err: unknown }>(
   { name, host }: Job,
@@ -62,7 +63,7 @@ export function inRunSpan<Result extends { readonly last: RunInfo; readonly err:
   );
 }
 
-/** The SDK passes on what a sampler or a span processor throws. That must not keep an outcome from being recorded. */
+/** Ignores errors of the SDK, which rethrows those of samplers and span processors. The run must still be recorded. */
 function safely<Result>(act: () => Result): Result | undefined {
   try {
     return act();

@@ -1,8 +1,9 @@
 /**
- * The loop of a job on one member: it follows the record, and does what `nextStep` says when `nextTurn` allows it.
+ * The loop of a job on one member. Each round reads the job's record if that is due (`look`), asks `nextStep` what the
+ * job needs, and takes that step once `nextTurn` allows it (`take`). A step is a run, a write without a run, or a wait.
  *
- * Any member can claim a job, because the swap decides. The election spares the others from trying, and lets the winner
- * take over from a dead runner at once.
+ * Any member can claim a run, because the store's compare-and-swap lets only one claim succeed. The job's election
+ * spares the other members from trying, and lets its winner take over from a dead runner at once.
  *
  * @module
  */
@@ -23,9 +24,14 @@ import { logCancel, warnOfSecondLoss } from "./run_log.ts";
 import type { Version } from "../records/store.ts";
 import { UnconfirmedEndings } from "./unconfirmed.ts";
 
-/** A follower wakes this many ms after a step is due, which leaves a burst to the leaders. A change of leader wakes it. */
+/**
+ * A follower wakes this many ms after a step is due, so that it does not compete with the leaders for the store when
+ * many jobs are due at once. A change of leader wakes it earlier.
+ */
 const LEADERS_HEAD_START = 1500;
-/** A run that is taken over within this many ms of an outage of the store was lost to that outage. */
+/**
+ * A run that is taken over within this many ms of an outage of the store counts as lost to the outage, not to a crash.
+ */
 const AFTER_OUTAGE = 30_000;
 
 /** What differs between `runOnce` and a schedule. */
@@ -33,17 +39,22 @@ export interface Agenda {
   readonly rules: AttemptRules;
   /** Aborts the work. */
   readonly signal?: AbortSignal;
-  /** How long a member that is hindered lets the others go first, in ms. */
+  /** How long this member lets the others go first if it has an obstacle, such as a run that failed here, in ms. */
   readonly yieldTime: number;
-  /** How many ms longer than usual it waits for a leader, before it goes on without one. */
+  /** How many ms longer than usual the member waits for a leader of the job, before it goes on without one. */
   readonly leaderGrace?: number;
-  /** Reads whatever else `factsFor` needs. */
+  /**
+   * Reads what `factsFor` needs besides the record, such as the operators' commands. Returns undefined if it has all.
+   */
   prepare(): Promise<void> | undefined;
-  /** Returns its part of the situation. */
+  /** Returns the facts for `nextStep` that differ between `runOnce` and a schedule. */
   factsFor(record: JobRecord | undefined, now: number): Pick<Situation, "control" | "calendar" | "isNewCall">;
-  /** Called with each step, whichever member takes it. */
+  /** Called with each step that `nextStep` returns, even if another member will take it. */
   review(step: Step, situation: Situation): void;
-  /** Returns the ms for which the leader has had reason to take a step. Without that, a follower leaves it to the leader. */
+  /**
+   * Returns the ms for which the step has been due for the job's leader. If this member cannot tell, it returns
+   * undefined, and then leaves the step to the leader however late it is.
+   */
   dueFor(step: RunStep | WriteStep, situation: Situation): number | undefined;
   /** Returns the ms from a read or write of this record to the next read. This member's last run ended `ranAgo` ms ago. */
   readsIn(record: JobRecord | undefined, ranAgo: number): number;
@@ -51,7 +62,7 @@ export interface Agenda {
   /** Called once this member's claim is stored. */
   onBegin(step: RunStep): void;
   work(context: JobContext, at: number | null): unknown;
-  /** Returns whether the application has been told. */
+  /** Passes on what the work has thrown. Returns whether a callback of the application has received the error. */
   onError(error: unknown, at: number | null): boolean;
   /** Called once the outcome of a run on this member is stored. */
   afterRun(record: JobRecord): void;
@@ -63,15 +74,17 @@ export class Turns {
   readonly #agenda: Agenda;
   /** When the record is read next, in monotonic ms. */
   #readsAt = -Infinity;
-  /** The version from which that time was computed. */
+  /** The version of the record from which `#readsAt` was computed. */
   #plannedFor: Version | undefined;
   /** When this member's last run ended, in monotonic ms. */
   #ranAt = -Infinity;
-  /** What `nextTurn` has to remember. */
+  /** When the current waits began. `nextTurn` is pure, so this is kept here between its calls. */
   #waitStarts: WaitStarts = {};
-  /** A change whose write has failed, and may be stored all the same. */
+  /**
+   * The text of a failed write that may be stored all the same. If the next read finds it, `onStored` logs its reports.
+   */
   #unanswered: { readonly text: string; onStored(): void } | undefined;
-  /** Created at the first write that may have given a firing up unseen. */
+  /** The firings that this member's failed writes may have given up. Created at the first such write. */
   #unconfirmed: UnconfirmedEndings | undefined;
 
   constructor(job: Job, agenda: Agenda) {
@@ -82,7 +95,8 @@ export class Turns {
   /** Returns the record, after a read if one is due. Rejects when the job ends, or with a JobError. */
   async look(): Promise<Version> {
     const { store, signal, host: { clock } } = this.#job;
-    // A member that hears of the record makes no call that would show that its failures are long past.
+    // Let old failures of the store expire. A member that learns the record from the leader's messages makes no calls,
+    // so nothing else would clear them.
     this.#job.health.review();
     if (store.known !== this.#plannedFor && !store.needsRead) this.#planRead();
     if (store.needsRead || clock.now() >= this.#readsAt) {
@@ -121,7 +135,8 @@ export class Turns {
       if (turn === "now") return this.#perform(base, step, situation, token);
       this.#waitStarts = turn.starts;
       wait = turn.ms;
-      // No event says that `settle` has passed, that a hand-over was called off, or that a lease came back in time.
+      // This member is the leader but may not work yet. No event wakes the loop when `settle` has passed, a hand-over
+      // is called off or a late lease is renewed, so it checks again each `interval`.
       if (token === null && handle.known?.id === job.host.settings.id) wait = Math.min(wait, interval);
       // The leader must notice soon when a run under a lease in the record ends.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
@@ -203,7 +218,8 @@ export class Turns {
         this.#report(reportsOf(lastFiring(record)!, agenda.rules), situation);
         agenda.afterRun(record);
       } else if (!hasBegun && (health.failures > failures || this.#showsOwnClaim())) {
-        // The claim is withdrawn at the next read, unless another member has replaced it by then.
+        // The claim may be stored although no work began, and may have given up other firings. The next read withdraws
+        // it, unless another member has replaced it by then. In that case those firings must still be reported.
         this.#keep(step.reports, step.attempt);
       }
       if (!job.isEnding()) job.enter().relocateIfAsked();
@@ -215,7 +231,7 @@ export class Turns {
       if (health.failures > failures) this.#keep(step.reports);
     }
     this.#planRead();
-    // A store that refuses writes answers at once, and must not be asked in a tight loop.
+    // Wait after a failed write. A store that refuses writes answers at once, and would be asked in a tight loop.
     if (store.needsRead && health.trouble !== trouble) await sleep(timeout, signal, clock);
   }
 
@@ -224,7 +240,7 @@ export class Turns {
     return isRunning(record) && record!.last!.runner === this.#job.host.settings.id;
   }
 
-  /** Keeps the reports of a write that may be stored, although this member has not seen that. */
+  /** Keeps the reports of a write whose result is unknown, until the record shows whether it was stored. */
   #keep(reports: readonly Report[], claim?: Attempt): void {
     const { clock, settings: { id } } = this.#job.host;
     (this.#unconfirmed ??= new UnconfirmedEndings(id)).add({ reports, claim, failedAt: clock.now() });

@@ -1,8 +1,10 @@
 /**
- * The member whose write gives a firing up reports that. But a write can be stored although it has failed, and another
- * write can replace it before this member has read it. Nobody else would report the firing, so this member keeps its report
- * until the record shows what became of the firing. The record does not always show who has given it up. Two members may
- * then report it, which is better than none.
+ * Makes sure that a firing that is given up gets its warning, even if the write that gave it up seemed to fail.
+ *
+ * Normally the member whose write gives a firing up reports that. But a failed write can be stored all the same, and be
+ * replaced before this member reads it. Nobody else would report the firing, so this member keeps its report until the
+ * record shows what became of the firing. The record does not always show which member gave it up, so two members may
+ * report it, which is better than none.
  *
  * @module
  */
@@ -13,7 +15,7 @@ import { endingOf, lastFiring } from "../records/firing.ts";
 import { isSameRun, type JobRecord, type RunInfo } from "../records/record.ts";
 import type { Version } from "../records/store.ts";
 
-/** A store is taken not to carry out a write this many ms after it has failed. */
+/** A failed write that has not shown up in the store after this many ms is assumed never to be stored. */
 const LATEST_WRITE = 30_000;
 
 type GivenUp = Extract<Report, { kind: "given up" }>;
@@ -21,9 +23,9 @@ type GivenUp = Extract<Report, { kind: "given up" }>;
 /** A write that may be stored or not. */
 export interface UnconfirmedWrite {
   readonly reports: readonly Report[];
-  /** The attempt that it claims, if any. */
+  /** The attempt that the write claims, if it is a claim. */
   readonly claim?: Attempt;
-  /** When this member gave up waiting for it, in monotonic ms. */
+  /** When this member stopped waiting for the write's answer, in monotonic ms. */
   readonly failedAt: number;
 }
 
@@ -63,14 +65,19 @@ export class UnconfirmedEndings {
     return confirmed;
   }
 
-  /** A member that has claimed the same attempt has given up the same firings to make room, and reports them. */
+  /**
+   * Whether another member has claimed the same attempt. Its claim has given up the same firings, so it reports them.
+   */
   #isClaimedElsewhere(record: JobRecord | undefined, { at, number }: Attempt): boolean {
     const last = record?.last;
     return last?.at === at && last.attempt === number && last.runner !== this.#id;
   }
 }
 
-/** Only a runner records a `duration`, so that tells its write from that of a member which has taken the run over. */
+/**
+ * Whether the record shows the firing of `run` as given up by this member's write. Only a run's own runner records a
+ * `duration`, so that field tells the runner's write from the write of a member that has taken the run over.
+ */
 function showsGivenUp(record: JobRecord | undefined, run: RunInfo): boolean {
   const last = lastFiring(record);
   if (last === undefined || !isSameRun(last.run, run)) return endingOf(record, run)?.isCancelled === false;
