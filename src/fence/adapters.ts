@@ -23,30 +23,35 @@ import type { Transaction } from "./row.ts";
  */
 export type RunStatement = (sql: string, values: string[]) => PromiseLike<unknown>;
 
-/** A statement that takes this many ms has probably waited for the row. */
+/** A statement that takes this many ms has probably waited for the lock on the fence's row. */
 const ROW_WAIT = 250;
-/** The earliest Bun that is known to survive the end of a session. 1.4.0 commits the remaining statements. */
+/**
+ * The earliest Bun that is known to be safe when Postgres ends a session. In 1.4.0, the transaction's remaining
+ * statements are sent in a new session, where each commits by itself.
+ */
 const SAFE_BUN = "1.4.5";
 /** The releases of Prisma before 6.15, whose `adapter-pg` does not listen to the errors of a transaction's client. */
 const EARLY_PRISMA = /^(?:[1-5]|6\.(?:\d|1[0-4]))\./u;
 const HAS_ROWS = /^(?:SELECT|SHOW) |RETURNING/u;
 
 interface Adapter {
-  /** In the library's own words. */
+  /** The name of the database, as the library spells it, such as "postgresql" or "mariadb". */
   readonly database: string | undefined;
   readonly run: RunStatement;
   readonly isOpen?: boolean;
   /** The driver's own object, if the library shows it. */
   readonly connection?: Foreign;
-  /** For a library that hides its client of `pg`. Otherwise `connection` tells. */
+  /** Set for a library that hides its `pg` client. Otherwise the value is derived from `connection`. */
   readonly sessionEnd?: Transaction["sessionEnd"];
   /** Makes the transaction refuse statements after a rollback. Returns false if it needs that and may still send them. */
   readonly guard?: (isMysql: boolean) => boolean;
-  /** Whether it takes `?` on Postgres too. */
+  /** Whether the library takes `?` as a placeholder on Postgres too, and turns it into `$1`, `$2` and so on itself. */
   readonly numbersValues?: boolean;
 }
 
-/** The first that fits applies. Each name is followed by the methods that identify the library. */
+/**
+ * The libraries, each with the methods that identify its transactions. The first entry whose methods `tx` has applies.
+ */
 const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], adapt: (tx: Foreign) => Adapter])[] = [
   ["Prisma", ["$queryRawUnsafe"], (tx) => {
     if (tx.$connect !== undefined) throw noTransactionError();
@@ -54,13 +59,15 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
     const run: RunStatement = async (sql, values) => {
       const sentAt = performance.now();
       const rows = await query(sql, ...values);
-      // Only the next statement shows that the transaction has timed out in a wait, and the work's own would fail the run.
+      // Prisma's transaction may have timed out during a long wait, which only the next statement shows. If that were a
+      // statement of the work, the run would count as failed instead of blocked, so the fence sends one itself.
       if (performance.now() - sentAt > ROW_WAIT) await query("SELECT 1");
       return rows;
     };
     return { database: tx._activeProvider, isOpen: true, sessionEnd: sessionEndOfPrisma(tx), run };
   }],
-  // Prisma 8. A plan that names no columns leaves the rows as they are.
+  // Prisma 8. Its query plans are built with `affectedCount()`, which names no columns, so the rows come back
+  // undecoded.
   ["Prisma", ["query", "execute", "toSql"], (tx) => {
     const [query, raw] = [methodOf(tx, "query"), tx.raw];
     return {
@@ -96,7 +103,7 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
   ["Knex", ["raw", "queryBuilder"], (tx) => {
     const { client } = tx;
     const plain = Object.create(client, { postProcessResponse: { value: (rows: unknown) => rows } });
-    // Knex does not listen to the clients of a `connectionPool` that it was given.
+    // Knex adds no error listener to the clients of a `connectionPool` from the application, so the fence adds one.
     if (client.transacting) client.acquireConnection().then(ignoreErrorsOf);
     return {
       database: client.dialect,
@@ -106,10 +113,11 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
       run: (sql, values) => plain.raw(sql, values),
     };
   }],
-  // Its transaction is one of Knex, or since version 7 of Kysely.
+  // MikroORM wraps a transaction of Knex, or since version 7 one of Kysely.
   ["MikroORM", ["getTransactionContext", "transactional"], (em) => {
     if (!em.getTransactionContext()) throw noTransactionError();
-    // The option can also be a Kysely, a dialect or a function, which brings a driver of its own.
+    // Only with plain `driverOptions` does MikroORM create its own `pg` pool. The option can also be a Kysely instance,
+    // a dialect or a function, and the driver is then unknown.
     const options = em.config.get("driverOptions");
     const hasOwnPool = options?.constructor === Object && options.createDriver === undefined;
     const hidesPg = hasOwnPool && em.getConnection().handlePoolErrors !== undefined;
@@ -210,8 +218,9 @@ function adapterOf(tx: Foreign): Adapter {
 }
 
 /**
- * `pg` emits an error when the server ends its session, and its pool does not listen to a client in use. The listener
- * stays, because a successor's order to end the session can arrive just after the transaction.
+ * Adds an error listener to a `pg` client. The client emits an error when the server ends its session, and its pool
+ * does not listen while the client is in use, so the process would crash. The listener is never removed, because a
+ * later leader's order to end the session can arrive just after the transaction.
  */
 function ignoreErrorsOf(connection: Foreign): void {
   if (connection?.escapeLiteral === undefined || connection.listeners("error").includes(ignoreError)) return;
@@ -229,17 +238,22 @@ function sessionEndOf(connection: Foreign): Transaction["sessionEnd"] {
   if (connection?.unsafe === undefined) return "unknown";
   const { Bun } = globalThis as Foreign;
   if (connection.beginDistributed !== undefined && Bun.semver.order(Bun.version, SAFE_BUN) < 0) return "commits";
-  // Only the queries of `postgres` 3 have this field. One that is not awaited is never sent.
+  // Detects version 3 of the package `postgres`, whose queries have `canceller`. The query is not awaited, so never
+  // sent.
   if (connection.unsafe("").canceller !== undefined) return "commits";
   return connection.savepoint === undefined ? "unknown" : "survives";
 }
 
-/** The adapter does not show its version. It is released together with the client, which does. */
+/**
+ * Judges Prisma's `adapter-pg` by the version of the Prisma client. The two are released together, and only the client
+ * shows its version.
+ */
 function sessionEndOfPrisma(tx: Foreign): Transaction["sessionEnd"] {
   const adapter = tx._engineConfig?.adapter;
   if (adapter?.adapterName !== "@prisma/adapter-pg") return "unknown";
   if (!EARLY_PRISMA.test(tx._clientVersion)) return "survives";
-  // An application that has passed its own pool may listen to the clients itself, but only once they have connected.
+  // An early adapter is safe if the application has passed its own pool, and listens to the errors of every client. It
+  // can add a listener only once a client has connected, so connecting clients count as safe.
   const isHeard = (client: Foreign): boolean => client._connecting || client.listenerCount("error") > 0;
   return adapter.externalPool?._clients?.every(isHeard) ? "survives" : "crashes";
 }
@@ -250,22 +264,26 @@ function databaseOf(sql: string): string {
 }
 
 function ignoreError(): void {
-  // The next statement throws.
+  // The application learns of the closed connection from its next statement, which throws.
 }
 
 function rowsIn(result: Foreign, sql: string): unknown[] {
-  // `mysql2` answers with the rows and their fields. None of our statements has two rows.
+  // `mysql2` answers with the pair [rows, fields]. Any other library's array of two would have rows in it, not an
+  // array.
   const rows = result?.rows ?? (result?.length === 2 && Array.isArray(result[0]) ? result[0] : result);
   const canBeEmpty = sql.includes("WHERE") && !sql.startsWith("SHOW");
   if (Array.isArray(rows) && (rows.length === 0 ? canBeEmpty : typeof rows[0] === "object")) return rows;
   throw new TypeError(FENCE.message(`the function "tx" must resolve to the statement's rows, got ${describe(result)}`));
 }
 
-/** By position, because libraries can rename columns, and `mysql2` can nest them by table. */
+/**
+ * Returns the last column of a row as text. It goes by position, because libraries can rename columns. `depth` allows
+ * for `mysql2`, which can nest the columns by table.
+ */
 function lastColumnOf(value: unknown, depth: number): string {
   if (ArrayBuffer.isView(value)) return new TextDecoder().decode(value as Uint8Array);
   if (typeof value !== "object" || value === null) return String(value);
   if (depth > 0) return lastColumnOf(Object.values(value).at(-1), depth - 1);
-  // Whatever has parsed the progress may also have renamed its keys.
+  // A plugin has parsed the stored JSON. It may also have renamed the keys, so the original text cannot be rebuilt.
   throw new TypeError(FENCE.message('"tx" has parsed a column of text. Pass a function that returns text as it is'));
 }

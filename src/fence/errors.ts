@@ -43,7 +43,7 @@ export function noTransactionError(): TypeError {
   ));
 }
 
-/** Where libraries keep the error of their driver. */
+/** The properties in which libraries keep the original error of their driver. */
 const WRAPPED_IN = ["cause", "meta", "driverAdapterError", "original"];
 const WRAPPER_DEPTH = 4;
 

@@ -1,5 +1,9 @@
 /**
- * Fences a transaction.
+ * `fence()`, which keeps the transactions of a former leader from committing.
+ *
+ * The fence's table has one row for each election or job. A holder is one leadership, or one run of a job. Each fenced
+ * transaction locks the row and writes its holder's token there, and is refused if the row already names a later
+ * holder. The row also keeps the work's progress, which so commits together with the work's own writes.
  *
  * @module
  */
@@ -111,7 +115,7 @@ export async function fence<Progress = unknown>(
   const transaction = transactionOf(tx, options.dialect);
   const since = SYSTEM_CLOCK.now();
   const row = await takeRow(transaction, holder, context.signal, options);
-  // Only now is it certain that `tx` is a transaction. A pool gets an error instead.
+  // This warning comes after `takeRow`, which throws if `tx` is a pool. For a pool, the warning would mislead.
   if (transaction.lacksGuard) holder.identity.warnOnce(NO_GUARD);
   if (typeof row === "number") throw await refuse(transaction, holder, row);
   if (row.idleTimeout !== undefined) holder.idleLimit = { ms: row.idleTimeout, since };
@@ -120,7 +124,8 @@ export async function fence<Progress = unknown>(
     throw new TypeError(SAVE.message('the transaction of its "fence" has ended. Call "fence" in each transaction'));
   };
   let saved = parseSaved(row.progress);
-  // The row must learn of a removal even without a `save`, because the job's store may forget it.
+  // An operator has removed this `runOnce`, so its old progress is cleared. That is written now, even if the work never
+  // calls `save`, because the job's store may later lose the time of the removal.
   if ((holder.removedAt ?? 0) > (saved.removedAt ?? 0)) await write(saved = { removedAt: holder.removedAt });
   holder.evicted = evictedIn(saved, holder);
   const found = progressIn(saved, holder);
@@ -150,7 +155,7 @@ function idleTimeoutFor(tx: Transaction, holder: FenceHolder, { idleTimeout }: F
     return NO_IDLE_LIMIT;
   }
   if (tx.sessionEnd !== "commits") return idleTimeout;
-  // Version 0.4.0 accepts the option for `Bun.sql`, so there it is only ignored.
+  // Under Bun the option is ignored and not refused, because programs written for 0.4.0 may pass it for `Bun.sql`.
   if (idleTimeout !== undefined && !("Bun" in globalThis)) throw new TypeError(UNSAFE_DRIVER);
   holder.identity.warnOnce(UNSAFE_DRIVER);
   return NO_IDLE_LIMIT;
@@ -176,13 +181,16 @@ async function takeRow(
     if (signal.aborted && error === signal.reason) await table.fail(tx);
     // The transaction that has the row is probably of the same work, and so has the same idle limit.
     holder.failedFence = { lockLimit: options.idleTimeout ?? IDLE_TIMEOUT, hasMetRival: waiter.hasMetRival };
-    // The error stays as it is, for an application that retries its transactions.
+    // The error is rethrown unchanged, so that an application that retries its transactions still recognizes it.
     if (hasCode(error, [...table.conflicts, ...LIBRARY_CONFLICTS])) holder.setConflict?.(error, waiter.awaitsTable);
     throw error;
   }
 }
 
-/** Refuses a holder that a later one has replaced, or without `storedToken` one whose firing was evicted. */
+/**
+ * Keeps the transaction from committing, tells the holder, and returns the error to throw. `storedToken` is that of the
+ * later holder in the row. It is undefined if the cause is that the row no longer keeps the firing's progress.
+ */
 async function refuse(tx: Transaction, holder: FenceHolder, storedToken?: number): Promise<FencedError> {
   const table = FENCE_TABLES[tx.dialect];
   const { identity: { cluster }, election = "", token } = holder;

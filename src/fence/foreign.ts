@@ -14,14 +14,17 @@ import { types } from "node:util";
 // deno-lint-ignore no-explicit-any -- Their types would need their packages.
 export type Foreign = any;
 
-/** Returns the object for which a handle stands now, or undefined if that is hidden or takes no new property. */
+/** Returns the real object behind a handle that may be a proxy, or undefined if it cannot be reached or extended. */
 export function objectBehind(handle: Foreign): Foreign {
   // `valueOf` returns its `this`, and most such proxies bind each method to the current transaction.
   const object = types.isProxy(handle) ? handle.valueOf?.() : handle;
   return !types.isProxy(object) && Object.isExtensible(object) ? object : undefined;
 }
 
-/** Returns the object whose own field is `handle[key]`, or undefined. An accessor can forward as a proxy does. */
+/**
+ * Returns the real object behind a handle if `handle[key]` is a writable field of that object, and otherwise undefined.
+ * A getter does not count, because it can forward to another transaction just as a proxy does.
+ */
 export function ownerOf(handle: Foreign, key: string): Foreign {
   const object = objectBehind(handle);
   const field = object && Object.getOwnPropertyDescriptor(object, key);

@@ -2,6 +2,9 @@
  * Keeps statements from following a rollback, where each would commit by itself. The other branches of a `Promise.all`
  * send such statements when one has failed.
  *
+ * A gate stands between one transaction and its driver. It sees the text of each statement, and refuses statements once
+ * the transaction has been rolled back, whether by the application, by the fence or by the database.
+ *
  * @module
  */
 
@@ -10,26 +13,38 @@ import { StateError } from "../base/errors.ts";
 import { hasCode } from "./errors.ts";
 import type { Foreign } from "./foreign.ts";
 
-/** Calls `send` in its turn, or rejects. */
+/** Sends the statement `sql` by calling `send`, or rejects if the transaction has been rolled back. */
 type Gate = (sql: string, send: () => unknown) => Promise<unknown>;
 
 interface GateOptions {
-  /** Whether to send one statement at a time. After a deadlock, a driver would still send those in its own queue. */
+  /**
+   * Whether to send one statement at a time. Otherwise the driver queues statements, and still sends them after a
+   * deadlock has rolled the transaction back.
+   */
   readonly isSerial?: boolean;
-  /** False if there may be no transaction. A deadlock then stops no later statement, until one has shown itself. */
+  /**
+   * False if the connection may not be in a transaction. A deadlock then stops no later statement, until a BEGIN or a
+   * released savepoint has shown that a transaction is open.
+   */
   readonly startsOpen?: boolean;
   /** Called once the transaction has committed or rolled back. A gate that has this then lets statements pass again. */
   readonly onEnd?: () => void;
 }
 
-/** The fence's own rollback in MySQL. The read-only start that follows it would commit any write in between. */
+/**
+ * The rollback by which the fence refuses a transaction in MySQL. The gate lets no write follow it, because the fence's
+ * next statement, START TRANSACTION READ ONLY, would commit that write.
+ */
 export const REFUSAL_SQL = "ROLLBACK WORK AND CHAIN";
 /** MySQL rolls back by itself after a deadlock, and MariaDB also if a row has changed since the snapshot. */
 const ROLLBACK_CODES = ["1213", "1020"];
 const ROLLBACK = /^ROLLBACK;?$/iu;
 const BEGIN = /^(?:BEGIN|START TRANSACTION)\b/iu;
 const COMMIT = /^COMMIT;?$/iu;
-/** Each fence sends this. It succeeds only in a transaction, which needs no BEGIN if `autocommit` is off. */
+/**
+ * The fence sends this statement in MySQL. Its success proves that a transaction is open, even if no BEGIN was seen, as
+ * when `autocommit` is off.
+ */
 const RELEASE = /^RELEASE SAVEPOINT\b/iu;
 const ANY_ROLLBACK = /^ROLLBACK\b/iu;
 const SETTING = /^SET\b(?! STATEMENT)[^;]*;?\s*$/iu;
@@ -39,18 +54,20 @@ export function createGate({ isSerial = true, startsOpen = true, onEnd }: GateOp
   let last: Promise<unknown> = Promise.resolve();
   let isRolledBack = false;
   let isOpen = startsOpen;
-  // Why the transaction was rolled back without the application.
+  // Set once the database or the fence has rolled the transaction back. Later writes are rejected with this error.
   let failure: unknown;
   return (sql, send) => {
     const [isRollback, isBegin] = [ROLLBACK.test(sql), BEGIN.test(sql)];
     const mayWrite = !isBegin && !ANY_ROLLBACK.test(sql) && !SETTING.test(sql);
-    // The connection may have its next user, whose transaction must not be begun, chained or partly undone.
+    // After the application's rollback, the pool may have given the connection to another user. So even a BEGIN or a
+    // rollback to a savepoint is refused, because it would disturb that user's transaction.
     if (isRolledBack && !isRollback && !SETTING.test(sql)) {
       return Promise.reject(rolledBack());
     }
     if (isRollback) isRolledBack = true;
     const result = last.then(async () => {
-      // The same error, so that the application retries whichever branch it hears from.
+      // Every branch of a `Promise.all` gets the original error, so the application sees the deadlock whichever fails
+      // first.
       if (failure !== undefined && mayWrite) throw failure;
       if (isRollback || isBegin) failure = undefined;
       if (sql === REFUSAL_SQL) failure = rolledBack();
@@ -84,7 +101,8 @@ export function behindGate(connection: Foreign, gate: Gate): Foreign {
   function call(name: string, ...args: Foreign[]): unknown {
     const callback = typeof args.at(-1) === "function" ? args.pop() : undefined;
     if (callback === undefined) {
-      // `pg` takes a stream, and the MySQL drivers with callbacks return one.
+      // Streaming queries bypass the gate, which can only return a promise. `pg` takes a stream as its argument, and
+      // the callback API of the MySQL drivers returns one if it gets no callback.
       const isStream = args[0]?.submit !== undefined || connection.config?.trace !== undefined && !connection.Promise;
       return isStream ? connection[name](...args) : gate(textOf(args[0]), () => connection[name](...args));
     }

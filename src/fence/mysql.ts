@@ -1,6 +1,6 @@
 /**
- * The fence's table in MySQL and MariaDB. Every read of it locks, so that the transaction takes its snapshot only after the
- * previous holder has committed.
+ * The fence's table in MySQL and MariaDB. Every read of the table is a locking read. A plain read would fix the
+ * transaction's snapshot, possibly before the previous leader or run has committed its writes.
  *
  * @module
  */
@@ -38,7 +38,8 @@ export const MYSQL_FENCE: FenceTable = {
       throw new TypeError(FENCE.message(`only Postgres has "idleTimeout". ${IDLE_ADVICE}`));
     }
     try {
-      // Only a transaction keeps a savepoint. The second one stays for `makeReadOnly`.
+      // Releasing a savepoint fails outside a transaction, which detects a pool. The second one stays for
+      // `makeReadOnly`.
       if (!tx.isOpen) {
         for (const verb of ["SAVEPOINT", "RELEASE SAVEPOINT", "SAVEPOINT"]) await tx.run(`${verb} democracy_fence`);
       }
@@ -58,30 +59,35 @@ export const MYSQL_FENCE: FenceTable = {
   },
 };
 
+/** Rolls a refused transaction back and begins a read-only one, so that work that catches the error cannot write. */
 async function makeReadOnly(tx: Transaction): Promise<void> {
-  // This fails if the transaction has ended, and the connection may have its next user.
+  // This throws if the transaction has already ended. Nothing more is sent then, since the connection may have a new
+  // user.
   if (!tx.isOpen) await tx.run("RELEASE SAVEPOINT democracy_fence");
-  // Without the chain, a driver that cannot send the start would commit each later statement by itself.
+  // The rollback has AND CHAIN, which opens a new transaction. Without that, each later statement would commit by
+  // itself if the driver refuses to send START TRANSACTION.
   const [rollback, start] = [REFUSAL_SQL, "START TRANSACTION READ ONLY"];
   await tx.run(rollback);
-  // The start commits what another branch has written since the rollback, so the two go out together.
+  // START TRANSACTION commits whatever a concurrent branch of the work has written since the rollback. So a second
+  // rollback is sent together with it, which leaves no room for a write in between.
   let last: string | undefined;
   await Promise.all([rollback, start].map((sql) => tx.run(sql).then(() => last = sql)));
-  // A library with asynchronous hooks may swap them.
+  // A library with asynchronous hooks may send the two in the wrong order, so the start is repeated if it was not last.
   if (last !== start) await tx.run(start);
 }
 
-/** Waits for a second at a time, until the session's own timeout. */
+/** Locks the row. It waits a second at a time so that it can check the signal, up to the session's own lock timeout. */
 async function lockRow(tx: Transaction, key: readonly string[], waiter: Waiter): Promise<unknown> {
   const [settings] = await tx.run(SETTINGS_SQL);
   const [seconds, rollsBack] = settings!.split(" ").map(Number) as [number, number];
-  // After a timeout that rolls back, another try would be outside the transaction.
+  // With `innodb_rollback_on_timeout`, a timeout ends the transaction, so a second try would run outside it.
   const canRetry = rollsBack === 0 && seconds > 1;
   const lock = async (): Promise<unknown> => {
     if (canRetry && settings!.includes("MariaDB")) {
       return await tx.run(`SET STATEMENT innodb_lock_wait_timeout = 1 FOR ${LOCK_SQL}`, key);
     }
-    // Prisma ends a transaction at a timeout of its own, which would leave our setting in its pool.
+    // Under Prisma (`isOpen`) the session's timeout is left alone. Prisma can end the transaction at any moment, and
+    // the connection would then return to its pool with the changed setting.
     if (!canRetry || tx.isOpen) return await tx.run(LOCK_SQL, key);
     await tx.run("SET innodb_lock_wait_timeout = 1");
     return await tx.run(LOCK_SQL, key).finally(() =>
@@ -108,7 +114,8 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
       `WHERE ${OF_KEY} AND (token < ? OR token = ? AND \`member\` = ? AND claim <= ?)`,
     [token, member, claim, count, ...key, token, token, member, claim],
   );
-  // A deadlock rolls the transaction back without a statement, which only the column `tx` shows.
+  // The column `tx` is compared too. A deadlock rolls the transaction back without any statement that
+  // `transactionCount` would count, but it also undoes the write to that column.
   const isOurs = `${OF_KEY} AND token = ? AND \`member\` = ? AND claim = ? AND tx = ${TRANSACTION_ID}`;
   const ours = [...key, token, member, claim, count];
   const read = (): Promise<string[]> =>
@@ -121,7 +128,7 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
   return {
     progress: Buffer.from(progress, "hex").toString(),
     async write(next): Promise<boolean> {
-      // The count comes last, so that it sees the COMMIT of a caller that does not await this.
+      // The count is checked after the read, so that it sees the COMMIT of a caller that has not awaited `save`.
       if ((await read()).length === 0 || await transactionCount(tx) !== count) return false;
       await tx.run(`UPDATE democracy_fence SET progress = UNHEX(?) WHERE ${isOurs}`, [hexOf(next), ...ours]);
       return true;
@@ -129,13 +136,18 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
   };
 }
 
-/** Tells the transactions of one connection apart. Their real ids need the privilege PROCESS. */
+/**
+ * Returns a value that differs for each transaction of a connection. Real transaction ids need the privilege PROCESS.
+ */
 async function transactionCount(tx: Transaction): Promise<string> {
   const counts = await tx.run("SHOW SESSION STATUS WHERE Variable_name IN ('Com_begin', 'Com_commit', 'Com_rollback')");
   return hexOf(`:${counts.join()}`);
 }
 
-/** Most libraries paste values into the statement. Hex digits mean the same in every character set and `sql_mode`. */
+/**
+ * Encodes a value as hex. Most libraries paste values into the statement's text, and hex digits mean the same in every
+ * character set and `sql_mode`.
+ */
 function hexOf(text: string): string {
   return Buffer.from(text).toString("hex");
 }

@@ -1,5 +1,6 @@
 /**
- * The fence's table in Postgres. Any error would fail the application's transaction, so no statement is just tried.
+ * The fence's table in Postgres. Any error aborts the application's transaction there, so this file checks conditions
+ * such as a missing table beforehand, and never tries a statement to see whether it fails.
  *
  * @module
  */
@@ -49,15 +50,19 @@ const TAKE_SQL = `${UPSERT_SQL}
     OR stored.token = excluded.token AND stored.member = excluded.member AND stored.claim <= excluded.claim
   RETURNING progress`;
 
-// An UPDATE would read the table, and at SERIALIZABLE that makes the transactions of different jobs conflict.
-// After a rollback to a savepoint, the row has another `tx`, or is gone and comes back without progress.
+// Saves the progress by an upsert. An UPDATE would read the table, and at SERIALIZABLE that makes the transactions of
+// different jobs conflict. The statement also detects a rollback to a savepoint from before the fence: the row then has
+// another `tx`, or is gone and is inserted again without progress. Either way the result is not "true".
 const SAVE_SQL = `${UPSERT_SQL} SET progress = ?::text
   WHERE (stored.token, stored.claim, stored.tx) = (excluded.token, excluded.claim, excluded.tx)
   RETURNING (progress <> '')::text`;
 
 const TOKEN_SQL = `SELECT token::text FROM ${FENCE_TABLE} WHERE cluster = ? AND election = ? AND ${IN_TRANSACTION}`;
 
-/** The catalog may look as it did before the wait, so only an error shows who was first. It also frees the lock. */
+/**
+ * Creates the schema and the table under an advisory lock. After waiting for that lock, the transaction may still see
+ * the old catalog, so only a "duplicate" error shows that another transaction was first. Catching it frees the lock.
+ */
 const CREATION_BLOCK = `
   BEGIN
     PERFORM pg_advisory_xact_lock(${CREATION_LOCK});
@@ -81,7 +86,8 @@ export const POSTGRES_FENCE: FenceTable = {
   async take(tx, values, waiter, idleTimeout = IDLE_TIMEOUT) {
     const [prepared] = await tx.run(PREPARE_SQL, [...lockValues(tx, values), String(idleTimeout)]);
     const [id, hasLock, table, role, encoding, idleSeconds]: Prepared = JSON.parse(prepared!);
-    // The lock comes first, so that a holder that freezes while it creates the table can be ended.
+    // The row's advisory lock is taken before the table is created. A successor finds sessions by that lock, so it can
+    // end one that freezes during the creation.
     if (!hasLock) await awaitLock(tx, values, id, waiter);
     try {
       if (table === null) await ensureTable(tx, id, waiter);
@@ -97,7 +103,10 @@ export const POSTGRES_FENCE: FenceTable = {
   },
 };
 
-/** Outlasts the session's timeouts, because another job's first transaction must not use up this one's attempts. */
+/**
+ * Creates the table, or waits for the transaction that is creating it. The wait ignores the session's timeouts, because
+ * a long first transaction of another job must not use up this job's attempts.
+ */
 async function ensureTable(tx: Transaction, id: string, waiter: Waiter): Promise<void> {
   for (;;) {
     await tx.run(CREATION_SQL);
@@ -128,7 +137,10 @@ async function lastValue(tx: Transaction, statements: readonly string[]): Promis
   return value;
 }
 
-/** Outside a transaction, each statement has an `id` of its own. */
+/**
+ * Takes the row over, or returns the token of the later leader or run that has it. Both statements match only in the
+ * transaction `id`. If neither returns a row, `tx` is not a transaction, and each statement had an id of its own.
+ */
 async function takeRow(tx: Transaction, { key, holder }: RowValues, id: string): Promise<HeldRow | number> {
   const [progress] = await tx.run(TAKE_SQL, [...key, ...holder, id]);
   if (progress !== undefined) {

@@ -1,5 +1,9 @@
 /**
- * The advisory locks by which holders wait for a row in Postgres, and see who has it. Safety does not rest on them.
+ * The advisory locks by which a transaction waits for the fence's row in Postgres. Safety does not rest on them.
+ *
+ * A holder is one leadership or one run of a job, and holders are ordered by token and then by claim, a counter of one
+ * member's runs. The rival is the session that has the row. Besides the row's lock, each transaction takes locks whose
+ * keys encode its token and claim. A waiter reads those from `pg_locks`, and may end the session of an earlier holder.
  *
  * @module
  */
@@ -14,9 +18,9 @@ import { ENDABLE_AGE, type Waiter } from "./waiter.ts";
 export const BIGINT = "?::text::bigint";
 export const IN_TRANSACTION = `txid_current() = ${BIGINT}`;
 
-/** The ms between two looks at the signal and at the rival. */
+/** How long one try waits for the row's lock, in ms. Between tries, the waiter checks its signal and the rival. */
 const ROW_PAUSE = 200;
-/** In ms. It exceeds the default `deadlock_timeout`, before which the server looks for no deadlock. */
+/** The ms of an occasional longer try. Postgres looks for a deadlock only after `deadlock_timeout`, by default 1 s. */
 export const LONG_PAUSE = 1200;
 const TRIES_PER_LONG_PAUSE = 15;
 
@@ -24,10 +28,16 @@ const TRIES_PER_LONG_PAUSE = 15;
 interface Keys {
   /** Held by the transaction that has the row. */
   readonly row: bigint;
-  /** A session that may be ended holds both, XOR its token. One alone could be any other lock. */
+  /**
+   * A session whose driver survives being ended holds two more locks: `mark` XOR its token, and `check` XOR its token.
+   * A waiter decodes the token from them. Two are needed, because a single key could belong to any unrelated lock.
+   */
   readonly mark: bigint;
   readonly check: bigint;
-  /** Of one member and token. A holder's transactions queue for it, XOR their claim. */
+  /**
+   * Derived from the member and its token. Each transaction locks this key XOR its claim, so that the transactions of
+   * one holder queue behind each other.
+   */
   readonly queue: bigint;
 }
 
@@ -38,7 +48,8 @@ function keysOf({ key, holder: [token, member] }: RowValues): Keys {
   return {
     row: ofRow!.readBigInt64BE(0),
     mark,
-    // If the two agreed in all the bits above a token, each could pass for the other, and show a wrong token.
+    // A token changes only the low 53 bits. If `mark` and `check` agreed in all higher bits, a waiter could mistake one
+    // lock for the other and decode a wrong token.
     check: (mark ^ check) >> 53n === 0n ? ~check : check,
     queue: ofMember!.readBigInt64BE(0),
   };
@@ -46,7 +57,10 @@ function keysOf({ key, holder: [token, member] }: RowValues): Keys {
 
 const MARK = "pg_try_advisory_xact_lock_shared(nullif(?::text, '')::bigint)";
 
-/** An expression that says whether the transaction has got the row's lock. It waits only for its own holder. */
+/**
+ * An SQL expression that tries to take the row's lock, and says whether it has. It first takes the locks that identify
+ * the holder, and so waits only for other transactions of the same holder.
+ */
 export const TRY_LOCK = `CASE WHEN concat(pg_advisory_xact_lock(${BIGINT}), ${MARK}, ${MARK}) IS NOT NULL
   THEN pg_try_advisory_xact_lock(${BIGINT}) END`;
 
@@ -74,7 +88,8 @@ export function briefly(ms: number | string, statements: string): string {
     END`;
 }
 
-// A block takes no parameters, and drivers keep each distinct statement prepared. So settings carry values in and out.
+// A DO block takes no parameters and returns no rows. Pasting values into it would make each statement distinct, and
+// drivers keep every distinct statement prepared. So transaction-local settings carry the values in and out.
 const ASK_SQL = `SELECT set_config('democracy.waiter', ?::text, true) WHERE ${IN_TRANSACTION}`;
 const ANSWER_SQL =
   `SELECT concat_ws(' ', pg_try_advisory_xact_lock(${BIGINT})::text, current_setting('democracy.rival'))`;
@@ -96,7 +111,10 @@ const FIND_RIVAL = `
     max(key # ${given("queue")}) FILTER (WHERE (key # ${given("queue")}) >> 32 = 0)
   INTO rival, token, claim FROM held GROUP BY pid;`;
 
-/** The age is read last, so a session that has begun another transaction since it was found is too young. */
+/**
+ * Ends the rival's session if it belongs to an earlier holder and its transaction is old enough. The age is read last,
+ * so a session that has begun another transaction since it was found is too young and is spared.
+ */
 const END_RIVAL = `
   IF token IS NULL THEN verdict := 'unmarked';
   ELSIF ((token, claim) < (${given("token")}, ${given("claim")})) IS NOT TRUE THEN verdict := 'later';
@@ -110,8 +128,9 @@ const END_RIVAL = `
   END IF;`;
 
 /**
- * A session belongs to its login, so after SET ROLE or `ALTER ROLE … SET role` a member may not end even its like. This
- * tries again as the login. The error undoes the change of role, and leaves the verdict.
+ * Tries `END_RIVAL` again as the login role. A session belongs to its login, so after SET ROLE or `ALTER ROLE … SET
+ * role` the current role may not end even the session of a member with the same login. The raised error undoes the
+ * change of role, while the variable `verdict` keeps its value.
  */
 const END_RIVAL_AS_LOGIN = `
   IF verdict = 'spared' AND rival IS NOT NULL AND current_user <> session_user THEN
@@ -123,7 +142,10 @@ const END_RIVAL_AS_LOGIN = `
     END;
   END IF;`;
 
-/** It pauses in the lock's queue, or an earlier holder with one transaction after another would never let it in. */
+/**
+ * One try: finds the rival, ends it if allowed, and waits briefly for the row's lock. It waits in the lock's queue and
+ * not in a sleep, or an earlier holder that runs one transaction after another would never let the waiter in.
+ */
 const WAIT_SQL = `DO ${
   literal(`
   DECLARE
@@ -167,7 +189,7 @@ export async function awaitLock(tx: Transaction, values: RowValues, id: string, 
     await tx.run(WAIT_SQL);
     const [answer] = await tx.run(ANSWER_SQL, [keys.row!]);
     const [hasLock, row, verdict, pid] = answer!.split(" ");
-    // The transaction may be waiting for several rows at once.
+    // The answer may be about another row, because one transaction can call `fence` for several rows at once.
     if (row === keys.row && (hasLock !== "true" || verdict === "ended")) {
       const remedy = `${WHY_BLOCKED[verdict!]}. To free the row now, run as an administrator: ` +
         `SELECT pg_terminate_backend(${pid ?? "its pid"})`;

@@ -1,5 +1,7 @@
 /**
- * The text of a row's column `progress`, and the part of it that belongs to one holder.
+ * The text of the column `progress` in the fence's row, and the part of it that belongs to one holder: a leadership, or
+ * a run of a job. An election or a `runOnce` has one value. A schedule has a value for each firing, that is, each due
+ * time, and the values of old firings are evicted.
  *
  * @module
  */
@@ -30,7 +32,7 @@ interface ProgressByFiring {
 
 /** All progress of one row. */
 export interface Saved {
-  /** Of an election or a `runOnce`. */
+  /** The progress of an election or a `runOnce`. */
   readonly value?: unknown;
   readonly removedAt?: number;
   readonly scheduled?: ProgressByFiring;
@@ -84,7 +86,10 @@ export function withProgress(saved: Saved, { firing, resumable = [] }: FenceHold
   return { ...saved, [kind]: evictOld({ kept: entries, evicted }, needed) };
 }
 
-/** Drops the entries that are neither among the latest, nor of the `needed` times. It refuses no needed firing anew. */
+/**
+ * Drops the entries that are neither among the latest nor of the `needed` times. A needed firing that the row has
+ * accepted so far is still accepted afterwards.
+ */
 function evictOld(firings: ProgressByFiring, needed: ReadonlySet<number>): ProgressByFiring {
   const { kept, evicted: before = -Infinity } = firings;
   const dropped = kept.map(([at]) => at).sort((one, other) => other - one).slice(LATEST_FIRINGS)
@@ -122,7 +127,8 @@ export function checkProgress(progress: unknown): void {
 
 function isJson(value: unknown): boolean {
   if (value === null || Array.isArray(value)) return true;
-  // In Jest, `Object.prototype` differs from one module to the next.
+  // Accepts any object whose prototype has no prototype. In Jest, `Object.prototype` differs from one module to the
+  // next.
   if (typeof value === "object") return Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
   return typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
 }

@@ -1,5 +1,6 @@
 /**
- * The row of an election or job, in any database.
+ * The fence's row of an election or job, in any database. The row names its holder: the latest leadership or run that
+ * has committed a fenced transaction.
  *
  * @module
  */
@@ -12,13 +13,16 @@ export const IDLE_TIMEOUT = 300_000;
 /** The application's transaction. */
 export interface Transaction {
   readonly dialect: "postgres" | "mysql";
-  /** Set if its library vouches for it. */
+  /** Set if the library guarantees that a transaction is open, so that the fence need not test that. */
   readonly isOpen?: boolean;
-  /** Whether its library needs a guard, which has not found its place. */
+  /**
+   * Whether statements could follow a rollback and commit by themselves, because no guard could be installed
+   * (`guards.ts`).
+   */
   readonly lacksGuard: boolean;
   /**
-   * What its driver does if Postgres ends the session. One that "commits" sends the remaining statements in a new one,
-   * and one that "crashes" takes the process with it.
+   * What the driver does if Postgres ends the session. With "survives", later statements throw. With "commits", they
+   * are sent in a new session, where each commits by itself. With "crashes", the process dies.
    */
   readonly sessionEnd: "survives" | "unknown" | "commits" | "crashes";
   /** Runs a statement that has a `?` for each value. Resolves to the last column of each row. */
@@ -29,7 +33,7 @@ export interface Transaction {
 export interface HeldRow {
   /** Empty until the first write. */
   readonly progress: string;
-  /** The idle limit that is in force, in ms. */
+  /** The ms without a statement after which Postgres ends this transaction. Undefined in MySQL. */
   readonly idleTimeout?: number;
   /** Replaces `progress`. Returns false, and changes nothing, outside the transaction that has locked the row. */
   write(progress: string): Promise<boolean>;

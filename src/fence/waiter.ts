@@ -1,5 +1,6 @@
 /**
- * A holder that waits for its row: when it gives up, and what it logs.
+ * The wait of one call of `fence` for its row, and what is logged about it. A holder is the leadership or the run of a
+ * job that calls `fence`. A blockage is a time in which the same other session has kept the row locked.
  *
  * @module
  */
@@ -11,9 +12,9 @@ import { EVERY_TEN_MINUTES, WarningLimiter } from "../base/log/warning_limiter.t
 import type { FenceHolder, Identity } from "../host/holder.ts";
 import { JOB_PREFIX } from "../host/seams.ts";
 
-/** The age in ms at which a transaction must make way for a later holder. */
+/** Once a transaction is this many ms old, a later holder that waits for the row may end its session. */
 export const ENDABLE_AGE = 10_000;
-/** Waits behind an unknown session count as one if they are at most this many ms apart. */
+/** If the blocking session is unknown, waits that are at most this many ms apart count as one blockage. */
 const SAME_BLOCKAGE = 60_000;
 const MOST_BLOCKAGES = 1000;
 
@@ -32,9 +33,12 @@ interface Blockage {
   wasEnded?: boolean;
 }
 
-/** By election, because a time limit can keep each single wait short. */
+/**
+ * The current blockage of each election, for each member. It outlives a call of `fence`, because a lock timeout can
+ * keep each call short while the row stays locked for long.
+ */
 const BLOCKAGES = new WeakMap<Identity, Map<string | undefined, Blockage>>();
-/** The holders that have had their row. */
+/** The holders that have locked their row at least once. */
 const ADMITTED = new WeakSet<FenceHolder>();
 
 /** Names a holder in a message. */
@@ -60,12 +64,12 @@ export class Waiter {
     this.signal = signal;
   }
 
-  /** In ms. */
+  /** Returns the ms since the call of `fence` began to wait. */
   waited(): number {
     return Math.round(SYSTEM_CLOCK.now() - this.#since);
   }
 
-  /** Whether it may end the session of an earlier holder. */
+  /** Whether this holder may end the session of an earlier one: it still has its lease, and was not told to stop. */
   isEntitled(): boolean {
     return !this.signal.aborted && this.#holder.hasLease();
   }
@@ -75,7 +79,7 @@ export class Waiter {
     const [holder, triedAt, now] = [this.#holder, this.#triedAt, SYSTEM_CLOCK.now()];
     this.#triedAt = now;
     this.hasMetRival = true;
-    // That is probably a transaction of its own.
+    // If this holder has had the row before, an unknown session is probably one of its own, so nothing is logged.
     if (pid === undefined && ADMITTED.has(holder)) return;
     const blockage = this.#blockageBy(pid, now);
     const subject = `The fence of ${describeHolder(holder)}`;
