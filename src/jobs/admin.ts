@@ -82,7 +82,8 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobCommands {
     list: () => admin.list(),
     history: (name) => admin.history(name),
     trigger: (name) => admin.trigger(name),
-    // Both write even if nothing seems to change, because members may remember a command that the store has lost.
+    // `pause` and `resume` write even if the stored state already matches. The store may have lost an opposite command
+    // that members still remember and would restore.
     pause: (name) =>
       admin.command("pause", name, (control, now, { record }) => withPause(control, now, record?.plan?.since ?? 0)),
     resume: (name) =>
@@ -111,7 +112,10 @@ interface Found {
   readonly record: JobRecord | undefined;
 }
 
-/** Each call has a deadline of its own, and a closed member can still read and command. */
+/**
+ * The caller of all operators' requests. Its signal never aborts, so that they work on a closed member too. Each call
+ * to the store still has its own deadline.
+ */
 const OPERATOR: Caller = { signal: new AbortController().signal, skipsBackoff: true };
 
 class Admin {
@@ -138,7 +142,8 @@ class Admin {
       const jobs = new Map([...this.#declared()].map(([name, job]) => [name, job.status()]));
       for (const client of this.#stores()) {
         for (const job of await listJobs(client, this.#cluster, () => this.#now(), OPERATOR)) {
-          // A name is listed before its record is written.
+          // A job's name is listed before its record is written. An empty status must not replace that of a declared
+          // job.
           if (job.pattern !== null || job.last !== null || !jobs.has(job.name)) jobs.set(job.name, job);
         }
       }
@@ -188,8 +193,8 @@ class Admin {
         }
         return { ...control, cancelled };
       });
-      // The mark comes second. A slow operator's swap loses to each renewal of the run's lease, but a runner that has read
-      // the command writes the mark itself.
+      // The cancel is marked in the record only after the command is stored. A slow operator's swap can lose against
+      // every renewal of the run's lease, but a runner that has read the command writes the mark itself.
       await client.update(key, (text) => {
         const record = text === undefined ? undefined : parseJob(text, key);
         if (!showsRun(record, run)) throw replacedRun();
@@ -203,12 +208,13 @@ class Admin {
   async retry(name: string, options: unknown = {}): Promise<GivenUpFiring> {
     const at = await explained(`retry the job ${describe(name)}`, () => Promise.resolve(timeIn(options)));
     let firing: Retriable | undefined;
-    /** The store, unless the retry was among its commands already. */
+    /** The store to which this call has added the retry. Undefined if the retry was among the commands already. */
     let changed: StoreClient | undefined;
     await this.command("retry", name, async (control, _, { client }) => {
       const record = await readRecord(client, this.#cluster, name, OPERATOR);
       const room = roomForRetries(client.witness);
-      // It is chosen once, because a swap whose answer was lost may have been stored, and even carried out.
+      // The firing is chosen only in the first try. A swap whose answer was lost may have been stored and even carried
+      // out, and choosing again would then retry a second firing.
       const { id } = firing ??= firingToRetry(record, at, control, room);
       if (!control.retries?.includes(id)) changed = client;
       const others = retriesToKeep(control, record).filter((other) => other !== id);
@@ -233,7 +239,8 @@ class Admin {
         (await readRecord(client, this.#cluster, name, OPERATOR))?.trigger ?? 0,
       );
       trigger ??= Math.max(now, latest + 1);
-      // A swap whose answer was lost may have been stored, and even carried out.
+      // An earlier try whose answer was lost may have stored this trigger, and it may even have run. It is not added
+      // twice.
       return latest >= trigger
         ? undefined
         : { ...control, trigger, lastTrigger: trigger, exempt: control.isPaused && trigger };
@@ -259,7 +266,8 @@ class Admin {
           }`,
         );
       }
-      // A pause keeps a `runOnce` from recording itself, and others need its name to resume it.
+      // A paused `runOnce` never writes its record. Its name is listed here, so that other processes can find and
+      // resume it.
       if (!isSchedule && record === undefined) await addName(client, this.#cluster, name, OPERATOR);
       await this.#change(client, verb, name, (control) => change(control, this.#now(), { client, record }));
     });
@@ -283,11 +291,12 @@ class Admin {
       }, OPERATOR);
       await clearHistory(client, cluster, name, OPERATOR);
       await this.#change(client, "remove", name, () => ({}));
-      // The name goes last, so that a removal that has failed can be repeated.
+      // The name is dropped last, so that a removal that fails halfway can still find the job when it is repeated.
       await client.sharedWrites.run(() => dropName(client, cluster, name, OPERATOR));
       const declared = this.#host && MemberJobs.of(this.#host).declared;
       if (declared?.get(name)?.isActive() === false) declared.delete(name);
-      // A member that still declares the job may have recorded it again, and found its name listed.
+      // A member that still declares the job may have written a new record while the name was still listed. The name
+      // was dropped since, so it is added back.
       if (unlessRemoved(await readRecord(client, cluster, name, OPERATOR))) {
         await addName(client, cluster, name, OPERATOR);
       }
@@ -307,7 +316,7 @@ class Admin {
       ? versionOf(await client.sharedWrites.run(() => commands.change(name, change, OPERATOR)))
       : await watch.change(name, change, OPERATOR);
     news?.announce(version);
-    // A schedule that was declared meanwhile may have read too early.
+    // A schedule that this member has declared during the write may have read the commands before the change.
     if (watch === undefined) await news?.watchOf(client.witness)?.reread();
   }
 
@@ -360,7 +369,9 @@ class Admin {
   }
 }
 
-/** It keeps a schedule's plan, or a member of 0.2.0 would take it for the record of a `runOnce`. */
+/**
+ * Returns the record of a removed job. A schedule keeps its plan, or version 0.2.0 would take the job for a `runOnce`.
+ */
 function tombstoneOf({ plan, last, floor, reported, isRemoved, removedAt = 0 }: JobRecord, now: number): JobRecord {
   return {
     plan: plan && { ...plan, since: now },

@@ -17,10 +17,10 @@ import { Starts } from "./rules/starts.ts";
 import { countUndone } from "./rules/undone.ts";
 import type { JobStatus } from "./status.ts";
 
-/** The records that are read at once. */
+/** How many records are read concurrently. */
 const LISTING_READS = 8;
 
-/** Returns a job's status without its schedule. `room` is that of `roomForRetries`, of which a `runOnce` needs none. */
+/** Returns a job's status without the fields of a schedule. `room` is how many given-up firings can be retried. */
 export function statusFrom(name: string, record: JobRecord | undefined, control: Control, room: number = 0): JobStatus {
   const { failures = 0, last = null } = record ?? {};
   const [[waiting], retried] = [waitingIn(record), pendingRetries(control, record).map(({ id }) => id)];
@@ -51,7 +51,7 @@ interface ListedSchedule {
   readonly catchUp: Timetable["catchUp"] | undefined;
   /** The firings after this time have not begun. */
   readonly since: number;
-  /** The `roomForRetries` of its store. */
+  /** How many given-up firings can be retried in the job's store. */
   readonly room: number;
 }
 
@@ -86,7 +86,7 @@ export function readJobs(witness: Witness, cluster: string, signal: AbortSignal)
   });
 }
 
-/** As `readJobs`. `wall` reads the clock. */
+/** As `readJobs`, through a given client. `wall` returns the time in ms since the Unix epoch. */
 export async function listJobs(
   client: StoreClient,
   cluster: string,

@@ -53,7 +53,7 @@ export type RetryOptions = Pick<JobOptions, "timeLimit" | "retries" | "backoff">
 /** The longest wait of a timer, in ms. */
 const LONGEST_TIME_LIMIT = 2 ** 31 - 1;
 const MOST_RETRIES = 1000;
-/** What other schedulers call these options. */
+/** Maps the names that other schedulers use to this library's options, for the hint in an error. */
 const OTHER_NAMES = new Map([["timeout", "timeLimit"], ["retry", "retries"], ["attempts", "retries"]]);
 
 /** A job's validated arguments. */

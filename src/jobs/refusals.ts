@@ -32,13 +32,16 @@ export class AdminError extends JobError {
   }
 }
 
-/** Returns the firing that runs, or else one that waits. After a conflict, only the one `chosen` before will do. */
+/**
+ * Returns the firing to cancel: the running one, or else one that waits for another attempt. `chosen` is the result of
+ * an earlier try whose swap met a conflict. The same firing must then be found again.
+ */
 export function firingToCancel(
   record: JobRecord | undefined,
   meant: { readonly startedAt: number } | undefined,
   chosen: Firing | undefined,
 ): Firing {
-  // A swap whose answer was lost may have ended it.
+  // The earlier try's swap may have cancelled the firing although its answer was lost.
   const hasEnded = retriableIn(record).some(({ at, attempt }) =>
     at === chosen?.run.at && attempt === chosen.run.attempt
   );
@@ -49,7 +52,7 @@ export function firingToCancel(
     run.startedAt === (meant ?? run).startedAt && run.at === (chosen?.run ?? run).at
   );
   if (firing === undefined) throw replacedRun();
-  // The runner would write the firing back.
+  // A waiting firing cannot be cancelled while another one runs, because that runner's next write would bring it back.
   if (firing.state === "waiting" && isRunning(record)) {
     throw new AdminError("refused", "another of its firings is running. Cancel that one first, or wait for its end");
   }
@@ -67,7 +70,10 @@ export function replacedRun(): AdminError {
   return new AdminError("refused", "the job's latest run is another one");
 }
 
-/** Returns the firing of the time `at`, or the latest one. A scheduled and a triggered one of one time take turns. */
+/**
+ * Returns the firing to retry: that of the time `at`, or else the latest. If a scheduled and a triggered firing share
+ * the time, it prefers the one that has no retry yet.
+ */
 export function firingToRetry(
   record: JobRecord | undefined,
   at: number | undefined,
@@ -77,7 +83,7 @@ export function firingToRetry(
   const [all, unfinished] = [offeredIn(record, room, retries), unfinishedIn(record)];
   const matches = all.filter((firing) => firing.at === (at ?? all[0]!.at));
   const firing = matches.find(({ id }) => !retries?.includes(id)) ?? matches[0];
-  // A command that is given twice must not go on to an older firing.
+  // If a retry without `at` is given again while the first one runs, it is refused instead of retrying an older firing.
   const retried = at === undefined
     ? unfinished.find(({ run }) => retries?.some((id) => isIdAt(id, run.at)))
     : undefined;
@@ -111,8 +117,8 @@ export function startsToDismiss(record: JobRecord | undefined): number[] {
 }
 
 /**
- * Throws if later firings have filled the `room` of a record that was read after a retry was stored. A member may then
- * have decided to drop the firing before it could read the command.
+ * Checks a record that was read after a retry was stored. Throws if it lists `room` or more later firings as ended,
+ * because a member that had not yet read the retry may then drop the retried firing from the record.
  */
 export function checkRetryIsKept(record: JobRecord | undefined, { at }: Retriable, room: number): void {
   if (record?.last?.at === at || endedIn(record).filter((other) => other.at > at).length < room) return;
@@ -124,7 +130,9 @@ export function checkRetryIsKept(record: JobRecord | undefined, { at }: Retriabl
   );
 }
 
-/** Returns the option `at` of a retry in ms. A slip must not choose the latest firing instead. */
+/**
+ * Returns the option `at` of a retry in ms. Malformed options throw, or a typo would silently retry the latest firing.
+ */
 export function timeIn(options: unknown): number | undefined {
   const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
   const { at } = Object(options);

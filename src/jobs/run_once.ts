@@ -91,14 +91,18 @@ export function runOnce(
     isActive: () => !job.signal.aborted,
     whileUnrecorded: (listener) => job.whileUnrecorded(listener),
   });
-  // A run that was aborted records its outcome after the result has rejected.
+  // The entry is replaced only once the loop has ended too, because an aborted run records its outcome after the
+  // caller's promise has rejected.
   void Promise.allSettled([settled, stopped]).then(() => {
     if (declared.get(name)?.result === result) declared.set(name, finishedJob(settings.store, job.counts, status()));
   });
   return result;
 }
 
-/** Returns an entry for the member's list that keeps neither the job nor its work and error. */
+/**
+ * Returns the entry of an ended job for the member's list. It lets the job, its work and its error be garbage
+ * collected.
+ */
 function finishedJob(store: Declared["store"], counts: Declared["counts"], status: JobStatus): Declared {
   return { store, counts, status: () => ({ ...status }), ...FINISHED };
 }

@@ -141,7 +141,8 @@ export function schedule(
   if (declared.get(name)?.isActive()) throw DECLARE.wrongType("name", "one that no other job of this member has", name);
   const job = new Job(settings);
   warnOfPattern(job, firings, options.timezone);
-  // A signal may have closed the member during the runOnce before this call.
+  // Entering the election throws if the member has closed or failed. A closed member skips it, because a signal may
+  // close the member while the application awaits a `runOnce` before this call. A failed member still throws.
   if (!host.isLeaving() || (host.over.aborted && host.over.reason.code !== "closed")) job.enter();
   const report = (error: unknown, at: Date): boolean => {
     if (onError === undefined) return false;
@@ -150,7 +151,7 @@ export function schedule(
     );
     return true;
   };
-  // The member logs its own failure, once for all schedules.
+  // Without `onError`, the schedule need not report the member's failure, because the member logs it once itself.
   if (onError !== undefined) onMemberFailure(job, (error) => report(error, new Date(host.clock.wall())));
   const declaredAt = host.clock.wall();
   const scheduler = new Scheduler(job, { starts, catchUp, declaredAt, rerun, poll, work, onError: report });

@@ -39,8 +39,8 @@ export interface JobStatus {
   /** The firings that `retry` can run again, the latest first, if there are any. */
   readonly givenUp?: readonly GivenUpFiring[];
   /**
-   * How many firings are undone, if any: given up within the last week, and neither cancelled, retried, dismissed nor replaced by a
-   * later run. It includes those that `givenUp` omits because the fence would refuse them.
+   * How many firings are undone, if any: given up within the last week, and neither cancelled, retried, dismissed nor
+   * replaced by a later run. It includes those that `givenUp` omits because the fence would refuse them.
    */
   readonly undone?: number;
   /** Set if the schedule has this option. Runs on members of 0.5.0 or earlier do not record it for `list()`. */
@@ -72,15 +72,18 @@ export interface Declared {
   readonly store: Witness;
   readonly counts: Readonly<Counts>;
   status(): JobStatus;
-  /** Whether it still takes its name. */
+  /** Whether the job has not ended. Until it has, no other job of this member can have its name. */
   isActive(): boolean;
-  /** The outcome of a `runOnce`. */
+  /** The promise of a `runOnce`. Undefined for a schedule. */
   readonly result?: Promise<void>;
-  /** Tells `listener` of each failure to use the record, until this member has shown that it can. */
+  /**
+   * Reports each failure to use the record to `listener`, as long as this member has never used the record
+   * successfully.
+   */
   whileUnrecorded(listener: (error: unknown) => void): void;
 }
 
-/** The part of `MemberJobs` that can be read without loading it. */
+/** The part of `MemberJobs` that this file needs. Importing that class would load the rest of the jobs' code. */
 export interface JobList {
   readonly declared: ReadonlyMap<string, Declared>;
 }

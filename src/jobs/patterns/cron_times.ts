@@ -12,10 +12,15 @@ import { valuesIn } from "./values.ts";
 
 /** The least by which a time zone's clocks are set back, in ms. */
 const CLOCK_CHANGE = 1_800_000;
-/** A scheduler asks about the last firing, the due one and the next. The rest is for jobs that lag behind. */
+/**
+ * How many answers each pattern caches. A scheduler needs three: the last firing, the due one and the next. The rest
+ * are for jobs that share the pattern and lag behind.
+ */
 const KEPT_GAPS = 8;
 
-/** Each has a table of 10 000 years, which is large but quick to make. So few are kept. */
+/**
+ * Only few parsed patterns are cached, because each holds a table of 10 000 years, which is large but quick to build.
+ */
 const parsedCrons = new Recent<Cron>(64);
 const sharedTimes = new Recent<CronTimes>(2048);
 
@@ -51,7 +56,8 @@ class CronTimes implements Times {
 
   #search(time: number): number {
     const cron = this.#cron();
-    // In the hour that summer time's end repeats, the answer may lie in its first pass.
+    // When summer time ends, an hour occurs twice. During its second pass croner may answer with a time in the first,
+    // which is past, so the search moves on until the answer lies ahead.
     for (let from = time;; from += CLOCK_CHANGE) {
       const next = cron.nextRun(new Date(from))?.getTime() ?? Infinity;
       if (next > time) return next;
@@ -80,8 +86,8 @@ function parseCron(body: string, timezone: string): Cron {
 }
 
 /**
- * When the clocks change, croner treats any step like a `*`. But `2-14/12` names times of day just as `2,14` does, so it
- * is spelled out. `0/5` is another way to write a step of `*`, and stays.
+ * Rewrites stepped ranges in the time fields as lists. When the clocks change, croner treats a field with a step like
+ * `*`, but `2-14/12` names fixed times of day just as `2,14` does. `0/5` means the same as a step of `*`, and stays.
  */
 function withListedTimes(body: string): string {
   const fields = cronFieldsOf(body);

@@ -7,13 +7,13 @@
 import { cronFieldsOf, isAnyDay, WEEKDAY_NAMES, withShortNames } from "./line.ts";
 import { valuesIn, withNumbers } from "./values.ts";
 
-/** What a line means where it seems to come from. */
+/** What a cron line means in the scheduler for which it seems to be written. */
 export interface Reading {
   /** A sentence that names the difference. */
   readonly cause: string;
-  /** The line that has that meaning here. */
+  /** The line that has the author's probable meaning in this library. */
   readonly meant: string;
-  /** A line that has the meaning that this one has here, and no other. */
+  /** An unambiguous spelling of what the original line means in this library. */
   readonly literal?: string;
 }
 
@@ -28,7 +28,8 @@ function awsReading(body: string): Reading | undefined {
   const inner = /^cron\( ?(.*?) ?\)$/iu.exec(body)?.[1];
   const parts = (inner ?? body).split(" ");
   const [minute, hour, day, month, weekday = "", year = ""] = parts;
-  // AWS demands a "?" for one of the days. Here those fields are the hour and the month, where nobody writes one.
+  // AWS demands a "?" for the day or the weekday. In this library's six fields, those positions are the hour and the
+  // month, where nobody writes a "?". So it identifies a line of AWS.
   if (parts.length !== 6 || (day !== "?" && weekday !== "?") || !/^(\*|\d{4})[\d,/-]*$/u.test(year)) return undefined;
   const five = [minute, hour, day, month, withQuartzNames(weekday)].join(" ").replaceAll("?", "*");
   const numbers = /\d/u.test(weekday) ? " AWS also counts weekdays from Sunday as 1." : "";
@@ -44,9 +45,10 @@ function quartzReading(body: string): Reading | undefined {
   const [, , , day, , weekday = ""] = parts;
   if (parts.length < 6 || parts.length > 7 || day !== "?") return undefined;
   const named = withQuartzNames(weekday);
-  // All seven days are the same in both, but here "1/1" ends on Saturday.
+  // A field that covers all seven days means the same in Quartz and here. An open step such as "1/1" is the exception,
+  // because here it runs from Monday to Saturday.
   const isEveryDay = valuesIn(weekday, 1, 7)?.length === 7 && !/(?:^|,)\d+\//u.test(weekday);
-  // Quartz has no day 0 and no "+".
+  // A weekday with a 0 or a "+" cannot come from Quartz, which has neither.
   if (named === weekday || /(?<![\d/#])0|\+/u.test(weekday) || isEveryDay) return undefined;
   return {
     cause: "In Quartz the weekday 1 is Sunday, but here it is Monday.",
@@ -68,8 +70,9 @@ function crontabReading(body: string): Reading | undefined {
 }
 
 /**
- * Spells out each meaning of a line that restricts the day and the weekday. A line with a year has only one, because
- * the schedulers that want both to match have no such field.
+ * For a line that restricts both the day and the weekday, returns one spelling in which both must match, and one in
+ * which either is enough. A line with a year is not ambiguous, because the schedulers that need both have no year
+ * field.
  */
 export function daySpellings(body: string): { both: string; either: string } | undefined {
   const parts = body.split(" ");
@@ -80,7 +83,10 @@ export function daySpellings(body: string): { both: string; either: string } | u
   return { both: parts.with(-1, `+${weekday}`).join(" "), either: `${parts.length === 5 ? "0 " : ""}${body} *` };
 }
 
-/** A formatter, or a comment that must not end, splits a step. The extra field would make it fire every second. */
+/**
+ * Recognizes a step with a space between its star and its slash, as a formatter writes it, or an author who must not
+ * end a block comment. The space adds a field, so the line would fire every second.
+ */
 function spacedStepReading(body: string): Reading | undefined {
   const meant = body.replaceAll(/(?<=^| )\* \/(?=\d)/gu, "*/");
   if (meant === body || cronFieldsOf(meant) === undefined) return undefined;

@@ -15,9 +15,9 @@ import { slipIn } from "./slips.ts";
 import { wordsOf } from "./words.ts";
 import { chooseZone } from "./zones.ts";
 
-/** How many slips and translations one hint may combine, as for a line of AWS in quotes. */
+/** The most corrections that one hint may combine. A line of AWS in quotes, for example, needs two. */
 const MOST_MENDS = 4;
-/** A crontab's line with its command may be longer than a pattern. */
+/** Longer texts get no hint. The limit exceeds that of a pattern, so that a crontab line with its command gets one. */
 const MOST_HINTED_LENGTH = 1000;
 
 /** Returns sentences with the line that the author probably wants, or undefined if there is no such line. */
@@ -67,7 +67,7 @@ export function faultIn(body: string, error: unknown): string {
   return value === undefined ? reason : `the ${name} is ${describe(value)}: ${reason}`;
 }
 
-/** Returns a line's other meaning or its slip. The lines that it offers keep the time zone. */
+/** Returns a line's meaning in another scheduler, or else its likely typo. The suggested lines keep the time zone. */
 function readingOf(line: string): Reading | undefined {
   const { body } = lineOf(line);
   const prefix = zonePrefixOf(line);

@@ -16,7 +16,7 @@ const LONG_NAME = new RegExp(`\\b(${[...MONTH_NAMES, ...WEEKDAY_NAMES].join("|")
 export interface CronLine {
   /** The value of a leading `CRON_TZ=` or `TZ=`. */
   readonly zone: string | undefined;
-  /** What follows that. */
+  /** The line without its time zone. */
   readonly body: string;
 }
 
@@ -57,7 +57,9 @@ export function cronFieldsOf(body: string): CronFields | undefined {
   return { second, minute, hour, day, month, weekday, year };
 }
 
-/** Whether a field of days leaves the choice to the other one. With a step it does not, unlike in a crontab. */
+/**
+ * Whether the day or weekday field is a wildcard, so that the other one decides. Unlike in a crontab, a step is none.
+ */
 export function isAnyDay(field: string): boolean {
   return /^[*?](,|$)/u.test(field);
 }

@@ -34,7 +34,7 @@ export function slipIn(body: string): Reading | undefined {
   return longStep(body) ?? backwardRange(body);
 }
 
-/** A single plain word is no command, because it may be a misspelt weekday. */
+/** Cuts a crontab's command or comment off a line. A single plain word stays, because it may be a misspelt weekday. */
 function withoutCommand(body: string): string | undefined {
   const parts = body.split(" ");
   const count = (body.startsWith("@") ? [1] : [5, 6, 7]).find((count) => {

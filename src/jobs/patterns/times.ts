@@ -6,8 +6,8 @@
 
 /** A series of times, in ms since the Unix epoch. */
 export interface Times {
-  /** Returns the first one after `time`, or Infinity. */
+  /** Returns the first time of the series after `time`, or Infinity. */
   after(time: number): number;
-  /** Returns the earliest of the last `count` before `time`, if there is any. */
+  /** Returns the earliest of the last `count` times before `time`, if there is any. */
   before(time: number, count: number): number | undefined;
 }

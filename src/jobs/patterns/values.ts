@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Returns them in order, or undefined unless the field is a valid list of numbers, ranges and steps. */
+/** Returns a field's values in order, or undefined unless the field is a valid list of numbers, ranges and steps. */
 export function valuesIn(field: string, min: number, max: number): number[] | undefined {
   const values = new Set<number>();
   for (const part of field.split(",")) {
@@ -16,7 +16,7 @@ export function valuesIn(field: string, min: number, max: number): number[] | un
   return [...values].sort((a, b) => a - b);
 }
 
-/** Replaces the three-letter names in a field. The first name stands for `first`. */
+/** Replaces the three-letter names in a field with numbers. `names[0]` becomes `first`. */
 export function withNumbers(field: string, names: readonly string[], first: number): string {
   return names.reduce(
     (text, name, index) => text.replaceAll(RegExp(name.slice(0, 3), "giu"), `${first + index}`),

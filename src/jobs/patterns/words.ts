@@ -60,7 +60,8 @@ function cronWords(fields: CronFields, zone: string): string {
     return `at ${listed(times)} ${date || "every day"} (${zone})`;
   }
   const pace = paceWords(seconds, minutes);
-  // Every zone is a multiple of 15 minutes from UTC.
+  // The zone is left out if it makes no difference. Every zone's offset is a multiple of 15 minutes, so a step that
+  // divides 15 fires at the same moments everywhere.
   if (hours.length === 24 && date === "" && 15 % (stepOf(minutes, 60) ?? 60) === 0) return pace;
   return `${withHours(pace, hours)}${date && ` ${date}`} (${zone})`;
 }
@@ -92,7 +93,7 @@ function withHours(pace: string, hours: number[]): string {
   return `${isHourly ? "at minute 0" : pace.replace(" of every hour", "")} of ${numbered("hour", hours)}`;
 }
 
-/** Returns the empty text for every day. */
+/** Says on which dates a pattern fires. Returns "" if it fires every day. */
 function dateWords({ day, month, weekday, year }: CronFields): string {
   const needsBoth = weekday.startsWith("+");
   const weekdays = needsBoth ? weekday.slice(1) : weekday;
@@ -102,7 +103,7 @@ function dateWords({ day, month, weekday, year }: CronFields): string {
   const months = valuesOf(withNumbers(month, MONTH_NAMES, 1), 1, 12);
   const periods = months.length < 12 ? [`in ${spanned(months, (value) => MONTH_NAMES[value - 1]!)}`] : [];
   if (year !== "*") {
-    // croner counts a step of years from the year 0.
+    // A step of years is not put into words, because croner counts it from the year 0.
     if (/[*/]/u.test(year)) unreadable();
     periods.push(`in ${spanned(valuesOf(year, 1, 9999), String)}`);
   }
@@ -132,7 +133,7 @@ function weekdayWords(field: string): string {
     } of the month`;
   });
   if (plain.length === 0) return listed(special);
-  // An open step ends on Saturday. Sunday is named last.
+  // A step without an end, such as "1/2", runs to Saturday. Sunday then becomes 7, so that it is named last.
   const closed = plain.join().replaceAll(/(?<=^|,)0*([0-6])\//gu, "$1-6/").replaceAll(/(?<=^|,)\*?\//gu, "0-6/");
   const days = [...new Set(valuesOf(closed, 0, 7).map((day) => day || 7))].sort();
   return listed([spanned(days, (day) => WEEKDAY_NAMES[day % 7]!), ...special]);
@@ -142,7 +143,7 @@ function valuesOf(field: string, min: number, max: number): number[] {
   return valuesIn(field, min, max) ?? unreadable();
 }
 
-/** Returns the distance of values that begin at 0 and divide a cycle evenly. */
+/** Returns the step between the values if they begin at 0 and divide the cycle evenly, and otherwise undefined. */
 function stepOf(values: number[], cycle: number): number | undefined {
   const step = cycle / values.length;
   return values.every((value, index) => value === index * step) ? step : undefined;

@@ -11,7 +11,7 @@ import { Recent } from "./recent.ts";
 
 const UTC_ALIAS = /^(?:(?:Etc\/)?(?:UTC|UCT|GMT|Greenwich|Universal|Zulu|Z)(?:[+-]?0+(?::00)*)?)?$/iu;
 
-/** Asking Intl is slow. */
+/** Caches the canonical names of time zones, because asking Intl is slow. */
 const canonicalZones = new Recent<string>(1024);
 
 /** A variable that names a time zone. */

@@ -8,7 +8,9 @@
 import { asCancelled, endingOf, lastFiring, waitingIn, withEnded, withFiring } from "./firing.ts";
 import { isSameRun, type JobRecord, type RunInfo } from "./record.ts";
 
-/** Returns the record in which no attempt follows `run`. That is `record` itself unless the run goes on or its firing waits. */
+/**
+ * Returns the record with `run` cancelled. It is unchanged unless the run is in progress or waits for another attempt.
+ */
 export function withCancel(record: JobRecord, run: RunInfo): JobRecord {
   const last = lastFiring(record);
   if (last?.state === "running" && isSameRun(last.run, run)) return withFiring(record, asCancelled(last));

@@ -39,9 +39,12 @@ export interface Caller {
   readonly signal: AbortSignal;
   /** The default is `"job"`. */
   readonly priority?: Priority;
-  /** That of the job that waits for the call. */
+  /** The health of the job that waits for the call. It is told how the call has fared. */
   readonly health?: StoreHealth;
-  /** Set if something else bounds the repeats. An operator's request, for one, must see the store as it is now. */
+  /**
+   * Sends the call even while the store's failures hold other calls back. Set it only if something else limits the
+   * repeats, as for an operator's request, which must see the store as it is now.
+   */
   readonly skipsBackoff?: true;
 }
 
@@ -51,7 +54,7 @@ interface Call extends CallOptions {
   readonly key: string;
   readonly caller: Caller;
   readonly calledAt: number;
-  /** When it left the queue of a pool. */
+  /** When the call left the queue of the store's connection pool. It equals `calledAt` for a store without a queue. */
   sentAt: number;
 }
 
@@ -68,10 +71,13 @@ const memberlessClients = new WeakMap<Witness, StoreClient>();
 /** One member's calls to one store. */
 export class StoreClient {
   readonly witness: Witness;
-  /** For the writes to the commands and the lists of names. */
+  /** Serializes this client's writes to the texts that all jobs share: the commands, and the lists of names. */
   readonly sharedWrites: WriteQueue = new WriteQueue();
   readonly #host: CallHost;
-  /** Locked rows and histories can fail for long in a store that works, so each has a backoff of its own. */
+  /**
+   * Calls that meet a locked row, and writes of a history, can fail for a long time in a store that otherwise works.
+   * Each kind has a backoff of its own, so that its failures do not hold back the other calls.
+   */
   readonly #backoffs = { locked: new SharedBackoff(), history: new SharedBackoff(), other: new SharedBackoff() };
   readonly #allBackoffs = Object.values(this.#backoffs);
   #waiting: WaitingJobs | undefined;
@@ -96,7 +102,7 @@ export class StoreClient {
     return traitsOf(this.witness);
   }
 
-  /** Returns the health that a new job of this client's member passes with its calls. */
+  /** Creates the `StoreHealth` of a new job, which the job passes with each of its calls. */
   healthFor(job: HealthListener & { readonly host: JobHost }): StoreHealth {
     return new StoreHealth(this.#waiting ??= new WaitingJobs(job.host), job);
   }
@@ -106,7 +112,7 @@ export class StoreClient {
     return this.#holdBack("read", key, caller) ?? this.#read(key, caller);
   }
 
-  /** Writes once, and returns what is stored afterwards. That is `next` also if only the answer was lost. */
+  /** Tries one compare-and-swap, and returns the text that is stored afterwards, even if the swap's answer was lost. */
   put(key: string, expected: string | undefined, next: string, caller: Caller): Promise<string | undefined> {
     return this.#holdBack("swap", key, caller) ?? this.#write(key, expected, next, caller);
   }
@@ -139,7 +145,7 @@ export class StoreClient {
       if (next === undefined || next === text) return text;
       if (await this.put(key, text, next, caller) === next) return next;
       const took = clock.now() - startedAt;
-      // A test's clock may stand still until the command has resolved.
+      // A try that took no time gets no wait, because a test's clock may stand still until this call has resolved.
       if (took > 0) await sleep(Math.min(took * growth ** conflicts, longest) * clock.jitter(), caller.signal, clock);
     }
   }
@@ -150,7 +156,7 @@ export class StoreClient {
     this.#backoffOf(caller, error)?.noteFailure(key, "swap", error, this.clock.now());
   }
 
-  /** Repeats `act` until the store has answered its calls. Rejects with a JobError that it throws. */
+  /** Repeats `act` with a backoff until it succeeds. Rejects if `act` throws a JobError, or once `signal` aborts. */
   async persist<Result>(signal: AbortSignal, act: () => Promise<Result>): Promise<Result> {
     let backoff: Backoff | undefined;
     for (;;) {
@@ -192,7 +198,10 @@ export class StoreClient {
     }
   }
 
-  /** Unless the swap succeeds, a read follows that no backoff holds back. Only that read shows what has become of it. */
+  /**
+   * Swaps once. If the swap fails or is refused, only a read can show what is stored, so one follows despite any
+   * backoff.
+   */
   async #write(key: string, expected: string | undefined, next: string, caller: Caller): Promise<string | undefined> {
     const call = this.#begin("swap", key, caller);
     let failure: { readonly error: unknown } | undefined;
@@ -230,7 +239,10 @@ export class StoreClient {
     return call;
   }
 
-  /** A signal and a deadline for each call cost much CPU and memory, so a store with its own deadline gets neither. */
+  /**
+   * Sends a call with a deadline. A signal and a timer for each call cost much CPU and memory, so they are left out for
+   * a store that enforces a deadline itself.
+   */
   #send(call: Call, expected?: string, next?: string): Promise<unknown> {
     const { key, caller: { signal }, priority, user, onSent } = call;
     if (this.traits.hasOwnDeadline) {

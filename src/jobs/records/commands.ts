@@ -1,6 +1,8 @@
 /**
- * What operators have asked of a cluster's jobs. The latest commands share one text, so that one read finds them all, and
- * one swap gives one. When that is full, the oldest move to a key for each job. Version 0.2.0 leaves both alone.
+ * The commands that operators have given to a cluster's jobs, such as pause, trigger and cancel. A job's control is the
+ * combined effect of its commands. The latest controls of all jobs share one stored text, so that one read finds them
+ * all and one swap changes any of them. When that text is full, its oldest entries move to a key for each job. Version
+ * 0.2.0 touches neither kind of key.
  *
  * @module
  */
@@ -25,30 +27,39 @@ export interface Control {
   readonly isPaused?: true;
   /** When the last pause began. Version 0.3.0 drops this, and the pause then covers all earlier firings. */
   readonly pausedAt?: number;
-  /** The pauses before it that the job had not got past by then. */
+  /** Earlier pauses whose firings the job had not yet passed over when the last pause began. */
   readonly earlierPauses?: readonly Span[];
   /** When a pause last ended. */
   readonly resumedAt?: number;
-  /** When a run was asked for, until it is known to have begun. */
+  /** The time of an operator's trigger. It is removed once the triggered run is known to have begun. */
   readonly trigger?: number;
-  /** The last trigger, also after that. A retry can lower the one in the record. */
+  /**
+   * The time of the last trigger, which stays after its run has begun. The record's `trigger` cannot serve for this,
+   * because a retry of an older firing lowers it.
+   */
   readonly lastTrigger?: number;
-  /** The last trigger since the pause. Only its run gets further attempts meanwhile. */
+  /**
+   * The time of the last trigger during the current pause. Only its firing gets further attempts while the job is
+   * paused.
+   */
   readonly exempt?: number;
   /** The {@linkcode runIdOf} of the last run that was cancelled. */
   readonly cancelled?: string;
-  /** The ids of the firings that are to run again. One counts while the job's record lists it. Version 0.4.0 drops this. */
+  /**
+   * The ids of the firings that an operator has retried. An id has an effect only while the job's record lists that
+   * firing as given up or cancelled. Version 0.4.0 drops this field.
+   */
   readonly retries?: readonly string[];
   /**
    * The given-up firings that an operator has dismissed, each named by the start of its last run. A firing that is
    * retried and given up again has another start, and so counts as undone again. Releases up to 0.5.0 drop this.
    */
   readonly dismissed?: readonly number[];
-  /** Rises with each change, and is about its time. */
+  /** Rises with each change of the commands, and is roughly the time of the change. */
   readonly serial?: number;
 }
 
-/** An operator's command, as the page lists it. */
+/** An operator's command, as the web page lists it. */
 export interface LoggedCommand {
   readonly name: string;
   readonly verb: string;
@@ -58,7 +69,7 @@ export interface LoggedCommand {
 /** A job's next control with the command that causes it, or undefined to leave it. */
 type NextControl = (Control & { readonly command?: LoggedCommand }) | undefined;
 
-/** It is called again after each conflict. */
+/** Computes a job's next control from its current one. It is called again after each conflicting write. */
 export type ControlChange = (control: Control) => NextControl | Promise<NextControl>;
 
 /** A job's control as of one change. */
@@ -73,11 +84,11 @@ export interface Commands {
   readonly entries: readonly ControlEntry[];
   /** The serial of the last entry that has moved to its job's own key, or 0. */
   readonly moved: number;
-  /** The oldest first. Nothing is decided by it, and 0.3.0 drops it when it writes. */
+  /** The latest commands, oldest first, for display only. Version 0.3.0 drops this field when it writes. */
   readonly log?: readonly LoggedCommand[];
 }
 
-/** Tells a run from all others of its job. The token implies the runner. */
+/** Returns an id that is unique among a job's runs. It needs no runner, because two runners never share a token. */
 export function runIdOf({ token, at, attempt, startedAt }: RunInfo): string {
   return [token, at, attempt, startedAt].join("-");
 }
@@ -92,7 +103,10 @@ export function pendingRetries({ retries }: Control, record: JobRecord | undefin
   return retries === undefined ? [] : retriableIn(record).filter(({ id }) => retries.includes(id)).reverse();
 }
 
-/** Returns the ids of those, and of the one whose run is claimed, because a claim can be withdrawn. */
+/**
+ * Returns the ids of the retries that must stay in the commands: those that have not begun, and the one whose run is in
+ * progress, because its claim may still be withdrawn.
+ */
 export function retriesToKeep(control: Control, record: JobRecord | undefined): string[] {
   const claimed = isRunning(record) ? control.retries?.findLast((id) => isIdAt(id, record!.last!.at)) : undefined;
   return [...new Set(pendingRetries(control, record).map(({ id }) => id).concat(claimed ?? []))];
@@ -108,7 +122,7 @@ function serialOf({ entries }: Commands): number {
   return entries.at(-1)?.serial ?? 0;
 }
 
-/** Returns a number by which members compare their commands. It omits the log, as that of 0.3.0 does. */
+/** Returns a hash by which members compare their commands. It omits the log, so that it matches the hash of 0.3.0. */
 export function versionOf({ entries, moved }: Commands): number {
   return hashOf(formatCommands({ entries, moved }));
 }
@@ -168,7 +182,10 @@ export class CommandStore {
     return parseCommands(await this.#client.updateShared(this.#key, rewrite, caller), this.#key);
   }
 
-  /** Returns a change of the text. It leaves that alone if no remembered entry is lost, and `change` returns its argument. */
+  /**
+   * Returns a function that maps the stored text to its replacement: it restores the `remembered` entries that the
+   * store has lost, and then applies `change`. It returns undefined if neither changes anything.
+   */
   #rewriter(
     change: (commands: Commands) => Commands | Promise<Commands>,
     caller: Caller,
@@ -211,7 +228,7 @@ export class CommandStore {
   }
 }
 
-/** Whether a stored text is a job's own text of commands that asks for nothing. */
+/** Whether a stored text holds the commands of a single job under its own key, and none of them has any effect. */
 export function isEmptyCommands(text: string): boolean {
   const [entry] = parseIfKind(text, COMMANDS_FIELD, parseCommands)?.entries ?? [];
   if (entry === undefined) return false;
@@ -219,7 +236,7 @@ export function isEmptyCommands(text: string): boolean {
   return text === formatCommands({ entries: [{ name, serial }], moved: serial });
 }
 
-/** A swap whose answer was lost may have logged the command already. */
+/** Adds a command to the log. It drops an equal entry, which a swap whose answer was lost may have added already. */
 function withLogged({ entries, moved, log = [] }: Commands, command: LoggedCommand): Commands {
   const others = log.filter(({ name, verb, at }) =>
     name !== command.name || verb !== command.verb || at !== command.at

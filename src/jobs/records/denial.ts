@@ -1,5 +1,5 @@
 /**
- * Tells a store's refusal from its absence.
+ * Tells a store that refuses calls, as for a missing permission, from a store that is only unreachable.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { jobHostOf } from "../../host/job_host.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { declaredBy } from "../status.ts";
 
-/** The codes of this package's errors. */
+/** The codes of this package's own errors that waiting does not cure. */
 const OWN_DENIALS: readonly unknown[] = ["job", "witness", "permission"];
 
 /** Whether an error, or one of its causes, will come again however long the caller waits. */

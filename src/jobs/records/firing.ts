@@ -1,7 +1,10 @@
 /**
- * The state of a firing that has begun. A `runOnce` is a job with one firing.
+ * The state of a firing that has begun. A firing is one due time of a schedule, and may take several runs. A `runOnce`
+ * is a job with one firing.
  *
- * Every release reads that state from the same counters in the record. Only this file knows them.
+ * The record does not store that state directly. It stores counters that every release reads alike, and only this file
+ * translates between the two. The fence is `fence()`, which locks a database row for the job and keeps each firing's
+ * progress there. A Lease is the Kubernetes object that can serve as the store of all jobs, and has little room.
  *
  * @module
  */
@@ -18,11 +21,12 @@ import {
   type StoredFiring,
 } from "./record.ts";
 
-/** The lost runs after which every release gives a firing up. */
+/** Every release gives a firing up after this many lost runs. */
 export const MOST_LOSSES = 3;
 /**
- * The most bytes of each error in a record with several firings. A Lease has no room for two whole ones of each job. A
- * blocked run's error makes room for the field `blocked`, and still says "another transaction was in the way".
+ * The most bytes of each error in a record that holds several firings, because a Lease has no room for two full errors
+ * for each job. A blocked run's error is shorter still, to make room for the field `blocked`, but it keeps the words
+ * "another transaction was in the way".
  */
 const SHORT_ERROR_BYTES = { postponed: 60, last: 114, blocked: 36 } as const;
 /** The last element of a {@linkcode StoredEnd}. */
@@ -42,11 +46,11 @@ export type FiringState =
 
 /** The runs that count against a firing's limits. */
 export interface Tally {
-  /** Those that threw or ran out of time. */
+  /** The runs that threw or ran out of time. */
   readonly failures: number;
-  /** Those that were lost. A run counts here from its claim on, because a runner that crashes records nothing. */
+  /** The runs that were lost. A run counts here from its claim on, because a runner that crashes records nothing. */
   readonly losses: number;
-  /** Those that were lost because the store was away. They are not among `losses`. */
+  /** The runs that were lost because the store was away. They are not among `losses`. */
   readonly outages: number;
 }
 
@@ -63,10 +67,15 @@ export interface Firing {
   readonly state: FiringState;
   /** Its latest run. */
   readonly run: RunInfo;
-  /** The fence keeps the progress of triggered and of scheduled firings apart. */
+  /**
+   * Whether an operator has triggered it. A triggered and a scheduled firing with the same time are different firings.
+   */
   readonly isTriggered: boolean;
   readonly tally: Tally;
-  /** When its run was lost, in ms since the Unix epoch, if the next one is likely to be lost too. */
+  /**
+   * When its last run was lost, in ms since the Unix epoch. Set only if the next run is likely to be lost too, as after
+   * a crash. The wait before the last attempt counts from this time.
+   */
   readonly lostAt?: number;
   /** Set while it waits after a run that has found the fence's row locked. */
   readonly blocked?: Blocked;
@@ -74,7 +83,9 @@ export interface Firing {
 
 /** A firing that was given up or cancelled. */
 export interface Retriable {
-  /** A firing that is retried and given up again has another id, so that no command is carried out twice. */
+  /**
+   * Names the firing in a retry command. The id changes if the firing is given up again, so the command acts only once.
+   */
   readonly id: string;
   readonly at: number;
   readonly isTriggered: boolean;
@@ -82,9 +93,11 @@ export interface Retriable {
   readonly attempt: number;
   /** When that run began, in ms since the Unix epoch. */
   readonly startedAt: number;
-  /** False also if a release up to 0.5.0 has recorded the cancel. */
+  /** Whether an operator has cancelled it. Releases up to 0.5.0 do not mark that, so their cancels read as false. */
   readonly isCancelled: boolean;
-  /** Whether the fence has dropped its progress, and would refuse a retry. It is listed only to count as undone. */
+  /**
+   * Whether the fence has dropped its progress, and would refuse a retry. It stays listed only so that alerts count it.
+   */
   readonly isRefused: boolean;
 }
 
@@ -117,14 +130,15 @@ export function endedIn(record: JobRecord | undefined): Retriable[] {
     .sort((one, other) => other.at - one.at);
 }
 
-/** Returns those of them that the fence is not known to refuse. */
+/** Returns the firings that were given up or cancelled, except those that the fence is known to refuse. */
 export function retriableIn(record: JobRecord | undefined): Retriable[] {
   return endedIn(record).filter(({ isRefused }) => !isRefused);
 }
 
 /**
- * Returns the firings that an operator can retry, the latest first. The next claim drops an entry beyond the `room`,
- * unless its id is among the `retries` in the job's commands, so such an entry is no longer offered.
+ * Returns the firings that an operator can retry, the latest first. Only the latest `room` are offered, because the
+ * next claim drops older ones from the record. An older firing stays if its id is among the `retries` in the job's
+ * commands.
  */
 export function offeredIn(record: JobRecord | undefined, room: number, retries: readonly string[] = []): Retriable[] {
   return endedIn(record).filter(({ id, isRefused }, index) => !isRefused && (index < room || retries.includes(id)));
@@ -154,8 +168,8 @@ export function isIdAt(id: string, at: number | null): boolean {
 }
 
 /**
- * Returns how many firings of a job can be retried, and how many retries can be pending. Each takes room in the record,
- * of which a Lease has little, and the fence keeps its progress beside that of the latest firings.
+ * Returns how many firings of a job can be retried, which is also the most retries that can be pending. There is a
+ * limit because each such firing takes room in the record, and its progress takes room in the fence's row.
  */
 export function roomForRetries(store: Witness): number {
   return traitsOf(store).maxRetriable ?? 16;
@@ -250,7 +264,10 @@ function stateOf({ last, used = 0 }: StoredFiring, failures: number): FiringStat
   return failures === 0 && (outcome === "failed" || used >= MOST_LOSSES) ? "given up" : "waiting";
 }
 
-/** For every release, a firing has ended if its failed run is not counted as one, or if it has no loss left. */
+/**
+ * Encodes a firing's state as counters. The record has no field for "given up": every release infers it if the last run
+ * has failed and `thrown` counts no failure, or if the last run was lost and `used` has reached `MOST_LOSSES`.
+ */
 function countersOf({ state, run, tally }: Firing): Pick<StoredFiring, "used" | "thrown" | "outages"> {
   const attempts = tally.failures + tally.losses;
   const [used, outages] = [attempts === run.attempt ? undefined : attempts, tally.outages || undefined];

@@ -15,7 +15,10 @@ const LATEST_DATE = 8.64e15;
 
 const blanks = new WeakMap<object, Record<string, unknown>>();
 
-/** Returns the checked fields of a text. `field` names its kind and has its format. Throws a JobError. */
+/**
+ * Parses a stored text, and returns the fields that `checks` names. The JSON field `field` marks the kind of text, and
+ * holds the version of its format. Throws a JobError if the text is damaged, of another kind, or newer than `newest`.
+ */
 export function parseStored<Parsed>(
   text: string,
   key: string,

@@ -11,22 +11,25 @@ import type { Action } from "../../base/shared_backoff.ts";
 import { describeFailure } from "../../base/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 
-/** Timeouts for which calls fail before the store counts as away. */
+/** The store counts as away once calls have been failing for this many of the member's `timeout`s. */
 const STORE_AWAY = 2;
-/** The ms until a member whose writes fail may try to lead again. */
+/** Failed writes are forgotten after this many ms, so that the member may try to lead the job again. */
 const WRITES_AGAIN = 30_000;
 
-/** The calls that fail apart: a store may take reads and refuse writes, and all jobs share the read of the commands. */
+/**
+ * The kinds of calls whose failures are tracked separately. A store may answer reads and refuse writes, and the read of
+ * the operators' commands is shared by all jobs.
+ */
 export type Access = Action | "commands";
 
 /** A job that hears of its store's health. */
 export interface HealthListener {
   readonly name: string;
-  /** The job waits for nothing once this has aborted. */
+  /** Aborts when the job ends. The job then no longer counts as waiting for the store. */
   readonly signal: AbortSignal;
-  /** Told when its calls have been failing for long, and when that is over. */
+  /** Called with whether the job's calls have been failing for so long that the store counts as away. */
   setObstacle(cause: object, isAway: boolean): void;
-  /** Told of each failure meanwhile. */
+  /** Called with each failure while the store counts as away. */
   readonly onFailure: ((error: unknown) => void) | undefined;
 }
 
@@ -34,11 +37,14 @@ export interface HealthListener {
 export interface Trouble {
   /** When it ended, in monotonic ms. */
   readonly at: number;
-  /** Continues "its store". */
+  /** What happened, in words that follow "its store" in a message, such as "took 3000 ms to answer". */
   readonly what: string;
 }
 
-/** The jobs of one member that wait for one store. The wait is over once each has had an answer, so the log does not flap. */
+/**
+ * The jobs of one member that wait for one store. Recovery is logged only once every one of them has had an answer, so
+ * that the log does not alternate between failure and recovery.
+ */
 export class WaitingJobs {
   readonly host: JobHost;
   readonly #trouble: TroubleLog;
@@ -49,7 +55,7 @@ export class WaitingJobs {
     this.#trouble = new TroubleLog(host.log, "job-store");
   }
 
-  /** Takes a failure of calls that have been failing `since`, in monotonic ms. */
+  /** Notes that a job waits, because its calls have been failing since the monotonic time `since`. */
   add(job: HealthListener, access: Access, reason: string, since: number): void {
     this.#waiting.set(access, (this.#waiting.get(access) ?? new Set()).add(job));
     const how = access === "commands" ? "fails to give their commands" : "fails";
@@ -57,7 +63,7 @@ export class WaitingJobs {
     this.#trouble.fail(this.host.clock.now(), { text, since, fields: { job: job.name, reason } });
   }
 
-  /** Takes the end of a wait. */
+  /** Notes that a job no longer waits for this kind of call. */
   delete(job: HealthListener, access: Access): void {
     const waiting = this.#waiting.get(access);
     if (waiting === undefined) return;
@@ -83,7 +89,10 @@ export class StoreHealth {
   failures = 0;
   readonly #waiting: WaitingJobs;
   readonly #job: HealthListener;
-  /** When the first of the failures in a row began, and when the last one ended, in monotonic ms. Made at a failure. */
+  /**
+   * For each kind of call that is failing: when its first failed call began and its last one ended, in monotonic ms.
+   * Undefined while nothing fails.
+   */
   #failing: Map<Access, { readonly since: number; readonly last: number }> | undefined;
 
   constructor(waiting: WaitingJobs, job: HealthListener) {
@@ -91,29 +100,36 @@ export class StoreHealth {
     this.#job = job;
   }
 
-  /** Takes the times of a call that was answered, in monotonic ms. It has waited in a queue until `sentAt`. */
+  /**
+   * Notes the latency of an answered call. It was made at `calledAt` and left the queue at `sentAt`, in monotonic ms.
+   */
   noteTimes(action: Action, calledAt: number, sentAt: number): void {
     const { clock, settings: { timeout } } = this.#waiting.host;
     const at = clock.now();
-    // A lease must outlast the queue too, but the store is not to blame for that.
+    // `latency` sizes leases, so it includes the time in the queue. `trouble` blames the store, so it does not.
     this.latency[action] = Math.round(at - calledAt);
     const took = Math.round(at - sentAt);
     if (took > timeout) this.trouble = { at, what: `took ${took} ms to answer` };
   }
 
-  /** Notes that the job's record has changed, so that another member has made any write that failed here. */
+  /**
+   * Notes that the job's record has changed. The job then no longer waits for a write that has failed on this member.
+   */
   noteChange(): void {
     this.#waiting.delete(this.#job, "swap");
   }
 
-  /** A slow answer is no failure. Another member would wait as long, and moving the job would only delay it. */
+  /** Notes an answer, however slow. Another member would wait just as long, so moving the job would only delay it. */
   noteAnswer(access: Access): void {
     this.#failing?.delete(access);
     this.#waiting.delete(this.#job, access);
     this.review();
   }
 
-  /** Reports the failure if the store is away. The commands count apart, because all jobs share their read. */
+  /**
+   * Notes a failed call, and reports it if the store counts as away. A failed read of the commands does not count as
+   * trouble with this job's record, because all jobs share that read.
+   */
   noteFailure(access: Access, sentAt: number, error: unknown): void {
     const [last, message] = [this.#waiting.host.clock.now(), describeFailure(error)];
     const failing = this.#failing ??= new Map();
@@ -129,12 +145,13 @@ export class StoreHealth {
     this.#waiting.add(this.#job, access, message, since);
   }
 
-  /** Tells the job whether the store is away, and returns for what. */
+  /** Tells the job whether the store counts as away. Returns the kinds of calls for which it does. */
   review(): Access[] {
     const failing = this.#failing;
     if (failing === undefined) return [];
     const { clock, settings: { timeout } } = this.#waiting.host;
-    // A member that does not lead the job has nothing to write, and would never learn that it can again.
+    // Old write failures expire. A member that does not lead the job writes nothing, so no success would ever clear
+    // them.
     if (clock.now() - (failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) failing.delete("swap");
     const away = [...failing].filter(([, { since, last }]) => last - since >= STORE_AWAY * timeout);
     this.#job.setObstacle(this, away.length > 0);

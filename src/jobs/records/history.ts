@@ -13,11 +13,11 @@ import type { Throttle } from "./throttle.ts";
 
 const HISTORY_FIELD = "democracy-history";
 const HISTORY_FORMAT = 1;
-/** Runs with long errors leave room for fewer, but always for ten. */
+/** The most runs in a history. With long errors fewer fit into the text, but always at least ten. */
 const HISTORY_RUNS = 20;
 const HISTORY_CHECKS = { runs: listOf(isRun) };
 
-/** Adds runs to one job's history. No run waits for that, and a failure only leaves them for the next write. */
+/** Adds runs to one job's history in the background. If a write fails, its runs are kept for the next write. */
 export class History {
   readonly #client: StoreClient;
   readonly #throttle: Throttle;
@@ -58,7 +58,7 @@ export class History {
         this.#waiting = this.#waiting.filter((run) => !runs.includes(run));
       }
     } catch {
-      // The calls for the job's record report a store that fails.
+      // Nothing is logged here, because the calls for the job's record already report a failing store.
     }
     this.#throttle.leave(this);
     this.#isWriting = false;
@@ -97,7 +97,10 @@ function historyKey(cluster: string, name: string): string {
   return `${jobKey(cluster)}-history/${name}`;
 }
 
-/** Tokens never fall, and the runs that share one have one runner, and so one clock. */
+/**
+ * Merges runs, the newest first. They are sorted by token, because tokens never fall while clocks may differ. Runs that
+ * share a token have the same runner, so their start times can be compared.
+ */
 function merged(added: readonly RunInfo[], stored: readonly RunInfo[]): RunInfo[] {
   const others = stored.filter((run) => !added.some((each) => isSameRun(each, run)));
   const runs = [...added, ...others].sort((one, other) => other.token - one.token || other.startedAt - one.startedAt);

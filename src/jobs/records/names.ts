@@ -1,6 +1,6 @@
 /**
- * The names of a cluster's jobs, by which a reader without a member finds their records. They fill one list after the
- * other. Version 0.2.0 knows only the first.
+ * The names of a cluster's jobs. A store cannot list its keys, so a reader finds the jobs' records through these names.
+ * They are kept in numbered lists, and a new list begins when the last one is full. Version 0.2.0 knows only the first.
  *
  * @module
  */
@@ -18,10 +18,15 @@ import { WriteQueue } from "./write_queue.ts";
 const NAMES_FIELD = "democracy-jobs";
 const NAMES_FORMAT = 1;
 
-/** One object for each call, so that the failure of one is not taken for the success of another. */
+/**
+ * The calls of `addName` that wait. Each has its own object, because a call takes its removal from the set for success,
+ * and a failed call with the same name must not remove it.
+ */
 type Additions = Set<{ readonly name: string }>;
 
-/** The names that a process is about to add, with a member or without, by store and cluster. One write takes many. */
+/**
+ * The names that this process is about to add, by store and cluster. They are collected so that one write adds many.
+ */
 const additions = new WeakMap<Witness, Map<string, { waiting: Additions; queue: WriteQueue }>>();
 
 export function formatNames(names: readonly string[]): string {
@@ -65,7 +70,8 @@ export function addName(
       await fill(client, listKey(cluster, list), waiting, caller);
     }
   };
-  // The queue hears of no failure, which may be the end of this job alone. A name that failed must not take another's room.
+  // An error goes to the caller and not to the queue, which would fail the other jobs' calls although only this job may
+  // have ended. A failed call leaves `waiting`, so that its name takes no room from other names.
   const added = new Promise<void>((resolve, reject) => {
     void queue.run(() => add().finally(() => waiting.delete(call)).then(resolve, reject));
   });

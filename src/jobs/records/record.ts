@@ -25,13 +25,19 @@ import { withoutPasswords } from "../../base/passwords.ts";
 
 const JOB_FIELD = "democracy-job";
 const JOB_FORMAT = 1;
-/** The format of a schedule's record while it has a lease. Version 0.2.0 would ignore the lease, and leaves this alone. */
+/**
+ * The format of a schedule's record while it has a lease. Version 0.2.0 would ignore the lease and take the run over,
+ * so the record gets a format that 0.2.0 refuses to touch.
+ */
 const LEASED_FORMAT = 2;
 /** The most that an error's message takes in a record, in bytes. */
 const ERROR_BYTES = 300;
 const RECORDED_CAUSES = 3;
 const OUTCOMES: readonly unknown[] = ["running", "succeeded", "failed", "lost"];
-/** A firing that has not begun after this many ms is missed. It covers a failover, and clocks that differ. */
+/**
+ * A firing that has not begun after this many ms counts as missed. That allows for a failover and for clocks that
+ * differ.
+ */
 export const MISSED_AFTER = 10_000;
 
 /** One run of a job. Times are in ms since the Unix epoch, by its runner's clock. */
@@ -62,7 +68,7 @@ export interface Plan {
   readonly timezone: string;
   readonly since: number;
   readonly jitter?: number;
-  /** Tells a listing without a member that every firing matters. No member decides anything by it. */
+  /** Tells a reader without a member that the schedule makes up every firing. Members use their own option instead. */
   readonly catchUp?: "all";
 }
 
@@ -70,28 +76,34 @@ export interface Plan {
 export interface StoredLease {
   /** After this time any member may take the job over. */
   readonly duration: number;
-  /** The run's writes since its claim. */
+  /** How many times the runner has written the record since its claim. It makes each renewal a new text. */
   readonly renewals: number;
-  /** After this shorter time the election's winner may. */
+  /** After this shorter time, the winner of the job's election may take the job over. */
   readonly leaderWaits?: number;
 }
 
 /** A firing in a record. Read and write it through `firing.ts`. */
 export interface StoredFiring {
   readonly last: RunInfo | null;
-  /** The attempts that are used up, the last run included, if that is not its `attempt`. */
+  /** How many attempts are used up, including the last run. Omitted if that equals the last run's `attempt`. */
   readonly used?: number;
-  /** How many of those have failed. */
+  /** How many of the used attempts have failed. The others were lost. */
   readonly thrown?: number;
-  /** Set if it is scheduled, although the record's `trigger` may have the same time. */
+  /** Set if the firing is a scheduled one, although the record's `trigger` may have the same time. */
   readonly isScheduled?: true;
   readonly lostAt?: number;
   readonly outages?: number;
-  /** Set while its runs find the fence's row locked. */
+  /**
+   * Set while another transaction keeps the firing's runs from the row that `fence()` locks. See `Blocked` in
+   * `firing.ts`.
+   */
   readonly blocked?: readonly [runs: number, seconds: number];
 }
 
-/** The last run of a firing that was given up or cancelled. It is short, because 200 records share a Lease. */
+/**
+ * The last run of a firing that was given up or cancelled. It is a tuple to save room, because the records of 200 jobs
+ * must fit into one Kubernetes Lease.
+ */
 export type StoredEnd = readonly [
   at: number,
   attempt: number,
@@ -108,11 +120,17 @@ export interface JobRecord extends StoredFiring {
   /** The runs in a row that have failed or were lost. */
   readonly failures: number;
   readonly lease?: StoredLease;
-  /** The `renewals` of a run without a lease. They keep a text from coming back, which a late swap could replace. */
+  /**
+   * Counts the writes of a run that has no lease in the record. Without it, the record could return to an earlier text,
+   * and a delayed compare-and-swap that expects that text would succeed.
+   */
   readonly renewals?: number;
   /** The skipped firings up to this time have been reported. */
   readonly reported?: number;
-  /** Set if a member that may have missed the latest run has written this back after a loss. */
+  /**
+   * Set if the store had lost the record, and a member other than the last runner has written it back from memory. That
+   * member may not know of the latest run.
+   */
   readonly isRestored?: true;
   /** The time of the triggered firing that has run last. */
   readonly trigger?: number;
@@ -120,15 +138,15 @@ export interface JobRecord extends StoredFiring {
   readonly postponed?: StoredFiring;
   /** The latest firings that were given up or cancelled. */
   readonly givenUp?: readonly StoredEnd[];
-  /** Set while missed firings are made up, once that has been reported. */
+  /** Set while missed firings are being made up, so that only the first of those runs logs a warning. */
   readonly isCatchingUp?: true;
   /** How many runs of a `runOnce` were cut off because their member closed. It only serves a warning. */
   readonly shutdowns?: number;
-  /** When the job was last removed. Members forget what they remember from before. */
+  /** When an operator last removed the job. Members do not restore a record from before that time. */
   readonly removedAt?: number;
-  /** After a removal, until the next run: the last token. */
+  /** The last token before a removal, which the next run's token must exceed. That run's claim clears the field. */
   readonly floor?: number;
-  /** Marks the text that stands for no record, since a store cannot delete one. */
+  /** Set if the job has been removed. A store cannot delete a key, so this record stands for a missing one. */
   readonly isRemoved?: true;
 }
 
@@ -166,7 +184,7 @@ export function unlessRemoved(record: JobRecord | undefined): JobRecord | undefi
   return record?.isRemoved ? undefined : record;
 }
 
-/** Whether both tell of one run, at any stage. */
+/** Whether both describe the same run, even if at different stages of it. */
 export function isSameRun(one: RunInfo | null, other: RunInfo | null): boolean {
   const fields = ["runner", "token", "at", "attempt", "startedAt"] as const;
   return one !== null && other !== null && fields.every((field) => one[field] === other[field]);
@@ -177,7 +195,7 @@ export function jobKey(cluster: string, name?: string): string {
   return name === undefined ? `${cluster}/jobs` : `${cluster}/jobs/${name}`;
 }
 
-/** The fields always have one order, because texts are compared. */
+/** Returns a record's text. The fields always come in the same order, because writes compare whole texts. */
 export function formatJob(record: JobRecord): string {
   const format = record.plan !== null && record.lease !== undefined ? LEASED_FORMAT : JOB_FORMAT;
   const json: Record<string, unknown> = { [JOB_FIELD]: format };

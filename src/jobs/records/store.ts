@@ -1,6 +1,10 @@
 /**
  * One job's record in a store. A member remembers what it has seen there, and repairs what the store has lost.
  *
+ * A claim is the write that begins a run. If its answer is lost or comes too late, no work begins, but the claim may be
+ * stored all the same. The member remembers such claims as unused, and a read that finds one puts the earlier record
+ * back.
+ *
  * @module
  */
 
@@ -15,18 +19,18 @@ import type { StoreHealth } from "./health.ts";
 import { addName } from "./names.ts";
 import { formatJob, isRunning, isSameRun, jobKey, type JobRecord, MISSED_AFTER, NO_RUN, parseJob } from "./record.ts";
 
-/** How many unanswered claims are remembered. A store is taken not to hold back an older one. */
+/** How many unused claims are remembered. An older one is assumed never to turn up in the store. */
 const UNUSED_CLAIMS = 16;
 
 /** A stored text, and what it says. Both are undefined if there is none. Times are in monotonic ms. */
 export interface Version {
   readonly text: string | undefined;
   readonly record: JobRecord | undefined;
-  /** When this member first saw it. */
+  /** When this member first saw this text. */
   readonly seenAt: number;
-  /** When it sent the last read that returned it. */
+  /** When this member sent the last read that returned this text. */
   readAt: number;
-  /** Whether the job's leader has told of it. */
+  /** Whether this member has learned the text from a message of the job's leader. */
   isHeard?: boolean;
 }
 
@@ -61,7 +65,7 @@ export class RecordStore {
     return this.#needsRead;
   }
 
-  /** Asks for that read. */
+  /** Marks `known` as possibly outdated, so that the job reads the record before it decides anything. */
   invalidate(): void {
     this.#needsRead = true;
   }
@@ -84,7 +88,10 @@ export class RecordStore {
     });
   }
 
-  /** Tries once, because what to write depends on the time. Returns whether `record` has replaced `base`. */
+  /**
+   * Tries to replace `base` with `record`, and returns whether it has. It tries only once, because the caller must
+   * decide anew what to write after time has passed.
+   */
   async propose(base: Version, record: JobRecord, signal: AbortSignal): Promise<boolean> {
     const next = formatJob(record);
     this.#unused.delete(next);
@@ -100,13 +107,18 @@ export class RecordStore {
     return false;
   }
 
-  /** Takes a text that the leader with this token has stored, if it is later than the known one. Returns whether it was. */
+  /**
+   * Accepts a record that the job's leader, whose token is `token`, has sent in a message, if it is later than the
+   * known one. Returns whether it was accepted.
+   */
   hear(text: string, token: number): boolean {
     if (this.#needsRead) return false;
     const [known, heard] = [this.known!.record, parseJob(text, this.#key)];
     const [before, run] = [known?.last, heard.last];
     const latest = this.#host.clock.wall() + MISSED_AFTER;
-    // This member may write the text back, so it must not be able to stop the job. A read shows any other.
+    // This member may later restore the record from this text, so a wrong message must not be able to stop the job, as
+    // a time in the future, a huge token or a lease could. Such a text is ignored, and a read shows whether it is
+    // stored.
     const isPlausible = heard.plan !== null && heard.plan.since <= latest && heard.removedAt === known?.removedAt &&
       (run?.token ?? 0) <= Math.max(token, latest, (before?.token ?? 0) + 1) && heard.floor === undefined &&
       heard.lease === undefined;
@@ -144,7 +156,10 @@ export class RecordStore {
     return true;
   }
 
-  /** As `amend`, for another thread to carry out. Returns undefined if no text of this run can be stored. */
+  /**
+   * Returns the swaps by which another thread can store `record` while the process exits: one for each text of this run
+   * that the store may hold. Returns undefined if there is no such text.
+   */
   lastWrite(record: JobRecord): LastWrite | undefined {
     const own = [this.known?.text, this.#unanswered].filter((text): text is string =>
       text !== undefined && showsRunOf(parseJob(text, this.#key), record)
@@ -157,8 +172,9 @@ export class RecordStore {
   }
 
   async #put(base: Version, next: string, caller: Caller): Promise<Version> {
-    // A failure of the list counts for the job's own key. The job reads that before each new try, so the backoff on that
-    // key bounds the calls for both.
+    // A new job must be added to the list of names before its record is written. If that fails, the failure counts
+    // against the job's own key. The job reads that key before each new try, so one backoff limits the calls for both
+    // keys.
     const list = (): Promise<void> =>
       addName(this.#client, this.#host.settings.cluster, this.#name, { skipsBackoff: true, ...caller });
     if (base.text === undefined || base.record!.isRemoved) {
@@ -170,7 +186,7 @@ export class RecordStore {
     this.#unanswered = next;
     const version = this.#note(await this.#client.put(this.#key, base.text, next, caller));
     this.#unanswered = undefined;
-    // The removal may have dropped the name only after the first call.
+    // List the name again, because a removal that was still in progress may have dropped it after the first call.
     if (base.record?.isRemoved) list().catch(() => {});
     return version;
   }
@@ -191,10 +207,11 @@ export class RecordStore {
   /** Returns what should be stored instead of this version, if anything. */
   #repairOf({ text, record }: Version): JobRecord | undefined {
     if (text !== undefined && this.#unused.has(text)) return this.#unused.get(text);
-    // A claim can be withdrawn, so only a run that has ended shows that a stored text is too old.
+    // A stored text is compared with the last record without a run in progress. A remembered claim may have been
+    // withdrawn since, so its absence does not show that the store has gone back.
     const remembered = text === undefined ? this.#latest : this.#settled;
     if (remembered === undefined || !isBehind(record, remembered)) return undefined;
-    // A record with a time in the future stops its job, and an operator cures that by deleting it.
+    // A record with a time in the future stops its job. An operator cures that by deleting it, so it is not restored.
     if ((remembered.plan?.since ?? 0) - this.#host.clock.wall() > MISSED_AFTER) return undefined;
     return { ...remembered, isRestored: remembered.last?.runner === this.#host.settings.id ? undefined : true };
   }

@@ -1,15 +1,17 @@
 /**
- * Limits how many of a member's jobs turn to the store at once. A call that waits there holds many times the memory of a
- * job that waits here.
+ * Limits how many of a member's jobs use the store at once. A call that waits in the store's queue takes many times the
+ * memory of a job that waits here.
  *
  * @module
  */
 
 import type { Clock } from "../../base/clock.ts";
 
-/** With fewer, a burst takes more statements, and no less memory. */
+/** How many jobs may use the store at once. With fewer, a burst of jobs needs more statements and saves no memory. */
 export const THROTTLE_PLACES = 128;
-/** While others wait, all places are freed this often, in ms. So a slow store or a locked record holds up no other job. */
+/**
+ * While jobs wait for a place, all places are freed this often, in ms, so that slow calls cannot hold up other jobs.
+ */
 export const THROTTLE_PERIOD = 100;
 
 /** A semaphore whose places expire. They are given out in order. */

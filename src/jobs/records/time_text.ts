@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The runs of a burst all have the same time, and formatting it is slow. */
+/** Caches the last result, because formatting is slow and the jobs that fire together all have the same time. */
 let last = { time: NaN, text: "" };
 
 /** Returns a time in ms since the Unix epoch in the form of ISO 8601. */

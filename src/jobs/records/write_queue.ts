@@ -1,6 +1,6 @@
 /**
- * Lets one process's writes to a text that all jobs share take turns. Of n swaps at once only one succeeds, so repeating
- * them at once takes n² calls.
+ * Serializes one process's writes to a text that all jobs share. Of n concurrent compare-and-swaps only one succeeds,
+ * so without a queue n writes would take about n² calls.
  *
  * @module
  */
@@ -8,7 +8,10 @@
 import { JobError } from "../../base/errors.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 
-/** After this many failures of the store in a row, the rest of a queue fails too. Each would wait for its own deadline. */
+/**
+ * After this many failures of the store in a row, the queued writes fail at once. Otherwise each would wait for its own
+ * deadline in turn.
+ */
 const QUEUE_FAILURES = 2;
 
 /** Writes that wait for each other. */

@@ -1,6 +1,10 @@
 /**
  * Whether a firing gets another attempt, and after which wait.
  *
+ * A firing is one due time of a job, and each of its attempts is a run. A run fails if its work throws, and is lost if
+ * its runner dies or has to abort it. A run is blocked if another transaction has locked the database row that the
+ * work's `fence()` needs. For a while, blocked runs use up no attempt.
+ *
  * @module
  */
 
@@ -15,32 +19,34 @@ import {
   type Tally,
 } from "../records/firing.ts";
 
-/** The ms before the last attempt after lost ones. */
+/** After two lost runs, a firing waits this many ms before its last attempt. */
 export const LOSS_WAIT = 30_000;
-/** The runs that a firing can lose because the store is away. The job itself may be what overloads the store. */
+/**
+ * The most runs that a firing may lose to outages of the store. There is a limit because the job may cause the outages.
+ */
 export const MOST_OUTAGES = 20;
 /** The longest backoff while another firing waits for its turn, in ms. */
 const HOLDING_BACKOFF = 60_000;
 const BACKOFF_TIMEOUTS = 2;
 /** Blocked runs use up no attempt for this many ms beyond the time for which the fence's row can stay locked. */
 const BLOCKED_MARGIN = 30_000;
-/** The backoff after a blocked run grows to this part of the time for which the firing has been blocked. */
+/** The backoff after a blocked run grows to this fraction of the time for which the firing has been blocked. */
 const BLOCKED_BACKOFF_PART = 0.1;
 /** In ms. */
 const LONGEST_BLOCKED_BACKOFF = 300_000;
 
 /** A job's options on attempts. Times are in ms. */
 export interface AttemptRules {
-  /** The failures after which another attempt still follows. */
+  /** How many failed runs are followed by another attempt. */
   readonly retries: number;
-  /** The most runs that fail or are lost. */
+  /** The limit on a firing's failed and lost runs together. */
   readonly attempts: number;
-  /** Whether a lost run is made up. */
+  /** Whether a lost run is repeated. */
   readonly rerun: boolean;
   /** The wait after the first failure, and the factor by which it grows. */
   readonly backoff: number;
   readonly growth: number;
-  /** The wait before the last attempt after lost ones. */
+  /** The wait before the last attempt after two lost runs. It is 0 on the fake member of tests. */
   readonly lossWait: number;
   /** How many of the firings that were given up can be retried. */
   readonly retriable: number;
@@ -52,9 +58,9 @@ export interface Attempt {
   readonly isTriggered: boolean;
   /** The number that the work sees. */
   readonly number: number;
-  /** Of the runs before it. */
+  /** The counts of the firing's earlier runs. */
   readonly tally: Tally;
-  /** Set if the run before it has found the fence's row locked. It includes the backoff since then. */
+  /** Set if the previous run was blocked. Its `ms` include the backoff since that run. */
   readonly blocked?: Blocked;
 }
 
@@ -104,29 +110,37 @@ export function hasAttemptLeft(
   return rules.rerun && losses < MOST_LOSSES && outages < MOST_OUTAGES;
 }
 
-/** Whether its last attempt waits, so that a process that the job has killed can restart, or a refusal can end. */
+/**
+ * Whether a firing that has lost two runs waits `lossWait` before its last attempt. The wait lets a process that the
+ * job has crashed restart, or lets the cause of a refusal by the fence pass.
+ */
 export function waitsAfterLoss(firing: Firing, rules: AttemptRules): boolean {
   return firing.lostAt !== undefined && rules.lossWait > 0 && firing.tally.losses === MOST_LOSSES - 1 &&
     firing.blocked === undefined && hasAttemptLeft(firing, rules);
 }
 
 /**
- * Whether a run that has found the fence's row locked uses up no attempt. That holds until the firing has been blocked for
- * longer than `lockLimit`. Both times are in ms. A fake member skips all waits, and would repeat such runs in a tight loop.
+ * Whether a blocked run uses up no attempt. That holds until the firing has been blocked for somewhat longer than
+ * `lockLimit`, the time for which the row can stay locked. Both times are in ms. It never holds on the fake member of
+ * tests, which skips all waits and would repeat such runs in a tight loop.
  */
 export function excusesBlock(blockedFor: number, lockLimit: number, { rerun, lossWait }: AttemptRules): boolean {
   return rerun && lossWait > 0 && blockedFor < lockLimit + BLOCKED_MARGIN;
 }
 
 /**
- * Whether a blocked firing has had as many runs as one that crashes gets. Until then it goes first, as any lost firing
- * does. From then on it makes way as a failed one does, or a locked row would hold up later firings for minutes.
+ * Whether a blocked firing has had `MOST_LOSSES` runs. Until then it runs before other firings, as any firing with a
+ * lost run does. From then on it makes way as a failed firing does, or a locked row would hold up later firings for
+ * minutes.
  */
 export function isLongBlocked({ run, blocked, tally }: Firing): boolean {
   return run.outcome === "lost" && blocked !== undefined && tally.losses + blocked.runs >= MOST_LOSSES;
 }
 
-/** Returns the ms between a firing's failed or blocked run and its next attempt. `isHolding` says that another one waits. */
+/**
+ * Returns the ms between a firing's failed or blocked run and its next attempt. `isHolding` says that another firing is
+ * waiting for this one, which shortens a long backoff.
+ */
 export function backoffOf({ run, tally, blocked }: Firing, rules: AttemptRules, isHolding: boolean): number {
   const { backoff, growth, lossWait } = rules;
   if (run.outcome === "lost" && blocked !== undefined) {

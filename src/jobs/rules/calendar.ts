@@ -1,6 +1,11 @@
 /**
  * Which of a schedule's firings are owed, due or skipped. Times are in ms since the Unix epoch.
  *
+ * A firing is one due time of the pattern. It is owed if it has neither begun nor been skipped, and does not fall into
+ * a pause. The plan in the job's record holds the pattern, and the time up to which no firing is owed. A former lock is
+ * the lock of the election library from which a service migrates. Its old pods ran the firings until the members took
+ * it over.
+ *
  * @module
  */
 
@@ -10,7 +15,10 @@ import { Firings } from "./firings.ts";
 import { outsidePauses, pastPauses } from "./pauses.ts";
 import type { Starts } from "./starts.ts";
 
-/** A schedule that is declared more than this many ms after a takeover counts as one that the old pods never had. */
+/**
+ * A schedule that is declared more than this many ms after the takeover of a former lock counts as new, so the firings
+ * during the takeover are not reported as skipped.
+ */
 const DECLARED_WITH_TAKEOVER = 600_000;
 
 /** A schedule, as one member has declared it. */
@@ -25,19 +33,21 @@ export interface Calendar {
   readonly timetable: Timetable;
   readonly control: Control;
   readonly now: number;
-  /** The time that the first owed firing follows. */
+  /** Only firings after this time are owed. */
   readonly since: number;
-  /** Earlier firings are too many to make up. */
+  /** With `catchUp: "all"`, the firings up to this time are skipped, because only a limited number is made up. */
   readonly backlogSince: number;
-  /** Earlier firings belonged to the pods of a former lock. Undefined until this member knows when that was taken. */
+  /** When the members took over the former lock, or 0 without one. Undefined until this member knows that time. */
   readonly inChargeSince: number | undefined;
-  /** When those pods last renewed their lock, if that is known. */
+  /** When the old pods last renewed the former lock, if that is known. */
   readonly gapStart?: number;
-  /** Returns the ms by which this member delays the claim of a firing. It may look at every job. */
+  /**
+   * Returns the ms by which this member delays the claim of a firing. It is a function because it may scan every job.
+   */
   stagger(): number;
 }
 
-/** Returns the time that the first owed firing follows, which is `floor` or later. */
+/** Returns the time after which firings are owed, which is `floor` or later. */
 export function owedSince(
   timetable: Timetable,
   record: JobRecord | undefined,
@@ -49,7 +59,7 @@ export function owedSince(
   return pastPauses(timetable.starts.firings, control, since);
 }
 
-/** Returns the time in which neither the pods of a former lock nor the members ran a job, unless its record is past that. */
+/** Returns the span in which neither the old pods nor the members ran the job, unless the record's plan is past it. */
 export function takeoverGap(calendar: Calendar, record: JobRecord | undefined): Span | undefined {
   const { timetable: { declaredAt }, gapStart, inChargeSince = 0, since } = calendar;
   if (gapStart === undefined || declaredAt > inChargeSince + DECLARED_WITH_TAKEOVER) return undefined;
@@ -113,7 +123,10 @@ export function overdueFor({ timetable: { starts }, control, now }: Calendar, si
   return now - Math.max(starts.of(Math.min(at, first)), control.resumedAt ?? 0);
 }
 
-/** A new pattern makes up nothing unless the old one missed a firing. */
+/**
+ * Returns the time up to which the firings count as begun. After a change of the pattern, the new pattern's firings
+ * from before its declaration are owed only from the first firing that the old pattern missed.
+ */
 function begunUntil({ starts, declaredAt }: Timetable, plan: Plan | null | undefined): number {
   if (!plan) return declaredAt;
   if (starts.firings.isOf(plan)) return plan.since;

@@ -19,22 +19,29 @@ export interface Dropped {
   readonly kind: "dropped";
   /** A change of the time zone counts as one of the pattern. */
   readonly cause: "pause" | "pattern" | "removal";
-  /** The pattern that had them. */
+  /** The pattern to which the dropped firings belong. */
   readonly firings: Firings;
-  /** It has at least one firing. */
+  /** The time in which the firings lie. It contains at least one. */
   readonly span: Span;
-  /** After a change of the pattern, whether a firing in `span` is lost. Without it, all are. */
+  /**
+   * After a change of the pattern, tells whether a firing in `span` is lost or has only moved. If unset, all are lost.
+   */
   readonly isLost?: (at: number) => boolean;
 }
 
-/** Returns what is dropped by a write that replaces `stored`, and has this member's plan with the time `since`. */
+/**
+ * Returns the firings that are dropped if this member replaces `stored` with a record whose plan has the time `since`.
+ */
 export function droppedBy(calendar: Calendar, stored: JobRecord | undefined, since: number): Dropped[] {
   if (calendar.timetable.catchUp !== "all") return [];
   return [...ofFormerPlan(calendar, stored), ...inPauses(calendar, stored, since)]
     .filter(({ firings, span: [from, to] }) => from < to && firings.after(from) <= to);
 }
 
-/** A pause has the times by which this member obeys it, so an operator's wrong clock hides no firing. */
+/**
+ * Returns the firings that pauses have dropped. It uses the same corrected times of a pause by which this member has
+ * skipped firings, so every such firing is reported even if the operator's clock is wrong.
+ */
 function inPauses(calendar: Calendar, stored: JobRecord | undefined, since: number): Dropped[] {
   const { timetable, timetable: { starts: { firings } }, control, inChargeSince = 0 } = calendar;
   let passed = owedSince(timetable, stored, {}, inChargeSince);
@@ -51,7 +58,7 @@ function ofFormerPlan(calendar: Calendar, stored: JobRecord | undefined): Droppe
   if (plan === null || (!isRemoved && own.isOf(plan))) return [];
   // If this release cannot read the former pattern, its own is the best guess at what was due.
   const firings = Firings.of(plan) ?? own;
-  // A removal moves the plan to its own time, and leaves in `reported` how far the job had got.
+  // Removing a job sets `plan.since` to the time of the removal, and keeps the previous value in `reported`.
   if (isRemoved) return [{ kind: "dropped", cause: "removal", firings, span: [reported, plan.since] }];
   const from = Math.max(plan.since, inChargeSince);
   // The new pattern's firings in a pause count as owed here, because the line about that pause reports them.

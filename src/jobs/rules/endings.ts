@@ -1,6 +1,11 @@
 /**
  * What becomes of a firing when its run ends, or another firing begins.
  *
+ * A firing is one due time of a job, and may take several runs. A run fails if its work throws, and is lost if its
+ * runner dies or has to abort it. The two have separate limits (see `attempts.ts`). The fence is `fence()`, which the
+ * work may call in a database transaction: it locks one row for the job, keeps each firing's progress there, and
+ * refuses outdated runs.
+ *
  * @module
  */
 
@@ -35,11 +40,11 @@ import type { Draft, Due, GivenUpBy, Report, Situation } from "./step.ts";
 export type WorkEnding =
   | { readonly kind: "succeeded" }
   /**
-   * The work has thrown, or was aborted at its time limit or by a cancel. `lockLimit` is set if its last `fence` has failed
-   * behind another transaction, which may or may not be the cause.
+   * The work has thrown, or was aborted at its time limit or by a cancel. `lockLimit` is set if the work's last `fence`
+   * failed while another transaction held the row, which may or may not be why the work failed.
    */
   | { readonly kind: "failed"; readonly error: string; readonly thrown: unknown; readonly lockLimit?: number }
-  /** Without `wasAborted`, the work has ended by itself, with an error of the fence. */
+  /** The run was lost. If `wasAborted` is unset, the work has ended by itself after an error of the fence. */
   | { readonly kind: Loss; readonly error: string; readonly wasAborted?: true }
   /**
    * Another transaction has kept the run from the fence's row, which can stay locked for `lockLimit` ms. Once the firing
@@ -49,7 +54,7 @@ export type WorkEnding =
 
 /** Why a run was lost while its runner lived. */
 export type Loss =
-  /** Its lease or its patience has ended, or the application has aborted it. */
+  /** The run's lease has ended, a hand-over has waited for `patience`, or the application has aborted the run. */
   | "aborted"
   /** Its lease has ended because the store was away. */
   | "store away"
@@ -89,17 +94,20 @@ export function judgeRun(ended: EndedRun, rules: AttemptRules): Firing {
   // A run that is lost during a hand-over is not the work's fault, so it uses up no attempt.
   const lost = interruption === "hand-over" ? { ...firing, tally } : firing;
   const lostAt = Math.floor(now);
-  // The time stays in the record after a blocked run that counts, or the next one would begin it anew.
+  // The blocked time is kept even when a blocked run uses up an attempt. Otherwise the next run would start counting
+  // from 0, and be excused all over again.
   const blocked = { runs: attempt.blocked?.runs ?? 0, ms: (attempt.blocked?.ms ?? 0) + claimed.duration! };
   switch (ending.kind) {
     case "failed": {
       const failed = { ...firing, tally: { ...tally, failures: tally.failures + 1 } };
       if (ending.lockLimit === undefined) return failed;
-      // The cause is uncertain, so `retries` and `backoff` apply. Only the failure that would end the firing is excused.
+      // The locked row may not be the cause, so the run counts as a normal failure with `retries` and `backoff`. Only a
+      // failure that would use up the last attempt is treated as a blocked run instead.
       if (hasAttemptLeft(failed, rules) || !excusesBlock(blocked.ms, ending.lockLimit, rules)) {
         return { ...failed, blocked: attempt.blocked && blocked };
       }
-      // It counts as long blocked at once, so that it holds up no firing that would have run after the failure.
+      // Raise `runs` so that `isLongBlocked` holds at once. The firing then delays no later firing, just as if it had
+      // failed.
       const runs = Math.max(blocked.runs + 1, MOST_LOSSES);
       return { ...firing, run: { ...run, outcome: "lost" }, lostAt, tally, blocked: { ...blocked, runs } };
     }
@@ -121,8 +129,8 @@ export function judgeRun(ended: EndedRun, rules: AttemptRules): Firing {
 }
 
 /**
- * Returns the record with the firing whose run has just ended. One that has no attempt left is given up. One that comes as
- * given up cannot be retried, because the fence would refuse it again.
+ * Returns the record with the firing whose run has just ended. A firing without an attempt left is given up. If
+ * `firing` is given up already, the fence has refused it for good, so it is also marked as not retriable.
  */
 export function withOutcome(record: JobRecord, firing: Firing, rules: AttemptRules): JobRecord {
   if (firing.state === "cancelled") return withEnded(record, firing);
@@ -135,13 +143,16 @@ export function withOutcome(record: JobRecord, firing: Firing, rules: AttemptRul
   return withEnded(record, { ...firing, state: "given up" });
 }
 
-/** Returns what is reported once that record is stored. */
+/** Returns what to log once the record with this firing's outcome is stored. */
 export function reportsOf(firing: Firing, rules: AttemptRules): Report[] {
   if (firing.state === "given up") return [{ kind: "given up", firing, by: "limit" }];
   return waitsAfterLoss(firing, rules) ? [{ kind: "second loss", firing }] : [];
 }
 
-/** A run that has no outcome was lost: to a cancel, to an outage of the store, or to a crash. */
+/**
+ * Ends a run that the record still shows as running, as a member does that takes the job over. The run was lost to a
+ * cancel, to an outage of the store, or to a crash.
+ */
 export function endRun(stored: JobRecord, { control, rules, now, wasStoreAway }: Situation): Draft {
   if (!isRunning(stored)) return { record: stored, reports: [] };
   const lost = withoutRun(stored);
@@ -160,7 +171,10 @@ export function endRun(stored: JobRecord, { control, rules, now, wasStoreAway }:
   return { record, reports: reportsOf(lastFiring(record)!, rules) };
 }
 
-/** Ends the firings whose runner did not learn of a cancel or had higher limits, and those whose time has passed. */
+/**
+ * Ends the waiting firings that get no further attempt: those that were cancelled without their runner knowing, those
+ * that have no attempt left by this member's options, and those that a later firing has superseded.
+ */
 export function endWaiting(draft: Draft, situation: Situation): Draft {
   for (const firing of waitingIn(draft.record)) {
     if (runIdOf(firing.run) === situation.control.cancelled) {
@@ -172,7 +186,10 @@ export function endWaiting(draft: Draft, situation: Situation): Draft {
   return draft;
 }
 
-/** A new firing ends all that wait, and a new trigger ends a triggered one. Any other is postponed. */
+/**
+ * Prepares the record for a new run. A new scheduled firing gives up all firings that wait for another attempt, and a
+ * new trigger gives up a waiting triggered firing. Any other waiting firing is postponed until after the run.
+ */
 export function makeRoom({ cause, attempt }: Due, draft: Draft, { control, rules }: Situation): Draft {
   const isOwn = (at: number | null, isTriggered: boolean): boolean =>
     at === attempt.at && isTriggered === attempt.isTriggered;
@@ -188,7 +205,10 @@ export function makeRoom({ cause, attempt }: Due, draft: Draft, { control, rules
   return { record: withoutEnded(withPostponed(draft.record, kept), dropped), reports: draft.reports };
 }
 
-/** Unless all firings are made up, the retries of a scheduled one end when the next is due, even if that is skipped. */
+/**
+ * Whether a scheduled firing loses its remaining attempts because the next firing has become due, even if that next
+ * firing is skipped. With `catchUp: "all"`, that never happens.
+ */
 function isSuperseded(firing: Firing, { calendar, control }: Situation): boolean {
   const { run, isTriggered } = firing;
   if (calendar === undefined || calendar.timetable.catchUp === "all" || control.isPaused) return false;

@@ -17,7 +17,9 @@ import type { Times } from "../patterns/times.ts";
 import { chooseZone } from "../patterns/zones.ts";
 import type { Plan } from "../records/record.ts";
 
-/** The longest single wait for a time of day, in ms. The wall clock may be set meanwhile. */
+/**
+ * The longest sleep while waiting for a time of day, in ms. The limit lets a job notice that the wall clock was set.
+ */
 export const LONGEST_SLEEP = 600_000;
 
 /** No pattern fires twice within this many ms. */
@@ -31,7 +33,7 @@ export class Firings {
   readonly timezone: string;
   readonly #times: Times;
 
-  /** Throws a TypeError or a RangeError if either is invalid. */
+  /** Throws a TypeError or a RangeError if the pattern or the time zone is invalid. */
   constructor(pattern: unknown, timezone?: unknown) {
     if (typeof pattern !== "string") throw DECLARE.wrongType("pattern", A_CRON_PATTERN, pattern);
     this.pattern = singleSpaced(pattern);
@@ -74,7 +76,10 @@ export class Firings {
     return found;
   }
 
-  /** Returns the time after which about `count` firings lie up to `until`, or `since` if no more lie after that. */
+  /**
+   * Limits the firings between `since` and `until` to about the last `count`. Returns the time just before the first of
+   * those, or `since` if there are no more than `count`.
+   */
   limit(since: number, until: number, count: number): number {
     let time = since;
     for (let left = count; left >= 0; left--) if ((time = this.after(time)) > until) return since;
@@ -89,7 +94,8 @@ export class Firings {
       throw this.#refusal(`${A_CRON_PATTERN} (${faultIn(body, error)})`, TypeError);
     }
     if (times === undefined) throw this.#refusal("one that fires at some time", RangeError);
-    // A plain line with two meanings only gets a warning, because running services have such lines.
+    // A line that means something else in another scheduler is refused, unless croner accepts it as it stands. Running
+    // services have such lines, so they only get a warning.
     if (otherReading(body) && !isPlainCron(body)) throw this.#refusal("a cron pattern with one meaning", TypeError);
     return times;
   }

@@ -1,6 +1,10 @@
 /**
  * When a job runs, and why it waits. `tests/jobs/next_step_test.ts` has a row for each rule.
  *
+ * A firing is one due time of a job, and may take several runs. The record's plan holds a schedule's pattern, and the
+ * time up to which its firings have begun or are skipped. A firing is blocked while another transaction locks the
+ * database row that the work's `fence()` needs. The types are in `step.ts`.
+ *
  * @module
  */
 
@@ -31,16 +35,18 @@ import { droppedBy } from "./dropped.ts";
 import { endRun, endWaiting, makeRoom } from "./endings.ts";
 import type { Draft, Due, Report, RunStep, Situation, Step, WaitStep } from "./step.ts";
 
-/** How often a member looks whether the former lock has been taken, in ms. */
+/** How often a member checks whether the lock of the service's previous election library has been taken over, in ms. */
 const FORMER_LOCK_LOOK = 1000;
 
 /**
- * Returns a job's next step. It takes a run in the record for lost, so the caller must wait until it may take that over.
+ * Returns a job's next step. A run that the record shows as running is treated as lost, so the caller must not take the
+ * step before `nextTurn` allows it to take that run over.
  */
 export function nextStep(situation: Situation): Step {
   const step = chooseStep(situation);
   if (step.kind === "wait" || situation.calendar === undefined) return step;
-  // Every write moves the plan past the gap and the dropped firings, so only the first one reports them.
+  // Every write moves the plan past dropped firings, and past those that fell into the takeover of a former lock. So
+  // only the first write reports them.
   const passed: Report[] = droppedBy(situation.calendar, situation.record, step.record.plan!.since);
   const span = takeoverGap(situation.calendar, situation.record);
   if (span !== undefined) passed.push({ kind: "takeover gap", span });
@@ -57,7 +63,8 @@ function chooseStep(situation: Situation): Step {
     }
   }
   const draft = endWaiting(endRun(stored, situation), situation);
-  // The wait after a second loss counts from this write.
+  // A second lost run is recorded in a write of its own, because the wait before the last attempt counts from that
+  // write.
   if (draft.reports.some(({ kind }) => kind === "second loss")) return { kind: "write", ...draft };
   const next = calendar === undefined
     ? nextOfOnce(draft.record, situation)
@@ -97,7 +104,7 @@ function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situat
   }
   // 5. A failed or blocked run is tried again after its backoff.
   const idle = isPaused ? waitFor("pause", Infinity) : waitFor("next firing", starts.next(since, now) - now);
-  // Another run that waits for the row as long as the last one did would make the next firing late.
+  // A blocked firing is tried again only if there is time before the next firing for a run as long as its last one.
   const fitsIn = (firing: Firing): boolean =>
     !isLongBlocked(firing) || catchUp === "all" || firing.run.duration! < idle.ms;
   if (!ready.some(fitsIn)) return idle;
@@ -114,15 +121,22 @@ function askedFor(record: JobRecord, { control, now, age }: Situation): Due[] {
   return at === undefined ? retries : [due("trigger", firstAttempt(at, true), Math.max(0, now - at)), ...retries];
 }
 
-/** A record keeps one waiting firing beside its last run, and its `trigger` can mark only one of the two. */
+/**
+ * Whether the record has room for a run that an operator has asked for. A record holds only one waiting firing beside
+ * its last run, and its field `trigger` can mark only one of the two as triggered.
+ */
 function hasRoom({ cause, attempt }: Due, waiting: readonly Firing[], { control }: Situation): boolean {
   const hasTriggered = waiting.some(({ isTriggered }) => isTriggered);
   if (cause === "trigger") return hasTriggered || waiting.length < 2;
-  // While a trigger is among the commands, only that mark keeps it from running twice.
+  // Retrying a triggered firing overwrites the record's `trigger`. While the commands still hold a trigger, only that
+  // field keeps it from running twice, so such a retry waits.
   return waiting.length < 2 && !(attempt.isTriggered && (hasTriggered || control.trigger !== undefined));
 }
 
-/** Returns the earliest next attempt of some firings. `age` keeps a runner's wrong clock from prolonging the wait. */
+/**
+ * Returns the earliest next attempt of these firings, or the wait for it. A backoff counts from the recorded end of the
+ * run, but no later than from when this member saw the record (`age`), so a runner's wrong clock cannot prolong it.
+ */
 function again(firings: readonly Firing[], isHolding: boolean, { rules, now, age }: Situation): Due | WaitStep {
   const lateByOf = (firing: Firing): number => {
     const { run: { outcome, startedAt, duration }, lostAt } = firing;
@@ -137,7 +151,7 @@ function again(firings: readonly Firing[], isHolding: boolean, { rules, now, age
   return due("earlier attempt", attemptAfter(firing, rules), lateBy);
 }
 
-/** Moves the plan past the firings that a run begins or skips. */
+/** Returns the step that begins a run. Its record has the plan moved past the firings that the run begins or skips. */
 function begin(next: Due, draft: Draft, situation: Situation): RunStep {
   const { calendar, control, now } = situation;
   const { cause, attempt: { at }, lateBy } = next;
@@ -147,7 +161,8 @@ function begin(next: Due, draft: Draft, situation: Situation): RunStep {
   }
   const { record, reports } = makeRoom(next, draft, situation);
   const isFiring = cause === "firing";
-  // An operator's run replaces the last one in the record, which may be why firings were skipped.
+  // A triggered or retried run also records the firings skipped so far. It replaces the last run in the record, and the
+  // warning needs that last run, whose length may be why they were skipped.
   const since = isFiring ? at! : cause === "earlier attempt" ? calendar.since : skippedUntil(calendar);
   const reported = Math.max(calendar.since, record.reported ?? 0);
   const passed: Report[] = [{ kind: "skipped", span: [reported, isFiring ? since - 1 : since] }];
@@ -164,7 +179,10 @@ function begin(next: Due, draft: Draft, situation: Situation): RunStep {
   };
 }
 
-/** Adds the firings that are too late, and this member's plan, if there is anything to write. */
+/**
+ * Completes a write without a run: it adds this member's plan, and reports the firings that are too late to begin.
+ * Returns `draft` unchanged if nothing needs to be written.
+ */
 function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, now }: Situation): Draft {
   if (calendar === undefined) return draft;
   const [{ record, reports }, { timetable, since, inChargeSince }] = [draft, calendar];
@@ -173,7 +191,8 @@ function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, n
   const tooLate = skips ? lastOwed(calendar, reported, now - MISSED_AFTER) : undefined;
   // A listing needs `catchUp` to count the firings that were given up, and earlier releases do not record it.
   const lacksCatchUp = record.givenUp !== undefined && timetable.catchUp === "all" && record.plan!.catchUp !== "all";
-  // Members without a leader would take turns at replacing each other's pattern.
+  // Only the leader updates an outdated plan. Otherwise members with different patterns would keep overwriting each
+  // other.
   const isOutdated = isLeader &&
     (lacksCatchUp || record.plan!.since < inChargeSince! || !isPlanOf(timetable, record.plan!) ||
       // The firings of a pause are reported as it ends. The next firing, whose write would do that too, may be months away.

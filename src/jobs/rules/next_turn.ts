@@ -22,9 +22,15 @@ import { takeoverAfter } from "./takeover.ts";
 const TIME_TO_ELECT = 2000;
 /** How long a leader can leave a run unclaimed before any other member claims it, in ms. */
 const TIME_TO_CLAIM = 4000;
-/** How many ms longer an unlisted member waits before it goes on without the lead. It exceeds `LEADERS_HEAD_START`. */
+/**
+ * How many ms longer a member that the platform does not list waits before it runs a job without the lead. It exceeds
+ * `LEADERS_HEAD_START` in `runs/turns.ts`, so that listed followers wake first.
+ */
 const LISTED_GO_FIRST = 3000;
-/** The time that a live member gets to withdraw a claim or record an outcome, in ms. It exceeds its longest retry. */
+/**
+ * The ms that a live runner gets to withdraw a claim or record an outcome. It exceeds the longest pause between
+ * retries.
+ */
 const TIME_TO_RECORD = 5000;
 
 /** What one member knows when a step is due. Moments are in monotonic ms, and durations in ms. */
@@ -34,7 +40,7 @@ export interface TurnFacts {
   readonly now: number;
   /** The version of the record that the step would replace. */
   readonly base: Version;
-  /** How long this member had seen that version when it checked its `role`. */
+  /** How long this member had known `base` at the moment when it checked its `role`. */
   readonly age: number;
   /** How long the step has been due. Infinity for a step that begins no run. */
   readonly lateBy: number;
@@ -50,7 +56,7 @@ export interface TurnFacts {
   readonly role: "leader" | "needs lead" | Bypass;
 }
 
-/** What a member knows that lacks the job's lead, and may run the job under a lease in the record. */
+/** The facts of a member that does not lead the job, but may run it all the same under a lease in the record. */
 export interface Bypass {
   /** How long the leader has had reason to take the step. Undefined if the member cannot tell. */
   readonly dueFor: number | undefined;
@@ -101,9 +107,10 @@ export function nextTurn(facts: TurnFacts, before: WaitStarts): "now" | TurnWait
 }
 
 /**
- * A live runner may have lost the lead only because the store was away. It needs the store to record that it has begun
- * no work or has finished, so its time counts from the store's return. It gets that time once for each version, because
- * a store that keeps failing would otherwise prevent a takeover.
+ * Begins the wait for the last runner if the store has just failed. A live runner may have lost the lead only because
+ * of that outage. It needs the store to record that it has finished or never began, so its time counts from the store's
+ * return. It gets that time once for each version of the record, or a store that keeps failing would prevent any
+ * takeover.
  */
 function withRunnerWait({ base, now, storeFailedAt = -Infinity }: TurnFacts, starts: WaitStarts): WaitStarts {
   const begins = isRunning(base.record) && now - storeFailedAt < TIME_TO_RECORD && starts.runner?.base !== base;
@@ -122,7 +129,10 @@ function untilRunnerHadTime({ id, base, now, rerun, isRunnerAlive }: TurnFacts, 
   return mayKnowMore ? seenAt + TIME_TO_RECORD - now : 0;
 }
 
-/** A leader with an obstacle stands aside too, because members beyond its reach may have none. */
+/**
+ * Returns the ms for which a member with an obstacle, such as a run that failed there, still lets the others go first.
+ * A leader waits too, because members that it cannot reach may be free of obstacles.
+ */
 function untilOthersHadTime({ age, lateBy, yieldTime }: TurnFacts): number {
   return yieldTime === undefined ? 0 : yieldTime - Math.min(age, lateBy);
 }
@@ -132,15 +142,17 @@ function untilLeaderHadTime({ base: { record, seenAt, readAt }, now, role }: Tur
   if (role === "leader") return 0;
   if (role === "needs lead") return Infinity;
   const { dueFor, vacantFor = -Infinity, settle, leaderGrace } = role;
-  // Only a read shows that the leader has left the run unclaimed, and not if the store may have lost the leader's claim.
+  // The run counts as unclaimed only up to this member's last read. A missing or restored record proves nothing,
+  // because the store may have lost the leader's claim.
   const isUnclear = dueFor === undefined || record === undefined || record.isRestored;
   const unclaimedFor = isUnclear ? 0 : readAt - Math.max(seenAt, now - dueFor);
   return unclaimedFor >= TIME_TO_CLAIM + settle + leaderGrace ? 0 : TIME_TO_ELECT + leaderGrace - vacantFor;
 }
 
 /**
- * The listed members get their time after all other waits, which hold them up as well. They get none if they have left
- * the last run to this member, because they may not have declared the job.
+ * Makes a member that the platform does not list wait for those that it lists. This wait begins after all others,
+ * because those hold up the listed members too. It is skipped if this member had the last run, since the listed members
+ * may not have declared the job.
  */
 function waitForListed({ id, base, now, role }: TurnFacts, starts: WaitStarts): TurnWait | undefined {
   if (typeof role === "string" || !role.isBesideListed || base.record?.last?.runner === id) return undefined;

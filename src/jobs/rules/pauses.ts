@@ -8,10 +8,13 @@
 import type { Control, Span } from "../records/commands.ts";
 import type { Firings } from "./firings.ts";
 
-/** Beyond this many the shortest is forgotten, and its firings count as missed. */
+/** The most earlier pauses that are kept. Beyond that the shortest is forgotten, and its firings count as missed. */
 const EARLIER_PAUSES = 8;
 
-/** Returns the control of a job that is paused at `now`. It owes no firing up to `since`. */
+/**
+ * Returns `control` with a pause that begins at `now`. Earlier pauses that ended by `since` are dropped, because the
+ * job owes no firing up to that time.
+ */
 export function withPause(control: Control, now: number, since: number): Control {
   if (control.isPaused) return { ...control, exempt: undefined };
   const kept = pausesIn(control).filter(([, to]) => to > since)
@@ -19,10 +22,11 @@ export function withPause(control: Control, now: number, since: number): Control
   return { ...control, isPaused: true, pausedAt: now, earlierPauses: kept.length > 0 ? kept : undefined };
 }
 
-/** Returns a job's pauses by their start. One that goes on ends at Infinity. */
+/** Returns a job's pauses, sorted by their start. A pause that still lasts ends at Infinity. */
 export function pausesIn({ isPaused, pausedAt = 0, resumedAt = 0, earlierPauses = [] }: Control): Span[] {
   if (!isPaused && resumedAt === 0) return [];
-  // Only `resumedAt` is corrected for an operator's clock that is ahead.
+  // An operator's clock may be ahead. Members correct `resumedAt` for that but not the earlier pauses, so it limits
+  // them.
   const pauses = earlierPauses.map(([from, to]): Span => [from, Math.min(to, resumedAt)]);
   pauses.push([pausedAt, isPaused ? Infinity : resumedAt]);
   return pauses.filter(([from, to]) => from < to).sort(([one], [other]) => one - other);

@@ -7,7 +7,7 @@
 import { hashOf } from "../../core/util/hash.ts";
 import type { Firings } from "./firings.ts";
 
-/** The most of the time between two firings that a delay takes, so that the firings begin in their order. */
+/** A delay takes at most this fraction of the time until the next firing, so that firings begin in their order. */
 const MOST_DELAY = 0.9;
 
 /** Delays each firing by a part of `jitter` that every member computes alike. */

@@ -18,18 +18,21 @@ export interface Situation {
   readonly rules: AttemptRules;
   /** In ms since the Unix epoch. */
   readonly now: number;
-  /** The ms since this member first saw the record. */
+  /** The ms since this member first saw this version of the record. */
   readonly age: number;
   readonly isLeader: boolean;
-  /** Whether the store was away just now, which explains a run that has no outcome. */
+  /**
+   * Whether the store has just had an outage. A run without an outcome then counts as lost to the outage, not to a
+   * crash.
+   */
   readonly wasStoreAway: boolean;
   /** Undefined for a `runOnce`. */
   readonly calendar?: Calendar;
-  /** Whether the record's firing had ended before this call of `runOnce`, which then begins anew. */
+  /** Whether the record's last run had used up the attempts before this call of `runOnce`, which then starts afresh. */
   readonly isNewCall?: boolean;
 }
 
-/** What the member whose write is stored tells the log, so that the cluster says it once. */
+/** An event to log once a write is stored. Only the member that made the write logs it, so the cluster logs it once. */
 export type Report =
   | { readonly kind: "given up"; readonly firing: Firing; readonly by: GivenUpBy }
   | { readonly kind: "second loss" | "cancelled"; readonly firing: Firing }
@@ -50,13 +53,13 @@ export interface Due {
   readonly kind: "run";
   readonly cause: "firing" | "trigger" | "retry" | "earlier attempt";
   readonly attempt: Attempt;
-  /** The ms since then. */
+  /** The ms since the run became due. */
   readonly lateBy: number;
 }
 
-/** A run to claim, on top of the draft. */
+/** A run to claim. The claim is added to the draft's record, and both are stored in one write. */
 export interface RunStep extends Due, Draft {
-  /** The ms for which the job's leader has had a run to begin. */
+  /** The ms for which the job's leader could have begun a run. A follower steps in if this grows too long. */
   readonly dueFor: number;
 }
 

@@ -8,8 +8,8 @@
 import { isRunning, type JobRecord } from "../records/record.ts";
 
 /**
- * Returns the ms for which a member must have seen a text before it may replace it, or Infinity. `isLeader` says whether
- * it holds the election's lease now, after it has seen the text.
+ * Returns the ms for which a member must have seen this version of the record before it may replace it, or Infinity.
+ * `isLeader` says whether the member holds the election's lease, and must be checked after the version was seen.
  */
 export function takeoverAfter(record: JobRecord | undefined, isLeader: boolean): number {
   if (!isRunning(record)) return 0;

@@ -19,8 +19,9 @@ const DAILY_GAP = 20 * 3_600_000;
 /**
  * Counts the firings that were given up, and that no operator has cancelled, retried or dismissed.
  *
- * Unless every firing matters, a later run that succeeds takes the place of one that was given up, and so does the second
- * firing after it. The next night's success does not hide a lost night, or an operator might never see that.
+ * Without `needsEachFiring`, a firing stops counting once a later run has succeeded, or the second firing after it is
+ * due. For a job that runs daily or less often, the next scheduled success does not end the count, because an operator
+ * might otherwise never see that a night was lost.
  */
 export function countUndone(
   record: JobRecord | undefined,
@@ -41,15 +42,19 @@ export function countUndone(
   const trigger = succeededTrigger(record) ?? -Infinity;
   const isReplaced = ({ at, isTriggered }: Retriable): boolean => {
     if (needsEachFiring) return false;
-    // Only a success resets `failures`, and the field outlasts the claim of the next run.
+    // `failures` is 0 only if a run has succeeded since. Unlike the last outcome, it stays when the next run is
+    // claimed.
     return trigger > at || (record.failures === 0 && (isTriggered || !isDailyOrRarer(firings, at)));
   };
-  // The latest come first, so each scrape asks the pattern about only one of those that have expired.
+  // Asking the pattern is slow. The list is sorted latest first, so the search can stop at the first expired firing.
   const expired = givenUp.findIndex(hasExpired);
   return givenUp.slice(0, expired < 0 ? undefined : expired).filter((firing) => !isReplaced(firing)).length;
 }
 
-/** Returns the time of the triggered firing that has run last, if it has succeeded. The record lists any other outcome. */
+/**
+ * Returns the time of the triggered firing that ran last, if it has succeeded. The record does not store that success,
+ * but lists the firing as ended or unfinished in every other case.
+ */
 function succeededTrigger(record: JobRecord): number | undefined {
   const others = [
     ...endedIn(record),
@@ -58,7 +63,9 @@ function succeededTrigger(record: JobRecord): number | undefined {
   return others.some(({ at, isTriggered }) => isTriggered && at === record.trigger) ? undefined : record.trigger;
 }
 
-/** It looks at two gaps, because a frequent job with office hours has one long gap each night. */
+/**
+ * Checks the next two gaps between firings, because a frequent job with office hours also has one long gap each night.
+ */
 function isDailyOrRarer(firings: Firings, at: number): boolean {
   const next = firings.after(at);
   return next - at >= DAILY_GAP && (next === Infinity || firings.after(next) - next >= DAILY_GAP);

@@ -33,7 +33,7 @@ const DROPPED_COUNTED = 100;
 export interface Skip {
   readonly settings: Timetable & { readonly poll: number };
   readonly control: Control;
-  /** The run before them, as it was stored. */
+  /** The last run before the skipped firings, as the record had it. */
   readonly last: RunInfo | null;
 }
 
@@ -45,7 +45,10 @@ export function reportSkip(job: Job, span: Span, skip: Skip): void {
   }
 }
 
-/** As {@linkcode reportSkip}, for the time between the old pods' last renewal of a former lock and its takeover. */
+/**
+ * As {@linkcode reportSkip}, for a migration from another election library. `span` lies between the old pods' last
+ * renewal of their lock and its takeover by the members.
+ */
 export function reportGap(job: Job, span: Span, firings: Firings, control: Control): void {
   const why =
     "the members were still taking over from the pods of the former lock, or had not declared the schedule yet. " +
@@ -95,7 +98,7 @@ interface Skipped {
   readonly last: number;
   readonly count: number;
   readonly hasMore: boolean;
-  /** Whether they are not due yet. */
+  /** Whether the last of the firings is not due yet. */
   readonly isAhead?: boolean;
 }
 
@@ -110,7 +113,10 @@ function warnOfSkipped(job: Job, { first, last, count, hasMore, isAhead }: Skipp
   });
 }
 
-/** Warns that the firings in a span are made up. A job that comes back under an old name would repeat them. */
+/**
+ * Warns that the missed firings in a span are about to be made up. That may be unwanted, as when a job is declared
+ * again under a name that was last used long ago.
+ */
 export function reportCatchUp(
   job: Job,
   span: Span,
@@ -130,7 +136,7 @@ function timesIn(firings: Firings, [since, until]: Span, most: number): number[]
   return times;
 }
 
-/** Names what held the job up when the firing `first` had its last chance. */
+/** Returns the likely reason why the firing `first` did not begin before it was too late to make it up. */
 function causeOf({ health: { trouble }, host: { clock } }: Job, first: number, skip: Skip): string {
   const { settings: { starts, starts: { firings }, catchUp, poll, declaredAt }, control, last } = skip;
   const start = starts.of(first);
@@ -167,7 +173,7 @@ export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }
     trigger: "since it was triggered again",
   }[by];
   const isRetriable = retriableIn(job.store.known?.record).some((each) => each.at === at);
-  // The line before this one has the error of a last attempt.
+  // After a failed last attempt the error is left out, because the failure's own log line has just shown it.
   const cause = by === "limit" && outcome === "failed" ? "" : `: ${error}`;
   const ending = isRetriable ? `${why}${cause}. To finish it, "retry" it` : `for good${cause}`;
   job.counts.givenUp += 1;
@@ -186,14 +192,14 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
   const { clock, over } = job.host;
   const startedAt = clock.wall();
   const next = firings.after(Math.max(at, startedAt));
-  // A run that makes up a firing may begin just before the next.
+  // A run that makes up a missed firing may begin just before the next one is due, so every run gets a minimum time.
   const limit = Math.max(next, startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
   let cancel = (): void => {};
   const watch = (): void => {
     const left = limit - clock.wall();
     if (left > 0) return void (cancel = clock.after(Math.min(left, LONGEST_SLEEP), watch));
     job.counts.overruns += 1;
-    // The abort has its own line.
+    // An aborted run gets no warning here, because the abort has been logged.
     if (job.current?.runLease.signal.aborted) return;
     const text = `is still running for ${timeText(at)}, past its next firing of ${timeText(next)}`;
     job.warn("run-overrun", `${text}. No firing begins until the work returns${remedyFor(job)}`, job.current?.fields);

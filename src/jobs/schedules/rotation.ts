@@ -10,32 +10,37 @@ import { type JobRecord, MISSED_AFTER } from "../records/record.ts";
 
 /** The most members that get a turn before one whose run has failed gets its next. */
 const MOST_TURNS = 8;
-/** That member also waits this many ms for each such turn, so the one that has failed longest ago goes first. */
+/**
+ * A member whose run has failed waits this many ms for each turn that the others still have. So the member whose
+ * failure is the oldest goes first.
+ */
 const TURN_WAIT = 50;
 
 /** One member's part in the rotation of one schedule. */
 export class Rotation {
   readonly #job: Job;
-  /** After a run has failed here: the failures in a row from which this member takes its turn again. */
+  /**
+   * Set while this member stands aside after a failed run. It competes again once the record's `failures` reach this.
+   */
   #returnsAt: number | undefined;
 
   constructor(job: Job) {
     this.#job = job;
   }
 
-  /** How long this member lets the others go first if it is hindered, in ms. */
+  /** How long this member lets the others go first while it has an obstacle to running the job, in ms. */
   get yieldTime(): number {
     return TURN_WAIT * Math.min((this.#returnsAt ?? Infinity) - this.#failures(), MOST_TURNS);
   }
 
-  /** Takes the outcome of a run on this member. */
+  /** Stands aside after a run that has failed on this member, and stops doing so after any other outcome. */
   afterRun({ last, failures }: JobRecord): void {
-    // A member without peers may have others beyond its reach.
+    // A member that knows no peers assumes the most, because members that it cannot reach may share the store.
     const others = Math.min(this.#job.host.roster.size - 1 || Infinity, MOST_TURNS);
     this.#standAside(last!.outcome === "failed" ? failures + others : undefined);
   }
 
-  /** Returns to the job once the others have failed too, or have left it `overdueFor` too many ms. */
+  /** Stops standing aside once the others have failed too, or a firing is overdue by more than `MISSED_AFTER` ms. */
   review(overdueFor: number): void {
     if (this.#returnsAt === undefined) return;
     if (this.#failures() >= this.#returnsAt || overdueFor > MISSED_AFTER) this.#standAside(undefined);

@@ -1,6 +1,9 @@
 /**
  * One member's part in a schedule: what it tells `nextStep`, and when it reads.
  *
+ * `Turns` runs the loop, and calls this class for all that is special to a schedule. A firing is one due time of the
+ * pattern. The job's leader normally runs it and sends the new record to its peers, so followers rarely read the store.
+ *
  * @module
  */
 
@@ -28,9 +31,15 @@ import { Rotation } from "./rotation.ts";
 import { staggerOf } from "./stagger.ts";
 
 /**
- * The ms from a firing to the next read, unless the leader tells of it, and the most that an overdue job adds. The runner
- * reads before the others, so that it corrects a record that has lost its run before they repeat the firing. A runner
- * without the lead reads after them too, because the leader may have restored an older record, and acts on that.
+ * The times until the next read of the record, in ms.
+ *
+ * After its own run, a member reads after `runner`. That is before the other members read, so it can restore a record
+ * that has lost the run before they repeat the firing. A runner without the lead reads again after `withoutLead`,
+ * because the leader may have restored an older record meanwhile. A read up to `early` before those times counts for
+ * them.
+ *
+ * The other members read `others` after a firing is due, unless the leader sends them the record. While the leader has
+ * told of a run in progress, they read only after `heard`. For an overdue job, the wait grows by up to `overdue`.
  */
 const RECORD_LOOK = {
   runner: 3000,
@@ -50,7 +59,7 @@ export interface ScheduleSettings extends Timetable {
   readonly rerun: boolean;
   readonly poll: number;
   work(context: JobContext & { readonly at: Date }): unknown;
-  /** Returns whether the application has been told. */
+  /** Passes on what the work has thrown. Returns whether a callback of the application has received the error. */
   onError(error: unknown, at: Date): boolean;
 }
 
@@ -61,12 +70,14 @@ export class Scheduler implements Agenda {
   readonly #settings: ScheduleSettings;
   readonly #rotation: Rotation;
   readonly #commands: CommandWatch;
-  /** Earlier firings are too many to make up, as of `countedAt`. */
+  /**
+   * The firings up to `since` are skipped, because only a limited number is made up. Computed at the time `countedAt`.
+   */
   #backlog = { since: 0, countedAt: -Infinity };
   #trouble: TroubleLog | undefined;
-  /** The time in the future that this member has last warned of. */
+  /** The record's time in the future of which this member has last warned, so that it warns once for each such time. */
   #warnedOf: number | undefined;
-  /** The run whose next attempt the last step has waited for. */
+  /** The last run of the firing that was waiting for another attempt at the previous step, if any. */
   #awaited: RunInfo | null = null;
 
   constructor(job: Job, settings: ScheduleSettings) {
@@ -114,15 +125,16 @@ export class Scheduler implements Agenda {
     const job = this.#job;
     const { record, readAt } = job.store.known!;
     const { starts } = this.#settings;
-    // The next claim may drop the oldest firing that was given up, and an operator may have retried it since the last poll.
+    // The record's list of given-up firings is full, so the next claim may drop the oldest. An operator may have
+    // retried that firing since the last poll, so the commands are read first.
     if (
       record?.givenUp !== undefined && !job.isFollower() &&
       endedIn(record).length + unfinishedIn(record).length > this.rules.retriable
     ) return this.#commands.prepare(job, job.host.clock.now());
-    // The leader may have left a firing because of a pause of which this member has not heard.
+    // Before a follower runs an overdue firing, it reads the commands: the leader may be obeying a new pause.
     const mayStepIn = this.#job.isFollower() && !isRunning(record) &&
       starts.of(starts.firings.after(this.#sinceIn(record))) + RECORD_LOOK.runner <= job.host.clock.wall();
-    // The last run may have been cancelled since the last poll.
+    // Before a run is repeated, the commands are read too, because it may have been cancelled since the last poll.
     const mayRepeat = !job.isFollower() && (isRunning(record) || waitingIn(record).length > 0);
     return this.#commands.prepare(job, mayRepeat || (mayStepIn && !this.#control.isPaused) ? readAt : -Infinity);
   }
@@ -132,10 +144,11 @@ export class Scheduler implements Agenda {
     const { starts } = this.#settings;
     const looks = job.isLeader() ? [RECORD_LOOK.runner] : [RECORD_LOOK.runner, RECORD_LOOK.withoutLead];
     const own = looks.find((ms) => ms > ranAgo + RECORD_LOOK.early);
-    // A Lease loses no write in a failover, and peers that have heard of the run can restore a deleted one.
+    // The runner's extra reads are skipped in a Kubernetes Lease (`writesConflict`) if there are peers. A Lease loses
+    // no write in a failover, and if it is deleted, the peers that have heard of the run restore the record.
     if (own !== undefined && !(job.client.traits.writesConflict && job.host.roster.size > 1)) return own - ranAgo;
     if (isRunning(record)) return job.store.known!.isHeard ? RECORD_LOOK.heard : RECORD_LOOK.others;
-    // A member that has never seen the record would take its loss for a first start.
+    // Read again soon. A member that has never seen the record would mistake a lost record for the job's first start.
     if (record === undefined) return RECORD_LOOK.others;
     if (this.#control.isPaused) return LONGEST_SLEEP;
     const untilNext = starts.of(starts.firings.after(this.#sinceIn(record))) - job.host.clock.wall();
@@ -159,7 +172,8 @@ export class Scheduler implements Agenda {
     if (isLeader && trigger !== undefined && trigger === record?.trigger && !isRunning(record)) {
       this.#commands.confirm(job.name, trigger);
     }
-    // An operator cancels a waiting firing in its record, so no member's write reports that.
+    // The leader logs the cancel of a waiting firing. The operator writes that into the record directly, so there is no
+    // member's write that would report it.
     if (isLeader && record?.last?.isCancelled && isSameRun(record.last, this.#awaited)) logCancel(job, record.last);
     this.#awaited = step.kind === "wait" ? waitingIn(record)[0]?.run ?? null : null;
     this.#rotation.review(isPaused ? 0 : now - starts.of(starts.firings.after(since)));
@@ -173,14 +187,18 @@ export class Scheduler implements Agenda {
     }
   }
 
-  /** A leader with another pattern or another time has its own firings. */
+  /**
+   * Returns undefined if the leader has another pattern or its clock may be behind, since the run may not be due for
+   * it.
+   */
   dueFor(step: RunStep | WriteStep, { record }: Situation): number | undefined {
     if (step.kind !== "run" || !isPlanOf(this.#settings, record!.plan!)) return undefined;
     return this.#agreesWithLeader(record!, step.dueFor) ? step.dueFor : undefined;
   }
 
   report(report: Report, { record, control, calendar }: Situation): void {
-    // Any other job that throws only has to wait for its next firing, and the failure has its own line.
+    // A failed firing is reported as given up only if the job has retries or makes up every firing. Any other job just
+    // waits for its next firing, and the failure itself has been logged.
     const needsEachFiring = this.rules.retries > 0 || this.#settings.catchUp === "all";
     if (report.kind === "given up" && (needsEachFiring || report.firing.run.outcome === "lost")) {
       reportGivenUp(this.#job, report.firing, report.by, this.rules);
@@ -224,8 +242,9 @@ export class Scheduler implements Agenda {
   }
 
   /**
-   * Whether this member's clock is not far ahead of the leader's. A run that it saw soon after its time shows that, also if
-   * the leader cannot answer because it is blocked or of an earlier release.
+   * Whether this member's clock is known not to be far ahead of the leader's. It is known if this member saw the
+   * leader's last run in the record soon after the run's own times. That works even if the leader is blocked, or is of
+   * a release that does not answer. Otherwise the leader is asked for its time.
    */
   #agreesWithLeader(stored: JobRecord, dueFor: number): boolean {
     const { store: { known }, host: { clock } } = this.#job;
