@@ -192,7 +192,8 @@ export class Democracy extends TypedEvents implements Election {
    *
    * @param names The shard names. Each shard is a separate election.
    * @param handlers `start` and `stop` are called for each shard that this member owns.
-   * @param options `patience` is how long a moving shard waits for `start` and `stop`, and `settle` delays `start`, in ms.
+   * @param options `patience` is how long a moving shard waits for `start` and `stop`, and `settle` delays `start`.
+   *   Both are in ms.
    * @returns A handle for looking up owners and changing the set of shards.
    * @throws {TypeError | RangeError} If a name, handler or option is invalid.
    * @throws {ClosedError} If the member is closed.
@@ -273,8 +274,8 @@ export class Democracy extends TypedEvents implements Election {
    *
    * If a late renewal restores a lease that seemed to have expired, `work` starts again with the same token.
    *
-   * A member that never calls this can lead too, and `work` then runs nowhere. Give it `eligible: false`, or use a named
-   * election. A member that has waited behind such a leader for 30 s warns once.
+   * A member that never calls this can lead too, and `work` then runs nowhere. Give such a member `eligible: false`, or
+   * use a named election. A member that has waited behind such a leader for 30 s warns once.
    *
    * @param work See {@linkcode Democracy.lead}. If it returns while the member still leads, it runs again only at the
    *   next leadership.

@@ -4,7 +4,7 @@
  *
  * A _hand-over_ gives the lead away without letting the work of two leaders overlap. It has three steps:
  *
- * - If a successor is named, the loop checks that this member can lead. Otherwise the hand-over fails, and the work
+ * - If a successor is named, the loop checks that the successor can lead. If not, the hand-over fails, and the work
  *   goes on.
  * - The work is aborted, and gets `patience` to end. The lease is kept meanwhile, but the view is _silenced_, so that
  *   `isLeader()` is false. A job's run first gets time to finish by itself.
@@ -122,7 +122,7 @@ export class ElectionHandle {
   readonly election: string | undefined;
   /** How long a hand-over lets the work go on, in ms. */
   readonly patience: number;
-  /** Set once the member has left the election. The handle then knows no leader. */
+  /** Set once the member has withdrawn from the election. `known` is `null` from then on. */
   hasWithdrawn = false;
   readonly #owner: HandleOwner;
   readonly #target: EventSink;

@@ -19,11 +19,14 @@ export function keptBy(handles: readonly ElectionHandle[]): string[] {
 export interface Closing {
   /** Tells the loop to stop being a candidate, and to hand over all leads except those in `keep`. */
   stepDown(keep: readonly string[]): void;
-  /** Creates the error that ends the waits for a lead. */
+  /** Creates the error for the calls of `lead` that are still waiting for the lead. */
   error(): ClosedError;
 }
 
-/** Aborts all work, because the member closes. Returns a promise if the member has to stay until some of it has ended. */
+/**
+ * Aborts all work, because the member closes. If some work has not ended yet, returns a promise for its end, until
+ * which the member has to stay in the cluster.
+ */
 export function quitAll(
   handles: readonly ElectionHandle[],
   owner: HandleOwner,

@@ -20,7 +20,7 @@ export interface Identity {
   readonly cluster: string;
   /** A random id. The member's own `id` would not do, because two processes can have the same. */
   readonly member: string;
-  /** Whether nobody chose the cluster's name, so that another service may have the same. */
+  /** Whether the cluster has the default name, which another service that uses the same database may have too. */
   readonly isUnnamed: boolean;
   readonly log: Log;
   /** Logs a `configuration` warning, unless this member's fences have already logged the same text. */
@@ -51,7 +51,7 @@ export interface FiringId {
 
 /** What is known after `fence()` has failed to lock its row. */
 export interface FailedFence {
-  /** The ms for which a frozen process can keep the row locked. */
+  /** The ms for which a process that hangs in the middle of a transaction can keep the row locked. */
   readonly lockLimit: number;
   /** Whether `fence()` saw another transaction hold the row. If not, the database may only have been slow or down. */
   readonly hasMetRival: boolean;

@@ -50,7 +50,7 @@ export type News = Exclude<
 export interface HostStart {
   /** The URL of the worker entry, if it is not next to this file. */
   readonly workerUrl: string | undefined;
-  /** Whether leadership takes effect only after its token is minted. */
+  /** Whether leadership takes effect only once the option `fencing` has supplied its token. */
   readonly fenced: boolean;
   readonly witness?: Witness;
   /** How to find the address to bind, if the settings have none. */
@@ -144,7 +144,8 @@ export class Host {
     this.user = {
       timeout: settings.timeout,
       signal: this.#ended.signal,
-      // A store may give the same warning on this thread and on the witness's thread.
+      // Each text is logged once, because a store may give the same warning on this thread and on the extra thread that
+      // calls the witness while this one is blocked.
       warn: warnOnceTo(log),
       silentPeers: handlers.silentPeers,
       mayLead: handlers.mayLead,
@@ -237,7 +238,8 @@ export class Host {
   }
 
   #isWorkerRunning(): boolean {
-    // A loop that has not started has nothing to hand over. A loop on this thread cannot run while it blocks.
+    // Waiting helps only for a running worker. A loop that has not started has nothing to hand over, and a loop on this
+    // thread cannot run while this thread blocks.
     return this.#bound && !this.#over && this.#settings.isolation === "worker";
   }
 

@@ -54,7 +54,7 @@ export interface JobHost {
   readonly store: Witness | undefined;
   /** What the calls to a store need of this member, such as its timeout and where warnings go. */
   readonly user: StoreUser;
-  /** Whether nobody chose the cluster's name, so that another service may have the same. */
+  /** Whether the cluster has the default name, which another service that uses the same store may have too. */
   readonly isUnnamed: boolean;
   /** Aborts with a reason once the member has closed or failed. */
   readonly over: AbortSignal;
@@ -88,7 +88,7 @@ export interface JobHost {
   isBesideListed(): boolean;
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;
-  /** Stands in the election of a job. */
+  /** Makes the member a candidate in the election of a job. `target` receives the election's events. */
   enter(election: string, runs: Runs, target: EventSink): NamedHandle;
   /** Sends a value to the jobs of all live peers, at best effort. */
   publish(value: unknown): void;
@@ -106,7 +106,7 @@ const JOB_HOST = Symbol.for("@polis/democracy/job-host");
 /** The channel on which jobs publish. Members that have not subscribed, such as those of 0.2.0, ignore its messages. */
 const JOB_CHANNEL = "@polis/democracy/jobs";
 
-/** Makes `member` the host of the jobs that are given `democracy`. */
+/** Attaches a `JobHost` for `member` to the public `democracy` object, where {@linkcode jobHostOf} finds it. */
 export function hostJobs(
   democracy: object,
   member: LocalMember,

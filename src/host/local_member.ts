@@ -84,7 +84,7 @@ export class LocalMember {
   /** Unregisters the handlers of the process's exit and signals. */
   readonly #callOffExit: () => void;
   #closing: Promise<void> | undefined;
-  /** False once any call has asked to close without grace. */
+  /** False once any call has asked for a close that is not `graceful`. */
   #isGraceful = true;
   #joined = false;
   /** Without a witness: whether the list of voters includes this member. */
@@ -194,7 +194,7 @@ export class LocalMember {
     return this.#over.signal;
   }
 
-  /** Throws unless the member can begin to stand in all of these named elections. */
+  /** Throws unless the member can become a candidate in all of these named elections. */
   checkMayEnter(elections: readonly string[]): void {
     this.#wantMember("stand for election");
     this.named.checkFree(elections);

@@ -34,7 +34,7 @@ const LONGEST_ASIDE = 30_000;
  */
 const AS_LAST_RESORT = { first: 30_000, longest: 480_000 };
 
-/** A member's access to its `fencing`. It limits concurrent requests, so that many elections do not flood the server. */
+/** Calls a member's `fencing`. It limits concurrent requests, so that many elections do not flood the server. */
 export class Minter {
   readonly clock: Clock;
   /** Logs failures and the recovery. All elections share it, so that one outage is not logged for each of them. */
@@ -64,7 +64,10 @@ export class Minter {
     return new StandAside(first, Math.max(first, LONGEST_ASIDE), this.clock);
   }
 
-  /** Returns a token, or rejects when the request is cancelled or late. The first deadline is doubled `doublings` times. */
+  /**
+   * Returns a token. Rejects if the request is cancelled, fails or misses its deadline. `doublings` says how often the
+   * usual deadline is doubled.
+   */
   async mint(request: MintRequest, doublings: number): Promise<number> {
     const { clock } = this;
     const deadline = Math.max(this.#deadline, doubled(this.#deadline, doublings, DEADLINE.most));
@@ -73,7 +76,7 @@ export class Minter {
     const { signal } = call;
     let startedAt = Infinity;
     const expire = (): void => {
-      // Time in the queue does not count while the requests ahead get answers.
+      // A request that is still queued does not expire as long as `fencing` keeps answering the requests ahead of it.
       const left = Math.min(startedAt, this.#answeredAt) + deadline - clock.now();
       if (left > 0) cancel = clock.after(left, expire);
       else call.abort(new Error(`"fencing" did not answer within ${deadline} ms`));

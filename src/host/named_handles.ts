@@ -1,5 +1,6 @@
 /**
- * The named elections of one member, on the application's thread.
+ * The named elections of one member, on the application's thread. The member has a _handle_ for each election that it
+ * has entered. The handle sends commands to the _loop_, which runs the elections, and gets the loop's reports.
  *
  * @module
  */
@@ -40,7 +41,9 @@ export class NamedHandles {
     this.#owner = owner;
   }
 
-  /** Logs the advice once, as soon as the member stands in a named election. */
+  /**
+   * Logs advice that matters only for named elections. It is logged once, and not before the member has entered one.
+   */
   advise(advice: string | undefined): void {
     this.#advice = advice;
     if (advice === undefined || this.#hasAdvised || this.#handles.size === 0) return;
@@ -73,7 +76,7 @@ export class NamedHandles {
     throw new RangeError(`A member can be a candidate in at most ${LIMITS.elections} named elections, got ${count}`);
   }
 
-  /** Stands in an election whose name is free. `target` receives its events. */
+  /** Makes the member a candidate in an election whose name is free. `target` receives the election's events. */
   enter(
     election: string,
     terms: ElectionTerms & Pick<HandleOptions, "isShard" | "runs">,

@@ -3,8 +3,6 @@
  * `@polis/democracy/testing`. A store offers its hooks as `StoreTraits`. What jobs need of a member is in
  * `job_host.ts`.
  *
- * The symbol comes from the global registry, because the npm package has a copy of this module in each entry point.
- *
  * @module
  */
 
@@ -50,7 +48,7 @@ export type ShareThread = (user: ThreadUser) => () => void;
  */
 export type ThreadOffer = { locate(): ShareThread } | "needless";
 
-/** A test's replacement for the real clock and loop. */
+/** A test's replacement for the real clock, and for the loop that runs the election. */
 export interface Platform {
   readonly clock: Clock;
   /**
@@ -60,7 +58,7 @@ export interface Platform {
   readonly scope: string;
   /** The timers for a hand-over's wait for the work. Set them if `clock` does not advance by itself. */
   readonly timers?: Pick<Clock, "after">;
-  /** Wraps the promise of a hand-over that has to wait for work. */
+  /** Wraps the promise of a hand-over that has to wait for work, so that the test's tools can observe the wait. */
   readonly watch?: (handOver: Promise<void>) => Promise<void>;
   /** Called when a job's work has begun. */
   readonly onWork?: (work: Promise<void>, signal: AbortSignal) => void;
@@ -68,6 +66,7 @@ export interface Platform {
   start(): Thread<LoopCommand, LoopReport>;
 }
 
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const PLATFORM = Symbol.for("@polis/democracy/platform");
 
 /** Returns options for a member that runs on `platform` and leaves the process's exit and signals alone. */

@@ -9,8 +9,8 @@
  *
  * Both calls must be linearizable: a read returns the text of the latest swap that succeeded before it began. A cache,
  * a lagging replica or a store that loses writes can cause two leaders. The calls run on the application's thread, so a
- * blocked thread counts as an outage of the witness. A call's signal aborts when the member has closed, or after 10 s or
- * one `timeout`, whichever is longer.
+ * blocked thread counts as an outage of the witness. A call's signal aborts when the member has closed, or after 10 s
+ * or one `timeout`, whichever is longer.
  *
  * @example A witness for members in one process
  * ```ts
@@ -38,8 +38,8 @@ export interface Witness {
   readonly place?: string;
   /**
    * The default for the option `patient`, which makes members wait before they replace a missing record. Set it if the
-   * store can lose data, as Redis without persistence can. With `adaptiveOutage`, such a store keeps the short default
-   * `outage`, which is never raised.
+   * store can lose data by itself, as Redis can. With `adaptiveOutage`, such a store always has the short default
+   * `outage`.
    *
    * @default false
    */

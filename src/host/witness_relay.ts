@@ -18,7 +18,7 @@ import type { Witness } from "./witness.ts";
 
 type Kind = "read" | "swap" | "nonce";
 
-/** How the drivers say that a time limit of their own has passed. Many give such an error no code. */
+/** Matches the message of a driver whose own time limit has passed. Many drivers give such an error no code. */
 const TIMED_OUT = /timed? ?out/iu;
 
 /** Calls one member's witness. Every call is answered once, unless the relay stops first. */

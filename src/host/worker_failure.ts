@@ -20,7 +20,7 @@ export interface FailedWorker {
 const WORKER_IMPORT = `'import "@polis/democracy/worker";'`;
 /** Matches the errors by which Node, Deno and Bun report a missing module. */
 const MISSING_MODULE = /Cannot find (?:module|package)|Module ?not ?found/iu;
-/** Longer URLs are truncated in messages, because a URL may contain the whole worker. */
+/** Longer URLs are truncated in messages, because a data URL may contain the worker's whole source. */
 const LONGEST_URL = 200;
 
 /** Returns an error for the application that names the cause and a remedy. */
@@ -43,7 +43,7 @@ export function explainWorkerFailure(cause: Error, { url, isGiven, hasStarted }:
   if (cause.name === "NotCapable" || /Requires (?:read|net|import) access/u.test(message)) {
     return denied(url?.startsWith("file:") ? "--allow-read" : "--allow-net");
   }
-  // A bundler may also have replaced the module's URL with a web address.
+  // An invalid URL counts as missing too, because a bundler may have replaced the module's URL with a web address.
   const isMissing = url === undefined || MISSING_MODULE.test(message) || codeOf(cause)?.startsWith("ERR_INVALID_URL");
   const remedy = isGiven
     ? `"workerUrl" must point to a module that contains ${WORKER_IMPORT}, in a form that this runtime can load; or`

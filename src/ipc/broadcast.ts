@@ -1,6 +1,6 @@
 /**
- * Posts state changes to a BroadcastChannel from the loop's thread, so other threads receive them even while the main
- * thread is blocked.
+ * Posts state changes to a BroadcastChannel. They are posted by the _loop_, which runs the election in a worker, so
+ * other threads receive them even while the main thread is blocked.
  *
  * @module
  */

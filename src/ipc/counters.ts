@@ -124,7 +124,7 @@ const CELL_BYTES = (FIRST_RECORD + RECORDS * DURATION_CELLS) * Float64Array.BYTE
 
 /**
  * A member's counters. Each cell has a single writer. The application thread writes `bad-value`, `no-listener` and
- * `mainLateness`, and the loop writes the rest.
+ * `mainLateness`, and the loop that runs the election writes the rest.
  */
 export class Counters {
   /** The shared memory to pass to the other thread. */

@@ -24,7 +24,7 @@ export interface DurationStats {
 export class DurationRecord {
   readonly #cells: Float64Array;
 
-  /** A record in {@linkcode DURATION_CELLS} cells. */
+  /** Keeps the histogram in `cells`, whose length must be {@linkcode DURATION_CELLS}. */
   constructor(cells: Float64Array) {
     this.#cells = cells;
   }

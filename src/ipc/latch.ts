@@ -10,7 +10,7 @@
 /** The index of the cell that counts the requests which the opening thread has not acted on. */
 const PENDING = 1;
 
-/** Both threads hold one of these over the same buffer. */
+/** One thread's side of the latch. Each thread constructs its own over the same buffer. */
 export class Latch {
   /** The buffer from which the other thread constructs its side. */
   readonly buffer: SharedArrayBuffer;

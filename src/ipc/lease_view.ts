@@ -14,7 +14,7 @@ import { LeaseClock } from "./lease_clock.ts";
 import { ATTEMPTS, Seqlock } from "./seqlock.ts";
 import { VIEW_FORMAT, type ViewHandle } from "./view_handle.ts";
 
-/** Fields of a lease: the slot's generation, the monotonic deadline in microseconds and the wall-clock deadline in ms. */
+/** Fields of a lease: the slot's generation, the monotonic deadline in microseconds and the wall deadline in ms. */
 const LEASE_NUMBERS = 3;
 /** Fields of a cell: the leading flag, the term, the lease's slot and that slot's generation. */
 const CELL_NUMBERS = 4;
@@ -92,12 +92,12 @@ export class LeaseView {
     this.#cell.write(leading ? 1 : 0, term, slot, generation);
   }
 
-  /** Sets or lifts the application's veto. While it is set, no thread sees this member as the leader. */
+  /** Silences the view, or ends that. While it is silenced, no thread sees this member as the leader. */
   silence(silenced: boolean): void {
     this.#silence.isOn = silenced;
   }
 
-  /** Whether the lease holds at this instant, by both clocks. */
+  /** Whether the lease holds at this instant, by both the monotonic clock and the wall clock. */
   isLeader(): boolean {
     for (let attempt = 0; attempt < ATTEMPTS && !this.#silence.isOn; attempt++) {
       const holds = this.#holds();

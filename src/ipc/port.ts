@@ -20,7 +20,7 @@ export interface Port<Sent, Received> {
   receive(handler: (message: Received) => void): void;
 }
 
-/** A `MessagePort`. The package's types must not name that, because a project without the DOM's types lacks it. */
+/** Stands in for the type `MessagePort`, which a project without the DOM's types lacks. */
 export interface MessagePortLike {
   onmessage: ((event: never) => void) | null;
   postMessage(message: unknown): void;
@@ -79,7 +79,7 @@ function spawnWebWorker<Sent, Received>(
     onFailure(error);
   };
   worker.onerror = (event: ErrorEvent): void => {
-    // Otherwise Deno treats it as an error in the host and ends the process.
+    // Otherwise Deno treats the worker's error as an uncaught error of the parent thread, and ends the process.
     event.preventDefault();
     fail(new Error(event.message, { cause: event.error }));
   };

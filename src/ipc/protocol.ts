@@ -107,9 +107,11 @@ export type LoopCommand =
     readonly sentAt: number;
     /** Whether the application runs on a different thread from the loop, and so could stall unnoticed. */
     readonly watched: boolean;
-    /** Whether leadership takes effect only after its token is minted. */
+    /** Whether leadership takes effect only once the option `fencing` has supplied, or _minted_, its token. */
     readonly fenced: boolean;
-    /** Whether the loop reports `prepared-leave` at each tick. */
+    /**
+     * Whether the loop regularly reports `prepared-leave`: datagrams that announce its leave, for use after it dies.
+     */
     readonly preparesLeave?: boolean;
   }
   /**
@@ -160,7 +162,7 @@ export type LoopCommand =
   /** Leaves the cluster. With `graceful`, the member first stays while peers need its vote. Answered by `closed`. */
   | { readonly type: "close"; readonly graceful?: boolean };
 
-/** The commands that an application may give for thousands of elections at once. */
+/** The commands about one election. They are sent in batches, because a member may be in thousands of elections. */
 export type ElectionCommand = Extract<LoopCommand, { type: "enter" | "withdraw" | "resign" | "last-resort" }>;
 
 /** Several election commands of one type, sent as one message. */
@@ -211,7 +213,10 @@ export type LoopReport =
   | { readonly type: "quorum"; readonly quorum: QuorumReport }
   /** A line for the member's log. */
   | { readonly type: "log"; readonly line: Line }
-  /** Completes a request. `obstacle` is set if it was not carried out. */
+  /**
+   * Completes a request. `obstacle` is set if a resignation was not carried out, and says why its successor cannot
+   * lead.
+   */
   | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
   /** The loop has ended and freed its resources. */
   | { readonly type: "closed" };

@@ -44,11 +44,16 @@ export interface VoterInfo {
   readonly reason: string | null;
 }
 
-/** The witness as seen by this member. Times are in ms since the Unix epoch. */
+/**
+ * The witness as seen by this member. Times are in ms since the Unix epoch.
+ *
+ * The witness is the store that holds the cluster's _record_, which lists the voters. The _outage_ is how long the
+ * cluster can go on without the witness, and also how long it waits before it replaces voters that have gone silent.
+ */
 export interface WitnessInfo {
   /** Whether this member's requests have been failing for two timeouts, or its writes three times in a row. */
   readonly isAway: boolean;
-  /** Why its last read or its last write has failed, otherwise `null`. */
+  /** Why this member's last read or last write of the witness has failed, otherwise `null`. */
   readonly error: string | null;
   /** When the witness last answered this member or, as far as it knows, a peer. `null` if never. */
   readonly lastContact: number | null;
@@ -61,7 +66,9 @@ export interface WitnessInfo {
   readonly version: number | null;
   /** The `outage` that the record gives the current voters, in ms. Absent while this member has no record. */
   readonly outage?: number;
-  /** Says how long the leader would outlast the witness, and why the outage is that long. Absent when `outage` is. */
+  /**
+   * Says how long the leader could go on without the witness, and why `outage` has its value. Absent when `outage` is.
+   */
   readonly outageReason?: string;
   /**
    * What the record keeps the default election waiting for, or `null`. `why` explains it.
@@ -109,7 +116,7 @@ export interface QuorumInfo {
   readonly witness?: WitnessInfo;
 }
 
-/** The loop's report on the voters. */
+/** The report on the voters from the loop that runs the election. {@linkcode QuorumInfo} is made from it. */
 export interface QuorumReport extends Omit<QuorumInfo, "why"> {
   /** Whether the reachable voters form a quorum. */
   readonly isQuorum: boolean;

@@ -1,5 +1,5 @@
 /**
- * Generates the boot that identifies one start of a member.
+ * Generates a _boot_: the random id that tells one start of a member from all others.
  *
  * @module
  */

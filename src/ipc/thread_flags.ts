@@ -25,7 +25,7 @@ const PRELOAD = /^(?:r|require|import|loader)$/u;
  */
 const PNP_FILE = /(?:^|[/\\=])\.pnp\.(?:c?js|loader\.mjs)$/u;
 
-/** A flag without its prefixes, and its words as they were given. */
+/** One flag. `name` lacks the dashes and any `no-` or `experimental-`. `words` are the flag and its value as given. */
 interface Flag {
   readonly name: string;
   readonly words: string[];

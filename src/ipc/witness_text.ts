@@ -122,7 +122,7 @@ const BLOCKED_TEXT =
   "This member could not read its witness, because the main thread was blocked. A long block, or a " +
   'series of short ones, ends its leads: see "A blocked main thread" in the manual';
 
-/** Warns that the record that a member knew is gone. */
+/** The warning that the cluster's record, which this member had read, is no longer in the witness. */
 export const LOST_RECORD_TEXT: string =
   "The witness's record was deleted or replaced while this member ran, as by a dropped " +
   "table, a restore or a store that restarted empty. The leader may change, and finished jobs may run again";

@@ -44,7 +44,7 @@ interface ExitAnswer {
   readonly record: string | undefined;
 }
 
-/** Answers `join`, once the thread runs and has loaded its driver. */
+/** Answers `join`, once the thread runs and has loaded the store's driver. */
 interface JoinAnswer {
   readonly type: "joined";
 }

@@ -56,7 +56,7 @@ export class Audience {
     try {
       return dispatch();
     } finally {
-      // If propagation was stopped, the one-time listeners may not have run.
+      // If propagation was stopped, the one-time listeners may not have run, so they are kept.
       if (!event.cancelBubble) { for (const listener of leaving) this.#forget(type, listener); }
     }
   }

@@ -272,7 +272,7 @@ export class TypedEvents extends EventTarget {
    */
   #advise(name: string): void {
     const meant = Object.hasOwn(LIFECYCLE, name) ? undefined : closestTo(name, Object.keys(LIFECYCLE));
-    // Names such as "update" and "leaders" are plausible custom events.
+    // No warning if one name begins with the other, because "update" and "leaders" are plausible custom events.
     if (meant === undefined || meant.startsWith(name) || name.startsWith(meant)) return;
     this.advise(`on("${name}") waits for messages of that name; did you mean the event "${meant}"?`);
   }

@@ -124,7 +124,7 @@ function departAtExit(
     record,
     leave: () => {
       void member.end({ graceful: false });
-      // Work ends with the process, which cannot wait for it.
+      // `end` would wait for the work before it leaves. An exit cannot wait, and ends the work anyway.
       void member.leave();
     },
     handOver: () => member.handles().forEach((handle) => handle.abandon()),

@@ -91,8 +91,8 @@ function unlisten(): void {
 }
 
 /**
- * Moves the listeners to the end. Listeners run in registration order, so only the last knows whether another handled
- * the error.
+ * Moves this module's listeners for uncaught errors behind the application's. Listeners run in the order of their
+ * registration, so only the last knows whether another has handled the error.
  */
 function comeLast(): void {
   for (const name of TROUBLE) {

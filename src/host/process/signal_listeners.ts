@@ -13,14 +13,17 @@ const OURS = Symbol.for("@polis/democracy/signal-listener");
 
 const events: EventEmitter = process;
 
-/** The moments at which the library looks at a signal. */
+/** The callbacks by which the library learns of a signal. */
 export interface SignalHandlers {
   /**
    * Called before the application's listeners, which may exit at once. Deno cannot put a listener first, so there it is
    * called just before `onTurn`.
    */
   onArrival(): void;
-  /** Called after the listeners that the application added before the member, and before its later ones. */
+  /**
+   * Called in the usual order: after the listeners that the application added before it created the member, and before
+   * those that it added later.
+   */
   onTurn(): void;
   /**
    * Deno only: called when the application has removed a listener. That may mean that a signal is being delivered,
@@ -77,7 +80,9 @@ export class OurListeners {
   }
 }
 
-/** Calls `onChange` when the application adds or removes a listener for the signal, until the result is called. */
+/**
+ * Calls `onChange` when the application adds or removes a listener for the signal. Returns a function that stops this.
+ */
 function follow(change: "newListener" | "removeListener", name: NodeJS.Signals, onChange: () => void): () => void {
   const follower = (event: string | symbol, listener: object): void => {
     if (event === name && !(OURS in listener)) onChange();

@@ -74,7 +74,7 @@ interface Shutdown {
 
 const watches = new Map<string, SignalWatch>();
 
-/** Closes the member on any of these signals. */
+/** Closes the member when any of these signals arrives. */
 export function closeOn(signals: readonly NodeJS.Signals[], user: SignalUser): Watch {
   const received = new Set<NodeJS.Signals>();
   for (const name of signals) (watches.get(name) ?? new SignalWatch(name)).add(user, received);
@@ -129,7 +129,7 @@ class SignalWatch {
     this.#users.set(user, received);
   }
 
-  /** Forgets a member. The shutdown ends with the last member that got the signal. */
+  /** Forgets a member that has closed. The shutdown ends once no member that got the signal is left. */
   delete(user: SignalUser): void {
     if (!this.#users.delete(user)) return;
     const shutdown = this.#shutdown;

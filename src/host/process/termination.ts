@@ -26,7 +26,7 @@ function locks(): Locks | undefined {
   return "Deno" in globalThis ? Object(globalThis).navigator?.locks : undefined;
 }
 
-/** Keeps other threads from ending the process on this signal, until the result is called. */
+/** Keeps other threads from ending the process on this signal, until the returned function is called. */
 export function holdProcess(name: NodeJS.Signals): () => void {
   let release = (): void => {};
   const released = new Promise<void>((resolve) => release = resolve);
@@ -44,7 +44,7 @@ export function isProcessOne(): boolean {
   return process.pid === 1;
 }
 
-/** Gives the signal to the listeners of `process`, without sending it. */
+/** Calls the signal's listeners on `process`, without sending a real signal. */
 export function emitSignal(name: NodeJS.Signals): void {
   process.emit(name, name);
 }

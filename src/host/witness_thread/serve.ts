@@ -21,8 +21,8 @@ type Reply = (found: Pick<ThreadAnswer, "answer" | "record">) => void;
 /** The witness object that this thread opens for itself, with its own connection to the store. */
 export interface ThreadWitness extends Witness {
   /**
-   * Connects without creating anything in the store, and returns the connection's _destination_: a text that identifies
-   * the address and the database that it has reached.
+   * Connects without creating anything in the store, and returns the connection's _destination_: a digest of the
+   * address that it has reached and of its login, including the database.
    */
   findDestination?(key: string, signal: AbortSignal): Promise<string | undefined>;
 }

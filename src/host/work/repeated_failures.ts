@@ -1,5 +1,6 @@
 /**
- * Keeps one fault that fails all work, again and again, from flooding the log.
+ * Limits the warnings about failed work, so that one lasting fault, such as a database that is down, does not flood the
+ * log.
  *
  * @module
  */
@@ -8,8 +9,8 @@ import type { Log } from "../../base/log/events.ts";
 import { WarningLimiter, type WarningRules } from "../../base/log/warning_limiter.ts";
 
 /**
- * Each cause gets one warning in two minutes. By default, a leader keeps its lead for no longer than that while its
- * witness is unreachable, so work that fails because the same database is down is reported once.
+ * Each cause gets one warning in two minutes. With the default options, a leader whose witness is unreachable loses its
+ * lead within that time. So if one database is both the witness and what the work needs, its outage is reported once.
  */
 const FAILURE_WARNINGS: WarningRules = { quietPeriod: 120_000, mostAtOnce: 5 };
 

@@ -30,14 +30,15 @@ export type LeadWork<Result> = (lead: LeadContext) => Result | Promise<Result>;
 /** Options for `whileLeading`. */
 export interface WhileLeadingOptions {
   /**
-   * Stops the loop. The work's signal aborts, and the member resigns once the work has finished. Until the next call it
-   * then leads only while no other member can.
+   * Stops the loop. The work's signal aborts, and the member resigns once the work has finished. Until the next call of
+   * `lead` or `whileLeading`, the member leads only while no other member can.
    */
   readonly signal?: AbortSignal;
   /**
    * How long the member stays out of the election after a failure, in ms. The delay starts at about `first` and doubles
    * with each consecutive failure, up to `longest`. It is always at least two timeouts, so that another member can take
-   * over. If the work has failed while the witness was away, the delay ends when that returns, and starts anew.
+   * over. If the work has failed while the witness was unreachable, the delay ends when the witness is back, and the
+   * next delay starts at `first` again.
    *
    * @default `{ first: 1000, longest: 60_000 }`
    */
