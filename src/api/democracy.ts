@@ -188,7 +188,7 @@ export class Democracy extends TypedEvents implements Election {
    * Before a shard is handed to another member, `stop` finishes or times out.
    *
    * If another member has called `election(name)` with the name of a shard, that shard goes to the best-ranked
-   * candidate like any named election, whatever else that candidate owns. The shards can then be uneven.
+   * candidate, as an ordinary named election does. The shards can then be divided unevenly.
    *
    * @param names The shard names. Each shard is a separate election.
    * @param handlers `start` and `stop` are called for each shard that this member owns.

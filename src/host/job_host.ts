@@ -84,7 +84,10 @@ export interface JobHost {
    * and not need a token from the option `fencing`.
    */
   mayBypass(): boolean;
-  /** Whether the platform, such as Kubernetes, does not list this member, while a member that it does list is alive. */
+  /**
+   * Whether this member is missing from the platform's list of the service's members, as in Kubernetes, while a listed
+   * member is alive.
+   */
   isBesideListed(): boolean;
   /** Explains why this member knows no leader of the default election, or returns `null` if it knows one. */
   whyNobody(): string | null;

@@ -57,7 +57,7 @@ export class LocalMember {
   /** Resolves when the socket is bound. */
   readonly ready: WatchedPromise<void>;
   readonly settings: Settings;
-  /** The default `settle` and `patience` for all of this member's elections. */
+  /** The defaults for all elections: `settle`, the delay before work begins, and `patience`, the wait for it to end. */
   readonly waits: Waits;
   readonly log: Log;
   readonly host: Host;
@@ -215,7 +215,10 @@ export class LocalMember {
     return this.roster.self.eligible && this.#joined && !this.#isDelisted;
   }
 
-  /** Whether the platform, such as Kubernetes, does not list this member, while a member that it does list is alive. */
+  /**
+   * Whether this member is missing from the platform's list of the service's members, as in Kubernetes, while a listed
+   * member is alive.
+   */
   isBesideListed(): boolean {
     return this.#following.isBesideListed();
   }

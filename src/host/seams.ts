@@ -58,7 +58,9 @@ export interface Platform {
   readonly scope: string;
   /** The timers for a hand-over's wait for the work. Set them if `clock` does not advance by itself. */
   readonly timers?: Pick<Clock, "after">;
-  /** Wraps the promise of a hand-over that has to wait for work, so that the test's tools can observe the wait. */
+  /**
+   * Wraps the promise of a hand-over that has to wait for work, so that virtual time can pass while a test awaits it.
+   */
   readonly watch?: (handOver: Promise<void>) => Promise<void>;
   /** Called when a job's work has begun. */
   readonly onWork?: (work: Promise<void>, signal: AbortSignal) => void;
