@@ -1,6 +1,7 @@
 /** The examples for Next.js, Nuxt and SvelteKit: an edit in development, the build, and a deploy during a job. */
 
 import { assertEquals } from "@std/assert";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { OUTPUT } from "../../scripts/build_npm.ts";
@@ -108,6 +109,26 @@ async function assertTakesTurns(project, { output, entry }) {
   assertEquals(project.output.match(/Migrating/gu).length, 1);
 }
 
+/** Nothing listens at the database's port, so the migration is still pending when the signal comes. */
+async function assertStopsUnmigrated(project, { output, entry }) {
+  const PORT = `${await freePort()}`;
+  const child = project.start(["node", `${output}/${entry}`], {
+    DATABASE_URL: `postgres://app@127.0.0.1:${await freePort()}/app`,
+    DEMOCRACY_SOURCE: "127.0.0.1:0",
+    HOST: "127.0.0.1",
+    HOSTNAME: "127.0.0.1",
+    PORT,
+  });
+  await project.until("the migration waits", () => project.output.includes("migration-1"));
+  const status = fetch(`http://127.0.0.1:${PORT}/member`).then(({ status }) => status, () => "no answer");
+  await sleep(500); // lets the request arrive; one that comes late gets no answer either
+  const closed = once(child, "close");
+  Deno.kill(child.pid, "SIGTERM");
+  await closed;
+  assertEquals(await status, "no answer");
+  assertEquals(project.output.match(/ClosedError|Listening on/gu), null, project.output);
+}
+
 /** Each server has its own home directory, like a container, so it finds no proof of the last one's end. */
 async function assertDeploys(project, { name, output, entry }) {
   await using postgres = await startPostgres({ settings: { fsync: "off" } });
@@ -156,6 +177,8 @@ for (const framework of FRAMEWORKS) {
     await scene("edits leave one member and one schedule", name === "next" ? assertKeepsMember : assertReplacesMember);
     if (!await scene("the build starts no member", assertBuilds)) return;
     await scene("two servers have a member each, and hand over after a running job", assertTakesTurns);
+    // Nuxt serves before the migration, and answers the requests that wait for it with an error.
+    if (name !== "nuxt") await scene("a signal before the migration ends it quietly", assertStopsUnmigrated);
     await scene("on Postgres, a deploy of the only server loses no running job", assertDeploys);
   });
 }
