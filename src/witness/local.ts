@@ -59,8 +59,8 @@ export function local(name: string, options: LocalOptions = {}): WitnessOptions 
 }
 
 /**
- * Returns the witness of {@linkcode local}. `isOutlived` says that a member's lease may be in use after its end.
- * `directoryLabel` is the user's name for the option.
+ * Returns the witness of {@linkcode local}. `isOutlived` says that a member's lease may be in use after the member has
+ * ended, as by a child process. `directoryLabel` is how warnings name the option, such as by its flag.
  */
 export function localWitness(
   options: LocalOptions & { readonly isOutlived: boolean; readonly directoryLabel?: string },
@@ -80,7 +80,8 @@ export function localWitness(
         );
       }
       return explained(() => {
-        // The witness's thread gets its copy after this. It might find another home directory by itself.
+        // Resolve the home directory here, before `store` is copied to the witness's thread. That thread might find a
+        // different home directory.
         store.directory = absoluteDirectory(directory);
         return inFewTurns(() => attach(folderOf(store.directory, attachment.key), attachment, options.isOutlived));
       });

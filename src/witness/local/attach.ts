@@ -1,5 +1,6 @@
 /**
- * Registers a starting member, and finds out whether it is alone.
+ * Registers a starting member of `local()` in the cluster's folder, and finds out which other members have ended and
+ * whether any still runs.
  *
  * @module
  */
@@ -36,7 +37,8 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
   const others = await listOthers();
   const evidence = localEvidence(folder.path, self);
   const { proved, unprovable } = await survey(evidence, others);
-  // A member that registered after the first listing may have got a vote from one that has ended since.
+  // List again. A member that registered after the first listing may have got a vote from a member that has ended
+  // since, and then this member is not alone.
   const places = new Set(proved.map((entry) => entry.place));
   const isLast = proved.length === others.length && (await listOthers()).every((entry) => places.has(entry.place));
   if (signal.aborted) return;
@@ -47,7 +49,7 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
   if (obstacle === undefined) attachment.onProvable?.();
 }
 
-/** Returns why the others will not believe a member's socket. */
+/** Returns why other members could not use this member's socket to prove its end, or undefined if they can. */
 function obstacleTo({ bootId, hostName }: Machine, { hasOrigin }: Registration): string | undefined {
   if (IS_WINDOWS && !hasOrigin) return "on Windows, that takes a local disk, and in Deno --allow-all";
   return bootId + hostName === "" ? "the host name is unknown; Deno needs --allow-sys=hostname" : undefined;

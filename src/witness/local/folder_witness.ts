@@ -36,7 +36,10 @@ export function folderWitness(directory: string | undefined): Witness {
   };
 }
 
-/** A cluster's nonces are kept inside its folder, so that they go with it. */
+/**
+ * Returns the folder of a key. The key of a cluster's nonces gets a folder inside the cluster's, so both are deleted
+ * together.
+ */
 export function folderOf(directory: string | undefined, key: string): Folder {
   const cluster = clusterOfNonces(key);
   return new Folder(directory, key, cluster === undefined ? "" : basename(new Folder(directory, cluster).path));

@@ -1,5 +1,6 @@
 /**
- * Keeps the folder of `local()` from growing, without letting a member believe wrongly that it is alone.
+ * Removes old entries, the files that stand for members, from the folder of `local()`. A starting member that finds no
+ * entry of a live member believes that it is alone and need not wait. No removal may cause that belief wrongly.
  *
  * @module
  */
@@ -14,10 +15,10 @@ import { readText } from "./versions.ts";
 
 /** How many entries are kept whose end cannot be proved. */
 const MOST_UNPROVABLE = 64;
-/** The place of an entry that never ends. */
+/** The id of a placeholder entry, whose end can never be proved. */
 const NOBODY = "0".repeat(16);
 
-/** Returns the upkeep for as long as a member runs. */
+/** Returns the rules by which a running member removes entries, once in each `timeout`. */
 export function localUpkeep(folder: string, self: Member, signal: AbortSignal): Upkeep {
   const readRecord = async (): Promise<string> => await readText(folder, signal) ?? "";
   return {
@@ -32,14 +33,18 @@ export function localUpkeep(folder: string, self: Member, signal: AbortSignal): 
   };
 }
 
-/** Members that all end within a `timeout` would otherwise never sweep. No running member may need `proved`. */
+/**
+ * Removes entries when a member starts. Otherwise, members that each end within one `timeout` would never remove any.
+ * The caller must pass in `proved` only entries that no running member still needs.
+ */
 export async function sweepAtStart(
   folder: string,
   self: Member,
   { proved, unprovable }: Survey,
   signal: AbortSignal,
 ): Promise<void> {
-  // An outlived entry must keep newcomers waiting for its timeout. This member's own does that for it, if it is as long.
+  // The entry of an ended member whose lease may still be in use (`isOutlived`) makes newcomers wait for its timeout.
+  // It can go only if this member's own entry is of the same kind, with a timeout at least as long.
   const needless = proved.filter(({ isOutlived, timeout }) =>
     !isOutlived || (self.isOutlived && timeout <= Math.ceil(self.timeout))
   );
@@ -49,7 +54,10 @@ export async function sweepAtStart(
   await removeStrays(folder);
 }
 
-/** Replaces too many unprovable entries by one. Like them, it keeps any member from believing that it is alone. */
+/**
+ * If there are too many entries whose end cannot be proved, replaces them by one placeholder. Like them, the
+ * placeholder keeps every member from believing that it is alone.
+ */
 async function mergeUnprovable(folder: string, entries: readonly Entry[], record: string): Promise<void> {
   if (entries.length <= MOST_UNPROVABLE) return;
   await touch(join(folder, `member.${NOBODY}`));

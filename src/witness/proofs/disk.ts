@@ -1,9 +1,10 @@
 /**
- * The calls of `node:fs/promises`, for a thread that may work in chunks.
+ * The calls of `node:fs/promises`, made to finish quickly even if the application keeps blocking the event loop.
  *
- * Each asynchronous call takes a turn of the event loop, and a member of `local()` makes dozens in a row to register. If a
- * turn lasts two seconds, that is a minute. So once a block has held up one of those calls, the next ones are synchronous
- * for a moment. At all other times a disk that hangs must not stop the application, and fsync is never synchronous.
+ * Each asynchronous call takes a turn of the event loop, and a member of `local()` makes dozens in a row to register.
+ * If a turn lasts two seconds, that is a minute. So once a _block_, a long turn, has held up a call of a registration,
+ * the next calls are synchronous for a short time, the _allowance_. At all other times the calls are asynchronous, so
+ * that a disk that hangs cannot stop the application. fsync is never synchronous.
  *
  * @module
  */
@@ -14,9 +15,12 @@ import { promisify } from "node:util";
 import { watchBlocks } from "../../base/blocks.ts";
 import { builtin } from "../../base/builtin.ts";
 
-/** The ms that synchronous calls may take after one block. The call that uses them up is finished. */
+/** How many ms the synchronous calls may take in total after one block. The last call may run over. */
 const ALLOWANCE = 20;
-/** An allowance expires after this many lengths of its block. That covers a few waits for sockets or for fsync. */
+/**
+ * An unused allowance expires after this many times the block's duration. A registration also waits for sockets and for
+ * fsync, and each such wait can last another block.
+ */
 const LINGERING = 4;
 
 /** What is used of a `FileHandle`. */
@@ -26,11 +30,12 @@ export interface OpenFile {
   close(): Promise<void>;
 }
 
+/** How many registrations are under way. */
 let registrations = 0;
-/** In ms of `performance.now()`. */
+/** The ms of synchronous calls that are left, and the `performance.now()` at which they expire. */
 let allowance = { left: 0, until: -Infinity };
 
-/** Runs a member's registration. Calls can be synchronous only until it ends. */
+/** Runs a member's registration. The calls of this file can be synchronous only while a registration runs. */
 export async function inFewTurns<Result>(register: () => Promise<Result>): Promise<Result> {
   registrations++;
   try {
@@ -77,7 +82,10 @@ export function exactLstat(path: string): Promise<sync.BigIntStats> {
   return call(() => later.lstat(path, { bigint: true }), () => sync.lstatSync(path, { bigint: true }));
 }
 
-/** Rejects in Deno before 2.6, where a named import would fail to load. */
+/**
+ * Rejects in Deno before 2.6, which lacks `statfs`. It is looked up late, because a named import would fail to load
+ * there.
+ */
 export function statfs(path: string): Promise<sync.StatsFs> {
   return call(() => builtin("node:fs/promises").statfs(path), () => builtin("node:fs").statfsSync(path));
 }

@@ -1,9 +1,10 @@
 /**
- * The files by which the members of a cluster know of each other.
+ * The files by which the members of a cluster on one machine know of each other.
  *
- * An entry is a file whose name holds all its facts, so it is never half written, even after a power cut. Beside
- * it, a member may have a socket, and more such files: for the socket's origin, for its record's lineage, and to say
- * that it has closed.
+ * Each member has an _entry_: a file whose name holds all its facts, so that it is never half written, even after a
+ * power cut. Beside the entry, a member may have a socket, and empty files whose names say where the socket was made
+ * (its _origin_), which record the member has seen, and that the member has closed. All these names contain the
+ * member's _place_, its random id.
  *
  * @module
  */
@@ -14,20 +15,21 @@ import type { Machine } from "./machine.ts";
 
 /** What a member says about itself. */
 export interface Member extends Machine {
+  /** The member's id, 16 random hex digits. The cluster's record names its voters by the same ids. */
   readonly place: string;
   readonly pid: number;
   /** Its longest lease, in ms. */
   readonly timeout: number;
-  /** Whether its lease may be in use after its end. */
+  /** Whether its lease may still be in use after it has ended, as by a child process or by another thread. */
   readonly isOutlived: boolean;
 }
 
-/** Where a member made its socket. */
+/** Identifies the socket file that a member made, so that a copy of the file is not mistaken for it. */
 export interface Origin {
-  /** From `thisKernel`. */
+  /** The digest that `thisKernel()` gave in the member's process. */
   readonly kernel: string;
   readonly device: bigint;
-  /** A digest of the file system's type, the inode and its birth. */
+  /** A digest of the file system's type, the socket's inode number and its creation time. */
   readonly file: string;
 }
 
@@ -37,6 +39,7 @@ export interface Entry extends Member {
   readonly hasSocket: boolean;
   readonly hasClosed: boolean;
   readonly origin: Origin | undefined;
+  /** The random id of the record that the member last saw. Only the members of a store note it. */
   readonly lineage: string | undefined;
   /** The names of its other files. */
   readonly beside: readonly string[];
@@ -54,7 +57,10 @@ export function entryName({ place, isOutlived, timeout, pid, bootId, hostName }:
   return `member.${place}.${kind}.${Math.ceil(timeout)}.${pid}.b${bootId}.h${hostName}`;
 }
 
-/** Returns the name of a member's socket. Windows and WSL must not take each other's for their own kind. */
+/**
+ * Returns the name of a member's socket, or on Windows of its lock file. The extensions differ because Windows and WSL
+ * can share a folder, and neither can test the other's kind of file.
+ */
 export function socketName(place: string): string {
   return `${place}.${IS_WINDOWS ? "lock" : "sock"}`;
 }
@@ -74,7 +80,10 @@ export function lineageName(place: string, lineage: string): string {
   return `${place}.lineage.${lineage}`;
 }
 
-/** Lists a folder's entries. One of an unknown format counts as an outlived member on an unknown machine. */
+/**
+ * Lists a folder's entries. An entry in an unknown format gets the cautious defaults: its lease may outlive it, and its
+ * machine is unknown.
+ */
 export async function listEntries(folder: string): Promise<Entry[]> {
   const names = new Set(await namesIn(folder));
   const besides = new Map<string, string[]>();

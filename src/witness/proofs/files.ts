@@ -13,7 +13,7 @@ import { codeOf } from "../../base/error_code.ts";
 import { isDeniedByNode } from "../../base/permission.ts";
 import { createEmpty, open, type OpenFile, readdir, unlink } from "./disk.ts";
 
-/** The record holds the cluster's key. */
+/** The mode of every file: for its owner only, because the cluster's record holds the cluster's secret key. */
 export const PRIVATE_FILE = 0o600;
 
 /** Resolves with `undefined` if `call` fails because a file is missing. */
@@ -44,7 +44,7 @@ export function remove(path: string): Promise<void> {
 /** Calls fsync. Returns false if Node's permission model forbids that. */
 export async function syncIfAllowed(handle: OpenFile): Promise<boolean> {
   try {
-    // The handles of Yarn's Plug'n'Play throw at `sync`.
+    // Under Yarn's Plug'n'Play, `FileHandle.sync()` throws, so call fsync on the descriptor.
     await ("pnp" in process.versions ? promisify(fsync)(handle.fd) : handle.sync());
     return true;
   } catch (error) {
@@ -54,14 +54,14 @@ export async function syncIfAllowed(handle: OpenFile): Promise<boolean> {
 }
 
 /**
- * Makes a file durable without fsync, by writing the text that it already has with O_SYNC. A file system with a journal
- * commits the file's latest link with that. Does nothing if another process has removed the file.
+ * Makes a file durable where fsync is forbidden, by writing the text that it already has with O_SYNC. On a file system
+ * with a journal, that write also commits the file's newest name. Does nothing if another process has removed the file.
  */
 export function writeThrough(path: string, text: string): Promise<void> {
   return unlessMissing(writeFile(path, text, { flag: constants.O_WRONLY | constants.O_SYNC }));
 }
 
-/** Makes a folder's list of names durable, if that is allowed. Windows cannot open a folder. */
+/** Makes a folder's list of names durable, if fsync is allowed. Does nothing on Windows, which cannot open a folder. */
 export async function syncFolder(path: string): Promise<void> {
   if (IS_WINDOWS) return;
   const handle = await open(path, "r");

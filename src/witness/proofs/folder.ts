@@ -55,22 +55,26 @@ export async function explained<Result>(use: () => Promise<Result>): Promise<Res
   }
 }
 
-/** The folder of one key. It is checked at every use, because it may have been deleted and made again by anyone. */
+/**
+ * The folder for one key of the witness. Its owner and mode are checked at every use, because anyone may have deleted
+ * it and made it again.
+ */
 export class Folder {
   readonly path: string;
-  /** From the directory down to the folder. */
+  /** The paths whose owner and mode are checked, from the configured directory down to this folder. */
   readonly #levels: readonly string[];
 
-  /** `directory` comes from {@linkcode checkDirectory}. `section` names a folder between the two. */
+  /** `directory` comes from {@linkcode checkDirectory}. With a `section`, the path is `directory/section/NAME`. */
   constructor(directory: string | undefined, key: string, section = "") {
-    // The words are for people. The digest keeps keys apart, also where the file system ignores case.
+    // The name has words from the key, so that people can recognize it, and a digest, which keeps keys apart even where
+    // the file system ignores case.
     const words = key.toLowerCase().match(/[a-z\d]+/gu)?.join("-").slice(0, 12) ?? "cluster";
     const top = absoluteDirectory(directory);
     this.path = join(top, section, `${words}-${digestOf(key)}`);
     this.#levels = [...section === "" ? [] : [top], dirname(this.path), this.path];
   }
 
-  /** Throws a WitnessError if another user controls the folder or its directory. */
+  /** Whether the folder exists. Throws a WitnessError if another user owns, or can write to, any of its levels. */
   async exists(): Promise<boolean> {
     for (const level of this.#levels) if (!await isPrivate(level)) return false;
     return true;
@@ -85,7 +89,7 @@ export class Folder {
   }
 }
 
-/** Returns the path that a result of {@linkcode checkDirectory} stands for on this thread. */
+/** Applies the default to a result of {@linkcode checkDirectory}, and expands a leading `~`. */
 export function absoluteDirectory(directory: string = DEFAULT_DIRECTORY): string {
   if (!IN_HOME.test(directory)) return directory;
   const home = homedir();

@@ -1,6 +1,10 @@
 /**
- * Tells this running kernel from every other, by its identity and the second of its boot. Machines restored from one
- * snapshot share the identity, and even the places of their members. The second moves when they correct their clocks.
+ * Tells this running kernel from every other. A socket shows whether its process is alive only under the kernel that
+ * made it.
+ *
+ * A kernel is known by an identity, such as Linux's boot id, together with the second of its boot. The identity alone
+ * is not enough, because machines restored from one snapshot share it, and even the ids of their members. Their boot
+ * times come to differ when they correct their clocks.
  *
  * @module
  */
@@ -16,17 +20,26 @@ import { digestOf } from "./machine.ts";
 const STATISTICS = "/proc/stat";
 /** In ms. */
 const SYSCTL_TIMEOUT = 1000;
-/** All that the proofs use. On Linux, Deno shows the boot id only with every permission anyway. */
+/**
+ * The permissions of Deno that proving a member's end needs on macOS and Windows. Linux needs no such check, because
+ * Deno lets a process read the boot id only with every permission.
+ */
 const PROOF_PERMISSIONS = ["env", "net", "read", "run", "sys", "write"] as const;
 
 let bootSession: string | undefined;
 
-/** Returns a digest that stands for this kernel, or "" if it is unknown. Once it is known, no proof can prompt. */
+/**
+ * Returns a digest that stands for this kernel, or "" if it is unknown. A digest also means that Deno has granted all
+ * of `PROOF_PERMISSIONS`, so the caller can go on without causing a permission prompt.
+ */
 export function thisKernel(): string {
   return kernelDigests()[0] ?? "";
 }
 
-/** Whether `digest` was made under this kernel. It looks anew, because this process may have been restored too. */
+/**
+ * Whether `digest` stands for this kernel. Nothing is cached, because this process may have been restored from a
+ * snapshot.
+ */
 export function isThisKernel(digest: string): boolean {
   return kernelDigests().includes(digest);
 }
@@ -39,7 +52,8 @@ function kernelDigests(): string[] {
 function kernelIdentity(): string {
   if (!IS_WINDOWS && process.platform !== "darwin") return linuxBootId();
   if (!PROOF_PERMISSIONS.every((name) => isGranted({ name }))) return "";
-  // Windows shows Node no boot id. A clone of the disk may keep the name, but it boots later than its original.
+  // Node cannot read a boot id on Windows, so the host name stands in. A machine cloned from this disk may have the
+  // same name, but its boot time differs.
   return IS_WINDOWS ? ownHostName() : bootSession ??= readBootSession();
 }
 
@@ -54,7 +68,10 @@ function readBootSession(): string {
   return optional({ name: "run" }, read)?.match(/^[\dA-F-]{36}$/imu)?.[0] ?? "";
 }
 
-/** Returns the likeliest first. Outside Linux it is the difference of two coarse clocks, which can round either way. */
+/**
+ * Returns the candidates for the boot time in Unix seconds, the likeliest first. Outside Linux, the boot time is the
+ * wall clock minus the uptime, which can be off by a second either way.
+ */
 function bootSeconds(): number[] {
   if (process.platform !== "linux") {
     const second = optional({ name: "sys" }, () => Math.floor(Date.now() / 1000 - uptime()));

@@ -1,9 +1,9 @@
 /**
- * Locked files, which take the place of Unix sockets on Windows. It frees a lock when its process ends, and not while
- * that is paused.
+ * Locked files, which show on Windows that a member is alive, as Unix sockets do elsewhere. Windows frees a lock when
+ * the process ends, but not while the process is only paused.
  *
- * A named pipe would prove less. Its name is also missing from every other container, and Node cannot tell in which one
- * it runs. A lock belongs to the file, so it binds every process that can open that.
+ * A named pipe would prove less: a live member's pipe is also missing when seen from another container, and Node cannot
+ * tell in which container it runs. A lock belongs to the file, so every process that can open the file sees it.
  *
  * @module
  */
@@ -14,17 +14,20 @@ import { codeOf } from "../../base/error_code.ts";
 /** libuv's UV_FS_O_EXLOCK, which opens a file without sharing it. That fails while anyone else has it open. */
 const UNSHARED = 0x10000000;
 
-/** What a member holds for as long as it can vote or lead. */
+/** A lock or a listening socket. A member keeps it open for as long as the member can vote or lead. */
 export interface Handle {
   close(): void;
 }
 
-/** Locks a file, which `isNew` creates. Returns undefined if it is in use, and throws if locks do not work here. */
+/**
+ * Locks a file, and first creates it if `isNew`. Returns undefined if the file is locked already, and throws if locks
+ * do not work here.
+ */
 export function lock(path: string, isNew: boolean): Handle | undefined {
   const first = tryLock(path, isNew);
   if (first === undefined) return undefined;
   try {
-    // A runtime or file system that ignores locks would make every member look ended.
+    // Check that a second lock fails. If the runtime or the file system ignored locks, every member would look ended.
     const second = tryLock(path, false);
     if (second === undefined) return first;
     second.close();
@@ -35,7 +38,10 @@ export function lock(path: string, isNew: boolean): Handle | undefined {
   }
 }
 
-/** Answers as a socket would. A virus scanner or another probe can make a free file look held, but not the reverse. */
+/**
+ * Tests a lock, and answers in the words for a socket: "accepted" if the file is locked, "refused" if it is free. A
+ * virus scanner or another probe can make a free file look locked, but a locked file never looks free.
+ */
 export function probeLock(path: string): "accepted" | "refused" | "unknown" {
   try {
     const handle = lock(path, false);
@@ -60,7 +66,10 @@ function openUnshared(path: string, isNew: boolean): Handle {
   return { close: () => closeSync(descriptor) };
 }
 
-/** Deno always shares a file, so it locks the contents. Between Node and Deno, the opening fails either way. */
+/**
+ * Deno cannot open a file without sharing it, so this locks the file's contents instead. Members in Node and in Deno
+ * still see each other, because Node's unshared open conflicts with any other open of the file.
+ */
 function tryLockInDeno(path: string, createNew: boolean): Handle | undefined {
   const file = Reflect.get(globalThis, "Deno").openSync(path, { read: true, write: true, createNew });
   let isLocked = false;

@@ -55,7 +55,7 @@ export function isInContainer(): boolean {
     CONTAINER_VARIABLES.some(optionalVariable);
 }
 
-/** Whether this process's namespace is known to have no process with that pid. */
+/** Whether it is certain that no process in this PID namespace has that pid. */
 export function isPidFree(pid: number): boolean {
   if (!isGranted({ name: "run" })) return false;
   try {

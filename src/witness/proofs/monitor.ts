@@ -1,5 +1,10 @@
 /**
- * Follows the other members for as long as one member runs.
+ * Watches the other members of this machine for as long as one member runs, and reports each whose end is proved.
+ *
+ * Every member has an _entry_ file and a Unix socket in a shared folder, named by its _place_, its random id. A _scan_
+ * lists the entries, and starts a _watch_ on each: an idle connection to its socket. When that connection closes and
+ * the next one is refused, the member has ended (see `proof.ts`). A scan runs when another member connects, and on a
+ * timer. The timer's scans also _sweep_: they remove the entries that nobody needs.
  *
  * @module
  */
@@ -13,16 +18,19 @@ import { type Entry, listEntries } from "./entries.ts";
 import { endsOf, type Evidence, knock, type Survey } from "./proof.ts";
 import type { Registration } from "./registration.ts";
 
-/** The connections that a member holds, besides those to the members in the record. */
+/** The most members that are watched at once, not counting the voters in the cluster's record. */
 const MOST_WATCHED = 64;
-/** In ms. The first is short, because a dying process may close a connection before its socket. */
+/**
+ * The delays before a watch connects again, in ms. The first is short because a dying process may close the connection
+ * just before its listening socket, so that only the next attempt is refused.
+ */
 const RECONNECT_DELAYS = { first: 2, longest: 1000 };
 
-/** How a folder is kept from growing. */
+/** Removes old entries from the folder. `local()` and the stores have different rules for that. */
 export interface Upkeep {
   /** The time between sweeps, in ms. */
   readonly period: number;
-  /** Returns the record's text, or "". */
+  /** Returns the text of the cluster's record, which contains the places of the voters, or "" if there is none. */
   readRecord(): Promise<string>;
   /** Removes those of these entries that nobody needs. */
   sweep(idle: Survey): Promise<void>;
@@ -34,7 +42,7 @@ export class Monitor {
   readonly #upkeep: Upkeep;
   readonly #registration: Registration;
   readonly #attachment: Attachment;
-  /** By place, oldest first. */
+  /** The controllers that stop the running watches, by place, oldest first. */
   readonly #watches = new Map<string, AbortController>();
   /** When each end was proved, by place, in ms of `performance.now()`. */
   readonly #provedAt = new Map<string, number>();
@@ -49,7 +57,7 @@ export class Monitor {
     this.#attachment = attachment;
   }
 
-  /** Runs until the member ends. The ends of `proved` have been reported. */
+  /** Starts watching, until this member closes. `proved` are the entries whose ends the caller has already reported. */
   start(proved: readonly Entry[]): void {
     for (const { place } of proved) this.#provedAt.set(place, performance.now());
     this.#registration.onConnection = () => void this.prompt();
@@ -72,7 +80,8 @@ export class Monitor {
     this.#isScanning = true;
     while (this.#isScanDue && !this.#attachment.signal.aborted) {
       this.#isScanDue = false;
-      // The timer tries again, and the member reports a broken folder when it next reads.
+      // A failed scan is ignored. The timer starts another, and a folder that `local()` cannot use is reported when the
+      // member next reads its record.
       await this.#scan().catch(() => {});
     }
     this.#isScanning = false;
@@ -84,7 +93,8 @@ export class Monitor {
     const entries = await listEntries(this.#evidence.folder);
     if (this.#attachment.signal.aborted) return;
     const others = entries.filter(({ place }) => place !== this.#attachment.id);
-    // The folder was deleted. Without an entry, every later member could believe that it is alone.
+    // This member's own entry is missing, so the folder was deleted. Register again, or a member that starts later
+    // could believe that it is alone.
     if (isSweep && others.length === entries.length) await this.#registration.register();
     this.#forgetAllBut(new Set(others.map(({ place }) => place)));
     const watchable: Entry[] = [];
@@ -104,7 +114,10 @@ export class Monitor {
     for (const place of this.#provedAt.keys()) if (!places.has(place)) this.#provedAt.delete(place);
   }
 
-  /** If there are too many, the members in the record are watched, and the rest take turns. */
+  /**
+   * Starts watches. The voters in the record are always watched. If the other members exceed `MOST_WATCHED`, they take
+   * turns: with `isNextTurn`, the oldest watch gives way to a member chosen at random.
+   */
   async #watchAll(entries: readonly Entry[], isNextTurn: boolean): Promise<void> {
     const record = entries.length > MOST_WATCHED ? await this.#upkeep.readRecord() : "";
     const rest = entries.filter(({ place }) => !record.includes(place));
@@ -138,7 +151,10 @@ export class Monitor {
     this.#attachment.onEnds(endsOf([entry], false));
   }
 
-  /** An entry stays for its `timeout` after the proof. Its lease is over then, and the others have had their proof. */
+  /**
+   * Offers entries for removal. An ended member's entry is kept for that member's `timeout` after the proof. By then
+   * its lease has expired, and the other members have had time to find the proof too.
+   */
   async #sweep(others: readonly Entry[], unprovable: readonly Entry[]): Promise<void> {
     const now = performance.now();
     const expired = others.filter(({ place, timeout }) => now - (this.#provedAt.get(place) ?? Infinity) >= timeout);
@@ -159,7 +175,8 @@ async function watch(evidence: Evidence, entry: Entry, signal: AbortSignal): Pro
     if (typeof answer !== "string" && !answer.destroyed) {
       const since = performance.now();
       const callOff = onAbort(signal, () => answer.destroy());
-      // A closed connection proves nothing: a process that has run out of descriptors closes them too.
+      // A closed connection is no proof, since a process that is out of file descriptors also closes connections. So
+      // wait for the close, and then connect again.
       await new Promise((resolve) => answer.once("close", resolve));
       callOff();
       if (performance.now() - since > RECONNECT_DELAYS.longest) backoff.reset();

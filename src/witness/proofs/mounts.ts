@@ -14,10 +14,13 @@ import { statfs } from "./disk.ts";
 const MOUNTS = "/proc/self/mountinfo";
 /** The device, the mount point and the type, as in proc_pid_mountinfo(5). */
 const MOUNT_LINE = /^\S+ \S+ (\d+):(\d+) \S+ (\S+) .*? - (\S+) /gmu;
-/** The real path of a network drive, or of a file in WSL, begins with a server instead. */
+/**
+ * Matches a Windows path on a local drive. The real path of a network drive, or of a file in WSL, begins with a
+ * server's name instead of a letter.
+ */
 const ON_DRIVE = /^(?:\\\\\?\\)?[a-z]:\\/iu;
 
-/** The type that `statfs` gives for a container's own files. */
+/** The type that `statfs` gives for overlayfs, which holds a container's own files. */
 export const OVERLAY = 0x794c7630;
 
 /** The file systems that only one kernel can have mounted, with the types that `statfs` gives. */
@@ -42,16 +45,22 @@ export interface Mount {
   readonly type: string;
 }
 
-/** Whether a path lies on a local file system, links aside. It does not touch the path, whose server may hang. */
+/**
+ * Whether a path lies on a local file system, judging by the mount table and ignoring symbolic links. The path itself
+ * is not accessed, because that could hang on a network file system.
+ */
 export function isOnLocalMount(path: string, mounts: readonly Mount[] = listMounts()): boolean {
   if (IS_WINDOWS) return ON_DRIVE.test(path);
   const above = mounts.filter((mount) => mount.path === "/" || `${path}/`.startsWith(`${mount.path}/`));
   const nearest = above.sort((one, other) => one.path.length - other.path.length).at(-1);
-  // A chroot does not list its own root, and macOS has no such list.
+  // A path with no listed mount passes: a chroot does not list its own root, and macOS has no `mountinfo`.
   return nearest === undefined || LOCAL_TYPES.has(nearest.type);
 }
 
-/** Whether the overlay that had this device is gone for certain, because another kind of file system has it now. */
+/**
+ * Whether the overlay mount that had this device number is certainly gone, because another kind of file system has the
+ * number.
+ */
 export function isOverlayGone(device: bigint): boolean {
   return listMounts().some((mount) => mount.device === device && mount.type !== "overlay");
 }
@@ -78,7 +87,7 @@ function deviceOf(major: bigint, minor: bigint): bigint {
 export async function localTypeOf(path: string): Promise<number | false> {
   if (IS_WINDOWS) return ON_DRIVE.test(await realpath(path)) && 0;
   const type = await fileSystemTypeOf(path);
-  // macOS numbers the types as it loads them, so only that of its own disk is known.
+  // macOS numbers the types of file systems as it loads them, so only the type of `/` is known to be local.
   const local = process.platform === "darwin" ? [await fileSystemTypeOf("/")] : [...LOCAL_TYPES.values()];
   return local.includes(type) && type;
 }

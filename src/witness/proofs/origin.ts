@@ -1,6 +1,7 @@
 /**
- * Tells the very socket that a member made from its likenesses, which refuse connections while the member runs: a copy,
- * a snapshot, or the same file through another overlay.
+ * Tells the socket file that a member made from files that only look like it: a copy, a snapshot, or the same file seen
+ * through another overlay mount. Those refuse connections even while the member runs, so their refusal must not count
+ * as proof of its end.
  *
  * @module
  */
@@ -22,14 +23,14 @@ export async function describeSocket(folder: string, place: string): Promise<Soc
   try {
     const [socket, { dev }, type] = await Promise.all([
       exactLstat(join(folder, socketName(place))),
-      // An overlay gives its own device only for folders.
+      // Take the device from the folder. For other files, overlayfs may report the device of the layer below.
       exactStat(folder),
       localTypeOf(folder),
     ]);
     if (type === false || !socket.ino || !(IS_WINDOWS ? socket.isFile() : socket.isSocket())) return undefined;
-    // Deno has the birth only in ms, and the last change only in seconds.
+    // Use only the precision that Deno has too: ms for the creation time, and seconds for the last change.
     const birth = socket.birthtimeMs || socket.ctimeMs / 1000n;
-    // NTFS has numbers above 2^53, which Deno rounds.
+    // NTFS has inode numbers above 2^53, which Deno rounds. Round them in Node too, so that both get the same digest.
     const inode = IS_WINDOWS ? Number(BigInt.asUintN(64, socket.ino)) : socket.ino;
     return { device: dev, file: digestOf(`${type} ${inode} ${birth}`), isOnOverlay: type === OVERLAY };
   } catch {
@@ -38,11 +39,12 @@ export async function describeSocket(folder: string, place: string): Promise<Soc
 }
 
 /**
- * Whether a refusal by `socket` means that the socket of `origin` is closed, given the same kernel.
+ * Whether `socket` is the file that `origin` describes, so that a refused connection means that the member has closed
+ * it. The caller must have checked that the kernel is the same.
  *
- * An open socket keeps its file system mounted and its inode in use, so nothing else can get either number meanwhile. A
- * container that restarts in place gets a new overlay, which may have another device. So has the overlay of a clone
- * whose original still runs, so the former one must be known to be gone.
+ * An open socket keeps its file system mounted and its inode in use, so no other file can get both numbers meanwhile.
+ * The device may differ in one case: a container that restarts in place gets a new overlay mount of the same files. But
+ * so does a clone whose original still runs, so the former mount must be known to be gone.
  */
 export function isOriginal(socket: SocketFile | undefined, origin: Origin): boolean {
   if (socket?.file !== origin.file) return false;

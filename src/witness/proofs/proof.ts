@@ -1,5 +1,8 @@
 /**
- * Decides what proves that a member has ended. A false proof can cause two leaders.
+ * Decides what proves that another member of this machine has ended. A false proof can cause two leaders.
+ *
+ * Each member has an _entry_ file in a shared folder, and listens on a Unix socket beside it. The kernel closes the
+ * socket when the process ends, so a refused connection is a proof, if the socket is the member's own and not a copy.
  *
  * @module
  */
@@ -12,20 +15,27 @@ import { connectTo } from "./sockets.ts";
 
 const PROBES_AT_ONCE = 32;
 
-/** Which of a folder's files a member believes. */
+/** The rules for which files in a folder can be trusted. `local()` and the stores each have their own. */
 export interface Evidence {
   readonly folder: string;
-  /** Whether the entry's socket tells anything here and now. That of another machine refuses although its member runs. */
+  /**
+   * Whether a refusal by the entry's socket would mean anything. A socket made on another machine, for example, refuses
+   * connections even while its member runs.
+   */
   isWatchable(entry: Entry): Promise<boolean>;
   /** Whether the entry's files prove its end without a connection. */
   isListedAsEnded(entry: Entry): Promise<boolean>;
 }
 
-/** What a member's socket has shown. */
+/**
+ * The result of connecting to a member: the open connection, a proof of its end, a failure that proves nothing, or
+ * "unwatchable" if its socket cannot be trusted.
+ */
 export type Finding = Socket | "ended" | "unknown" | "unwatchable";
 
 /** A folder's entries, by what is known of them. */
 export interface Survey {
+  /** Those whose members have certainly ended. */
   readonly proved: readonly Entry[];
   /** Those whose end can never be proved here. */
   readonly unprovable: readonly Entry[];
@@ -36,7 +46,7 @@ export async function knock(evidence: Evidence, entry: Entry): Promise<Finding> 
   if (!await evidence.isWatchable(entry)) return "unwatchable";
   const answer = await connectTo(evidence.folder, socketName(entry.place));
   if (answer !== "refused") return answer;
-  // A copy may have taken the folder's place meanwhile.
+  // Check the socket again, because the folder may have been replaced by a copy since the first check.
   return isRefusalProof(evidence.folder, entry) && await evidence.isWatchable(entry) ? "ended" : "unknown";
 }
 
@@ -56,7 +66,7 @@ export async function survey(evidence: Evidence, entries: readonly Entry[]): Pro
   };
 }
 
-/** Reports entries whose end is proved. */
+/** Builds the report for the member: `ended` lists the members whose lease may outlive them, and `gone` the others. */
 export function endsOf(proved: readonly Entry[], isAlone: boolean): Ends {
   return {
     ended: proved.filter(({ isOutlived }) => isOutlived).map(({ place }) => place),

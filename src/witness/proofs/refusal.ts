@@ -1,6 +1,8 @@
 /**
- * Decides whether a refusal is a proof. On macOS and the BSDs a full backlog refuses too, and on Windows a disk that was
- * detached has lost its locks. So there, the member's process or thread must be gone as well.
+ * Decides whether a refused connection to a member's socket proves that the member has ended. On Linux it does. On
+ * macOS and the BSDs, a live socket with a full backlog refuses too. On Windows, where a locked file stands in for the
+ * socket, a disk that was detached has lost its locks. So outside Linux, the member's process or thread must be gone as
+ * well.
  *
  * @module
  */
@@ -18,14 +20,15 @@ import { isPidFree } from "./machine.ts";
 /** Lists the open files of all threads of this process. */
 const OPEN_FILES = "/dev/fd";
 
-/** Takes a watchable entry whose socket has refused. */
+/** Whether the entry's member has ended, given that its own socket has just refused a connection. */
 export function isRefusalProof(folder: string, { pid, name }: Entry, platform: string = process.platform): boolean {
   if (platform === "linux" || isPidFree(pid)) return true;
   const path = join(folder, name);
   const isOwn = pid === process.pid;
-  // Deno's --watch starts anew under the same pid.
+  // Deno's --watch restarts the program under the same pid. An entry older than this run belongs to an earlier run.
   if (isOwn && isOnMainThread() && isMadeBefore(path, performance.timeOrigin)) return true;
-  // Windows soon reuses a pid, and after a boot a service may keep it.
+  // The pid is in use, but Windows soon reuses pids, and a service may keep one for good. An entry from before the last
+  // boot belongs to an ended process in any case.
   if (platform === "win32") {
     const bootedAt = optional({ name: "sys" }, () => Date.now() - uptime() * 1000);
     return bootedAt !== undefined && isMadeBefore(path, bootedAt);
@@ -33,17 +36,21 @@ export function isRefusalProof(folder: string, { pid, name }: Entry, platform: s
   return isOwn && (optional({ name: "read" }, () => hasThreadEnded(path)) ?? false);
 }
 
-/** `time` is in ms since the Unix epoch. */
+/** Whether the file was last written before `time`, in ms since the Unix epoch. */
 function isMadeBefore(path: string, time: number): boolean {
   return optional({ name: "read", path }, () => statSync(path).mtimeMs < time) ?? false;
 }
 
-/** A member keeps its entry open. Opening it once more shows that this system's list can be trusted. */
+/**
+ * Whether the member of this process whose entry file is at `path` has ended. A running member keeps that file open.
+ * This opens the file once more and expects exactly one descriptor for it. Finding none would mean that the system's
+ * list of open files is incomplete.
+ */
 function hasThreadEnded(path: string): boolean {
   const descriptor = openSync(path, "r");
   try {
     const { ino, size } = statSync(path);
-    // A member of 0.3.0 leaves its entry empty, and closes it.
+    // An empty entry proves nothing: release 0.3.0 writes no text into it, and does not keep it open.
     return size > 0 && readdirSync(OPEN_FILES).filter((name) => inodeOf(join(OPEN_FILES, name)) === ino).length === 1;
   } finally {
     closeSync(descriptor);
@@ -54,7 +61,7 @@ function inodeOf(path: string): number | undefined {
   try {
     return statSync(path).ino;
   } catch (error) {
-    // It has been closed since the listing, or is no file.
+    // The descriptor has been closed since the listing, or is not that of a file.
     if (codeOf(error) === "ENOENT" || codeOf(error) === "EBADF") return undefined;
     throw error;
   }

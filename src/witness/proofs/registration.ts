@@ -1,5 +1,6 @@
 /**
- * A member's own entry and socket.
+ * Creates the files by which the other members of this machine see a member: its _entry_, whose name describes it, and
+ * a Unix socket that accepts connections for as long as it runs.
  *
  * @module
  */
@@ -20,26 +21,32 @@ import { thisMachine } from "./machine.ts";
 import { describeSocket } from "./origin.ts";
 import { listenAt, probe } from "./sockets.ts";
 
-/** A member that is turned away connects again now and then. */
+/** The most connections that are accepted at once. A member beyond this limit is disconnected, and retries later. */
 const MOST_INCOMING = 256;
 
 /** Describes the member of an attachment. `isOutlived` says that its lease may be in use after its end. */
 export function thisMember({ id, timeout }: Attachment, isOutlived: boolean): Member {
-  // The views of a member in a worker thread live on in other threads.
+  // A member in a worker thread counts as outlived, because other threads may still act on its lease after it ends.
   return { place: id, timeout, pid: process.pid, isOutlived: isOutlived || !isOnMainThread(), ...thisMachine() };
 }
 
-/** Shows a member to the others. Nothing may close its socket while it can vote or lead. */
+/**
+ * One member's entry and socket. The socket must stay open while the member can vote or lead, because the others take a
+ * refused connection as proof of its end.
+ */
 export class Registration {
   /** Called when another member connects. */
   onConnection: () => void = () => {};
-  /** Whether the others can tell its socket from a copy. */
+  /** Whether the socket's origin (its kernel and inode) is on file, so that others can tell the socket from a copy. */
   hasOrigin = false;
   readonly #folder: Folder;
   readonly #member: Member;
-  /** Read once, or a member that was restored from a snapshot would vouch for its clones when it registers again. */
+  /**
+   * The kernel's digest, read only once. Machines restored from one snapshot run members with the same id. If one of
+   * them registered again under its new kernel, its end would count as the end of all of them.
+   */
   readonly #kernel = thisKernel();
-  /** Those in a folder that was deleted stay open too. */
+  /** The open sockets and files. After the member has registered again, those of the deleted folder stay open too. */
   readonly #handles: Handle[] = [];
   readonly #incoming = new Set<Socket>();
   #hasEntry = false;
@@ -50,10 +57,14 @@ export class Registration {
     this.#member = member;
   }
 
-  /** Creates the socket and the entry. If there is no socket, resolves with the reason. */
+  /**
+   * Creates the socket and the entry. If the socket cannot be made, it still creates the entry, and resolves with the
+   * reason.
+   */
   async register(): Promise<string | undefined> {
     await this.#folder.create();
-    // The socket comes first, because an entry without one would stay for good if this process were killed now.
+    // The socket comes first. If the process were killed in between, an entry without a socket could never be proved
+    // ended, and would stay for good.
     const failure = await this.#listen().then(() => undefined, (error) => String(Object(error).message));
     try {
       if (failure === undefined) await this.#noteOrigin();
@@ -72,7 +83,7 @@ export class Registration {
     try {
       if (this.#hasEntry) writeFileSync(path, "", { mode: PRIVATE_FILE });
     } catch {
-      // The socket tells the same, if there is one.
+      // The others can still learn of the end from the closed socket, if there is one.
     }
     for (const handle of this.#handles.splice(0)) handle.close();
     for (const socket of this.#incoming) socket.destroy();
@@ -83,7 +94,10 @@ export class Registration {
     this.#handles.push(await listenAt(this.#folder.path, name, (socket) => this.#accept(socket)));
   }
 
-  /** Where `refusal.ts` looks for it, the entry stays open. The runtime closes it with a terminated thread. */
+  /**
+   * Creates the entry. On macOS and the BSDs the file is kept open, because `refusal.ts` tells from the process's open
+   * files whether a worker thread has ended: the runtime closes the files of a terminated thread.
+   */
   async #publish(path: string): Promise<void> {
     if (IS_WINDOWS || process.platform === "linux") return await touch(path);
     const descriptor = openSync(path, "w", PRIVATE_FILE);
@@ -95,7 +109,7 @@ export class Registration {
     const { path } = this.#folder;
     const { place } = this.#member;
     const socket = this.#kernel === "" ? undefined : await describeSocket(path, place);
-    // A file that accepts was no copy when it was described.
+    // Connect after reading the inode. Only the real socket accepts, so the inode was not that of a copy.
     if (socket === undefined || await probe(path, socketName(place)) !== "accepted") return;
     await touch(join(path, originName(place, { ...socket, kernel: this.#kernel })));
     this.hasOrigin = true;

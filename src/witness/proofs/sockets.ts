@@ -1,6 +1,7 @@
 /**
- * Unix sockets in a cluster's folder. The kernel closes one when its process ends, and not while it is paused. On
- * Windows a lock stands in, which has no connections, so the others have to ask again and again.
+ * The Unix sockets in a cluster's folder, which show that their members are alive. The kernel closes a socket when its
+ * process ends, but not while the process is only paused. On Windows a locked file stands in. A lock has no connection
+ * whose closing could wake the other members, so they poll it.
  *
  * @module
  */
@@ -23,7 +24,7 @@ import { type Handle, lock, probeLock } from "./locks.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks } from "./machine.ts";
 import { untraced } from "../../base/tracing.ts";
 
-/** What `sun_path` holds on macOS, which has the shortest. Node cuts a longer path off without an error. */
+/** The longest socket path on macOS, whose limit is the lowest. Node truncates a longer path without an error. */
 const SOCKET_PATH_BYTES = 103;
 /** In ms. */
 const CONNECT_TIMEOUT = 1000;
@@ -31,10 +32,13 @@ const CONNECT_TIMEOUT = 1000;
 /** An open connection, a refusal, or any other failure. */
 export type Answer = Socket | "refused" | "unknown";
 
-/** Listens at `name`, which exists only once it accepts connections and stays after the server has closed. */
+/**
+ * Listens at `name`. The file appears only once it accepts connections, and it stays after the server has closed, so
+ * that later connections are refused.
+ */
 export async function listenAt(folder: string, name: string, accept: (socket: Socket) => void): Promise<Handle> {
   if (IS_WINDOWS) return lock(join(folder, name), true) ?? Promise.reject(new Error("its lock is in use"));
-  // The runtime removes the name that it has bound when the server closes.
+  // Bind to a temporary name and rename the file, because the runtime deletes the bound name when the server closes.
   const bound = `${randomBytes(8).toString("hex")}.new`;
   const server = createServer((socket) => accept(inBackground(socket))).on("error", () => {});
   try {
@@ -75,13 +79,19 @@ export async function probe(folder: string, name: string): Promise<"accepted" | 
   return "accepted";
 }
 
-/** Nothing is ever sent, but only a socket that reads learns that the other side has closed. */
+/**
+ * Keeps a connection open without keeping the process alive. Nothing is ever sent, but the socket must read to notice
+ * that the other side has closed.
+ */
 function inBackground(socket: Socket): Socket {
   socket.on("error", () => {}).on("end", () => socket.destroy()).resume().unref();
   return socket;
 }
 
-/** Calls `use` with a path to the socket that fits an address. A long one goes through a link to the folder. */
+/**
+ * Calls `use` with a path to the socket that is within `SOCKET_PATH_BYTES`. If the real path is longer, it goes through
+ * a symbolic link to the folder.
+ */
 async function withAddress<Result>(
   folder: string,
   name: string,
@@ -90,7 +100,7 @@ async function withAddress<Result>(
   if (!isGranted({ name: "net" })) throw new Error("Deno needs --allow-net without a list for Unix sockets");
   const path = join(folder, name);
   if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES) return await use(path);
-  // Unlike a link in /tmp, this one goes with a killed process.
+  // Prefer the link in /proc/self/fd. A link in /tmp would be left behind if the process were killed.
   if (hasDescriptorLinks()) {
     const handle = await open(folder, "r");
     return await use(join(DESCRIPTOR_LINKS, String(handle.fd), name)).finally(() => handle.close());
@@ -103,7 +113,7 @@ async function withAddress<Result>(
       `Node needs --allow-fs-read=${DESCRIPTOR_LINKS} for so long a directory, or all files outside Linux`,
     );
   }
-  // TMPDIR may be long itself.
+  // Use /tmp and not TMPDIR, which may itself be too long.
   const temporary = await mkdtemp("/tmp/democracy-");
   const shortcut = join(temporary, "to");
   try {

@@ -1,5 +1,6 @@
 /**
- * Registers a member of a store with the others of its machine.
+ * Registers a member whose witness is a store, such as Postgres, in a folder on its machine. The members of one machine
+ * can then prove that one of them has ended (see `proof.ts`), and need not wait for a timeout.
  *
  * @module
  */
@@ -24,12 +25,15 @@ import { removeStrays } from "./sweep.ts";
 import { storeEvidence } from "./store_evidence.ts";
 import { StoreUpkeep, sweepFolders } from "./store_upkeep.ts";
 
-/** Keeps the stores' folders apart from those of `local()`, where every entry counts as a member. */
+/**
+ * The subdirectory for the stores' folders. They must be apart from those of `local()`, which takes every entry in its
+ * folder for a member of its own cluster.
+ */
 export const STORES_SECTION = "stores";
 
 /** Where and how a store's members register. */
 export interface ProofSettings {
-  /** A validated option. */
+  /** The option `directory`, already validated. */
   readonly directory: string | undefined;
   /** Whether a member's lease may be in use after its end. */
   readonly isOutlived: boolean;
@@ -37,7 +41,7 @@ export interface ProofSettings {
 
 /** A registered member. */
 export interface Presence {
-  /** Takes a changed text of the record. Never rejects. */
+  /** Call this whenever the text of the cluster's record has changed. Never rejects. */
   onRecord(text: string): Promise<void>;
 }
 
@@ -53,7 +57,8 @@ export async function attachNearby(
   if (thisKernel() === "") return undefined;
   const folder = new Folder(directory, key, STORES_SECTION);
   if (!isOnLocalMount(folder.path) || !await leadsToLocalDisk(folder.path)) return undefined;
-  // Under sudo, the folders would keep the home's owner from using local().
+  // Do not write into another user's home, as under sudo. The folders would belong to root, and the home's owner could
+  // then not use local().
   if (directory === undefined && !IS_WINDOWS && (await stat(homedir())).uid !== process.geteuid?.()) return undefined;
   if (signal.aborted) return undefined;
   const registration = new Registration(folder, thisMember(attachment, isOutlived));
@@ -63,19 +68,21 @@ export async function attachNearby(
   const evidence = storeEvidence(folder);
   const others = (await listEntries(folder.path)).filter((entry) => entry.place !== id);
   const { proved } = await survey(evidence, others);
-  // Some runtimes never report a refusal, so the sweep must look at all other entries too.
+  // Some runtimes never report a refused connection, so their ends are never proved. Offer every other entry to the
+  // sweep as unprovable, or those entries would pile up.
   const found = { proved, unprovable: others.filter((entry) => !proved.includes(entry)) };
   if (signal.aborted) return undefined;
-  // Never alone, because the folder does not list the members of other machines.
+  // This member is never told that it is alone, because the folder does not list the members of other machines.
   attachment.onEnds(endsOf(found.proved, false));
 
   const upkeep = new StoreUpkeep(folder.path, id);
   const monitor = new Monitor(evidence, upkeep, registration, attachment);
   monitor.start(found.proved);
-  // A member in a crash loop never lives until the monitor sweeps.
+  // Sweep right away, because a member in a crash loop never lives until the monitor's first sweep.
   const swept = upkeep.sweep(found).then(() => removeStrays(folder.path))
     .then(() => sweepFolders(dirname(folder.path))).catch(() => {});
-  // A container's home usually goes with it, unless a predecessor shows that this one restarts in place.
+  // A successor can prove this member's end only if the folder outlasts the process. A container's home directory
+  // usually does not, unless an ended predecessor in it shows that the container restarts in place.
   const isLasting = directory !== undefined || found.proved.length > 0 || !isInContainer();
   if (registration.hasOrigin && isLasting) attachment.onProvable?.();
   let taken = swept;
@@ -87,10 +94,12 @@ export async function attachNearby(
   return { onRecord: (text) => taken = taken.then(() => take(text)).catch(() => {}) };
 }
 
-/** Follows links, and looks at the nearest parent of a missing path. */
+/**
+ * Whether the path is on a local disk, after following symbolic links. A missing path is judged by its nearest parent.
+ */
 async function leadsToLocalDisk(path: string): Promise<boolean> {
   const type = await unlessMissing(localTypeOf(path));
   if (type !== undefined) return type !== false;
-  // On Windows, the root may be missing too.
+  // Stop at the root, which can be missing too on Windows, as with an unknown drive letter.
   return dirname(path) !== path && await leadsToLocalDisk(dirname(path));
 }

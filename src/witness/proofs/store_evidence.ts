@@ -1,6 +1,6 @@
 /**
- * What proves an end among the members of a store. Nobody has promised that their directory stays on one
- * machine, or that it is never copied.
+ * Which files can prove that a member has ended, if the witness is a store. The rules are stricter than for `local()`,
+ * because the user has not promised that the directory stays on one machine and is never copied.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { isThisKernel } from "./kernel.ts";
 import { describeSocket, isOriginal } from "./origin.ts";
 import type { Evidence } from "./proof.ts";
 
-/** Returns what a member believes: only the very socket that another made under this kernel. */
+/** Trusts a socket only if it is the very file that its member made, under this running kernel, in a private folder. */
 export function storeEvidence(folder: Folder): Evidence {
   const isWatchable = async ({ place, origin }: Entry): Promise<boolean> => {
     if (origin === undefined || !isThisKernel(origin.kernel)) return false;

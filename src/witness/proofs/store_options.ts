@@ -11,15 +11,16 @@ import { checkDirectory } from "./folder.ts";
 export interface StoreOptions {
   /**
    * Whether each member leaves a Unix socket or a locked file in `directory`, by which the other processes of its
-   * machine can prove its end. They then need not wait for an `outage` after a crash. It takes Linux, macOS or Windows,
-   * and in Deno `--allow-all`. Where the runtime or the directory cannot give proofs, there are none and no error.
+   * machine can prove that it has ended. They then need not wait for an `outage` after a crash. This needs Linux, macOS
+   * or Windows, and in Deno `--allow-all`. If the runtime or the directory is unsuitable, the member works without
+   * proofs and reports no error.
    *
    * @default true
    */
   readonly proofs?: boolean;
   /**
-   * Where those files are. It is created if it is missing. It must be on a local file system, and no other user may own
-   * it or write to it.
+   * The directory for the sockets or locked files of `proofs`. It is created if it is missing. It must be on a local
+   * file system, and no other user may own it or write to it.
    *
    * @default ".local/state/democracy" in the user's home directory
    */
@@ -33,10 +34,13 @@ export interface StoreOptions {
   readonly driver?: object;
 }
 
-/** Returns the validated options, or throws a TypeError or RangeError. The caller validates the `others`. */
+/**
+ * Returns the shared options, validated, or throws a TypeError or RangeError. `others` names further options that are
+ * allowed, and that the caller validates.
+ */
 export function readStoreOptions(options: StoreOptions, others: readonly string[] = []): StoreOptions {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
-    // A connection string may hold a password.
+    // A string is not quoted in the error, because it may be a connection string with a password.
     if (typeof options === "string") throw new TypeError('Cannot join: "options" must be an object, got a string');
     throw JOIN.wrongType("options", "an object, such as { proofs: false }", options);
   }

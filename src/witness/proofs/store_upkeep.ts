@@ -1,9 +1,10 @@
 /**
- * Keeps the folders of the stores' members from growing. To remove an entry there is always safe, but can cost a
- * successor its proof.
+ * Removes old entries, the files that stand for members, from the folders of the stores' members. Removing an entry
+ * there never causes a second leader. At worst a successor cannot prove that member's end, and has to wait.
  *
- * Clusters of one name in different stores share a folder, and each knows only its own record. So a member marks its
- * entry with its record's lineage, and the entries of each lineage are counted apart.
+ * Clusters with the same name in different stores share a folder, and each knows only its own record. So a member marks
+ * its entry with the record's _lineage_, the random id that a record gets at its creation, and the entries of this
+ * cluster are counted apart from the others.
  *
  * @module
  */
@@ -19,14 +20,17 @@ import type { Survey } from "./proof.ts";
 import { probe } from "./sockets.ts";
 import { removeEntries, removeStrays } from "./sweep.ts";
 
-/** How many entries of ended members stay besides those in the record, which may be newer than the one last seen. */
+/**
+ * How many entries of ended members are kept, besides those that the record names: with this member's lineage, with
+ * none, and with another. Some are kept because the record may name voters that this member has not seen yet.
+ */
 const KEPT_ENTRIES = { own: 8, unmarked: 8, foreign: 64 };
 /** How many of the newest folders always stay, and how many others one start removes. */
 const FOLDERS = { kept: 128, removedAtOnce: 4 };
-/** In ms. Starts and ends make themselves known through the sockets, so the timer only tidies. */
+/** The time between sweeps, in ms. It can be long, because members notice starts and ends through their sockets. */
 const SWEEP_PERIOD = 30_000;
 
-/** One member's upkeep of its folder. It never calls the store. */
+/** Tidies one member's folder. It learns the record through `take`, and never calls the store. */
 export class StoreUpkeep implements Upkeep {
   readonly period: number = SWEEP_PERIOD;
   readonly #folder: string;
@@ -39,7 +43,10 @@ export class StoreUpkeep implements Upkeep {
     this.#place = place;
   }
 
-  /** Takes the record's latest text, and resolves with whether its lineage is new. Rejects if it is no record. */
+  /**
+   * Notes the record's latest text, and marks this member's entry with its lineage. Resolves with whether the lineage
+   * has changed. Rejects if the text is not a record.
+   */
   async take(text: string): Promise<boolean> {
     const former = this.#lineage;
     const { lineage } = parseRecord(text, "").record;
@@ -59,7 +66,7 @@ export class StoreUpkeep implements Upkeep {
     const idle = [...proved, ...unprovable].filter(({ place }) => !this.#record.includes(place));
     const marked = idle.filter(({ lineage }) => lineage !== undefined);
     await this.#keepNewest(idle.filter(({ lineage }) => lineage === undefined), KEPT_ENTRIES.unmarked);
-    // Before the first record, any of the rest may be a voter of this cluster.
+    // Until this member has seen a record, any marked entry may belong to a voter of its cluster, so all are kept.
     if (this.#lineage === undefined) return;
     await this.#keepNewest(marked.filter(({ lineage }) => lineage === this.#lineage), KEPT_ENTRIES.own);
     await this.#keepNewest(marked.filter(({ lineage }) => lineage !== this.#lineage), KEPT_ENTRIES.foreign);
@@ -68,7 +75,7 @@ export class StoreUpkeep implements Upkeep {
   async #keepNewest(entries: readonly Entry[], count: number): Promise<void> {
     const older = await beyondNewest(this.#folder, entries.map(({ name }) => name), count);
     for (const entry of entries.filter(({ name }) => older.includes(name))) {
-      // A running member would only register again.
+      // Keep the entry of a member that still runs. It would only register again.
       if (await probe(this.#folder, socketName(entry.place)) === "accepted") continue;
       await removeEntries(this.#folder, [entry], this.#record);
     }
@@ -91,7 +98,7 @@ async function removeIfUnused(folder: string): Promise<boolean> {
   }
   await removeEntries(folder, entries, "");
   await removeStrays(folder);
-  // This fails if a member has come meanwhile.
+  // `rmdir` fails if a member has registered meanwhile, which keeps the folder for it.
   await rmdir(folder);
   return true;
 }

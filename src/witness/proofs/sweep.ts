@@ -10,21 +10,30 @@ import { BESIDE_ENTRY, closedName, type Entry, listEntries, socketName } from ".
 import { namesIn, remove, unlessMissing } from "./files.ts";
 import { probe } from "./sockets.ts";
 
-/** How long a registration may take, in ms. */
+/**
+ * The age, in ms, from which a file without an entry counts as left over. A younger file may belong to a member that is
+ * still registering.
+ */
 const STRAY_AGE = 60_000;
 
-/** Removes entries, except those in the record's text: a later member needs their proofs. */
+/**
+ * Removes these members' files. It skips the members that the cluster's record names, because a member that starts
+ * later needs their files to prove that those voters have ended.
+ */
 export async function removeEntries(folder: string, entries: readonly Entry[], record: string): Promise<void> {
   for (const { name, place, beside } of entries) {
     if (record.includes(place)) continue;
-    // The entry goes first, because it would stay for good without the others.
+    // The entry file goes first. If this process is killed halfway, `removeStrays` removes the rest, whereas an entry
+    // without its socket could never be proved ended.
     for (const file of new Set([name, socketName(place), closedName(place), ...beside])) {
       await remove(join(folder, file));
     }
   }
 }
 
-/** Removes what a process has left that was killed while it added or removed an entry. */
+/**
+ * Removes the files that belong to no entry. A process leaves them if it is killed while it adds or removes an entry.
+ */
 export async function removeStrays(folder: string): Promise<void> {
   const listed = async (): Promise<Set<string>> => new Set((await listEntries(folder)).map(({ place }) => place));
   const places = await listed();

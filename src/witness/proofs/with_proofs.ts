@@ -1,5 +1,5 @@
 /**
- * Adds the proofs of an end to the witness of a store.
+ * Extends a store's witness, so that the members of one machine can prove that one of them has ended.
  *
  * @module
  */
@@ -11,12 +11,16 @@ import type { Witness } from "../../host/witness.ts";
 import { attachNearby, type Presence } from "./store_attach.ts";
 import type { StoreOptions } from "./store_options.ts";
 
-/** How long a start waits for the directory, in ms. Proofs that come later still count. */
+/**
+ * How long a starting member waits for its registration in the directory, in ms. A slower one goes on in the
+ * background.
+ */
 const DIRECTORY_WAIT = 250;
 
 /**
- * Changes and returns `witness`, which is a `StoreConnection` or a spread of one. The options are validated. `isOutlived`
- * says that a lease may outlast its member.
+ * Adds the registration to `witness`, and returns the same object. `witness` must be a `StoreConnection` or a shallow
+ * copy of one, and the options must be validated. `isOutlived` says that a lease may be in use after its member has
+ * ended.
  */
 export function withProofs(witness: Witness, { proofs, directory }: StoreOptions, isOutlived: boolean): Witness {
   if (proofs === false) return witness;
@@ -31,7 +35,7 @@ export function withProofs(witness: Witness, { proofs, directory }: StoreOptions
   });
 }
 
-/** A member's entry in the directory, once it is being made, and the last text of the record that it was told. */
+/** A member's registration, once that has begun, and the last text of the record that was passed on to it. */
 interface Follower {
   presence?: Promise<Presence | undefined>;
   text?: string;
