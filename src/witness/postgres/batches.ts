@@ -1,5 +1,6 @@
 /**
- * Puts the calls that a connection gets together into few statements, so that a burst of jobs takes few commits.
+ * Combines the calls that a connection gets at the same time into few statements, so that a burst of jobs takes few
+ * commits.
  *
  * @module
  */
@@ -15,15 +16,20 @@ import type { Action, Wanted } from "./statements.ts";
 /** The most calls in one statement, and about the most characters. */
 const BATCH_SIZE = { calls: 500, characters: 1_000_000 } as const;
 /**
- * The errors that prove that a statement had no effect, and that one record can cause: bad data, a constraint, a limit, a
- * trigger, a conflict, or row-level security.
+ * The SQLSTATEs after which a batch is split in halves and sent again. Each proves that the statement had no effect,
+ * and a single record can cause it: bad data, a constraint, a limit, a trigger, a conflict, or row-level security.
  */
 const OF_ONE_RECORD = /^((22|23|54|P0)...|40001|40P01|42501)$/u;
 
-/** The ms for which a connection rests after a lock. A wait on the server takes a pooler's slot, and each failure is logged. */
+/**
+ * How long a connection pauses after a lock timeout, in ms. Quick retries would burden the server: each waiting
+ * statement occupies a slot of a pooler, and each failure is logged.
+ */
 const LOCKED_TABLE_PAUSE = 1500;
 
-/** Runs one statement, and returns its text. */
+/**
+ * Runs one statement for all the records, and returns a JSON object with a result for each key (see `statements.ts`).
+ */
 export type Send = (action: Action, records: readonly Wanted[], signal: AbortSignal) => Promise<string | undefined>;
 
 interface Waiting extends Wanted {
@@ -33,17 +39,20 @@ interface Waiting extends Wanted {
   reject(error: unknown): void;
 }
 
-/** A call never joins a statement that is under way, so it takes effect between its start and its answer. */
+/**
+ * Returns `read` and `swap` calls that are sent in batches. A call never joins a statement that is already under way,
+ * so each call takes effect between its start and its answer.
+ */
 export function batchingLink(send: Send): Link {
   let waiting = new Set<Waiting>();
   const drain = async (): Promise<void> => {
     while (waiting.size > 0) await settle(send, takeBatch(waiting));
-    // See `CallQueue.delete`.
+    // Start a fresh Set, because a long-lived one keeps its deleted items in memory until a full garbage collection.
     waiting = new Set();
   };
   const run = (action: Action, record: Wanted, signal: AbortSignal): Promise<string | undefined> =>
     new Promise((resolve, reject) => {
-      // This is what UTF-8 makes of a lone surrogate. The server would refuse it in JSON.
+      // Replace lone surrogates with U+FFFD, as encoding to UTF-8 would. Postgres refuses them inside JSON.
       const key = record.key.replace(/\p{Surrogate}/gu, "\ufffd");
       if (waiting.add({ action, signal, resolve, reject, ...record, key }).size === 1) {
         void Promise.resolve().then(drain);
@@ -57,7 +66,10 @@ export function batchingLink(send: Send): Link {
   };
 }
 
-/** Takes the oldest call, and others with its action. Of two swaps of one key, the second must see the first. */
+/**
+ * Removes and returns the oldest call, and others with the same action. A batch has at most one swap of each key,
+ * because a second swap must see the result of the first.
+ */
 function takeBatch(waiting: Set<Waiting>): Waiting[] {
   const batch: Waiting[] = [];
   const swapped = new Set<string>();
@@ -74,7 +86,7 @@ function takeBatch(waiting: Set<Waiting>): Waiting[] {
   return batch;
 }
 
-/** Answers each call. Never rejects. */
+/** Sends a batch, and resolves or rejects each of its calls. Never rejects. */
 async function settle(send: Send, given: readonly Waiting[]): Promise<void> {
   for (const { signal, reject } of given) if (signal.aborted) reject(signal.reason);
   const calls = given.filter(({ signal }) => !signal.aborted);
@@ -98,10 +110,10 @@ async function settle(send: Send, given: readonly Waiting[]): Promise<void> {
   }
 }
 
-/** Sends nothing more once no call waits. */
+/** Sends the calls as one statement. The signal for that statement aborts once the signals of all calls have. */
 async function sendTogether(send: Send, calls: readonly Waiting[]): Promise<Map<string, string | null>> {
   const controller = new AbortController();
-  // The writes of a member's jobs all have one signal.
+  // Listen only once to each signal. Many calls can share one, as the writes of a member's jobs do.
   const signals = new Set(calls.map(({ signal }) => signal));
   let left = signals.size;
   const callOffs = [...signals].map((signal) => onAbort(signal, () => --left === 0 && controller.abort(signal.reason)));

@@ -32,7 +32,7 @@ export interface PostgresJsClient {
    * @returns The pending query.
    */
   unsafe(text: string, values: string[]): { raw(): PromiseLike<unknown> };
-  /** Never called. The `sql` of a transaction lacks it. */
+  /** Never called. It keeps the `sql` of a transaction, which has no `end`, from fitting this type. */
   end(): Promise<void>;
 }
 
@@ -42,10 +42,10 @@ export type PostgresClient = PgClient | PostgresJsClient;
 /** The columns of one row. All are texts. */
 export type Row = readonly (string | undefined)[];
 
-/** Runs statements as a transaction of their own, and returns the first row of the last, if any. */
+/** Runs the statements in `text` as one transaction, and returns the first row of the last statement, if any. */
 export type Query = (text: string, values: string[], signal: AbortSignal) => Promise<Row | undefined>;
 
-/** Connects, and returns the way to run statements. */
+/** Connects, and returns the function that runs statements on the connection. */
 export type OpenQuery = (owner: Owner) => Query | Promise<Query>;
 
 interface Connection {
@@ -89,7 +89,7 @@ export function sharedQueries(client: PostgresClient): OpenQuery {
   throw clientError("postgres", 'a Pool or Client of the package "pg", or an instance of "postgres"', client);
 }
 
-/** Names a client that looks like the package `postgres`, and says how it differs. */
+/** If the client resembles the package `postgres` but cannot be used, returns its name and the reason, for an error. */
 function flawOf(client: PostgresClient): string | undefined {
   if (hasMethods(client, "unsafe", "beginDistributed")) {
     return `Bun.sql, whose errors and rows differ from those of the package "postgres"`;
@@ -100,7 +100,7 @@ function flawOf(client: PostgresClient): string | undefined {
   return undefined;
 }
 
-/** Whether the row of a statement on records says that the server is a replica. */
+/** Whether the server is a replica. The statements on records return `pg_is_in_recovery()` in their first column. */
 function isFromReplica(row: Row | undefined): boolean {
   return row?.[0] === "true";
 }
@@ -112,7 +112,10 @@ function firstRow(rows: unknown): Row | undefined {
   return row.map((value) => value === null ? undefined : replyText(value));
 }
 
-/** `unsafe` only means that the statement is no template. It is not prepared, and `raw` bypasses the transforms. */
+/**
+ * Runs statements through the package `postgres`. Its `unsafe` only means that the statement is not a tagged template.
+ * The statement is not prepared, and `raw` bypasses the application's transforms.
+ */
 export function throughPostgresJs(sql: PostgresJsClient): Query {
   return async (text, values) => {
     const result = await sql.unsafe(text, values).raw() as unknown[];
@@ -121,12 +124,16 @@ export function throughPostgresJs(sql: PostgresJsClient): Query {
   };
 }
 
-/** Unlike `pool.query`, this sends nothing after an abort, and frees the place of a connection that hangs. */
+/**
+ * Runs each statement on a connection borrowed from the application's pool. Unlike `pool.query`, this sends nothing
+ * after an abort, and it destroys a hanging connection when `closed` aborts, which frees its slot in the pool.
+ */
 function throughPool(pool: PgClient, closed: AbortSignal): Query {
   return async (text, values, signal) => {
     const connection = await pool.connect() as PooledConnection;
     let isReleased = false;
-    // The pool starts the application's next query from within this call.
+    // `release` may start the application's next query synchronously. `retraced` keeps that query visible to the
+    // application's tracing, which is suppressed for the witness's own calls.
     const release = retraced((isBroken: boolean): void => {
       if (!isReleased) connection.release(isBroken);
       isReleased = true;
@@ -147,13 +154,17 @@ function throughPool(pool: PgClient, closed: AbortSignal): Query {
       return row;
     } finally {
       stopWatching();
-      // As `pool.query` does after an error. A connection to a replica thus gives way to a new one.
+      // Destroy the connection unless it was released above, as `pool.query` does after an error. A connection to a
+      // replica is destroyed too, so that its replacement may reach the primary.
       discard();
     }
   };
 }
 
-/** Checks afterwards too, because the application's BEGIN may have been ahead in the client's queue. */
+/**
+ * Runs a statement, and throws if the connection is inside a transaction. It checks before and after the statement,
+ * because the application's BEGIN may have been ahead of it in the client's queue.
+ */
 export async function outsideTransaction(
   connection: Connection,
   text: string,
@@ -171,7 +182,9 @@ function refuseTransaction(connection: Connection): void {
   throw new Error("the Postgres connection is inside a transaction, whose rollback would undo a write; pass a Pool");
 }
 
-/** Older versions of `pg` do not keep the status that the server sends after each statement. */
+/**
+ * Tracks the transaction status that the server sends after each statement, for versions of `pg` that do not keep it.
+ */
 function watchedStatus(connection: Connection): string | undefined {
   if (!transactionStatus.has(connection)) {
     transactionStatus.set(connection, "I");

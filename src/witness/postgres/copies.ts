@@ -1,5 +1,6 @@
 /**
- * Connects with the settings of the application's client, or else through that client.
+ * Opens the witness's own connection with the settings of the application's client, called a _copy_ here. If that is
+ * not possible, the witness borrows the client's connections.
  *
  * @module
  */
@@ -37,7 +38,10 @@ const SERVER_IS_FULL = sharingWarning(
   "Leave at least one of the server's connections free for each member",
 );
 
-/** Returns the way to load the connector, or throws a TypeError. The options are validated. */
+/**
+ * Returns the function that loads the connector, or throws a TypeError for an unusable client. The options must be
+ * validated.
+ */
 export function postgresCopies(client: PostgresClient, options: StoreOptions & TableOptions): () => Promise<Connector> {
   const share = sharedQueries(client);
   return async () => {
@@ -53,20 +57,24 @@ export function postgresCopies(client: PostgresClient, options: StoreOptions & T
   };
 }
 
-/** The application's pool may have taken the last connection. A server then refuses, and a pooler may let the copy wait. */
+/**
+ * Opens a copy, and borrows the application's connections for a while if the server has no room for it. The
+ * application's pool may have taken the last connection. Postgres then refuses the login, and a pooler may let it wait.
+ */
 function copyOrBorrow(copy: OpenQuery, share: OpenQuery): OpenQuery {
   let isAsking = false;
   let lateCopies = 0;
   return async (owner) => {
     try {
-      // This comes before the limit of the login itself.
+      // Give up a little before the login's own time limit, which would fail the attempt without the fallback below.
       return await tryOpening(owner, (own) => inLoginTime(answering(copy, own), 0.9 * CONNECTING_TIME));
     } catch (error) {
       const isFull = codeOf(error) === SQLSTATE.noConnection || POOLER_IS_FULL.test(reasonOf(error));
       if (isAsking || owner.closed.aborted || !(isFull || error instanceof LateLoginError)) throw error;
       isAsking = true;
       const query = await answering(share, owner).finally(() => isAsking = false);
-      // Each further late copy holds up the calls again.
+      // `onLost` makes the pool try a copy again. Every attempt that times out holds up the calls, so the time until
+      // the next attempt grows with each of them.
       setTimeout(owner.onLost, BORROWING_TIME * (isFull ? 1 : ++lateCopies)).unref();
       owner.warn(SERVER_IS_FULL);
       return query;
@@ -89,7 +97,8 @@ async function copierOf(client: PostgresClient, driver: unknown): Promise<OpenQu
     return hasMethods(client, "escapeLiteral") ? "it was given a single Client" : "it cannot copy this kind of pool";
   }
   const open = exportsOf(driver ?? await importPackage("postgres").catch(ignore));
-  // Versions 3 and 4 cannot read each other's options. An unused instance opens nothing.
+  // The loaded package must have the client's major version, because 3 and 4 cannot read each other's options. The
+  // property `stats` tells them apart. The instance made for this test never connects.
   if (!isPostgresJs(open) || "stats" in open({ max: 1 }) !== "stats" in client) {
     return 'it cannot load this version of "postgres", which the option "driver" can give';
   }

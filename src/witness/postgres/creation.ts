@@ -1,5 +1,6 @@
 /**
- * Creates the witness's table, and the fence's beside it.
+ * Creates the witness's table. In the library's own schema it also creates the table of `fence()`, which holds the
+ * fencing tokens.
  *
  * @module
  */
@@ -12,13 +13,17 @@ import { identifier, literal, nameOf, ofTable, OWN, type Plan, schemaOid, type T
 /** The table's definition. */
 export const COLUMNS = "(key text PRIMARY KEY, value text NOT NULL)";
 
-/** The key of the advisory lock: "democrac" in ASCII. Every release must take the same one. */
+/**
+ * The key of the advisory lock that serializes the creation: "democrac" in ASCII. Every release must use the same key.
+ */
 export const CREATION_LOCK = "7234308701617807715";
 
 /** How long the witness waits for a migration that is creating the fence's table, in ms. */
 const FENCE_CREATION_WAIT = 100;
 
-/** A server answers with these if it lacks the syntax, a feature or a function of the DO block. */
+/**
+ * The SQLSTATEs of a Postgres-compatible server that lacks the syntax, a feature or a function that `creationSql` uses.
+ */
 const LACKS_DO_BLOCK: readonly unknown[] = ["42601", "0A000", "42883"];
 
 /** A table with its columns. */
@@ -32,7 +37,7 @@ export function definitionsFor(name: TableName): Definition[] {
   return [{ ...name, columns: COLUMNS }, ...fence];
 }
 
-/** Returns the statement for an administrator. */
+/** Returns the statement that error messages ask an administrator to run. */
 export function createIfMissing(table: Definition): string {
   return `CREATE TABLE IF NOT EXISTS ${nameOf(table)} ${table.columns}`;
 }
@@ -46,7 +51,8 @@ export async function createPlanned(
     await run(creationSql(plan));
   } catch (error) {
     if (!LACKS_DO_BLOCK.includes(codeOf(error))) throw error;
-    // CockroachDB creates nothing in a DO block. Without the lock, a fallback could give two roles a table each.
+    // CockroachDB creates nothing in a DO block, so use plain statements. They run without the advisory lock, and so
+    // never use `plan.fallback`: two roles with different rights could otherwise each create a table of their own.
     const [schema] = await run(`SELECT ${schemaOid(plan.wanted)}::text`) ?? [];
     if (schema === undefined) await run(`CREATE SCHEMA ${identifier(plan.wanted.schema)}`);
     await run(`CREATE TABLE ${nameOf(plan.wanted)} ${COLUMNS}`);
@@ -54,8 +60,9 @@ export async function createPlanned(
 }
 
 /**
- * Returns one statement that creates the table, unless a candidate exists. It changes to READ COMMITTED, because at a
- * stricter level it would see the catalog as it was before it waited for the lock.
+ * Returns one statement that takes the advisory lock and creates the table, unless one of the plan's candidates exists.
+ * It changes to READ COMMITTED, because at a stricter level it would not see a table that was created while it waited
+ * for the lock.
  */
 function creationSql({ wanted, fallback, candidates }: Plan): string {
   const fallBack = fallback === undefined ? "" : `
@@ -63,8 +70,9 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
       ${createTable(fallback)}
       RETURN;
     END IF;`;
-  // The fence would create its table in the application's transaction, and hold up all others until that ends.
-  // But another role that may create tables here may be the one that fences, and must own the table.
+  // Create the fence's table too. Otherwise `fence()` would create it inside the application's transaction, and block
+  // all other fences until that ends. Skip this if another role may create tables in the schema, because that role may
+  // be the one that calls `fence()`, and must then own the table.
   const [, fence] = definitionsFor(wanted);
   const addFence = fence === undefined ? "" : `
     BEGIN
@@ -96,15 +104,19 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
   return `DO ${literal(body)}`;
 }
 
-/** Returns statements for a block. Named roles keep their default privileges, which backups and rotated logins need. */
+/**
+ * Returns the statements that create the schema inside a DO block. Only PUBLIC loses its rights. Named roles keep their
+ * default privileges, which backups and rotated logins need.
+ */
 export function createSchema(name: TableName): string {
   const schema = `SCHEMA ${identifier(name.schema)}`;
   return `CREATE ${schema}; REVOKE ALL ON ${schema} FROM PUBLIC;`;
 }
 
 /**
- * As {@linkcode createSchema}. In a schema that is not ours, no role keeps them: an API may expose that schema, and a
- * record holds its cluster's key. The block must then have declared `other`.
+ * Returns the statements that create a table inside a DO block, and revoke the rights of PUBLIC. Outside the library's
+ * own schema they also revoke the default privileges of all other roles, because an HTTP API may expose that schema,
+ * and a record holds its cluster's secret key. The block must then have declared the text variable `other`.
  */
 export function createTable(
   name: TableName,

@@ -36,7 +36,7 @@ export function destinationOf(
     const text = JSON.stringify([server, login.user, login.database, login.options, code]);
     return createHash("sha256").update(text).digest("hex");
   } catch {
-    // The application's options for TLS can hold anything.
+    // The application's TLS options may hold values that `JSON.stringify` throws on.
     return undefined;
   }
 }

@@ -1,8 +1,9 @@
 /**
- * Stores any text in a database whose encoding lacks some characters, such as LATIN1.
+ * Stores any text in a database whose encoding, such as LATIN1, lacks some characters.
  *
- * Such a character is stored as `{U+0141}`. All others stay, so the rows of earlier releases keep their keys and texts.
- * Unlike an escape of JSON, this one means nothing to those releases, so they can write back a record that has it.
+ * A character that the encoding lacks is stored as an escape like `{U+0141}`. All others are stored unchanged, so rows
+ * written by earlier releases keep their keys and texts. A JSON escape would not do: an earlier release would decode
+ * it, and then fail to write the record back.
  *
  * @module
  */
@@ -19,7 +20,7 @@ const ESCAPED_CHARACTER = /\{U\+((?:10|[1-9A-F])?[\dA-F]{4})\}/gu;
 const COMPLETE_ENCODINGS: readonly unknown[] = ["UTF8", "SQL_ASCII"];
 const PROBE_SETTING = "'democracy.lacking'";
 
-/** Learns from the server which characters it lacks. ASCII costs no statement. */
+/** Knows which characters the database's encoding lacks, by asking the server. ASCII text needs no question. */
 export class Repertoire {
   readonly #isLacking = new Map<string, boolean>();
   #encoding: string | undefined;
@@ -29,7 +30,10 @@ export class Repertoire {
     this.#encoding = encoding;
   }
 
-  /** Must have seen a text before it is encoded or decoded. Resolves to false if neither would change these. */
+  /**
+   * Asks the server about the new characters in `texts`. Call this before encoding or decoding them. Resolves to false
+   * if they certainly need neither.
+   */
   async learn(texts: readonly string[], ask: Ask): Promise<boolean> {
     if (COMPLETE_ENCODINGS.includes(this.#encoding)) return false;
     const found = new Set(texts.flatMap((text) => unescapedIf(text, () => true).match(NON_ASCII) ?? []));
@@ -48,13 +52,16 @@ export class Repertoire {
     return text.replace(NON_ASCII, (each) => this.#isLacking.get(each) ? `{U+${hex(each)}}` : each);
   }
 
-  /** Encoding the result gives the stored text again, on which a swap relies. */
+  /**
+   * Returns the original of a stored text. Encoding the result gives the stored text again, which a swap's comparison
+   * needs.
+   */
   decode(stored: string): string {
     return unescapedIf(stored, (each) => this.#isLacking.get(each) === true);
   }
 }
 
-/** Encodes the keys and texts of each statement, and decodes what it finds. */
+/** Wraps `send`, so that keys and texts are encoded on their way to the server, and decoded in its answer. */
 export function encodingSend(send: Send, ask: Ask): Send {
   const repertoire = new Repertoire();
   return async (action, records, signal) => {
@@ -85,7 +92,10 @@ function utf8Hex(character: string): string {
   return Buffer.from(character).toString("hex");
 }
 
-/** Lists those that the server refuses or changes. The list only grows, because probes in a transaction may overlap. */
+/**
+ * Returns statements that list, as UTF-8 in hex, the characters that the server refuses or changes. The list is passed
+ * in a setting, and is only appended to, because two probes may overlap in one transaction.
+ */
 function probeSql(characters: readonly string[]): string[] {
   const body = `
     DECLARE hex text; lacking text := current_setting(${PROBE_SETTING}, true);

@@ -42,7 +42,7 @@ export function replicaError(): Error {
   return new Error(`the Postgres server is a read-only replica; ${NEEDS_PRIMARY}`);
 }
 
-/** Both usual tables exist. */
+/** Returns the error for a database that has the witness's table in both default places, `_democracy` and `public`. */
 export function twoTablesError(): Error {
   const [own, released] = [nameOf(OWN), nameOf(RELEASED)];
   return withKind(
@@ -55,7 +55,10 @@ export function twoTablesError(): Error {
   );
 }
 
-/** The options name one table, and a usual one has the key. */
+/**
+ * Returns the error for a key that has a record in the default table `rival`, although the options choose the table
+ * `ours`.
+ */
 export function rivalError(ours: TableName, rival: TableName, key: string): Error {
   return withKind(
     new Error(
@@ -88,7 +91,9 @@ export async function explained(cause: unknown, name: TableName, query: Query, s
   return new Error(`${problem}. ${toRun(statements)}`, { cause });
 }
 
-/** A right is NULL if its object is missing. */
+/**
+ * Selects the role's name, and whether it may use the schema and the table. The answer is NULL for a missing object.
+ */
 function rightsSql(name: TableName): string {
   return `SELECT quote_ident(current_user), has_schema_privilege(${schemaOid(name)}, 'USAGE')::text, ` +
     `bool_and(has_table_privilege(${ofTable(name)}, privilege))::text ` +

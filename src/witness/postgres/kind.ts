@@ -14,8 +14,8 @@ import { serverUrlIn, type UrlForm } from "../connection/store_url.ts";
 import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 
 /**
- * The parameters of Prisma, of Supabase, and of libpq that no driver reads. The package `postgres` would send them to the
- * server, which refuses them.
+ * The URL parameters that are dropped: those of Prisma, Supabase and libpq that neither driver reads. The package
+ * `postgres` would send them to the server, which refuses them.
  */
 const IGNORED_PARAMETERS = [
   /^(?:pgbouncer|connection_limit|(?:pool|socket)_timeout|statement_cache_size|max_(?:idle_)?connection_lifetime)$/u,
@@ -32,9 +32,12 @@ const POSTGRES_URL: UrlForm = {
   withAt: /^(?:(?:fallback_)?application_name|options|ssl\w+)$/u,
 };
 
-/** A missing right, a refused login and an unknown database. */
+/** The SQLSTATEs of a missing right, a refused login (two codes) and an unknown database. */
 const DENIAL_CODES: readonly unknown[] = ["42501", "28000", "28P01", "3D000"];
-/** PgBouncer has one code for all its errors, and `pg` has none for a missing password. */
+/**
+ * Refusals that only the message reveals: PgBouncer has one code for all its errors, and `pg` has none for a missing
+ * password.
+ */
 const DENIAL_WORDS = /authentication failed|no such (?:database|user)|login rejected|password must be a/u;
 const DEMANDS_TLS = /no encryption|SSL off|(?:SSL|TLS)(?: connection)? (?:is )?required|connection is insecure/iu;
 const AUTHORITY_ONLY = "sslmode=verify-ca&uselibpqcompat=true&sslrootcert=FILE";

@@ -1,5 +1,6 @@
 /**
- * Learns from the catalog which tables exist.
+ * Finds out from the catalog which tables of a `Plan` exist. The plan's _candidates_ are the names that the witness's
+ * table can have. Its _neighbours_ are the default tables, which are only checked for a record with the same key.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { ofTable, type Plan, RELEASED, type TableName } from "./names.ts";
 export interface Layout {
   /** The value of {@linkcode layoutSql}. */
   readonly code: string;
-  /** The candidates that exist. Two are a conflict. */
+  /** The candidates that exist. More than one is an error, because members could then use different tables. */
   readonly tables: readonly TableName[];
   /** The neighbours that exist, and that this role may read. */
   readonly neighbours: readonly TableName[];
@@ -18,7 +19,10 @@ export interface Layout {
 
 const READABLE = "has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(class.oid, 'SELECT')";
 
-/** Returns an expression with one digit for each candidate and neighbour. It is 1 if that table counts. */
+/**
+ * Returns an SQL expression with one digit for each candidate and each neighbour. The digit is 1 if the table exists
+ * and, for a neighbour, if this role may read it.
+ */
 export function layoutSql({ candidates, neighbours }: Plan): string {
   const digit = (name: TableName, condition: string): string => {
     const counts = name === RELEASED ? `${condition} AND NOT ${isViewOf(candidates[0]!)}` : condition;
@@ -31,7 +35,10 @@ export function layoutSql({ candidates, neighbours }: Plan): string {
   return `concat(${digits.join(", ")})`;
 }
 
-/** Such a view is only another name for the table. A view of anything else holds other records. */
+/**
+ * Returns the condition that a relation is a view of the table `name`. Such a view is only another name for that table,
+ * and does not count as a second one.
+ */
 function isViewOf(name: TableName): string {
   return "(relkind = 'v' AND EXISTS (SELECT FROM pg_catalog.pg_depend " +
     "WHERE classid = 'pg_catalog.pg_rewrite'::regclass " +

@@ -27,9 +27,10 @@ export function throughPg(pg: PgDriver): Connect {
         const { host, uselibpqcompat, sslmode = "", sslnegotiation } = url.parameters;
         const tls = postgresTls(url, uselibpqcompat !== "true" || !LIBPQ_MODES.includes(sslmode));
         const pool = new pg.Pool({
-          // Beside the parameter, it would take a socket's directory for a part of the database's name.
+          // With a `host` parameter, the URL's own host is a dummy. `pg` would otherwise take a socket's directory
+          // there for a part of the database's name.
           connectionString: connectionStringOf(host === undefined ? url : { ...url, host: "localhost" }),
-          // It cannot fall back to a plain connection.
+          // `pg` cannot fall back to a plain connection, so "prefer" means TLS without a check of the certificate.
           ssl: tls === "prefer" ? { rejectUnauthorized: false } : tls,
           sslnegotiation,
           ...POOL_OF_ONE,
@@ -47,7 +48,8 @@ export function throughPostgres(open: PostgresJsDriver): Connect {
   return (url, options) =>
     tableConnector(
       (owner) => {
-        // Version 3 would send these to the server as settings. It takes a socket's directory only as an option.
+        // Pass these parameters as options and not in the URL. Version 3 of `postgres` would send them to the server as
+        // settings, and it accepts a socket's directory only as an option.
         const {
           host = url.host.startsWith("/") ? url.host : undefined,
           port,
@@ -66,7 +68,7 @@ export function throughPostgres(open: PostgresJsDriver): Connect {
         const text = connectionStringOf({ ...url, host: host ? "localhost" : url.host, parameters });
         const settings = {
           ...Object.fromEntries(Object.entries(wanted).filter(([, value]) => value !== undefined)),
-          // Version 3 does not decode the path.
+          // Version 3 of `postgres` does not percent-decode the database's name in the URL.
           database: url.database,
           connection: { application_name: APPLICATION_NAME },
         };

@@ -12,16 +12,16 @@ export interface TableName {
   readonly table: string;
 }
 
-/** The only table that 0.2.0 knows. */
+/** The table's place in release 0.2.0, which knows no other. It stays in use wherever it exists. */
 export const RELEASED: TableName = { schema: "public", table: "democracy_witness" };
 
 /**
- * Not `democracy`, which is a likely name for a role. `"$user"` in the default search path would send that role's own
- * new tables into our schema.
+ * The table's default place. The schema is not called `democracy`, which is a likely name for a role: `"$user"` in the
+ * default search path would put that role's own new tables into the schema.
  */
 export const OWN: TableName = { schema: "_democracy", table: RELEASED.table };
 
-/** What the options ask for. */
+/** Where to look for the witness's table and where to create it, according to the options. */
 export interface Plan {
   /** Where the table is created. */
   readonly wanted: TableName;
@@ -29,7 +29,10 @@ export interface Plan {
   readonly fallback?: TableName;
   /** Whichever of these exists is the table. */
   readonly candidates: readonly TableName[];
-  /** The tables of members without options, if ours is another. They may serve other clusters. */
+  /**
+   * The default tables, if the options choose another. They may serve other clusters, but a record with our key in one
+   * of them means that some members of this cluster use the wrong table.
+   */
   readonly neighbours: readonly TableName[];
 }
 
@@ -43,7 +46,7 @@ export function planOf({ schema, table }: TableOptions): Plan {
   return { wanted, fallback: schema === undefined ? RELEASED : undefined, candidates: usual, neighbours: [] };
 }
 
-/** Quotes a name. Ours need no quotes, and read better in messages without. */
+/** Quotes an identifier. The default names need no quotes, and are left bare so that messages read better. */
 export function identifier(name: string): string {
   return /^(?:_democracy|public|democracy_(?:witness|fence))$/u.test(name) ? name : `"${name.replaceAll('"', '""')}"`;
 }

@@ -8,17 +8,23 @@ import { createIfMissing, type Definition } from "./creation.ts";
 import { toRun } from "./errors.ts";
 import { identifier, literal, nameOf } from "./names.ts";
 
-/** Each is a list of quoted names. */
+/** The quoted names of the roles, or of the publications, that each warning in `NEW_TABLE_TEXTS` is about. */
 type Surroundings = Record<"writers" | "readers" | "revoked" | "backups" | "publications", readonly string[]>;
 
 /** The warnings about new tables. */
 export interface TableWarnings {
   readonly always: readonly string[];
-  /** Applies once the first table holds a cluster's key. */
+  /**
+   * The warning about roles that can read the witness's table. It is logged only once a cluster's secret key is written
+   * there.
+   */
   readonly withKey: string | undefined;
 }
 
-/** Sends one statement, whose value `run` resolves to. The tables share a schema. A missing one is left out. */
+/**
+ * Asks the catalog about new tables of one schema, the witness's first, and returns the warnings. A missing table is
+ * left out. `run` sends a statement and resolves to its single value.
+ */
 export async function warningsAbout(
   tables: readonly Definition[],
   run: (sql: string) => Promise<string | undefined>,
@@ -73,7 +79,8 @@ function surroundingsSql(name: Definition): string {
     "defaclrole = relowner AND defaclobjtype = 'r' AND defaclnamespace IN (0, relnamespace) " +
       "AND NOT has_table_privilege(grantee, class.oid, privilege_type)",
   );
-  // A role that also writes by default is that of an application or an API.
+  // A role whose default privileges are only SELECT is taken for a backup's. One that also writes serves an
+  // application.
   const backups = roles(
     "pg_catalog.pg_default_acl, aclexplode(defaclacl)",
     `defaclobjtype = 'r' AND grantee::regrole::text <> ALL (${revoked})

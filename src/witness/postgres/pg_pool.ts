@@ -1,5 +1,6 @@
 /**
- * Opens one connection of the package `pg`. A pool of one does that, because it runs the hooks among its options.
+ * Opens one connection of the package `pg`. It uses a `Pool` of size one and not a `Client`, because only a pool runs
+ * the hooks that the application may have put in the pool's options.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { destroySoon, ignore, inLoginTime, type OnDestination, type Owner } from
 import { outsideTransaction, type PgClient, type PooledConnection, type Query } from "./client.ts";
 import { type ClientInternals, destinationOf } from "./destination.ts";
 
-/** A real pool. */
+/** The members of `pg.Pool` that this file uses, including a private one. */
 export interface PgPool extends PgClient {
   readonly options: { readonly max: number; readonly password?: unknown };
   readonly Client: { readonly prototype: object };
@@ -22,10 +23,16 @@ export interface PgPool extends PgClient {
 
 type PoolClass = new (options: object, Client: unknown) => PgPool;
 
-/** Their listeners may prepare a connection, as by setting a role, or count connections. */
+/**
+ * The events that a copy forwards to the application's pool. Its listeners may prepare a connection, as by setting a
+ * role, or count connections.
+ */
 const POOL_EVENTS = ["connect", "acquire", "release", "remove"];
 
-/** Whether a copy would be like the pool's own connections. A replaced `connect` or `newClient` may do anything to those. */
+/**
+ * Whether the client is a `pg.Pool` that can be copied. If `connect` or `newClient` was replaced, the application may
+ * set up its connections in a way that a copy would miss.
+ */
 export function isPgPool(client: unknown): client is PgPool {
   const { connect, newClient, options, Client } = Object(client);
   const base = driverClassOf<PoolClass>(client, "newClient");
@@ -43,14 +50,14 @@ export const POOL_OF_ONE = {
   min: 0,
   connectionTimeoutMillis: 0,
   idleTimeoutMillis: 0,
-  // It would give up on a statement that the server still runs.
+  // No timeout in the client, which would give up on a statement that the server still runs.
   query_timeout: 0,
   maxUses: Infinity,
   maxLifetimeSeconds: 0,
   allowExitOnIdle: true,
 } as const;
 
-/** Connects a new pool that has those options. */
+/** Opens the connection of a new pool that was made with {@linkcode POOL_OF_ONE}. */
 export async function openPgPool(
   pool: PgPool,
   { closed, onLost }: Owner,
@@ -58,23 +65,26 @@ export async function openPgPool(
 ): Promise<Query> {
   pool.on("error", ignore);
   const connecting = pool.connect();
-  // The pool forgets a client whose login fails, and leaves its socket open.
+  // Keep hold of the client to destroy its socket later. After a failed login, the pool forgets it with the socket
+  // open.
   const [first] = pool._clients ?? [];
   const socket = first?.connection?.stream;
   if (onDestination !== undefined) socket?.once?.("connect", () => onDestination(destinationOf(pool, first!, socket)));
   onAbort(closed, () => {
-    // The next connection may find other settings.
+    // Withdraw the reported destination, because the next connection may use other settings and reach another server.
     onDestination?.(undefined);
     Promise.resolve(pool.end()).catch(ignore);
     destroySoon(first?.connection?.stream);
   });
   const connection = await inLoginTime(connecting) as PooledConnection;
   connection.on("error", onLost);
-  // Nobody else takes it from this pool, and the application's listeners should not see a leak.
+  // Release the connection but go on using it. Nobody else uses this pool, and the application's listeners would take a
+  // connection that is never released for a leak.
   connection.release(false);
   return (text, values) =>
     outsideTransaction(connection, text, values).catch((error) => {
-      // The socket ends only after this error, and the next call would still get the connection.
+      // Report the loss at once. The socket closes only after a FATAL error, so the next call could still get this
+      // connection.
       if (Object(error).severity === "FATAL") onLost();
       throw error;
     });
@@ -83,7 +93,7 @@ export async function openPgPool(
 /** Connects with the present options and listeners of the application's pool. */
 export function copyPgPool(pool: PgPool, owner: Owner): Promise<Query> {
   const Pool = driverClassOf<PoolClass>(pool, "newClient")!;
-  // The password is not enumerable.
+  // The password is copied by name, because it is not enumerable in `pool.options`.
   const copy = new Pool({
     fallback_application_name: APPLICATION_NAME,
     ...pool.options,

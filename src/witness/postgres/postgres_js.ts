@@ -21,7 +21,7 @@ interface ParsedOptions {
   readonly path?: string | false;
 }
 
-/** The option `socket`. Only version 4 says which server it wants. */
+/** The driver's option `socket`, which opens the TCP connection. Only version 4 passes the host and the port. */
 type OpenSocket = (options: ParsedOptions, host?: string, port?: number) => Socket | Promise<Socket>;
 
 /** Whether these are the exports of the package. */
@@ -37,7 +37,8 @@ export async function openPostgresJs(
 ): Promise<Query> {
   let [sockets, isReady] = [0, false];
   const socket: OpenSocket = async (options, ...target) => {
-    // The driver would connect again without a pause or an end. It needs two rounds to choose among several hosts.
+    // Refuse to reconnect, which the driver would do at once and forever. Before the first success, allow two attempts
+    // for each host, which the driver needs to choose among several.
     if (closed.aborted || isReady || ++sockets > 2 * options.host.length) throw new Error("the connection has ended");
     const opened = await open(options, ...target);
     opened.unref?.();
@@ -50,7 +51,8 @@ export async function openPostgresJs(
     connect_timeout: connectingTime / 1000,
     idle_timeout: null,
     max_lifetime: null,
-    // Nobody awaits the query for the types, so its failure at a close would end the process.
+    // The driver does not await its query for the types. If a close failed that query, the unhandled rejection would
+    // end the process.
     fetch_types: false,
     // By default notices go to standard output.
     onnotice: ignore,
@@ -63,6 +65,7 @@ export async function openPostgresJs(
   return query;
 }
 
+/** Returns the default for the option `socket`. It tries the hosts in turn, unless the driver names one. */
 function inTurn(closed: AbortSignal, connectingTime: number): OpenSocket {
   let turn = 0;
   const open: OpenSocket = (options, wantedHost, wantedPort) => {
@@ -72,12 +75,12 @@ function inTurn(closed: AbortSignal, connectingTime: number): OpenSocket {
     const socket = options.path ? connect(options.path) : connect({ host, port, noDelay: true });
     const giveUp = (): unknown => socket.connecting && socket.destroy(new Error("connect ETIMEDOUT"));
     return new Promise<Socket>((resolve, reject) => {
-      // Version 3 takes the name for TLS from the socket.
+      // Version 3 reads the server's name for TLS from the socket's `host`.
       socket.unref().on("error", reject).once("connect", () => resolve(Object.assign(socket, { host, port })));
       socket.setTimeout(connectingTime, giveUp);
       onAbort(closed, giveUp);
     }).catch((error) => {
-      // Version 3 would not go on to the next host.
+      // Try the next host here, because version 3 would not.
       if (wantedHost !== undefined || closed.aborted || turn >= options.host.length) throw error;
       return open(options);
     });

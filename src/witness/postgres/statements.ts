@@ -1,5 +1,7 @@
 /**
- * The statements that read and write records. Each also checks that the table is still the right one.
+ * The statements that read and write records. Each also checks, in the same snapshot, that the table is still the right
+ * one: that the same tables exist as at the last look (the _layout_, see `layout.ts`), and that no default table that
+ * this member does not use (a _neighbour_) has a record with one of the keys.
  *
  * @module
  */
@@ -9,7 +11,7 @@ import { STATEMENT_TIME } from "../connection/link.ts";
 import { type Layout, layoutSql } from "./layout.ts";
 import { literal, nameOf, type Plan } from "./names.ts";
 
-/** What a statement does. */
+/** What a statement does with its records. "none" only runs the checks. */
 export type Action = "none" | "read" | "insert" | "update";
 
 /** One record of a statement. No two writes may have the same key. */
@@ -27,11 +29,12 @@ const DURABLY = "CASE current_setting('synchronous_commit') " +
   "WHEN 'off' THEN set_config('synchronous_commit', 'on', true) ELSE 'on' END";
 
 /**
- * Each returns named queries, which change nothing unless `isSafe` holds. `outcome` is a JSON object with a text for each
- * key that was found or changed.
+ * The common table expressions of each action. They write nothing unless the condition `isSafe` holds. `outcome` is a
+ * JSON object with a text for each key that was found or changed.
  *
- * An update that waited for one row would keep the others locked, and could deadlock. So it leaves a row that another
- * session is changing, and gives `null` for its key. Inserts wait only for other inserts, and all in the same order.
+ * An update that waited for one row would keep the batch's other rows locked, and could deadlock. So it skips a row
+ * that another session has locked, and gives `null` for that key. Inserts wait only for other inserts, and cannot
+ * deadlock because all go in the order of their keys.
  */
 const ACTION_SQL: Readonly<Record<Action, (table: string, isSafe: string) => string>> = {
   none: () => "outcome AS (SELECT NULL::text)",
@@ -51,26 +54,30 @@ const ACTION_SQL: Readonly<Record<Action, (table: string, isSafe: string) => str
 };
 
 /**
- * Gives a statement time limits. The server waits for a table's lock while it parses, so they must be set before that.
- * Two statements in one message are one transaction, which leaves nothing in a pooler's session and never waits for the
- * client.
+ * Puts a statement that sets time limits before `sql`. It must be a separate statement, because the server already
+ * waits for a table's lock while it parses `sql`. Both go in one message and so form one transaction, which leaves no
+ * setting in a pooler's session and never waits for the client.
  */
 export function limited(sql: string): string {
   return withSettings(`${LOCK_LIMIT}, set_config('statement_timeout', '${STATEMENT_TIME}', true)`, sql);
 }
 
-/** The condition spares a transaction that the application has begun on a shared connection. */
+/**
+ * Puts `settings` before `sql`. The WHERE clause skips them inside a transaction that the application has begun on a
+ * shared connection, where they would last until its end.
+ */
 function withSettings(settings: string, sql: string): string {
   return `SELECT ${settings} WHERE transaction_timestamp() = statement_timestamp(); ${sql}`;
 }
 
 /**
  * Returns the statements for an action, with their parameters. The last has four columns: whether the server is a
- * replica, the layout's present code, the index of a neighbour that has a key too, and the action's text. The action
- * counts only with the same code and no neighbour.
+ * replica, the layout's present code, the index of a neighbour that has one of the keys, and the action's `outcome`.
+ * The outcome is valid only if the code is unchanged and there is no such neighbour.
  *
- * A {@linkcode limited} statement takes no parameters, and the server logs one that fails. The voters' record holds the
- * cluster's key, so it goes as a parameter, after the same statement without records has found the table unlocked.
+ * Records are usually written into the SQL, because a {@linkcode limited} statement cannot take parameters. But the
+ * server logs the SQL of a failed statement, and the record of the voters holds the cluster's secret key. So that
+ * record goes as a parameter, after a limited statement without records has shown that the table is not locked.
  */
 export function statementsFor(
   plan: Plan,
@@ -90,14 +97,17 @@ export function statementsFor(
     `${ACTION_SQL[action](nameOf(tables[0] ?? plan.wanted), isSafe)} ` +
     "SELECT pg_is_in_recovery()::text, code, rival, (SELECT * FROM outcome) FROM guard";
   const json = JSON.stringify(records, ["key", "next", "expected"]);
-  // Without a dollar sign, no text can end the quotation, whatever the session's settings are.
+  // Every dollar sign in the JSON is escaped, so no text can end the $$ quotation, whatever the session's settings are.
   if (!json.includes(WITNESS_FIELD)) return [[limited(sql(`$$${json.replaceAll("$", "\\u0024")}$$`)), []]];
   return [[limited(sql("'[]'")), []], [sql(`(SELECT $1::text FROM ${LOCK_LIMIT})`), [json]]];
 }
 
-/** Has a row if a statement with this tag has outlasted its time limit, and not for want of its client. */
+/**
+ * Returns a query that has a row if a statement that begins with `tag` is still running after its time limit, unless
+ * that statement is only waiting for its client.
+ */
 export function hungSql(tag: string): string {
-  // A role that the session has taken cannot see the statements of its login.
+  // Return to the login role for this query. After SET ROLE, pg_stat_activity would hide the login's statements.
   return withSettings(
     "set_config('role', 'none', true)",
     `SELECT 'hung' FROM pg_catalog.pg_stat_activity WHERE query LIKE ${literal(`${tag}%`)} AND state = 'active' ` +

@@ -22,11 +22,14 @@ import { type ConnectionParameters, schemaWarning } from "./url_schema.ts";
 
 /** What a statement fails with if a table has gone, moved or lost a grant since the last look at the catalog. */
 const OUTDATED: readonly unknown[] = [SQLSTATE.noTable, SQLSTATE.noSchema, SQLSTATE.noPrivilege];
-/** What the creation fails with if a session that does not take the lock is faster. */
+/** The SQLSTATEs for "already exists". A session that does not take the advisory lock has created the table first. */
 const CREATED_MEANWHILE: readonly unknown[] = ["23505", "42710", "42P06", "42P07"];
 const CALL_ATTEMPTS = 8;
 
-/** Returns the connector whose statements run on what `open` gives. The options are validated. */
+/**
+ * Returns the connector that runs the witness's statements on the connections that `open` gives. The options must be
+ * validated.
+ */
 export function tableConnector(
   open: OpenQuery,
   options: TableOptions,
@@ -58,7 +61,8 @@ export function tableConnector(
         if (keyWarning !== undefined && records.some(writesClusterKey)) owner.warn(keyWarning);
         return text;
       };
-      // The calls of a batch come together, and a connection takes one statement at a time.
+      // The calls of a batch arrive together and share one query of the catalog, since a connection runs only one at a
+      // time.
       let looking: Promise<Layout> | undefined;
       return {
         ...batchingLink(encodingSend(send, (statements) => ask(statements.join("; ")))),
@@ -80,7 +84,10 @@ async function look(query: Query, plan: Plan, signal: AbortSignal): Promise<Layo
   return layoutOf(plan, code);
 }
 
-/** Remembers where the table was, so that a steady call is one statement. */
+/**
+ * Runs actions on the table. It remembers which tables exist (the _layout_), so that a call usually takes one
+ * statement.
+ */
 class Table {
   readonly #query: Query;
   readonly #plan: Plan;
@@ -101,7 +108,10 @@ class Table {
     this.#plan = plan;
   }
 
-  /** Returns the action's text. Repeats it only after an outcome that proves that it had no effect. */
+  /**
+   * Runs an action, and returns its result as JSON. It retries only after an outcome that proves that nothing was
+   * written.
+   */
   async run(action: Action, records: readonly Wanted[], signal: AbortSignal): Promise<string | undefined> {
     for (let attempt = 1; attempt <= CALL_ATTEMPTS; attempt++) {
       const layout = this.#layout?.tables.length === 1 ? this.#layout : await this.#look(signal);
@@ -109,7 +119,8 @@ class Table {
       if (action !== "read" || layout.tables.length === 0) await this.#beforeWrite();
       try {
         if (layout.tables.length === 0) {
-          // With a rival, a new table would only be in the way of the move that cures it.
+          // Run the checks first. If a default table already has one of the keys, they throw and no table is created:
+          // the cure is to move that table, and a new one would be in the way.
           if (await this.#act(layout, "none", records.map(({ key }) => ({ key })), signal)) await this.#create(signal);
           continue;
         }
@@ -152,7 +163,8 @@ class Table {
     } catch (error) {
       if (!CREATED_MEANWHILE.includes(codeOf(error))) throw error;
     }
-    // The warnings come only now, so they must not depend on a caller that still waits.
+    // Use a signal that never aborts. This is the only time that the warnings about a new table are given, so they must
+    // come even if the caller has left.
     const { tables: [table] } = await this.#look(new AbortController().signal);
     if (table !== undefined) await this.#onCreated(table);
   }
@@ -161,7 +173,7 @@ class Table {
     const code = codeOf(error);
     if (!OUTDATED.includes(code)) return code === SQLSTATE.serialization;
     const hasChanged = (await this.#look(signal)).code !== layout.code;
-    // Another member may already have replaced a table that was missing.
+    // Retry after "no such table" even if the layout looks the same: another member may have created the table again.
     return hasChanged || code === SQLSTATE.noTable;
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Notices a connection that names a schema. That separates the application's tables, but not the witness's.
+ * Warns if the connection's settings name a schema. Users separate environments that way, but the witness's table
+ * ignores the setting, so those environments would form one cluster.
  *
  * @module
  */
