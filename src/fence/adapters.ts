@@ -43,7 +43,9 @@ interface Adapter {
   readonly connection?: Foreign;
   /** Set for a library that hides its `pg` client. Otherwise the value is derived from `connection`. */
   readonly sessionEnd?: Transaction["sessionEnd"];
-  /** Makes the transaction refuse statements after a rollback. Returns false if it needs that and may still send them. */
+  /**
+   * Makes the transaction refuse statements after a rollback. Returns false if it needs that and may still send them.
+   */
   readonly guard?: (isMysql: boolean) => boolean;
   /** Whether the library takes `?` as a placeholder on Postgres too, and turns it into `$1`, `$2` and so on itself. */
   readonly numbersValues?: boolean;
@@ -189,8 +191,8 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
     isOpen,
     lacksGuard,
     sessionEnd: dialect === "mysql" ? "unknown" : sessionEnd ?? sessionEndOf(connection),
-    // A function, or a method whose `this` is a proxy, looks up the current transaction for each statement. It must find
-    // this one, also when `save` is called from a callback that has another async context.
+    // A function, or a method whose `this` is a proxy, looks up the current transaction for each statement. It must
+    // find this one, also when `save` is called from a callback that has another async context.
     run: AsyncResource.bind(async (sql: string, values: readonly string[] = []): Promise<string[]> => {
       let count = 0;
       const text = dialect === "mysql" || numbersValues ? sql : sql.replaceAll("?", () => `$${++count}`);

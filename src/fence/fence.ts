@@ -71,9 +71,9 @@ export interface Fence<Progress = unknown> {
 }
 
 /**
- * Await this first in a transaction. Once that has committed, no fenced transaction of an earlier leader or run commits.
- * Until then one can, so read the data that you rely on after this call. Await every statement before the transaction
- * ends, because one that follows a rollback commits by itself.
+ * Await this first in a transaction. Once that has committed, no fenced transaction of an earlier leader or run
+ * commits. Until then one can, so read the data that you rely on after this call. Await every statement before the
+ * transaction ends, because one that follows a rollback commits by itself.
  *
  * It locks one row, so run the fenced transactions of one election or job one after another. In Postgres, it ends the
  * session of an earlier leader or run that has the row, once that transaction is 10 s old, if driver and role allow it.
@@ -82,8 +82,8 @@ export interface Fence<Progress = unknown> {
  * cancelled or is being handed over can still commit, unless it checks its signal.
  *
  * A schedule keeps the progress of each firing that waits for another attempt or can be retried, and of the latest 16
- * scheduled and 16 triggered firings that have saved any. Any other firing is refused if it is no later than one that was
- * dropped. Rows are never deleted. You may delete that of a job or an election that no process will use again.
+ * scheduled and 16 triggered firings that have saved any. Any other firing is refused if it is no later than one that
+ * was dropped. Rows are never deleted. You may delete that of a job or an election that no process will use again.
  *
  * If Postgres lacks the table, the first call creates it in its transaction. Until that ends, other calls wait, and so
  * does a witness that has no table yet.

@@ -2,8 +2,8 @@
  * The objects of other libraries, and the proxies that applications put in front of them.
  *
  * A proxy of "the current transaction", as that of nestjs-cls, is one object for all transactions. It reads from
- * whichever is current, or else from the shared database, and a write to it can land anywhere. So the fence never assigns
- * to a proxy, and never remembers one.
+ * whichever is current, or else from the shared database, and a write to it can land anywhere. So the fence never
+ * assigns to a proxy, and never remembers one.
  *
  * @module
  */

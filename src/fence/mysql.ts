@@ -61,8 +61,7 @@ export const MYSQL_FENCE: FenceTable = {
 
 /** Rolls a refused transaction back and begins a read-only one, so that work that catches the error cannot write. */
 async function makeReadOnly(tx: Transaction): Promise<void> {
-  // This throws if the transaction has already ended. Nothing more is sent then, since the connection may have a new
-  // user.
+  // If the transaction has ended, this throws and nothing more is sent, since the connection may have a new user.
   if (!tx.isOpen) await tx.run("RELEASE SAVEPOINT democracy_fence");
   // The rollback has AND CHAIN, which opens a new transaction. Without that, each later statement would commit by
   // itself if the driver refuses to send START TRANSACTION.

@@ -17,7 +17,9 @@ const PROGRESS_BYTES = 4096;
 /** How many of the latest firings of each kind keep their progress, even if the job is done with them. */
 const LATEST_FIRINGS = 16;
 
-/** A firing's time, and the value that it saved last. An entry without a value says that the firing has saved nothing. */
+/**
+ * A firing's time, and the value that it saved last. An entry without a value says that the firing has saved nothing.
+ */
 type ProgressEntry = readonly [at: number, value?: unknown];
 
 /**

@@ -51,8 +51,8 @@ export interface FenceTable {
   /** The codes of errors that another transaction causes. */
   readonly conflicts: readonly string[];
   /**
-   * Locks the row and takes it over, or returns the token of the later holder that has it. It writes the row even for the
-   * same holder, so that a transaction with an older snapshot conflicts.
+   * Locks the row and writes this holder into it, or returns the token of the later holder that the row names. It
+   * writes even if the row already names this holder, so that a transaction with an older snapshot gets a conflict.
    */
   take(tx: Transaction, values: RowValues, waiter: Waiter, idleTimeout: number | undefined): Promise<HeldRow | number>;
   /** Keeps the transaction from committing. */

@@ -13,7 +13,9 @@ export interface JobContext {
    * `timeLimit` and at `cancel`, and the run has then failed. Neither depends on what the work returns.
    */
   readonly signal: AbortSignal;
-  /** 1 for the first try, and higher for any later one. Without `retries` it is at most 3, until an operator retries. */
+  /**
+   * 1 for the first try, and higher for any later one. Without `retries` it is at most 3, until an operator retries.
+   */
   readonly attempt: number;
   /**
    * Reads the lease. With fixed voters, the next run can begin sooner than this says if only just enough of them are

@@ -17,9 +17,9 @@ export interface JobAdminOptions {
 }
 
 /**
- * Lists and controls the jobs of a cluster. A command is stored, so it survives restarts. It takes effect within a second
- * on the members that the commanding member reaches, and otherwise within 25 s. Each method rejects with a `JobError` if
- * the name is unknown, the job cannot do what is asked, or the store fails.
+ * Lists and controls the jobs of a cluster. A command is stored, so it survives restarts. It takes effect within a
+ * second on the members that the commanding member reaches, and otherwise within 25 s. Each method rejects with a
+ * `JobError` if the name is unknown, the job cannot do what is asked, or the store fails.
  */
 export interface JobAdmin {
   /**
@@ -36,16 +36,16 @@ export interface JobAdmin {
    */
   history(name: string): Promise<RunInfo[]>;
   /**
-   * Runs a schedule once more, also while it is paused, and never beside another run. Triggers that wait together give one
-   * run, whose `at` is the time of the last.
+   * Runs a schedule once more, also while it is paused, and never beside another run. Triggers that wait together give
+   * one run, whose `at` is the time of the last.
    *
    * @param name The schedule's name.
    * @returns A promise that resolves once the command is stored.
    */
   trigger(name: string): Promise<void>;
   /**
-   * Lets no run begin, unless it is triggered. A run in progress goes on. A firing that has begun gets its further attempts
-   * after `resume`, and the calls of a `runOnce` wait until then.
+   * Lets no run begin, unless it is triggered. A run in progress goes on. A firing that has begun gets its further
+   * attempts after `resume`, and the calls of a `runOnce` wait until then.
    *
    * @param name The job's name.
    * @returns A promise that resolves once the command is stored.
@@ -59,8 +59,8 @@ export interface JobAdmin {
    */
   resume(name: string): Promise<void>;
   /**
-   * Forgets a job, with its history and its pause. A `runOnce` would run again, and a schedule that a member still declares
-   * starts afresh.
+   * Forgets a job, with its history and its pause. A `runOnce` would run again, and a schedule that a member still
+   * declares starts afresh.
    *
    * @param name The job's name.
    * @param options `force` also removes a job that is recorded as running. Use it only if that runner is gone.
@@ -74,8 +74,8 @@ export interface JobControls extends JobAdmin {
   /**
    * Ends the run in progress as a `timeLimit` does, but with an `AbortError` and no retry. It never ends a later run.
    * Between two attempts, it ends the firing or the `runOnce` at once. Once the call has resolved, no further attempt
-   * follows, even if the run fails or is lost before its member learns of the command. The run can still succeed in that
-   * time. If the next attempt has begun first, the call rejects.
+   * follows, even if the run fails or is lost before its member learns of the command. The run can still succeed in
+   * that time. If the next attempt has begun first, the call rejects.
    *
    * @param name The job's name.
    * @param run The run that is meant, such as `last` or `waiting` from `list()`. The call rejects if another has
@@ -88,22 +88,24 @@ export interface JobControls extends JobAdmin {
 /** Adds `retry`. It has its own interface, because programs may implement `JobControls` without it. */
 export interface JobOperations extends JobControls {
   /**
-   * Runs a firing that was given up or cancelled again, with all its attempts. It keeps its `at`, so the fence resumes it.
-   * No other firing runs again. While the job is paused, the retry waits.
+   * Runs a firing that was given up or cancelled again, with all its attempts. It keeps its `at`, so the fence resumes
+   * it. No other firing runs again. While the job is paused, the retry waits.
    *
    * @param name The schedule's name.
-   * @param options `at` chooses one of the status's `givenUp`, as a Date or in ms since the Unix epoch. The default is the
-   * latest.
+   * @param options `at` chooses one of the status's `givenUp`, as a Date or in ms since the Unix epoch. The default is
+   * the latest.
    * @returns The firing, once the command is stored.
    */
   retry(name: string, options?: { readonly at?: Date | number }): Promise<GivenUpFiring>;
 }
 
-/** What `jobAdmin` returns. `dismiss` has its own interface, because programs may implement `JobOperations` without it. */
+/**
+ * What `jobAdmin` returns. `dismiss` has its own interface, because programs may implement `JobOperations` without it.
+ */
 export interface JobCommands extends JobOperations {
   /**
-   * Stops counting the firings that a schedule has given up so far as undone, which ends their alert. Use it when you have
-   * done their work in another way, or do not need it. Nothing runs, and you can still retry them.
+   * Stops counting the firings that a schedule has given up so far as undone, which ends their alert. Use it when you
+   * have done their work in another way, or do not need it. Nothing runs, and you can still retry them.
    *
    * @param name The schedule's name.
    * @returns A promise that resolves once the command is stored.

@@ -78,7 +78,9 @@ export function scheduleStatus(
   return { ...status, next: next === Infinity ? null : next, overdueSince };
 }
 
-/** Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable. */
+/**
+ * Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable.
+ */
 export function readJobs(witness: Witness, cluster: string, signal: AbortSignal): Promise<JobStatus[]> {
   return listJobs(StoreClient.withoutMember(witness.jobs ?? witness), cluster, Date.now, {
     signal,

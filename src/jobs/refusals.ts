@@ -59,7 +59,9 @@ export function firingToCancel(
   return firing;
 }
 
-/** Whether a run is still the latest of its firing. If not, another attempt has followed, or its claim was withdrawn. */
+/**
+ * Whether a run is still the latest of its firing. If not, another attempt has followed, or its claim was withdrawn.
+ */
 export function showsRun(record: JobRecord | undefined, run: RunInfo): boolean {
   return isSameRun(record?.last ?? null, run) || waitingIn(record).some((firing) => isSameRun(firing.run, run)) ||
     endingOf(record, run) !== undefined;

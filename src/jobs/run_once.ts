@@ -35,8 +35,8 @@ export interface RunOnceOptions extends JobOptions {
  * @param name Stands for this work for good, at most 60 bytes.
  * @param work The work. Its result is ignored.
  * @param options Where the record is kept, and how long the work may delay a close.
- * @returns A promise that resolves once the success is recorded. It rejects with a `JobError` after the last attempt, or if
- * the job cannot be recorded, and with a `ClosedError` if the member closes first.
+ * @returns A promise that resolves once the success is recorded. It rejects with a `JobError` after the last attempt,
+ * or if the job cannot be recorded, and with a `ClosedError` if the member closes first.
  * @throws {TypeError | RangeError} If an argument is invalid, there is no store, or a schedule has the name.
  *
  * @example

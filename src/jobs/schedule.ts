@@ -75,8 +75,8 @@ export interface Schedule {
   /**
    * Looks ahead.
    *
-   * @returns The next firing, whichever member runs it, or `null` if there is none, the job is paused or this member has
-   * stopped.
+   * @returns The next firing, whichever member runs it, or `null` if there is none, the job is paused or this member
+   * has stopped.
    */
   next(): Date | null;
   /**
@@ -89,8 +89,8 @@ export interface Schedule {
 
 /**
  * Runs each firing of a cron pattern on one member, and one after the other. A firing runs again only if it has failed
- * and has `retries` left, if an operator retries it, or if its run is lost before the outcome is recorded: its runner dies,
- * loses its lease, or closes and runs out of `patience`.
+ * and has `retries` left, if an operator retries it, or if its run is lost before the outcome is recorded: its runner
+ * dies, loses its lease, or closes and runs out of `patience`.
  *
  * If members have different patterns, the job follows that of its leader. After a change of the pattern, a firing that
  * was due before the change runs late only if one of the old pattern was missed too. After a run that throws, the job
@@ -102,7 +102,8 @@ export interface Schedule {
  * @param work The work. If it throws, that is reported and the schedule goes on.
  * @param options The time zone, what to make up, and where the record is kept.
  * @returns The schedule.
- * @throws {TypeError | RangeError} If an argument is invalid, there is no store, or this member has a job with the name.
+ * @throws {TypeError | RangeError} If an argument is invalid, there is no store, or this member has a job with the
+ * name.
  *
  * @example
  * ```ts

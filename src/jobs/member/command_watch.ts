@@ -1,7 +1,7 @@
 /**
- * Follows the commands in one store, for all jobs that a member has there: schedules, and calls of `runOnce` that have not
- * ended. One member of the cluster polls, and tells the others which version it found. A message never gives a command.
- * It only makes a member read, or spares it a read.
+ * Follows the commands in one store, for all jobs that a member has there: schedules, and calls of `runOnce` that have
+ * not ended. One member of the cluster polls, and tells the others which version it found. A message never gives a
+ * command. It only makes a member read, or spares it a read.
  *
  * | The commands are | When                                                                | A job that must decide    |
  * | ---------------- | ------------------------------------------------------------------- | ------------------------- |
@@ -11,12 +11,12 @@
  * | Stale            | Nothing has confirmed them for `COMMANDS_STALE`                     | Waits for a read          |
  * | Damaged          | The stored text cannot be parsed, but an earlier one could          | Uses the earlier commands |
  *
- * A job can also ask for a read that was sent after a given moment. A job whose entry may have moved out of the shared text
- * reads its own key as well. All jobs share the reads of the shared text. One is in progress at a time, except that a
- * `runOnce` overtakes a read that has been open for half a `timeout`.
+ * A job can also ask for a read that was sent after a given moment. A job whose entry may have moved out of the shared
+ * text reads its own key as well. All jobs share the reads of the shared text. One is in progress at a time, except
+ * that a `runOnce` overtakes a read that has been open for half a `timeout`.
  *
- * One timer plans the next read. That is a poll, whose result the peers are told, or an earlier read that a message or a
- * failure has asked for. A watch without jobs has no timer.
+ * One timer plans the next read. That is a poll, whose result the peers are told, or an earlier read that a message or
+ * a failure has asked for. A watch without jobs has no timer.
  *
  * @module
  */
@@ -169,7 +169,7 @@ export class CommandWatch {
     this.#pollSooner(poll, before);
   }
 
-  /** Brings the next poll forward if `poll` is shorter than the time between polls was `before`. */
+  /** Brings the next poll forward if the new interval `poll` is shorter than the previous interval `before`. */
   #pollSooner(poll: number, before: number): void {
     if (poll < before && this.#host.clock.now() + poll < (this.#timer?.at ?? Infinity)) this.#plan(poll);
   }
@@ -222,10 +222,10 @@ export class CommandWatch {
   }
 
   /**
-   * As `prepare`, for a `runOnce`, which sets its own limit to the wait. It repeats reads that fail, and resolves once the
-   * commands are known, have proved to be damaged, or the job has ended. Its failures are kept out of the job's
-   * `health`, because a recent failure there delays a takeover. With `needsNewRead`, only a read that is sent from now on
-   * will do.
+   * As `prepare`, for a `runOnce`, which limits the wait itself. Failed reads are repeated. Resolves once the commands
+   * are known or have proved to be damaged, or the job has ended. The failures are kept out of the job's `health`,
+   * because a recent failure there delays the takeover of a run. With `needsNewRead`, only a read that is sent from now
+   * on counts.
    */
   learn(job: WatchedJob, needsNewRead: boolean): Promise<void> {
     const [own, number] = [this.#jobs.get(job.name)!, this.#readsSent];
@@ -361,7 +361,9 @@ export class CommandWatch {
     return POLL_LAG * (1 + 2 * this.#host.clock.jitter()) / 3;
   }
 
-  /** Replaces the timer with one for a read in `ms`. That read plans the next poll, or its own repetition if it fails. */
+  /**
+   * Replaces the timer with one for a read in `ms`. That read plans the next poll, or its own repetition if it fails.
+   */
   #plan(ms: number, isPoll = true): void {
     const { clock, waits } = this.#host;
     this.#timer?.cancel();
@@ -385,7 +387,8 @@ export class CommandWatch {
       this.#trouble.recover(this.#host.clock.now(), "Jobs take commands again");
       return latest;
     }, (error) => {
-      // A damaged text is not taken for an empty one, or a paused job would run. The last readable commands stay in force.
+      // A damaged text is not taken for an empty one, or a paused job would run. The last readable commands stay in
+      // force.
       if (!(error instanceof JobError) || before === undefined) throw error;
       this.#trouble.fail(this.#host.clock.now(), { text: `Jobs take no commands. ${error.message}` });
       return before;
@@ -446,9 +449,9 @@ export class CommandWatch {
   }
 
   /**
-   * Makes `stored` the job's control, and passes a cancel on to its run. The operator's clock may be wrong, so the times of
-   * a pause are limited to what this member has seen: the pause began no later than now, and it ended between the last
-   * read that showed it and now.
+   * Makes `stored` the job's control, and passes a cancel on to its run. The operator's clock may be wrong, so the
+   * times of a pause are limited to what this member has seen: the pause began no later than now, and it ended between
+   * the last read that showed it and now.
    */
   #obey(own: Watched, stored: Control): void {
     const { isPaused, pausedAt, resumedAt } = stored;

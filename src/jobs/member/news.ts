@@ -1,6 +1,6 @@
 /**
- * What the jobs of one member tell those of its peers, so that only one member has to ask the store: the records that its
- * schedules have written, and whether there are new commands. A message that is lost costs the peers a read.
+ * What the jobs of one member tell those of its peers, so that only one member has to ask the store: the records that
+ * its schedules have written, and whether there are new commands. A message that is lost costs the peers a read.
  *
  * @module
  */

@@ -12,8 +12,8 @@ import type { Times } from "./times.ts";
 const MOST_INTERVAL_DAYS = 3660;
 
 /**
- * Returns the multiples of an interval since the Unix epoch, on which members agree without a record. Throws a TypeError
- * or a RangeError.
+ * Returns the multiples of an interval since the Unix epoch, on which members agree without a record. Throws a
+ * TypeError or a RangeError.
  */
 export function intervalTimes(body: string): Times {
   const length = intervalIn(body);

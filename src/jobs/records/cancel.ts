@@ -1,6 +1,6 @@
 /**
- * A cancel in a job's record. A command tells the runner to stop, but a member may claim the next attempt before it has read
- * that command. So the operator also marks the run in the record, which every claim has to replace by a swap.
+ * A cancel in a job's record. A command tells the runner to stop, but a member may claim the next attempt before it has
+ * read that command. So the operator also marks the run in the record, which every claim has to replace by a swap.
  *
  * @module
  */
@@ -19,8 +19,9 @@ export function withCancel(record: JobRecord, run: RunInfo): JobRecord {
 }
 
 /**
- * Returns what a runner writes over `stored`, which shows its run. The runner has made `record` from its claim, and would
- * erase a cancel that an operator has marked since. A cancelled run does not count among the job's `failures`.
+ * Returns `record`, which a runner is about to write, with any cancel that an operator has marked in `stored`. The
+ * runner has derived `record` from its own claim, so the write would otherwise erase that cancel. A cancelled run does
+ * not count among the job's `failures`.
  */
 export function keepingCancel(stored: JobRecord, record: JobRecord): JobRecord {
   const postponed = record.postponed?.last;

@@ -117,7 +117,10 @@ export class StoreClient {
     return this.#holdBack("swap", key, caller) ?? this.#write(key, expected, next, caller);
   }
 
-  /** Reads a text and replaces it with what `change` makes of it, again after each conflict. Returns what is stored then. */
+  /**
+   * Reads a text and replaces it with what `change` makes of it, again after each conflict. Returns what is stored
+   * then.
+   */
   async update(key: string, change: Change, caller: Caller): Promise<string | undefined> {
     return await this.updateFrom(key, await this.get(key, caller), change, caller);
   }
@@ -133,8 +136,8 @@ export class StoreClient {
   }
 
   /**
-   * As `update`, for a text that many processes write. It waits after each conflict. The unit of that wait is the time
-   * of one try, which suits any store's speed.
+   * As `update`, for a text that many processes write. After each conflict it waits for a random, growing multiple of
+   * the time that the try took, so that the wait suits fast and slow stores alike.
    */
   async updateShared(key: string, change: Change, caller: Caller): Promise<string | undefined> {
     const [{ clock }, { growth, longest }] = [this, CONFLICT_WAIT];
@@ -150,7 +153,7 @@ export class StoreClient {
     }
   }
 
-  /** Notes that a key cannot be written, because a call for another key had to come first and has failed. */
+  /** Counts a failure against `key`, whose write was never sent because a call that had to precede it has failed. */
   noteUnwritten(key: string, caller: Caller, error: unknown): void {
     if (caller.signal.aborted || error instanceof JobError) return;
     this.#backoffOf(caller, error)?.noteFailure(key, "swap", error, this.clock.now());

@@ -112,7 +112,7 @@ export function retriesToKeep(control: Control, record: JobRecord | undefined): 
   return [...new Set(pendingRetries(control, record).map(({ id }) => id).concat(claimed ?? []))];
 }
 
-/** Whether a text of commands has this change or a later one of its job, or has moved that to the job's own key. */
+/** Whether the commands hold this entry or a later one of the same job, or the entry has moved to the job's own key. */
 export function isStoredIn({ entries, moved }: Commands, { name, serial }: ControlEntry): boolean {
   return serial <= moved || entries.some((each) => each.name === name && each.serial >= serial);
 }
@@ -151,7 +151,10 @@ export class CommandStore {
     return parseCommands(await this.#client.get(key, caller), key).entries[0] ?? {};
   }
 
-  /** Stores what `change` makes of a job's control, unless it returns undefined. Otherwise like `read`. */
+  /**
+   * Stores the control that `change` returns for a job, if any. Restores lost entries and returns the commands, like
+   * `read`.
+   */
   async change(
     name: string,
     change: ControlChange,
@@ -216,7 +219,7 @@ export class CommandStore {
     return { entries, moved, log };
   }
 
-  /** Copies an entry to its job's key, unless that has a later one. Returns its serial. */
+  /** Copies an entry to its job's own key, unless a later entry is stored there. Returns the entry's serial. */
   async #move(entry: ControlEntry, caller: Caller): Promise<number> {
     const key = `${this.#key}/${entry.name}`;
     const replace = (text: string | undefined): string | undefined =>

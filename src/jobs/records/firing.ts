@@ -219,7 +219,9 @@ export function withFiring(record: JobRecord, firing: Firing): JobRecord {
   return { ...record, last, ...countersOf(firing), trigger, isScheduled, lostAt, blocked: blockedOf(firing) };
 }
 
-/** Returns the record that keeps a waiting firing, or none, while another one runs. */
+/**
+ * Returns the record with `firing` set aside to wait while another firing runs. Without `firing`, it clears that place.
+ */
 export function withPostponed(record: JobRecord, firing: Firing | undefined): JobRecord {
   if (firing === undefined) return { ...record, postponed: undefined };
   const last = withShortError(firing, "postponed");
@@ -228,7 +230,7 @@ export function withPostponed(record: JobRecord, firing: Firing | undefined): Jo
   return { ...record, postponed: { last, used, thrown, isScheduled, outages, blocked: blockedOf(firing) } };
 }
 
-/** Returns the number of a firing's runs that have counted. */
+/** Returns how many attempts a firing has used up. */
 export function attemptsOf({ run, tally }: Firing): number {
   return Math.min(tally.failures + tally.losses, run.attempt);
 }

@@ -45,8 +45,8 @@ export function parseStored<Parsed>(
 }
 
 /**
- * Returns an object with the checked fields, all undefined. V8 keeps its copies compact, whereas an object that gets many
- * fields one by one becomes a hash table, which is several times as large and slow to spread.
+ * Returns an object with the checked fields, all undefined. V8 keeps its copies compact, whereas an object that gets
+ * many fields one by one becomes a hash table, which is several times as large and slow to spread.
  */
 function blankOf(checks: Record<string, Check>): Record<string, unknown> {
   if (!blanks.has(checks)) blanks.set(checks, Object.fromEntries(Object.keys(checks).map((name) => [name, undefined])));

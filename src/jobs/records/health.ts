@@ -1,6 +1,6 @@
 /**
- * What the calls of jobs show of their store's health. Each job judges by its own calls, because one row can be locked in
- * a store that works. The log has one line for all jobs.
+ * What the calls of jobs show of their store's health. Each job judges by its own calls, because one row can be locked
+ * in a store that works. The log has one line for all jobs.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * A job's recent runs. They have a key of their own, which a member of 0.2.0 leaves alone.
+ * A job's recent runs. They are stored under a key of their own, so that version 0.2.0, which drops unknown fields when
+ * it writes a job's record, does not erase them.
  *
  * @module
  */

@@ -125,7 +125,9 @@ export interface JobRecord extends StoredFiring {
    * and a delayed compare-and-swap that expects that text would succeed.
    */
   readonly renewals?: number;
-  /** The skipped firings up to this time have been reported. */
+  /**
+   * The skipped firings up to this time have been logged. In the record of a removed job, the last `since` of its plan.
+   */
   readonly reported?: number;
   /**
    * Set if the store had lost the record, and a member other than the last runner has written it back from memory. That

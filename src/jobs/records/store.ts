@@ -44,7 +44,7 @@ export class RecordStore {
   readonly #health: StoreHealth;
   readonly #name: string;
   readonly #key: string;
-  /** The texts of claims under which no work has begun, each with the record that it replaces if it is stored. */
+  /** The texts of the unused claims, each with the record to put back if a read finds that claim. */
   readonly #unused = new Map<string, JobRecord>();
   /** The latest record that this member has seen, and the latest one without a run in progress. */
   #latest: JobRecord | undefined;
@@ -232,7 +232,10 @@ function showsRunOf(stored: JobRecord | undefined, record: JobRecord): boolean {
   return isRunning(stored) && isSameRun(stored!.last, record.last);
 }
 
-/** Whether a stored record lacks a run, or its end, that `later` has. Tokens and times never fall in a job's history. */
+/**
+ * Whether `stored` is older than `later`, because it lacks a run or the end of a run that `later` has. The comparison
+ * relies on the fact that a job's tokens and its plan's time never fall.
+ */
 function isBehind(stored: JobRecord | undefined, later: JobRecord): boolean {
   if (stored === undefined) return true;
   if ((stored.removedAt ?? 0) > (later.removedAt ?? 0)) return false;

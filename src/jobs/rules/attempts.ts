@@ -92,7 +92,10 @@ export function retryOf({ at, isTriggered, attempt }: Retriable): Attempt {
   return { ...firstAttempt(at, isTriggered), number: attempt + 1 };
 }
 
-/** Returns the next attempt at a waiting firing. Without `retries`, only an operator's retry has a number above 3. */
+/**
+ * Returns the next attempt at a waiting firing. Runs that use up no attempt still raise its number, so without the
+ * option `retries` the number stops at 3, as documented. Only an operator's retry goes beyond that.
+ */
 export function attemptAfter(firing: Firing, rules: AttemptRules): Attempt {
   const { run: { at, attempt }, isTriggered, tally } = firing;
   const blocked = firing.blocked && { ...firing.blocked, ms: firing.blocked.ms + backoffOf(firing, rules, false) };
@@ -144,7 +147,7 @@ export function isLongBlocked({ run, blocked, tally }: Firing): boolean {
 export function backoffOf({ run, tally, blocked }: Firing, rules: AttemptRules, isHolding: boolean): number {
   const { backoff, growth, lossWait } = rules;
   if (run.outcome === "lost" && blocked !== undefined) {
-    // A first conflict is often over at once, as a serialization failure or a deadlock is.
+    // The first blocked run is repeated at once, since a serialization failure or a deadlock is usually over by then.
     if (tally.losses + blocked.runs <= 1 || lossWait === 0) return 0;
     return Math.min(Math.max(lossWait, Math.floor(blocked.ms * BLOCKED_BACKOFF_PART)), LONGEST_BLOCKED_BACKOFF);
   }

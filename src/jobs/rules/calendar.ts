@@ -76,8 +76,8 @@ export function planOf(
 }
 
 /**
- * Whether a recorded plan has this member's pattern and jitter. Its `catchUp` is not compared: releases up to 0.5.0 drop
- * that field, and a leader would then rewrite the record after each of their writes.
+ * Whether a recorded plan has this member's pattern and jitter. Its `catchUp` is not compared: releases up to 0.5.0
+ * drop that field, and a leader would then rewrite the record after each of their writes.
  */
 export function isPlanOf({ starts: { firings, jitter } }: Timetable, plan: Plan): boolean {
   return firings.isOf(plan) && (plan.jitter ?? 0) === jitter;
@@ -111,7 +111,7 @@ export function hasFiredSince({ timetable: { starts }, control, since, now }: Ca
   return outsidePauses(starts.firings, control, [Math.max(since, time), now]).length > 0;
 }
 
-/** Returns the time up to which the owed firings can no longer begin. */
+/** Returns the time of the last owed firing that will be skipped instead of run, or `since` if there is none. */
 export function skippedUntil(calendar: Calendar): number {
   const { since, now } = calendar;
   return lastOwed(calendar, since, Math.min(now, (dueFiring(calendar) ?? Infinity) - 1)) ?? since;

@@ -68,8 +68,8 @@ function ofFormerPlan(calendar: Calendar, stored: JobRecord | undefined): Droppe
     const reach = (firings.after(at) - at) / 2;
     const earliest = Math.max(0, Math.floor(at - reach));
     if (own.after(Math.max(since, earliest)) < at + reach) return false;
-    // A firing that is not due yet is lost only if it has moved to a time that has passed, as when a job of 03:00 is moved
-    // to 02:00 at 02:30. Otherwise the new pattern is just rarer, which its author intends.
+    // A firing that is not due yet is lost only if it has moved to a time that has passed, as when a job of 03:00 is
+    // moved to 02:00 at 02:30. Otherwise the new pattern is just rarer, which its author intends.
     return at <= now || own.after(earliest) <= since;
   };
   const upcoming = firings.after(from);

@@ -47,8 +47,8 @@ export type WorkEnding =
   /** The run was lost. If `wasAborted` is unset, the work has ended by itself after an error of the fence. */
   | { readonly kind: Loss; readonly error: string; readonly wasAborted?: true }
   /**
-   * Another transaction has kept the run from the fence's row, which can stay locked for `lockLimit` ms. Once the firing
-   * has been blocked for longer, the run counts as "hindered".
+   * Another transaction has kept the run from the fence's row, which can stay locked for `lockLimit` ms. Once the
+   * firing has been blocked for longer, the run counts as "hindered".
    */
   | { readonly kind: "blocked"; readonly error: string; readonly lockLimit: number };
 

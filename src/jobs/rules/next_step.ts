@@ -195,7 +195,8 @@ function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, n
   // other.
   const isOutdated = isLeader &&
     (lacksCatchUp || record.plan!.since < inChargeSince! || !isPlanOf(timetable, record.plan!) ||
-      // The firings of a pause are reported as it ends. The next firing, whose write would do that too, may be months away.
+      // The firings of a pause are reported as it ends. The next firing, whose write would do that too, may be months
+      // away.
       (since > record.plan!.since && droppedBy(calendar, stored, since).length > 0));
   if (record === stored && tooLate === undefined && !isOutdated) return draft;
   return {

@@ -70,7 +70,9 @@ export interface Bypass {
   readonly isBesideListed: boolean;
 }
 
-/** When two of the waits began. Neither the record nor the facts show that, so the caller keeps it between two turns. */
+/**
+ * When the waits for the runner and for the listed members began. The caller keeps this between calls of `nextTurn`.
+ */
 export interface WaitStarts {
   /** The wait for the runner after a failure of the store. */
   readonly runner?: WaitStart;
@@ -84,7 +86,9 @@ interface WaitStart {
   readonly since: number;
 }
 
-/** The member may not take the step for `ms`, unless the facts change. If only such a change helps, `ms` is Infinity. */
+/**
+ * The member may not take the step for `ms`, unless the facts change. If only such a change helps, `ms` is Infinity.
+ */
 export interface TurnWait {
   readonly reason: "lease" | "runner" | "standing aside" | "leader" | "listed";
   readonly ms: number;
@@ -137,7 +141,9 @@ function untilOthersHadTime({ age, lateBy, yieldTime }: TurnFacts): number {
   return yieldTime === undefined ? 0 : yieldTime - Math.min(age, lateBy);
 }
 
-/** A member acts without the lead once the job has had no leader for a while, or its leader has left the step undone. */
+/**
+ * A member acts without the lead once the job has had no leader for a while, or its leader has left the step undone.
+ */
 function untilLeaderHadTime({ base: { record, seenAt, readAt }, now, role }: TurnFacts): number {
   if (role === "leader") return 0;
   if (role === "needs lead") return Infinity;

@@ -1,6 +1,6 @@
 /**
- * Tells the firings that were due in a pause from those before and after it, which are still owed. Times are in ms since
- * the Unix epoch.
+ * Tells the firings that were due in a pause from those before and after it, which are still owed. Times are in ms
+ * since the Unix epoch.
  *
  * @module
  */

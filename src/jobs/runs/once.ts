@@ -35,7 +35,9 @@ const LONG_WAIT = 60_000;
 const RECOVERY_WAIT = DEFAULTS.shortOutage + 5000;
 /** The wait for the operators' commands lasts one `timeout`, plus this many times the store's latest read latency. */
 const ANSWERS_FOR_COMMANDS = 4;
-/** The time between two polls of a paused call, in ms. It is short because a process may await the call as it starts. */
+/**
+ * The time between two polls of a paused call, in ms. It is short because a process may await the call as it starts.
+ */
 const PAUSED_POLL = 4000;
 /** The time between two reads of a paused call's record, in ms, unless a command or a new leader causes one. */
 const PAUSED_READ = 30_000;

@@ -7,8 +7,8 @@
  * | A lease with `leaderWaits`   | The election's winner, after that time     | The longer of the two   |
  * | Any other lease              | Any member, after its `duration`           | The record's lease      |
  *
- * A write may be stored without an answer. So the runner gives up what a write takes away when it sends it, and counts on
- * what it adds only after the answer.
+ * A write may be stored without an answer. So the runner gives up what a write takes away when it sends it, and counts
+ * on what it adds only after the answer.
  *
  * The lead is this member's leadership in the job's election. It is healthy while its lease is renewed on time, and the
  * record then needs no lease. When the election's lease runs low, the runner writes a lease into the record and renews
@@ -181,7 +181,10 @@ export class RunLease {
     await this.#writing;
   }
 
-  /** Aborts the run if it has neither lease, and otherwise writes what is due. Call it when the lead begins, shortens or ends. */
+  /**
+   * Aborts the run if it has neither lease, and otherwise writes what is due. Call it when the lead begins, shortens or
+   * ends.
+   */
   review(): void {
     if (this.#state !== "held") return;
     const { clock, waits } = this.#job.host;

@@ -56,7 +56,9 @@ export interface Agenda {
    * undefined, and then leaves the step to the leader however late it is.
    */
   dueFor(step: RunStep | WriteStep, situation: Situation): number | undefined;
-  /** Returns the ms from a read or write of this record to the next read. This member's last run ended `ranAgo` ms ago. */
+  /**
+   * Returns the ms from a read or write of this record to the next read. This member's last run ended `ranAgo` ms ago.
+   */
   readsIn(record: JobRecord | undefined, ranAgo: number): number;
   report?(report: Report, situation: Situation): void;
   /** Called once this member's claim is stored. */
@@ -112,8 +114,9 @@ export class Turns {
   }
 
   /**
-   * Does the next step after `base`, which `look` has just returned, or waits until that may be possible. It is not
-   * `async`, because each of thousands of sleeping jobs would then keep its last situation in memory.
+   * Takes the next step after `base`, the version that `look` has just returned, or sleeps until the step may be
+   * possible. It is not `async`, because each of thousands of sleeping jobs would then keep its local variables in
+   * memory.
    */
   take(base: Version): Promise<void> | undefined {
     const job = this.#job;
@@ -138,7 +141,7 @@ export class Turns {
       // This member is the leader but may not work yet. No event wakes the loop when `settle` has passed, a hand-over
       // is called off or a late lease is renewed, so it checks again each `interval`.
       if (token === null && handle.known?.id === job.host.settings.id) wait = Math.min(wait, interval);
-      // The leader must notice soon when a run under a lease in the record ends.
+      // The leader may be waiting for another member's run, whose end only a read shows, so it reads again soon.
       if (token !== null) this.#readsAt = Math.min(this.#readsAt, base.readAt + timeout);
     }
     return untilWoken(Math.max(1, Math.min(wait, this.#readsAt - clock.now(), LONGEST_SLEEP)));

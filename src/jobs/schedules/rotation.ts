@@ -1,6 +1,6 @@
 /**
- * Moves a schedule away from a member on which it has failed. The cause may lie in that member, unless the work fails on
- * the others too.
+ * Moves a schedule away from a member on which it has failed. The cause may lie in that member, unless the work fails
+ * on the others too.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 import type { Job } from "../runs/job.ts";
 import { type JobRecord, MISSED_AFTER } from "../records/record.ts";
 
-/** The most members that get a turn before one whose run has failed gets its next. */
+/** After its run has failed, a member lets at most this many other members try before it runs the job again. */
 const MOST_TURNS = 8;
 /**
  * A member whose run has failed waits this many ms for each turn that the others still have. So the member whose
