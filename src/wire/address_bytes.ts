@@ -1,6 +1,6 @@
 /**
- * The wire format of an address: the family (4 or 6), the IP address bytes and the port. Decoded addresses are
- * canonical by construction, so a member never appears under two addresses.
+ * The wire format of an address: the family (4 or 6), the IP address bytes and the port. Decoding always yields the one
+ * canonical spelling of an address, so a member never appears under two spellings.
  *
  * @module
  */
@@ -23,7 +23,7 @@ export function writeAddress(writer: ByteWriter, address: string, name: string):
   );
 }
 
-/** Writes an address, or a zero for the empty one. */
+/** Writes an address, or a single zero byte if `address` is the empty string. */
 export function writeAddressOrNone(writer: ByteWriter, address: string, name: string): void {
   if (address === "") writer.u8(0);
   else writeAddress(writer, address, name);
@@ -83,7 +83,7 @@ function addressOf(bytes: Uint8Array): string | undefined {
     const groups: string[] = [];
     for (let index = 0; index < IPV6_GROUPS; index++) groups.push(reader.u16().toString(16));
     const canonical = canonicalHost(groups.join(":"));
-    // An IPv4-mapped address would be a second encoding of the same address.
+    // Refuse an IPv4-mapped address (`::ffff:a.b.c.d`), which would give an IPv4 address a second encoding.
     if (canonical?.kind !== "ipv6") return undefined;
     host = canonical.host;
   }

@@ -1,5 +1,7 @@
 /**
- * The messages by which a process shows that it uses the same store as its peer. They exist since version 2.2.
+ * The wire format of admission: the exchange by which an unknown process proves to a member that both use the same
+ * store. The process writes a random nonce to its store, and the member looks for that nonce in its own (see
+ * `worker/admission/gate.ts`). These messages exist since protocol version 2.2.
  *
  * @module
  */
@@ -10,25 +12,29 @@ import { readAddress, writeAddress } from "./address_bytes.ts";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 
-/** The minor version from which on a member answers the step `ask`. */
+/** The lowest minor version of the protocol whose members answer the step `ask`. */
 export const ADMISSION_MINOR = 2;
 
-/** Indexed by wire code. */
+/** The steps of an admission. A step's index is its code on the wire. */
 const ADMISSION_STEPS = ["ask", "stored", "unstored", "refuse"] as const;
 
 /** One step of an admission. */
 export interface AdmissionMessage {
   readonly kind: "admission";
   /**
-   * A member `ask`s an unknown process for a proof. That answers whether it has `stored` a nonce or left it `unstored`.
-   * The member answers `refuse` if its own store lacks a stored one.
+   * `ask`: a member asks an unknown process for its proof. `stored` and `unstored`: the process answers, and says
+   * whether it has written the nonce to its store. `refuse`: the member has not found a `stored` nonce in its own
+   * store.
    */
   readonly step: typeof ADMISSION_STEPS[number];
-  /** The sender's advertised address, which gets the answer. */
+  /** The sender's advertised address, to which the receiver sends its answer. */
   readonly address: string;
-  /** 16 hex digits, or "" if there is none yet. */
+  /** The random value that the process writes to its store: 16 hex digits, or "" if it has drawn none yet. */
   readonly nonce: string;
-  /** The boots that the sender had before its clock jumped. */
+  /**
+   * The sender's earlier boots. A boot is the random id of a process, and a process takes a new boot when its clock
+   * jumps. A receiver that knows one of the earlier boots admits the sender without another proof.
+   */
   readonly formerBoots: readonly Boot[];
 }
 

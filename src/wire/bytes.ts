@@ -1,6 +1,9 @@
 /**
  * Encodes and decodes the primitive fields of datagrams. Numbers are big-endian.
  *
+ * A _boot_ is the random 8-byte id of one start of a member, which the code holds as 16 hex digits. The `name` that a
+ * write method takes is the field's name, for error messages.
+ *
  * @module
  */
 
@@ -12,24 +15,28 @@ import { LIMITS } from "../base/limits.ts";
 import { Interned } from "./interned.ts";
 
 const NO_BOOT = "00".repeat(BOOT_BYTES);
-/** The size of a duration, in whole microseconds. */
+/** The number of bytes of a duration, which is encoded as whole microseconds. */
 export const DURATION_BYTES = 4;
 
-/** Microseconds in a ms. */
+/** The number of microseconds in one millisecond. */
 export const MICROSECONDS = 1000;
 const TWO_24 = 0x100_0000;
 const TWO_32 = 0x1_0000_0000;
 const MAX_U32 = TWO_32 - 1;
-/** The three high bytes of a 53-bit integer use 21 of their 24 bits. */
+/**
+ * The highest value of the first three bytes of an integer. A safe integer has 53 bits: 21 there, and 32 after them.
+ */
 const MAX_HIGH = 0x1f_ffff;
 
 const encoder = new TextEncoder();
+/** The length in bytes up to which `raw` copies with a loop. */
 const FEW = 32;
 const boots = new Map<Boot, Uint8Array>();
 const texts = new Map<string, Uint8Array>();
 const knownBoots = new Interned();
 const knownTexts = new Interned();
-// A byte order mark is kept, because two different ids must never become one.
+// `ignoreBOM` keeps a leading byte order mark in the text. Otherwise two ids that differ only in that mark would decode
+// to the same string.
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const double = new DataView(new ArrayBuffer(DOUBLE_BYTES));
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
@@ -79,7 +86,8 @@ export class ByteWriter {
   integer(value: number, name: string): void {
     if (!Number.isSafeInteger(value) || value < 0) throw noInteger(value, name);
     const high = Math.floor(value / TWO_32);
-    // The second write overwrites the fourth byte.
+    // An integer takes seven bytes. The first write puts the three high bytes and a zero, and the second write puts the
+    // four low bytes, beginning on top of that zero.
     this.#view.setUint32(this.#length, high << 8);
     this.#view.setUint32(this.#length + 3, value);
     this.#length += INTEGER_BYTES;
@@ -114,7 +122,7 @@ export class ByteWriter {
     this.raw(bytes);
   }
 
-  /** Writes a boot, or zeros for the empty boot. */
+  /** Writes a boot. The empty string, which stands for an unknown boot, is written as zeros. */
   boot(boot: Boot, name: string): void {
     this.raw(boots.get(boot) ?? remember(boots, LIMITS.encodedTexts, boot, bootBytes(boot, name)));
   }
@@ -139,7 +147,8 @@ function bootBytes(boot: Boot, name: string): Uint8Array {
 }
 
 function textBytes(text: string, max: number, name: string): Uint8Array {
-  // Every character takes at least one byte. Throwing here keeps unsendable strings out of the cache.
+  // Every character takes at least one byte, so a text with too many characters need not be encoded. The throw comes
+  // before the caller caches the result, so a text that cannot be sent is never cached.
   const bytes = text.length > max ? undefined : encoder.encode(text);
   if (bytes === undefined || bytes.length === 0 || bytes.length > max) throw tooLong(text, max, name);
   return bytes;
@@ -267,7 +276,8 @@ export class ByteReader {
       length = 0;
     }
     this.#at += length;
-    // Avoid `subarray`. On a Buffer it returns another Buffer, whose `slice` does not copy.
+    // Return a plain Uint8Array. `subarray` on a Node Buffer would return another Buffer, and a caller that copies the
+    // result with `slice` would then get a view and not a copy.
     return new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + this.#at - length, length);
   }
 
@@ -303,7 +313,10 @@ export class ByteReader {
     return text === undefined || !keeps ? text : known.keep(this.#bytes, start, length, text);
   }
 
-  /** Reads a boot, or the empty boot for zeros. `keeps` must be false for unauthenticated input. */
+  /**
+   * Reads a boot, and returns "" if all its bytes are zero. `keeps` says whether to cache the string. Pass false for
+   * input that is not yet authenticated, so that forged datagrams cannot fill the cache.
+   */
   bootOrNone(keeps = true): Boot {
     return this.interned(knownBoots, BOOT_BYTES, bootOf, keeps) ?? "";
   }

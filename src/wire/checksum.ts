@@ -1,5 +1,5 @@
 /**
- * The checksum of datagrams that are not sealed.
+ * The checksum that ends a datagram if the datagram is not encrypted.
  *
  * @module
  */
@@ -7,8 +7,9 @@
 const TABLE = /* @__PURE__ */ crcTable();
 
 /**
- * A CRC is linear, so each entry is the XOR of two others. The usual eight steps for each entry would wake V8's
- * optimizing compiler during the import, which costs 3 MB.
+ * Builds the lookup table of CRC-32. A CRC is linear, so each entry can be computed as the XOR of two others. The usual
+ * loop of eight steps for each entry is hot enough to start V8's optimizing compiler during the import, which costs 3
+ * MB of memory.
  */
 function crcTable(): Int32Array {
   const table = new Int32Array(256);
@@ -20,8 +21,8 @@ function crcTable(): Int32Array {
 }
 
 /**
- * The CRC-32 of IEEE 802.3. UDP's own checksum is optional in IPv4, and misses pairs of flipped bits that
- * this one finds. `node:zlib` has it only since Node 20.15.
+ * Returns the CRC-32 (IEEE 802.3) of the bytes before `end`. UDP's own checksum is not enough: it is optional in IPv4,
+ * and it misses some pairs of flipped bits. `node:zlib` is not used, because it has `crc32` only since Node 20.15.
  */
 export function crc32(bytes: Uint8Array, end: number = bytes.length): number {
   let crc = 0xffff_ffff;

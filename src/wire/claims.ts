@@ -1,6 +1,9 @@
 /**
- * The wire format of election data: requests and answers, which are piggybacked on pings and acks, and released terms.
- * Elections are identified by name.
+ * The wire format of election data. A candidate or leader sends a _request_ with one _claim_ for each election in which
+ * it wants a vote. A voter returns an _answer_ with one vote for each claim. Both can travel inside pings and acks. A
+ * _release_ lists the terms that its sender gives up.
+ *
+ * `exact` makes a reader refuse flags that it does not know (see `flags.ts`).
  *
  * @module
  */
@@ -23,7 +26,7 @@ import { type ByteReader, type ByteWriter, DURATION_BYTES, MICROSECONDS } from "
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";
 
-/** Refusals indexed by wire code. 0 is a grant. */
+/** The reasons for which a voter refuses a claim, indexed by their code on the wire. Code 0 means a granted vote. */
 const REFUSALS: readonly (Refusal | undefined)[] = [
   undefined,
   "quarantined",
@@ -35,7 +38,7 @@ const REFUSALS: readonly (Refusal | undefined)[] = [
   "forgotten",
   "too-many",
 ];
-/** Refusals that carry the limit that the claim exceeded. */
+/** The refusals whose vote also has the field `limit`: the bound, such as a term or a lease, that the claim broke. */
 const LIMITED: ReadonlySet<Refusal | undefined> = new Set<Refusal>([
   "stale-term",
   "longer-lease",
@@ -43,15 +46,18 @@ const LIMITED: ReadonlySet<Refusal | undefined> = new Set<Refusal>([
   "forgotten",
 ]);
 
-/** Request flag. */
+/** The only flag of a request. It holds the field `urgent`. */
 const URGENT = 1;
-/** Claim flags. */
+/** The flags of a claim: `inOffice`, and whether the optional field `succeeds` follows. */
 const IN_OFFICE = 1;
 const SUCCEEDS = 2;
-/** The flag of a released term: `unanswered` in the default election, `chosen` in a named one. */
+/**
+ * The only flag of a released term. In the default election it means `unanswered`: the candidate gave up because no
+ * quorum answered. In a named election it means `chosen`: the application picked the successor.
+ */
 const RELEASE_FLAG = 1;
 
-/** Decoding reuses these objects to avoid garbage. */
+/** Every decoded request and answer is read into these two objects, so that decoding creates no garbage. */
 const request = newRequest();
 const answer = newAnswer();
 
@@ -77,7 +83,7 @@ export function writeRequest(writer: ByteWriter, { sequence, part, lease, urgent
   void ({
     sequence: writer.integer(sequence, "request.sequence"),
     part: writer.u8(part),
-    // Round up, so the voter never underestimates the lease.
+    // Round up, so that the voter never takes the requested lease for shorter than it is.
     lease: writer.microseconds(Math.ceil(lease * MICROSECONDS), "request.lease"),
     urgent: writer.u8(urgent ? URGENT : 0),
     claims: writeCount(writer, claims, "request.claims"),
@@ -174,7 +180,10 @@ export function readRequest(reader: ByteReader, exact: boolean): Request {
   return request;
 }
 
-/** Reads a list of per-election items. They are newly allocated, because they are rare and the receiver keeps them. */
+/**
+ * Reads a count and that many items, one for each election. Returns `none` if the count is 0. The items are new
+ * objects, unlike a request or an answer, because lists are rare and the receiver keeps the items.
+ */
 export function readList<Item>(reader: ByteReader, none: readonly Item[], read: () => Item): readonly Item[] {
   const count = reader.u8();
   if (count === 0) return none;

@@ -35,7 +35,10 @@ import { readAck, readPing, writeAck, writePing } from "./heartbeat.ts";
 import { readElectionList, writeElectionList } from "./election_list.ts";
 import { readRecord, readRecordStatus, writeRecord, writeRecordStatus } from "./record.ts";
 
-/** A datagram's payload: a message for the core, a fragment of an application message, or a step of an admission. */
+/**
+ * What a datagram carries: a message of the election and membership protocol, a fragment of an application's message,
+ * or a step of the check that two processes use the same store (see `admission.ts`).
+ */
 export type Payload = Message | DataFragment | AdmissionMessage;
 
 const KINDS = {
@@ -55,17 +58,17 @@ const KINDS = {
   list: 14,
   "pull-with-metadata": 15,
   "metadata-query": 16,
-  // Since 2.1.
+  // Since protocol version 2.1.
   "claims-with-witness": 17,
   "votes-with-witness": 18,
   record: 19,
   "leave-with-term": 20,
-  // Since 2.2.
+  // Since protocol version 2.2.
   admission: 21,
 } as const;
-/** Fragment flag. */
+/** The flag of a fragment whose message was published on a channel, and not sent as an event. */
 const CHANNEL = 1;
-/** Leave flag. */
+/** The flag of a leave message whose sender is `idle`: no vote that it has given still binds it. */
 const FREE_OF_PROMISES = 1;
 
 /** Writes a body. An invalid value is a caller bug and throws a RangeError. */
@@ -87,7 +90,7 @@ export function writeBody(writer: ByteWriter, payload: Payload): void {
   }
 }
 
-/** Messages of named elections. */
+/** The messages of named elections, which an application holds in addition to the default election. */
 type Named = Claims | Votes | ListRequest | ElectionList;
 
 function writeNamed(writer: ByteWriter, message: Named): void {
@@ -150,7 +153,8 @@ function writeOther(
         kind: writer.u8(KINDS.vouch),
         target: writeAddress(writer, message.target, "target"),
         boot: writer.boot(message.boot, "boot"),
-        // Rounded up: a sign of life must not look fresher than it is.
+        // The time since the sender last heard the target. It is rounded up, so that the target never seems to have
+        // been heard more recently than it was.
         age: writer.microseconds(Math.ceil(message.age * MICROSECONDS), "age"),
       } satisfies Steps<Vouch>);
     case "pull":
@@ -189,8 +193,8 @@ function writeFragment(writer: ByteWriter, fragment: DataFragment): void {
 
 /**
  * Reads a body up to the reader's end. Never throws. With `exact`, trailing bytes and unknown flags are malformed.
- * Otherwise they are ignored as additions from a later minor version. A ping or ack is valid only until the next body
- * is read, but its rumors stay valid.
+ * Otherwise they are ignored as additions from a later minor version. The objects of a ping or an ack are reused by the
+ * next call. Only its rumors (news about members) stay valid.
  */
 export function readBody(reader: ByteReader, exact: boolean): Payload | "unknown-kind" | "malformed" {
   const payload = readKind(reader, exact);

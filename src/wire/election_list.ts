@@ -1,5 +1,8 @@
 /**
- * The wire format of an election list: the named elections that a member stands in and leads.
+ * The wire format of an election list, by which a member tells a peer in which named elections it is a candidate
+ * (`stands`), and which of them it leads.
+ *
+ * `exact` makes a reader refuse flags that it does not know (see `flags.ts`).
  *
  * @module
  */
@@ -11,7 +14,7 @@ import type { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";
 
-/** Entry flags. */
+/** The flags of one entry of the list. */
 const STANDS = 1;
 const SHARD = 2;
 

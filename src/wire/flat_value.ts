@@ -1,16 +1,16 @@
 /**
  * Checks the cost of a value from the network before any of it is built.
  *
- * devalue encodes a value as a flat list of entries that refer to each other by index. A few bytes can therefore expand
- * to a gigabyte, a billion holes, or a tree too large to traverse. This module walks the list as a program would walk
- * the value: it counts shared parts at every occurrence and follows cycles until they close.
+ * The library devalue encodes a value as a flat list of entries that refer to each other by index. A few bytes can
+ * therefore expand to a gigabyte, an array with a billion holes, or a tree too large to traverse. This module walks the
+ * list as a program would walk the value: it counts a shared part each time it occurs, and follows a cycle once around.
  *
  * @module
  */
 
 import { LIMITS } from "../base/limits.ts";
 
-/** Special indexes for `undefined`, `NaN`, the infinities and `-0`. */
+/** The negative indexes by which devalue encodes `undefined`, `NaN`, the infinities and `-0`. */
 const CONSTANTS: ReadonlySet<unknown> = new Set([-1, -3, -4, -5, -6]);
 const HOLE = -2;
 const SPARSE = -7;
@@ -72,6 +72,7 @@ class Walk {
   readonly #entries: Entry;
   /** Marks the entries on the path from the root to the current entry. */
   readonly #open: Uint8Array;
+  /** This field and the next two are the budgets that remain: values, characters, and keys of Maps and Sets. */
   #nodes: number = LIMITS.messageNodes;
   #text: number = LIMITS.messageText;
   #keys: number = LIMITS.messageKeys;
@@ -160,7 +161,7 @@ class Walk {
     }
   }
 
-  /** Checks for a string and charges it to the budget before it is parsed. */
+  /** Whether the entry is a tag and one string. Charges the string's length to the budget before anything parses it. */
   #isText(entry: Entry): boolean {
     const [, text] = entry;
     return entry.length === 2 && typeof text === "string" && this.#spendText(text.length);

@@ -1,5 +1,5 @@
 /**
- * Splits custom messages into fragments that fit in datagrams.
+ * Splits custom messages, which an application passes to `send` or `publish`, into fragments that fit in datagrams.
  *
  * A message consists of a one-byte name length, the UTF-8 name and the value. It is split into equal chunks, and only
  * the last may be shorter. The index, count and total determine each chunk's offset and length, so chunks cannot
@@ -38,10 +38,13 @@ export interface CustomMessage {
   readonly value: Uint8Array;
 }
 
-/** Kind, flags, message, index, count, total. */
+/** The size of a fragment's fields before its payload: kind, flags, message, index, count and total. */
 const FRAGMENT_BYTES = 1 + 1 + INTEGER_BYTES + 2 + 2 + 4;
 const MAX_TOTAL = 1 + BOUNDS.maxNameBytes + LIMITS.messageBytes;
-/** The fragments needed with the smallest datagrams and the largest envelope. A higher count is malicious. */
+/**
+ * The most fragments that a valid message can have: those of the largest message, sent in the smallest datagrams with
+ * the longest header. No member sends a higher count, so a fragment that claims one is refused.
+ */
 const MAX_COUNT = Math.ceil(
   MAX_TOTAL / (BOUNDS.minPacketSize - FRAGMENT_BYTES - envelopeBytes(BOUNDS.maxNameBytes, true)),
 );

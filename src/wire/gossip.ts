@@ -1,5 +1,6 @@
 /**
- * The wire format of gossip: the leader hint and rumors about members. The core's `bytesOf` bounds the size of a rumor.
+ * The wire format of gossip, which pings and acks carry. Gossip consists of a _leader hint_, which passes on what the
+ * sender knows of the leader's lease, and of _rumors_, each of which says that a member is alive, suspect or dead.
  *
  * @module
  */
@@ -17,16 +18,16 @@ const ALIVE = 1;
 const SUSPECT = 2;
 const DEAD = 3;
 const LEFT = 4;
-/** Flags added to {@linkcode ALIVE}. */
+/** Flags that an alive rumor combines with {@linkcode ALIVE} in its first byte. */
 const RUMOR_ELIGIBLE = 16;
 const WITH_METADATA = 32;
 const METADATA_LEFT_OUT = 64;
 
-/** Reused for every read, like the ping or ack that carries them. */
+/** Every decoded leader hint and gossip is read into these two objects, so that decoding creates no garbage. */
 const leaderHint = newLeaderHint();
 const gossip = newGossip();
 
-/** Maximum size of gossip excluding rumors, which the core measures. */
+/** The maximum size of gossip without its rumors. The sender adds only as many rumors as fit in the remaining room. */
 export const GOSSIP_BYTES: number = total(
   {
     // A presence byte, then the hint.
@@ -38,7 +39,7 @@ export const GOSSIP_BYTES: number = total(
         remaining: DURATION_BYTES,
       } satisfies Sizes<LeaderHint>,
     ),
-    // The rumor count.
+    // Only the two bytes that hold the number of rumors.
     rumors: 2,
   } satisfies Sizes<Gossip>,
 );
@@ -59,7 +60,7 @@ function writeLeaderHint(writer: ByteWriter, hint: LeaderHint | undefined): void
     boot: writer.boot(boot, "leaderHint.boot"),
     term: writer.integer(term, "leaderHint.term"),
     beat: writer.integer(beat, "leaderHint.beat"),
-    // Rounded down: a lease must not look longer than it is.
+    // Round down, so that the receiver never takes the leader's lease for longer than it is.
     remaining: writer.microseconds(Math.floor(remaining * MICROSECONDS), "leaderHint.remaining"),
   } satisfies Steps<LeaderHint>);
 }

@@ -15,13 +15,17 @@
  * The body follows: a one-byte kind and its fields, encrypted if sealed. The datagram ends with the CRC-32 of all
  * preceding bytes, or with the authentication tag.
  *
+ * A _boot_ is the random id of one start of a member. A _cookie_ is a value that a member sends only to a peer's
+ * address, and that the peer repeats to prove that it receives there. A _sealed_ datagram is encrypted and
+ * authenticated with the cluster's secret.
+ *
  * **Versions.** Members with the same major version interoperate, whatever their minor versions. A later minor version
  * may add message kinds, flags that earlier versions leave clear, and trailing fields. It must not change existing
  * meanings or depend on an answer to its additions. An earlier version counts unknown kinds as `unknown-kind` and
  * ignores unknown flags and trailing bytes. A datagram with another major version is dropped as `bad-version`.
- * Version 2.1 adds the witness and the flag for shards. Version 2.2 adds a member's machine, and admission.
- * Version 2.3 adds the flag by which a member accepts fewer voters. Version 2.4 adds the one by which it goes by zones
- * and terminating members.
+ *
+ * Version 2.1 adds the witness and the flag for shards. Version 2.2 adds a hash of the sender's machine, and
+ * `admission.ts`. Versions 2.3 and 2.4 add the flags `acceptsFewer` and `followsPlatform` (see `record.ts`).
  *
  * @module
  */
@@ -33,11 +37,14 @@ import { type ByteReader, ByteWriter } from "./bytes.ts";
 
 /** Identifies datagrams of this protocol. */
 export const MAGIC = 0xd3c4;
-/** The protocol version that this code implements. */
+/** The major version of the protocol that this code implements. */
 export const MAJOR = 2;
-/** See {@linkcode MAJOR}. Only members with a witness say it. Other datagrams say the lowest version that they need. */
+/**
+ * The highest minor version that this code implements. Only a member with a witness writes this number in its headers.
+ * Any other member writes the lowest minor version that has everything in the datagram.
+ */
 export const MINOR = 4;
-/** The minor version that added the flag for shards. */
+/** The minor version that added the flag `isShard` to the entries of an election list. */
 export const SHARD_MINOR = 1;
 /** The offset of the minor version in a datagram. */
 export const MINOR_AT = 3;
@@ -57,7 +64,7 @@ export const SEQUENCE_BYTES = 6;
 /** Size of the fields before the cluster name. */
 export const FIXED_BYTES = 5;
 
-/** Why a datagram was ignored before the core saw it. */
+/** Why a received datagram was dropped while it was being decoded. */
 export type WireDrop =
   /** The datagram is too short for its header and its checksum or seal. */
   | "too-short"
@@ -81,7 +88,7 @@ export type WireDrop =
   | "reflected"
   /** The datagram is a notice that another process ignores this member's datagrams. */
   | "refused"
-  /** Unknown senders exceeded the rate limit for key derivation. */
+  /** Too many datagrams came from unknown senders. Each needs a costly key derivation, and those are rate-limited. */
   | "flooded"
   /** The message kind is unknown, probably from a newer minor version. */
   | "unknown-kind"
@@ -146,7 +153,10 @@ export function readHeader(
   return undefined;
 }
 
-/** Interns the boot and cookie of an authenticated datagram, so later datagrams reuse the strings. */
+/**
+ * Adds the header's boot and cookie to the cache of decoded strings, so that later datagrams reuse the strings.
+ * `readHeader` does not cache them, because it runs before the datagram is authenticated.
+ */
 export function rememberBoots(reader: ByteReader, bytes: Uint8Array, { length }: Header): void {
   reader.reset(bytes, length - 2 * BOOT_BYTES);
   reader.bootOrNone();

@@ -1,5 +1,8 @@
 /**
- * The wire format of pings and acks: their identifying fields, then the flags, then the fields that the flags announce.
+ * The wire format of pings and acks. Each has a nonce (and an ack a cookie), two bytes of flags, the sender's status,
+ * and then the optional fields whose flags are set.
+ *
+ * `exact` makes a reader refuse flags that it does not know (see `flags.ts`).
  *
  * @module
  */
@@ -20,27 +23,29 @@ import { readRecordStatus, writeRecordStatus } from "./record.ts";
 const STATUS_ELIGIBLE = 1;
 const IDLE = 2;
 const LEADING = 4;
-/** A voter's answer is present. */
+/** The flag that announces a voter's answer to a request for votes. */
 const ANSWER = 8;
 const GOSSIP = 16;
 const VOTING = 32;
-/** Pings only. */
+/** Only a ping may have this flag. */
 const HEARS = 64;
 const VOTERS = 128;
-/** Pings only. */
+/** Only a ping may have this flag. */
 const REQUEST = 256;
-/** A nonzero election list version is present. */
+/**
+ * The flag that announces `status.list`, the version of the sender's list of named elections. Version 0 is left out.
+ */
 const LIST = 512;
 const HAS_METADATA = 4096;
-/** Acks only. */
+/** Only an ack may have this flag. */
 const METADATA = 8192;
-/** Since 2.1. The status follows all fields of 2.0. */
+/** The flag that announces the field `witness`. Protocol 2.1 added it, so it comes after all the fields of 2.0. */
 const WITNESS = 16384;
 const COMMON_FLAGS = WITNESS | STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | LIST |
   HAS_METADATA;
 const ACK_FLAGS = COMMON_FLAGS | METADATA;
 const PING_FLAGS = COMMON_FLAGS | HEARS | REQUEST;
-/** Voter list flags. */
+/** The flags of a voter list, which has a byte of flags of its own. */
 const LISTS_RECEIVER = 1;
 const IS_MANY = 2;
 
@@ -48,7 +53,7 @@ const FLAGS_BYTES = 2;
 /** Size of the longest address (IPv6). */
 const ADDRESS_BYTES = 19;
 
-/** Decoding reuses these objects to avoid garbage. */
+/** Every decoded ping and ack is read into these objects, so that decoding creates no garbage. */
 const lead = newLead();
 const status = newStatus();
 const ping = newPing(status);
@@ -73,7 +78,10 @@ const STATUS_BYTES = total(
     hasMetadata: 0,
   } satisfies Sizes<Status>,
 );
-/** A voter list counts as 0 here, because the core takes its `VOTERS_BYTES` from the room for rumors. So does the status of a member with a witness. */
+/**
+ * The maximum sizes of the fields that pings and acks share. `voters` counts as 0, because a sender that adds a voter
+ * list takes `VOTERS_BYTES` from the room for rumors. The field `witness` is also paid for from that room.
+ */
 const COMMON_BYTES = {
   kind: 1,
   nonce: INTEGER_BYTES,
@@ -83,7 +91,10 @@ const COMMON_BYTES = {
   voters: 0,
 };
 const PING_BYTES = total({ ...COMMON_BYTES, hears: 0, request: REQUEST_BYTES } satisfies Sizes<Ping>);
-/** Metadata counts as 0 here, because an ack carries it in place of rumors. */
+/**
+ * The maximum size of an ack. Metadata counts as 0, because an ack that has it uses the room for rumors (the news about
+ * members that fills the rest of a datagram).
+ */
 const ACK_BYTES = total({ ...COMMON_BYTES, metadata: 0, cookie: BOOT_BYTES } satisfies Sizes<Ack>);
 
 /** Returns the maximum size of a ping or ack from the member `id`, excluding rumors. */
@@ -164,7 +175,7 @@ function writeStatus(writer: ByteWriter, status: Status, others: number): void {
 function writeLead(writer: ByteWriter, { term, remaining }: Lead): void {
   void ({
     term: writer.integer(term, "leading.term"),
-    // Rounded down: a lease must not look longer than it is.
+    // Round down, so that the receiver never takes the leader's lease for longer than it is.
     remaining: writer.microseconds(Math.floor(remaining * MICROSECONDS), "leading.remaining"),
   } satisfies Steps<Lead>);
 }

@@ -1,6 +1,6 @@
 /**
- * Interns frequently decoded strings, such as members' addresses and boots. The same bytes yield the same string, which
- * is built only once.
+ * A cache of strings that are decoded again and again, such as members' addresses and ids. The same bytes yield the
+ * same string, which is built only once.
  *
  * @module
  */
@@ -29,7 +29,7 @@ export class Interned {
 
   /** Caches the string for these bytes and returns it. */
   keep(bytes: Uint8Array, start: number, length: number, text: string): string {
-    // Avoid `slice`, which does not copy on a Buffer.
+    // Copy by hand: `bytes` may be a Node Buffer, whose `slice` shares memory instead of copying.
     const copy = new Uint8Array(length);
     for (let at = 0; at < length; at++) copy[at] = bytes[start + at] ?? 0;
     return remember(this.#known, LIMITS.internedTexts, hash(bytes, start, length), { bytes: copy, text }).text;

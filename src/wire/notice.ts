@@ -1,7 +1,7 @@
 /**
- * Notices. A process that cannot or must not read a datagram replies in plaintext with only the reason. Otherwise a
- * sender with another cluster name or secret would never learn why it is ignored. A notice only causes a warning and is
- * never answered.
+ * Encodes and decodes _notices_. A process that drops a datagram because of a wrong cluster name or secret replies with
+ * a notice, which gives only the reason, in plaintext. Otherwise the sender would never learn why it is ignored. The
+ * receiver of a notice only logs a warning, and never answers it.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { ByteReader, ByteWriter, decodeText } from "./bytes.ts";
 import { crc32 } from "./checksum.ts";
 import { CHECKSUM_BYTES, FIXED_BYTES, headerPrefix, MAGIC, MAJOR, NOTICE } from "./header.ts";
 
-/** Refusal reasons, indexed by wire code. */
+/** The reasons that a notice can give. A reason's index is its code on the wire. */
 const NOTICE_REASONS = ["other-cluster", "unsealed", "sealed", "bad-seal"] as const;
 
 /** A drop reason that is reported to the sender. */
@@ -30,7 +30,7 @@ export interface Notice {
   readonly reason: NoticeReason;
 }
 
-/** The claimed sender of a datagram, regardless of its contents. */
+/** The sender that a datagram's header names. Nothing has verified that the header is true. */
 export interface Origin {
   readonly cluster: string;
   readonly from: Boot;
@@ -78,7 +78,7 @@ export function readOrigin(bytes: Uint8Array): Origin & { readonly length: numbe
   if (reader.u16() !== MAGIC || reader.u8() !== MAJOR) return undefined;
   reader.reset(bytes, FIXED_BYTES);
   const size = reader.u8();
-  // The input is untrusted, so none of it is interned.
+  // Anybody can have sent these bytes, so the decoded strings are kept out of the caches, which a flood could fill.
   const cluster = size > BOUNDS.maxNameBytes ? undefined : decodeText(reader.raw(size));
   const from = reader.bootOrNone(false);
   const isSound = !reader.failed && from !== "" && cluster !== undefined && cluster !== "" && isPrintable(cluster);

@@ -23,37 +23,45 @@ export type Reassembled =
   | { readonly kind: "incomplete" }
   | { readonly kind: "dropped"; readonly reason: FragmentDrop };
 
-/** The maximum number of members. */
+/** The most senders to track: as many members as a process can know, from its configuration and from the network. */
 const MAX_SENDERS = BOUNDS.maxConfiguredPeers + LIMITS.strangers;
 
+/** A message of which some fragments have arrived. */
 interface Assembly {
   readonly channel: boolean;
   readonly count: number;
+  /** When the first fragment arrived, in monotonic ms. */
   readonly since: number;
   readonly bytes: Uint8Array;
+  /** One byte for each fragment, set to 1 once that fragment has arrived. */
   readonly arrived: Uint8Array;
   missing: number;
 }
 
 interface Sender {
-  /** By message number, the oldest first. */
+  /** The sender's incomplete messages by their numbers, the oldest first. */
   readonly assemblies: Map<number, Assembly>;
+  /** The numbers of the sender's latest complete messages, by which a duplicate fragment is recognized. */
   readonly completed: Set<number>;
   bytes: number;
+  /** When the sender's last fragment arrived, in monotonic ms. */
   heard: number;
 }
 
 const INCOMPLETE: Reassembled = { kind: "incomplete" };
 
 /**
- * Collects fragments by sender. A message with a missing fragment is discarded after `LIMITS.reassemblyAge` at the
- * latest. At a limit, the oldest data is evicted: the sender's oldest message, or everything from the least recently
- * heard sender. Pass only fragments from members, because a stranger could evict their messages.
+ * Collects fragments by sender, until their message is complete. A message with a missing fragment is discarded once it
+ * is `LIMITS.reassemblyAge` old. A sender that reaches its own limit loses its oldest message. When the limit for all
+ * senders is reached, the sender that was heard least recently loses everything.
+ *
+ * Pass only fragments from known members. Otherwise any process could push the members' messages out.
  */
 export class Reassembler {
-  /** Ordered from least to most recently heard. */
+  /** The senders by their boot, the random id of a process. The sender that was heard least recently comes first. */
   readonly #senders = new Map<Boot, Sender>();
   #bytes = 0;
+  /** When `expire` last ran, in monotonic ms. */
   #expired = Number.NEGATIVE_INFINITY;
 
   /** Number of tracked senders. */

@@ -1,5 +1,10 @@
 /**
- * The wire format of the witness's record, and of a sender's status in it. Both exist since version 2.1.
+ * The wire format of the witness's _record_, and of a _record status_. The witness is the store that the members share,
+ * and its record lists the voters. A status says which version of the record the sender has, and gives the facts about
+ * the sender that decide whether it is chosen as a voter. `core/message/record.ts` explains the fields. Both formats
+ * exist since protocol version 2.1.
+ *
+ * `exact` makes a reader refuse flags that it does not know (see `flags.ts`).
  *
  * @module
  */
@@ -18,21 +23,21 @@ import type { ByteReader, ByteWriter } from "./bytes.ts";
 import type { Steps } from "./fields.ts";
 import { readFlags } from "./flags.ts";
 
-/** Status flags. */
+/** This constant and the next four are the flags of a status. */
 const LEAVING = 1;
 const HAS_QUORUM = 2;
-/** Since 2.2. The machine follows all fields of 2.1. */
+/** Announces the field `machine`. Protocol 2.2 added it, so it comes after all the fields of 2.1. */
 const MACHINE = 4;
-/** Since 2.3. */
+/** Since protocol version 2.3. */
 const ACCEPTS_FEWER = 8;
-/** Since 2.4. */
+/** Since protocol version 2.4. */
 const FOLLOWS_PLATFORM = 16;
-/** Record flag. */
+/** The only flag of a record. It holds the field `notice`. */
 const HAS_NOTICE = 1;
-/** Stands for an age that is unknown, or too long to matter. */
+/** The encoding of a status's `age` if that is Infinity, or too large for four bytes. It is decoded as Infinity. */
 const NO_AGE = 0xffff_ffff;
 
-/** Decoding reuses this object to avoid garbage. */
+/** Every decoded status is read into this object, so that decoding creates no garbage. */
 const status = newRecordStatus();
 
 export function writeRecordStatus(writer: ByteWriter, told: RecordStatus): void {
@@ -44,7 +49,8 @@ export function writeRecordStatus(writer: ByteWriter, told: RecordStatus): void 
     ),
     lineage: writer.boot(told.lineage, "witness.lineage"),
     version: writer.integer(told.version, "witness.version"),
-    // Whole ms, rounded up: an answer of the witness must not look fresher than it is.
+    // The time since the witness last confirmed the record, in whole ms. It is rounded up, so that the confirmation
+    // never seems more recent than it is.
     age: writer.u32(Math.min(Math.max(0, Math.ceil(told.age)), NO_AGE)),
     highestTerm: writer.integer(told.highestTerm, "witness.highestTerm"),
     place: writer.boot(told.place, "witness.place"),
@@ -128,7 +134,9 @@ function readEach<Item>(reader: ByteReader, read: () => Item): Item[] {
   return items;
 }
 
-/** Names what is wrong with a record whose fields have the right types, if anything is. */
+/**
+ * Checks the ranges and the consistency of a record. Returns the first problem in words, or undefined if it has none.
+ */
 export function flawIn({ version, floor, outage, notice, sets, ended }: WitnessRecord): string | undefined {
   if (version < 1 || version >= LIMITS.maxTerm) return '"version" is out of range';
   if (floor >= LIMITS.maxTerm) return '"floor" is out of range';

@@ -1,5 +1,6 @@
 /**
- * The witness's record as it is stored: one JSON object, whose first field gives the version of its format.
+ * Converts the record that lists a cluster's voters to and from the text that the witness, a shared store, holds. The
+ * text is one JSON object, whose first field gives the version of its format.
  *
  * @module
  */
@@ -20,11 +21,11 @@ const DELETE = "Stop all members, delete the record, and start them again";
 /** What a witness stores. */
 export interface Stored {
   readonly record: WitnessRecord;
-  /** Serves as a secret for members without `peers`: 64 hex digits. */
+  /** 64 hex digits that members use as their secret if they find each other through the witness, without `peers`. */
   readonly key: string | undefined;
 }
 
-/** Returns the text to store. Equal records give equal texts, however they were decoded. */
+/** Returns the text to store. The fields are written in a fixed order, so equal records always give equal texts. */
 export function formatRecord(
   { record: { lineage, version, notice, floor, outage, sets, ended }, key }: Stored,
 ): string {
@@ -47,7 +48,10 @@ export function formatRecord(
   });
 }
 
-/** Parses the text stored for `cluster`, or throws a WitnessError. Its message never quotes the text, which may hold a key. */
+/**
+ * Parses the text that is stored for `cluster`, or throws a WitnessError. The error's message never quotes the text,
+ * because the text may contain the secret `key`.
+ */
 export function parseRecord(text: string, cluster: string): Stored {
   const fail = (what: string, advice: string): never => {
     throw new WitnessError(`The witness's record ${JSON.stringify(cluster)} ${what}, and is left as it is. ${advice}`);
@@ -77,7 +81,7 @@ export function parseRecord(text: string, cluster: string): Stored {
 
 function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
   try {
-    // Trimming also removes a byte order mark.
+    // `trim` also removes a leading byte order mark, which `JSON.parse` would refuse.
     return Object(JSON.parse(text.trim()));
   } catch {
     return undefined;

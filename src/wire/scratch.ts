@@ -7,7 +7,9 @@
 import { remember } from "../base/remembered.ts";
 import { LIMITS } from "../base/limits.ts";
 
-/** Limits on cached views. Datagrams keep using the same few lengths. Longer views are not cached. */
+/**
+ * Only views that end before `END` are cached, and at most `COUNT` of them. Most datagrams have one of a few lengths.
+ */
 const { end: END, count: COUNT } = LIMITS.cachedViews;
 
 /** A buffer that caches its views, to avoid allocating one per datagram. */

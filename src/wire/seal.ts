@@ -1,5 +1,6 @@
 /**
- * Authenticated encryption of datagrams: AES-256-GCM, with a key for each boot of a sender.
+ * Authenticated encryption of datagrams with AES-256-GCM. To _seal_ is to encrypt and authenticate, and to _open_ is to
+ * verify and decrypt. Each _boot_, the random id of one start of a member, has its own key.
  *
  * @module
  */
@@ -12,7 +13,9 @@ import { TAG_BYTES } from "./header.ts";
 import { ReplayWindow } from "./replay_window.ts";
 import { Scratch } from "./scratch.ts";
 
-/** Domain separation: a secret that is also used elsewhere yields different keys there. */
+/**
+ * Domain separation: this label goes into every key, so another protocol that uses the same secret gets different keys.
+ */
 const KEY_LABEL = "democracy wire 1 ";
 const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
@@ -21,17 +24,21 @@ const OPTIONS = { authTagLength: TAG_BYTES };
 /** The largest six-byte sequence number. It lasts nine years at a million datagrams per second. */
 const MAX_SEQUENCE = 2 ** 48 - 1;
 const MAX_UDP_BYTES = 65_535;
-/** The number of secrets in a rotation. This many are always tried for a known sender, so no flood can lock it out. */
+/**
+ * While a cluster changes its secret, members hold two secrets. If a member has no more than this many, it tries all of
+ * them on a known sender's datagram, regardless of the rate limit `mayDerive`. So a flood of forged datagrams cannot
+ * lock out a sender that has just changed its secret.
+ */
 const ALWAYS_TRIED = 2;
 
 /** A sender that has proved that it knows a secret. */
 interface Sender {
-  /** The secret that opened its last datagram. */
+  /** The secret that opened the sender's last datagram, and that is tried first on the next. */
   secret: string;
-  /** Its keys by secret, derived on first use. */
+  /** The sender's key for each secret, derived on first use. */
   readonly keys: Map<string, Uint8Array>;
   readonly window: ReplayWindow;
-  /** The count of opened datagrams when this sender was last heard. */
+  /** The value of the sealer's `#opened` at the sender's last datagram. The sender with the lowest is evicted first. */
   heard: number;
 }
 
@@ -46,25 +53,28 @@ const received = new Scratch(MAX_UDP_BYTES);
  * boot, so a key lives only as long as its counter and no nonce repeats under one key. Never create two sealers for one
  * boot, because that breaks this guarantee.
  *
- * A sequence number window per sender stops replays. Windows and keys are kept for the last `LIMITS.replayWindows`
- * authenticated senders. Unauthenticated senders cost time but no memory. A newly started member has no windows yet,
- * and relies on the cookie in the header to distinguish old datagrams from new ones.
+ * To stop replays, the sealer remembers which sequence numbers it has seen from each sender. These windows, and the
+ * keys, are kept for the last `LIMITS.replayWindows` authenticated senders. Unauthenticated senders cost time but no
+ * memory. A newly started member has no windows yet. It tells old datagrams from new ones by the cookie in the header
+ * (see `header.ts`).
  */
 export class Sealer {
   readonly #crypto = builtin("node:crypto");
   readonly #cluster: string;
   #boot: Boot;
-  /** The secret that seals. */
+  /** The secret from which the key for outgoing datagrams is derived. */
   #first: string;
-  /** In the order in which they are tried. */
+  /** All secrets, in the order in which they are tried on an incoming datagram. */
   #secrets: string[];
+  /** The key for outgoing datagrams. */
   #own: Uint8Array;
   readonly #senders = new Map<Boot, Sender>();
   readonly #nonce = Buffer.alloc(NONCE_BYTES);
   #sequence = 0;
+  /** The number of datagrams opened so far. */
   #opened = 0;
 
-  /** The first secret seals. Any of them can open. */
+  /** Outgoing datagrams are sealed with the first of `secrets`. Incoming datagrams may use any of them. */
   constructor(cluster: string, boot: Boot, secrets: readonly string[]) {
     this.#cluster = cluster;
     this.#boot = boot;
@@ -73,7 +83,10 @@ export class Sealer {
     this.#own = this.#deriveKey(this.#first, boot);
   }
 
-  /** Replaces the secrets. The sequence and the replay windows go on, so a secret that returns repeats no nonce. */
+  /**
+   * Replaces the secrets. The sequence number is not reset, so no nonce repeats even if an earlier secret is used
+   * again. The replay windows are kept too.
+   */
   rekey(secrets: readonly string[]): void {
     this.#first = firstOf(secrets);
     this.#own = this.#deriveKey(this.#first, this.#boot);
@@ -157,7 +170,7 @@ export class Sealer {
     return "bad-seal";
   }
 
-  /** Tries the other secrets: the sender may have switched to one of them. */
+  /** Tries every secret except the sender's last one, because the sender may have changed its secret. */
   #openRotated(sender: Sender, from: Boot, sequence: number, header: number, length: number): Uint8Array | undefined {
     for (const secret of this.#secrets) {
       if (secret === sender.secret) continue;
@@ -217,7 +230,7 @@ export class Sealer {
 
   #deriveKey(secret: string, boot: Boot): Uint8Array {
     const salt = Buffer.from(boot, "hex");
-    // Deno 2.6 and older take no KeyObject for a cipher.
+    // The key is kept as bytes, because Deno 2.6 and older do not accept a KeyObject for a cipher.
     return new Uint8Array(this.#crypto.hkdfSync("sha256", secret, salt, KEY_LABEL + this.#cluster, KEY_BYTES));
   }
 

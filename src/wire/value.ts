@@ -1,5 +1,5 @@
 /**
- * Serializes the values of custom messages.
+ * Serializes the values that an application passes to `send` and `publish`, with the library devalue.
  *
  * @module
  */
@@ -9,14 +9,17 @@ import { LIMITS } from "../base/limits.ts";
 import { decodeText } from "./bytes.ts";
 import { faultOf } from "./flat_value.ts";
 
-/** In Jest, Node's own errors are no instances of `Error`. */
+/** Whether the value is an error. `instanceof` is not enough: in Jest's sandbox, Node's own errors fail that test. */
 function isError(value: unknown): value is Error {
   return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
 }
 
 const encoder = new TextEncoder();
 
-/** The HTML standard makes errors cloneable, but devalue does not support them. Stack traces are not sent. */
+/**
+ * Teaches devalue to encode errors, which `structuredClone` supports and devalue does not. Only the name and the
+ * message are sent.
+ */
 const REDUCERS = {
   Error: (value: unknown): unknown => isError(value) && [String(value.name), String(value.message)],
 };
@@ -26,13 +29,16 @@ const REVIVERS = {
     if (typeof name !== "string" || typeof message !== "string") throw new TypeError("not an error");
     const error = new Error(message);
     Object.defineProperty(error, "name", { value: name, writable: true, configurable: true });
-    // The local stack would show where the error was decoded, not where it was thrown.
+    // Replace the stack trace, which would show where the error was decoded, not where it was thrown.
     error.stack = `${name}: ${message}`;
     return error;
   },
 };
 
-/** Exposes only the bytes in the view. The rest of its buffer may be a pool that holds unrelated data. */
+/**
+ * Describes a typed array or DataView to devalue as if its buffer held only the view's own bytes. The rest of the
+ * buffer may be a pool with unrelated data, which must not be sent.
+ */
 function viewInfo(view: ArrayBufferView): ViewInfo {
   const { buffer, byteOffset, byteLength } = view;
   return {
@@ -50,7 +56,10 @@ function viewInfo(view: ArrayBufferView): ViewInfo {
  */
 const UNSENT = /^(?:RegExp|URL|URLSearchParams|Temporal\..+)$/u;
 
-/** Gives refused types a tag unknown to devalue, so it rejects the value and reports its path. */
+/**
+ * Returns the type name by which devalue encodes an object. A type in `UNSENT` gets a name that devalue does not know,
+ * so devalue throws an error that gives the path to the object.
+ */
 function tagOf(value: object): string {
   const tag = defaultStringifyOperations.tagOf(value);
   return UNSENT.test(tag) ? `unsent ${tag}` : tag;
@@ -91,7 +100,7 @@ export function encodeValue(value: unknown): Uint8Array {
     const hint = text.includes('["ArrayBuffer",') ? "; binary data is encoded as Base64, so just under 48 KiB fit" : "";
     throw new RangeError(`Cannot send: "data" must be at most ${limit} bytes when encoded, got ${size}${hint}`);
   }
-  // Apply the receivers' checks here, where the caller can handle the error.
+  // Run the check that receivers will run. A receiver can only drop the message, but here the caller gets an error.
   const fault = faultOf(JSON.parse(text));
   if (fault !== undefined) throw new RangeError(`Cannot send: "data" ${fault}`);
   return bytes;
@@ -127,8 +136,8 @@ function escape(half: string): string {
 }
 
 /**
- * Decodes a value from untrusted bytes, or returns `undefined`. It never throws, runs the sender's code or sets a
- * prototype. It builds nothing until the value is known to be well formed and within `LIMITS`.
+ * Decodes a value from untrusted bytes, or returns `undefined`. It never throws, never runs code from the sender, and
+ * never sets a prototype. It builds nothing until the value is known to be well formed and within `LIMITS`.
  */
 export function decodeValue(bytes: Uint8Array): { readonly ok: true; readonly value: unknown } | undefined {
   if (bytes.length > LIMITS.messageBytes) return undefined;
@@ -149,7 +158,10 @@ function isFlat(value: unknown): value is number | unknown[] {
 
 class TooLong extends RangeError {}
 
-/** Sums the lengths of all arrays in a value, so an oversized value is rejected without a full traversal. */
+/**
+ * Returns a function that devalue calls with the length of each array. The function throws once the lengths add up to
+ * more than a message can hold, so an oversized value is rejected before all of it is traversed.
+ */
 function lengthBudget(): (length: number) => number {
   let left: number = LIMITS.messageBytes;
   return (length) => {

@@ -1,6 +1,10 @@
 /**
  * Encodes messages as datagrams and decodes untrusted datagrams.
  *
+ * A member's _wire_ does both: `seal` encodes and `open` decodes. With a secret, a datagram is _sealed_: encrypted and
+ * authenticated. Without a secret it only has a checksum. `header.ts` gives the layout, and explains _boot_ and
+ * _cookie_.
+ *
  * @module
  */
 
@@ -32,8 +36,8 @@ import { Scratch } from "./scratch.ts";
 import { Sealer } from "./seal.ts";
 
 /**
- * The first secret seals, and any of them can open. `null` stands for unsealed datagrams, which are checksummed and
- * readable; so does an empty list.
+ * A member's secrets. Outgoing datagrams use the first, and incoming datagrams may use any of them. An entry of `null`
+ * stands for plaintext datagrams with a checksum. An empty list means that the member uses only plaintext.
  */
 export type Secrets = readonly (string | null)[];
 
@@ -46,16 +50,22 @@ export function isSealedOnly(secrets: Secrets): boolean {
 export interface WireConfig {
   /** 1 to `BOUNDS.maxNameBytes` bytes of UTF-8; datagrams of other clusters are dropped. */
   readonly cluster: string;
-  /** Must be new for every wire. With a secret, reusing a boot would expose its messages. */
+  /**
+   * The random id of this start of the member. It must be new for every wire: the key is derived from it, so a reused
+   * boot would repeat nonces under one key, which breaks the encryption.
+   */
   readonly boot: Boot;
   readonly secrets: Secrets;
   readonly hasWitness?: boolean;
 }
 
-/** A decoded datagram. Except for its rumors, it is valid only until the next datagram is opened on this thread. */
+/**
+ * A decoded datagram. Its objects are reused, so it is valid only until the next datagram is opened on this thread.
+ * Only the rumors (news about members) in its payload stay valid.
+ */
 export interface Packet {
   readonly from: Boot;
-  /** The cookie that the sender presented, or `NO_COOKIE`. */
+  /** The cookie in the header, by which the sender proves its address, or "" if the sender has none yet. */
   readonly cookie: Cookie;
   readonly payload: Payload;
 }
@@ -63,7 +73,7 @@ export interface Packet {
 /** A packet or a drop reason. */
 export type Opened =
   | { readonly ok: true; readonly packet: Packet }
-  /** `notice` is set if the datagram is a notice. */
+  /** `notice` is set if the datagram is a peer's explanation of why it drops this member's datagrams. */
   | { readonly ok: false; readonly reason: WireDrop; readonly notice?: Notice };
 
 /** Seals and opens the datagrams of one member. */
@@ -85,13 +95,19 @@ export interface Wire {
    * other process.
    */
   notice(bytes: Uint8Array, reason: NoticeReason): Uint8Array | undefined;
-  /** Replaces the secrets with a list that has at least one. Both rooms below allow for a seal, so they do not change. */
+  /**
+   * Replaces the secrets. The list must have at least one entry that is not `null`. The results of `payloadRoom` and
+   * `rumorRoom` do not change, because they always leave room for encryption.
+   */
   rekey(secrets: Secrets): void;
-  /** Continues under a new boot, and so under a new key. */
+  /** Changes the boot that outgoing datagrams carry, and with it the key that seals them. */
   reboot(boot: Boot): void;
   /** Returns the maximum fragment payload, in bytes, for datagrams of at most `maxPacketSize` bytes. */
   payloadRoom(maxPacketSize: number): number;
-  /** The bytes left for rumors in every ping, ack and page of the member with that id. */
+  /**
+   * Returns the bytes that are left for rumors (news about members) in a datagram of the member `id`, after the other
+   * fields of a ping or an ack.
+   */
   rumorRoom(maxPacketSize: number, id: string): number;
 }
 
@@ -169,7 +185,8 @@ class MemberWire implements Wire {
   seal(cookie: Cookie, payload: Payload): Uint8Array {
     writer.reset();
     writer.raw(this.#prefix);
-    // Version 2.0 ignores an unknown flag only in a datagram of a later version.
+    // A member of version 2.0 does not know the flag for shards, and would drop this list as malformed. It ignores
+    // unknown flags only if the header has a later minor version, so raise the version for this datagram.
     if (payload.kind === "list" && payload.entries.some(({ isShard }) => isShard)) {
       scratch.bytes[MINOR_AT] = Math.max(this.#minor, SHARD_MINOR);
     }
@@ -211,7 +228,8 @@ class MemberWire implements Wire {
     const header = this.#header;
     const reason = readHeader(this.#reader, bytes, this.#prefix, header);
     if (reason !== undefined) return reason;
-    // A reflected datagram would pass authentication even if the reflector has no secret.
+    // Anybody can send this member's own datagram back to it without knowing the secret, and that datagram would pass
+    // authentication. So drop it first.
     if (header.from === this.#boot) return "reflected";
     const sealer = this.#acceptsUnsealed && header.form === CHECKSUMMED ? undefined : this.#sealer;
     const refused = sealer === undefined ? this.#verify(bytes) : this.#unseal(sealer, bytes, mayDerive);
