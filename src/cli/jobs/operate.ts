@@ -1,5 +1,6 @@
 /**
- * `democracy jobs`: lists and controls a cluster's jobs through its store.
+ * Carries out `democracy jobs`, which lists and controls a cluster's jobs through its store, without joining the
+ * cluster. A _firing_ is a time at which a job was due to run. A _receipt_ is the line that confirms an action.
  *
  * @module
  */
@@ -28,7 +29,7 @@ const ACTION_REFUSED = 1;
 
 const BEGINS_SOON = "a running member that declares the job begins it within 25 s by default, or after its current run";
 
-/** What follows the job's name once an action is stored. */
+/** The receipt of each action: the text that is printed after the job's name once the action is stored. */
 const ACTION_RECEIPTS = {
   trigger: `is triggered; ${BEGINS_SOON}`,
   pause:
@@ -95,7 +96,7 @@ function cancelReceipt(name: string, { at, startedAt, runner, outcome, attempt }
   return at === null ? `${receipt}; its next call runs it again, unless it is paused` : receipt;
 }
 
-/** Resolves with the receipt. */
+/** Asks for a firing that was given up to be run again, and resolves with the line to print. */
 async function retryFiring(admin: JobOperations, cluster: string, request: JobsRequest): Promise<string> {
   const { action, name, at: time, values } = request;
   const job = await listedJob(admin, name);
@@ -107,7 +108,10 @@ async function retryFiring(admin: JobOperations, cluster: string, request: JobsR
   return `${firing} for ${instantOf(at)} will run again; ${outlook}`;
 }
 
-/** Another job's damaged record must not stop the action, which reports its own failures. */
+/**
+ * Returns the job's status from the list of all jobs, or undefined. If any job's record is damaged, the list cannot be
+ * read. That error is ignored here, because the action may still work on this job, and reports its own errors.
+ */
 async function listedJob(admin: JobAdmin, name: string): Promise<JobStatus | undefined> {
   const jobs = await admin.list().catch((error) => {
     if (error instanceof AdminError && error.reason === "unreadable") return [];
@@ -116,14 +120,17 @@ async function listedJob(admin: JobAdmin, name: string): Promise<JobStatus | und
   return jobs.find((job) => job.name === name);
 }
 
-/** The tables print whole seconds, and the history has the rest. */
+/**
+ * Returns the run that `--started` names, or undefined without that flag. The tables print whole seconds, but a cancel
+ * needs the start to the ms. So this looks in the job's history for the run whose start prints as the given time.
+ */
 async function runMeantBy(admin: JobAdmin, { name, started }: JobsRequest): Promise<{ startedAt: number } | undefined> {
   if (started === undefined) return undefined;
   const runs = await admin.history(name);
   return runs.find(({ startedAt }) => instantOf(startedAt) === started) ?? { startedAt: Date.parse(started) };
 }
 
-/** Call it before the action, which changes what it reads. */
+/** Returns the receipt for an action. It depends on the job's state before the action, so call this first. */
 async function receiptOf(admin: JobAdmin, action: keyof typeof ACTION_RECEIPTS, name: string): Promise<string> {
   if (action !== "resume" && action !== "remove") return ACTION_RECEIPTS[action];
   const job = await listedJob(admin, name);

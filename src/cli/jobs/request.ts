@@ -16,7 +16,7 @@ import { parseFiringTime } from "./firing_time.ts";
 
 const PRINTED_TIME = /^[\d-]{10}T[\d:]{8}(\.\d{3})?Z$/u;
 
-/** The first argument. */
+/** The values that the first argument of `democracy jobs` can have. */
 export const JOB_ACTIONS = [
   "list",
   "history",
@@ -33,8 +33,8 @@ export const JOB_ACTIONS = [
 export type JobAction = typeof JOB_ACTIONS[number];
 
 /**
- * The settings, which may come from a flag, a variable or the file. `--force`, `--started` and `--at` are flags only,
- * because a variable would apply them to every call.
+ * The settings, which may come from a flag, an environment variable or the settings file. `--force`, `--started` and
+ * `--at` are flags only, because a variable would apply them to every call.
  */
 export const JOBS_SETTINGS: readonly Setting[] = [
   {
@@ -53,21 +53,21 @@ export const JOBS_SETTINGS: readonly Setting[] = [
   { name: "json", value: "[boolean]", help: "prints JSON", parse: parseBoolean },
 ];
 
-/** What to do, and where. */
+/** The validated arguments of one call of `democracy jobs`. */
 export interface JobsRequest {
   readonly action: JobAction;
-  /** Empty for `list`. */
+  /** The job's name, or "" for `list`. */
   readonly name: string;
   readonly force: boolean;
-  /** The start of the run to cancel, as the tables or the JSON have it. */
+  /** The value of `--started`: when the run to cancel began, in ISO 8601, with or without ms. */
   readonly started: string | undefined;
-  /** The firing to retry, in the same form. */
+  /** The value of `--at`: when the run to retry was due, in ISO 8601, with or without ms. */
   readonly at: string | undefined;
-  /** The settings, with the jobs' store as `witness`. */
+  /** The settings. Their `witness` is always the store that holds the jobs, even if that was given as `--store`. */
   readonly values: Values;
 }
 
-/** Returns advice for a first argument that is no action. It may be a job's name, or another word for an action. */
+/** Returns advice for a first argument that is not an action. The user may have typed a synonym, or a job's name. */
 export function actionHint(word: string): string {
   if (["stop", "kill", "abort"].includes(word)) return 'To end a run, use "democracy jobs cancel NAME".';
   if (["rerun", "redo", "replay"].includes(word)) return 'To run a firing again, use "democracy jobs retry NAME".';
@@ -76,12 +76,16 @@ export function actionHint(word: string): string {
     : 'To see the runs of a job, use "democracy jobs history NAME".';
 }
 
-/** Keeps a bare `--json` or `--witness` from taking the action or the name after it as its value. */
+/**
+ * Rewrites the arguments so that a `--json` or `--witness` without a value does not take the next argument, which is
+ * the action or the job's name, as its value.
+ */
 export function withBareFlags(args: readonly string[]): string[] {
   return args.flatMap((arg, index) => {
     const next = args[index + 1] ?? "";
     if (arg === "--json" && booleanIn(next) === undefined) return "--json=true";
-    // A bare --witness means "take the variable or the file", which this command does anyway. So it is left out.
+    // A `--witness` without a value means "use the witness from the environment or the settings file". This command
+    // does that anyway, so the flag can be dropped.
     return arg === "--witness" && JOB_ACTIONS.some((action) => action === next) ? [] : arg;
   });
 }
@@ -110,7 +114,9 @@ export function readJobsRequest(
     environment,
     warn,
   );
-  // A store overrides a witness, as for `exec`. But a command must go where the flag says, whatever a variable does.
+  // If both a store and a witness are set, the jobs are in the store, as for `democracy exec`. The exception is a
+  // `--witness` flag without a `--store` flag: a store from a variable or the file must not redirect the command away
+  // from the place that the user has typed.
   const isWitnessMeant = typeof flags.witness === "string" && flags.store === undefined;
   const values = given.store && !isWitnessMeant ? withStoreAsWitness(given) : given;
   if (!values.witness) {
@@ -121,13 +127,15 @@ export function readJobsRequest(
   return { action, name: name ?? "", force, started, at, values };
 }
 
+/** Swaps the settings `store` and `witness`, because `openOutside` opens the store that `witness` names. */
 function withStoreAsWitness(values: Values): Values {
   const { witness, store, cluster, witnessDirectory } = values;
   const localName = isStore(witness) && witness.kind === "local" ? witness.name : undefined;
   return {
     ...values,
     witness: store,
-    // The witness may still name the cluster, and be the reason for a table or a directory.
+    // Keep the original witness, because other settings may depend on it. A table or a directory may be set for its
+    // sake, and a `local:NAME` witness gives the cluster its name.
     store: witness,
     cluster: cluster ?? localName,
     witnessDirectory: isStore(store) ? witnessDirectory : undefined,

@@ -13,7 +13,10 @@ import { firingNotes, hintsFor, instantOf, marksOf, outcomeOf } from "../job_lin
 
 const NO_VALUE = "-";
 
-/** Returns a row for each job, and below them their last errors, their unfinished firings and any advice. */
+/**
+ * Returns the lines of `democracy jobs list`: a row for each job, and below the table the jobs' last errors, notes on
+ * runs that were due and have not succeeded, and any advice.
+ */
 export function jobTable(jobs: readonly JobStatus[], now: number): string[] {
   const rows = jobs.map((job) => [
     job.name,
