@@ -29,14 +29,14 @@ export interface DurationsPoint {
 /** The source of metric values. */
 export interface Source {
   readonly democracy: Democracy;
-  /** Leader changes by reason. See `LeaderChanges`. */
+  /** How often the leader has changed, by reason. `leader_changes.ts` lists the reasons. */
   readonly changes: ReadonlyMap<string, number>;
 }
 
 interface Description {
   /** The dotted OpenTelemetry name. */
   readonly name: string;
-  /** `s`, `By`, or the counted thing in braces. */
+  /** The unit in OpenTelemetry's notation: `s` for seconds, `By` for bytes, or what is counted, such as `{voter}`. */
   readonly unit: string;
   readonly description: string;
 }
@@ -58,7 +58,7 @@ const STATE = "democracy.state";
 const ELECTION_NAME = "democracy.election";
 const JOB_NAME = "democracy.job";
 const LEADER = "democracy.leader";
-/** Caps cardinality, because each election is a separate time series. */
+/** The most named elections that get a time series of their own. This bounds the metric's cardinality. */
 const MOST_ELECTIONS = 100;
 const THREAD = "democracy.thread";
 const DIRECTION = "network.io.direction";
@@ -78,7 +78,10 @@ function byDirection(sent: number, received: number): NumberPoint[] {
   ];
 }
 
-/** Every state has a series, so that none has to end. */
+/**
+ * A count of 0 for each state of a voter. Every state is always reported, so its time series does not vanish while no
+ * voter is in that state.
+ */
 const NO_VOTERS: Readonly<Record<VoterInfo["state"], number>> = {
   "votes": 0,
   "quarantined": 0,
@@ -142,11 +145,14 @@ export const WITNESS_NUMBERS: readonly NumberMetric[] = [
   },
 ];
 
-/** Reads a value of each job, or null where it has none. The limit on recorded names caps the cardinality. */
+/**
+ * Returns a metric's reader, which gives one data point for each job for which `read` does not return null. The number
+ * of job names that a cluster can record is limited, which bounds the cardinality.
+ */
 function byJob(read: (job: JobStatus, now: number) => number | null): NumberMetric["read"] {
   return ({ democracy }) =>
     jobsOf(democracy).flatMap((job) => {
-      // In a test, the member's clock is virtual.
+      // Use the member's clock and not the system's, because a member from the testing module runs on virtual time.
       const value = read(job, jobHostOf(democracy)?.clock.wall() ?? Date.now());
       return value === null ? [] : [{ attributes: { [JOB_NAME]: job.name }, value }];
     });

@@ -1,5 +1,6 @@
 /**
- * OpenTelemetry instrumentation. It depends only on the API, which is a no-op until the application sets up an SDK.
+ * Reports a member's metrics to OpenTelemetry. This depends only on `@opentelemetry/api`, which does nothing until the
+ * application sets up an SDK.
  *
  * @module
  */
@@ -18,7 +19,8 @@ import { LeaderChanges } from "./leader_changes.ts";
 import { Levels } from "./levels.ts";
 
 /**
- * OpenTelemetry documents this type. Without the alias, `deno doc` takes it for a private one of this package.
+ * An alias that exists only for `deno doc`, which would otherwise take OpenTelemetry's `MeterProvider` for a private
+ * type of this package.
  *
  * @ignore
  */
@@ -67,6 +69,7 @@ export function instrument(democracy: Democracy, options: InstrumentOptions = {}
   const source: Source = { democracy, changes: changes.counts };
   const reports = NUMBERS.map((metric) => report(meter, metric, source, attributes));
   const replays = DURATIONS.map((metric) => replayer(meter, metric, source, attributes));
+  // The callbacks for the histograms must run at each collection, so they must belong to some observable. Any will do.
   const [carrier] = reports;
   for (const replay of replays) carrier?.observable.addCallback(replay);
   return (): void => {
@@ -81,7 +84,10 @@ interface Report {
   readonly stop: () => void;
 }
 
-/** Observes a metric until it is stopped. A gauge or sum is then observed once more, to end its series. */
+/**
+ * Reports a metric at each collection, until `stop` is called. After that, a gauge or a sum is reported one last time,
+ * as 0, because the SDK would otherwise repeat its last value for ever (see `levels.ts`).
+ */
 function report(meter: Meter, metric: NumberMetric, source: Source, common: Attributes): Report {
   const observable = createObservable(meter, metric);
   const levels = metric.kind === "counter" ? undefined : new Levels(meter, metric.name);
@@ -91,7 +97,8 @@ function report(meter: Meter, metric: NumberMetric, source: Source, common: Attr
     const read = isStopped ? [] : metric.read(source);
     const points = read.map(({ attributes, value }) => ({ attributes: { ...common, ...attributes }, value }));
     for (const { attributes, value } of levels?.next(points) ?? points) result.observe(value, attributes);
-    // The SDK is iterating over its callbacks, and would skip the next one if this one were removed now.
+    // Remove this callback only after the SDK's loop over its callbacks has ended. A removal during that loop would
+    // make the SDK skip the next callback.
     if (isStopped) queueMicrotask(remove);
   };
   observable.addCallback(observe);
@@ -114,9 +121,10 @@ function createObservable(meter: Meter, { name, kind, unit, description }: Numbe
 }
 
 /**
- * Emulates an observable histogram, which OpenTelemetry lacks. The returned callback runs with the observables at each
- * collection, before histograms are read. It records each new sample as the mean of its bucket, which keeps buckets,
- * counts and sums exact.
+ * Emulates an observable histogram, which OpenTelemetry lacks. The member keeps only a count and a sum for each bucket.
+ * The returned callback runs at each collection, before the SDK reads its histograms. For every sample that a bucket
+ * has gained since the last call, it records the mean of those new samples. That keeps the buckets, the count and the
+ * sum exact.
  */
 function replayer(meter: Meter, metric: DurationsMetric, source: Source, common: Attributes): () => void {
   const { name, unit, description } = metric;

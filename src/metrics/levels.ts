@@ -1,8 +1,8 @@
 /**
  * Keeps OpenTelemetry's gauges and up-down counters from going stale.
  *
- * The SDK repeats the last value of a series that is no longer observed, and the API cannot delete a series. So a series
- * that ends is observed once more, as 0.
+ * The SDK repeats the last value of a series that is no longer observed, and the API cannot delete a series. So a
+ * series that ends is observed once more, with the value 0.
  *
  * @module
  */
@@ -10,7 +10,10 @@
 import type { Meter } from "@opentelemetry/api";
 import type { Attributes, NumberPoint } from "./catalogue.ts";
 
-/** How many calls of `instrument` report each series. One that ends must not overwrite another's value with 0. */
+/**
+ * For each meter, how many calls of `instrument` report each series. A series is set to 0 only when the last of them
+ * stops reporting it. Otherwise the 0 would overwrite a value that another call still reports.
+ */
 const REPORTERS = new WeakMap<Meter, Map<string, number>>();
 
 /** The series of one metric that one call of `instrument` reports. */
@@ -25,7 +28,7 @@ export class Levels {
     REPORTERS.set(meter, this.#reporters);
   }
 
-  /** Whether no series is left to end. */
+  /** Whether the last collection reported no series, so that none remains to be set to 0. */
   get isEmpty(): boolean {
     return this.#reported.size === 0;
   }
