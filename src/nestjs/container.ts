@@ -1,12 +1,15 @@
 /**
- * The parts of NestJS's `ModulesContainer` that this entry uses.
+ * Types for the parts of NestJS's `ModulesContainer` that the integration with NestJS uses.
  *
  * @module
  */
 
 /** A provider or a controller. */
 export interface NestProvider {
-  /** Outside the default scope, an object of the class whose constructor has not run. */
+  /**
+   * The provider's object. For a request-scoped or transient provider, this is only a placeholder: an object of the
+   * class whose constructor has not run.
+   */
   readonly instance: unknown;
   readonly isTransient: boolean;
   isDependencyTreeStatic(): boolean;
@@ -16,7 +19,10 @@ export interface NestProvider {
 /** A module of the application. */
 export interface NestModule {
   readonly metatype: unknown;
-  /** Nest starts modules from the greatest distance to the least, and destroys them in reverse. */
+  /**
+   * The module's depth in the graph of imports. Nest runs the start hooks of the module with the greatest distance
+   * first, and the destroy hooks in the reverse order.
+   */
   distance: number;
   readonly providers: ReadonlyMap<unknown, NestProvider>;
   readonly controllers: ReadonlyMap<unknown, NestProvider>;
@@ -28,7 +34,7 @@ export interface NestModule {
 /** All modules of an application. */
 export type NestModules = ReadonlyMap<string, NestModule>;
 
-/** Whether a provider's value can have methods. */
+/** Whether the value is an object other than null. A provider's value can also be a primitive, which has no hooks. */
 export function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }

@@ -1,5 +1,6 @@
 /**
- * Gives the arguments of `@Cron` from `@nestjs/schedule` the same meaning here, or refuses them.
+ * `@Scheduled` is meant to replace `@Cron` from `@nestjs/schedule`. This file makes sure that the arguments of `@Cron`
+ * keep their meaning in `@Scheduled`, and refuses those that would silently mean something else.
  *
  * @module
  */
@@ -10,14 +11,14 @@ import { isInterval } from "../jobs/patterns/interval_text.ts";
 import { valuesIn, withNumbers } from "../jobs/patterns/values.ts";
 import type { ScheduledOptions } from "./decorators.ts";
 
-/** The options of `@Cron` that mean nothing here, and what to do instead. */
+/** The options of `@Cron` that `@Scheduled` does not support, each with the advice that its error gives. */
 const REMEDIES: Readonly<Record<string, string>> = {
   initialDelay: 'jobs start after the bootstrap, and "jitter" delays each firing',
   threshold: '"catchUp" decides which late firings run',
   unrefTimeout: "the member keeps the process running until the application closes",
 };
 
-/** Throws a TypeError for what `@Cron` accepts and a schedule cannot do. */
+/** Throws a TypeError for an argument that `@Cron` accepts, but that `@Scheduled` cannot honour. */
 export function checkCronArguments(pattern: unknown, options: ScheduledOptions): void {
   if (pattern instanceof Date) {
     throw new TypeError('A Date is not a pattern. Give the year as a seventh field, as in "0 0 3 24 12 * 2030"');
@@ -33,6 +34,7 @@ export function checkCronArguments(pattern: unknown, options: ScheduledOptions):
   if (typeof pattern === "string") checkDays(pattern);
 }
 
+/** Throws a TypeError if the pattern would fire on other days in `@Scheduled` than it does in `@Cron`. */
 function checkDays(pattern: string): void {
   const { day = "*", weekday: named = "*" } = cronFieldsOf(lineOf(pattern).body) ?? {};
   const weekday = withNumbers(named, WEEKDAY_NAMES, 0);
@@ -54,8 +56,11 @@ function checkDays(pattern: string): void {
 }
 
 /**
- * Returns the time zone to give to `schedule`. `@Cron` falls back on the process's zone, in which replicas could differ.
- * So a job without a zone is refused unless that zone gives the same times as UTC.
+ * Returns the time zone to pass to `schedule`. `ofModule` is the default from the options of `DemocracyModule`.
+ *
+ * Without a zone, `@Cron` uses the zone of the process, which may differ between replicas, whereas `schedule` uses UTC.
+ * So that a job does not silently move to other times, a job without a zone is refused unless its pattern gives the
+ * same times in both zones.
  */
 export function zoneOf(pattern: string, options: ScheduledOptions, ofModule: string | undefined): string | undefined {
   const { timeZone, utcOffset } = options;
@@ -83,10 +88,11 @@ function zoneAt(minutes: unknown): string {
     const must = 'whole hours in minutes, from -720 to 840, or give way to a "timeZone" such as "Asia/Kolkata"';
     throw DECLARE.outOfRange("utcOffset", must, minutes);
   }
-  // The signs in these names are reversed.
+  // The `Etc/GMT` zones have reversed signs: `Etc/GMT-2` is two hours ahead of UTC.
   return hours === 0 ? "UTC" : `Etc/GMT${hours > 0 ? "-" : "+"}${Math.abs(hours)}`;
 }
 
+/** Whether a cron pattern fires at the same instants in the time zone of this process as it does in UTC. */
 function firesAsInUtc(body: string): boolean {
   const thisYear = new Date().getFullYear();
   const offsets = Array.from({ length: 12 }, (_, month) => new Date(thisYear, month).getTimezoneOffset());

@@ -11,7 +11,7 @@ import type { JobOptions } from "../jobs/options.ts";
 import type { FiringContext, ScheduleOptions } from "../jobs/schedule.ts";
 import { marking } from "./marks.ts";
 
-/** Decorates a method that takes a `Context`, or nothing. */
+/** A decorator for a method that takes either a `Context` or no argument. */
 export type WorkDecorator<Context> = <Method extends (context: Context) => unknown>(
   target: object,
   key: string,
@@ -21,7 +21,7 @@ export type WorkDecorator<Context> = <Method extends (context: Context) => unkno
 /** Options for {@linkcode Scheduled}: those of `schedule`, and those of `@Cron` that keep their meaning. */
 export interface ScheduledOptions extends Omit<ScheduleOptions, "timezone"> {
   /**
-   * Stands for this job in the cluster, at most 60 bytes.
+   * The name that identifies this job in the cluster, at most 60 bytes.
    *
    * @default The names of the class and the method, such as `"ReportService.send"`
    */
@@ -32,21 +32,21 @@ export interface ScheduledOptions extends Omit<ScheduleOptions, "timezone"> {
    * @default The module's `timeZone`, or else UTC. If the process's zone would give other times, the bootstrap fails.
    */
   readonly timeZone?: string;
-  /** In place of `timeZone`, the minutes ahead of UTC. They must make whole hours. */
+  /** An alternative to `timeZone`: the number of minutes ahead of UTC. It must be a multiple of 60. */
   readonly utcOffset?: number;
   /**
-   * Whether this member leaves the job to the others.
+   * Whether this member never runs the job. Other members on which it is not disabled still do.
    *
    * @default false
    */
   readonly disabled?: boolean;
-  /** Has no effect, because a run always waits for the one before it. */
+  /** Accepted for compatibility with `@Cron`. It has no effect, because a run always waits for the previous run. */
   readonly waitForCompletion?: true;
 }
 
 /**
- * Runs a method on one member at each firing of a pattern, as `schedule` does. It takes the place of `@Cron`. Invalid
- * arguments fail the bootstrap with a `TypeError` or a `RangeError`.
+ * Runs a method on one member of the cluster each time that a pattern is due, as `schedule` does. It replaces `@Cron`
+ * from `@nestjs/schedule`. Invalid arguments fail the bootstrap with a `TypeError` or a `RangeError`.
  *
  * A method can have several decorators, in any order. Give each `@Scheduled` on it its own `name`. A subclass inherits
  * decorated methods unless it overrides them. Objects from `useValue` and `useFactory` are searched too.
@@ -60,11 +60,12 @@ export function Scheduled(pattern: string, options: ScheduledOptions = {}): Work
 }
 
 /**
- * Runs a method once in the cluster, as `runOnce` does. Every member's bootstrap waits for its success, and fails with
- * a `JobError` after its last attempt, or if the store refuses the login or a right. Invalid arguments fail the
- * bootstrap with a `TypeError` or a `RangeError`.
+ * Runs a method once in the cluster, as `runOnce` does. The bootstrap of every member waits until the method has
+ * succeeded on one of them. The bootstrap fails with a `JobError` if the last attempt fails, or if the store refuses
+ * the login or a permission. Invalid arguments fail the bootstrap with a `TypeError` or a `RangeError`.
  *
- * @param name Stands for this work for good, at most 60 bytes.
+ * @param name Identifies the work in the cluster, at most 60 bytes. Work that has succeeded under a name is not run
+ *   again.
  * @param options The retries, the time limit, and where the record is kept.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.
  */
@@ -73,8 +74,8 @@ export function RunOnce(name: string, options: JobOptions = {}): WorkDecorator<J
 }
 
 /**
- * Calls a method each time that this member is elected, as `whileLeading` does. It must end when its signal aborts.
- * Invalid options fail the bootstrap with a `TypeError` or a `RangeError`.
+ * Calls a method each time that this member is elected, as `whileLeading` does. The method must return when the signal
+ * in its context aborts. Invalid options fail the bootstrap with a `TypeError` or a `RangeError`.
  *
  * @param options How long the member stays out of the election after the method throws, in ms.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.

@@ -1,5 +1,6 @@
 /**
- * Notices that the start of an application fails. Nest has no hook for that, and destroys nothing then.
+ * Detects that a NestJS application fails to start, so that the member can be closed. Nest has no hook for a failed
+ * start, and runs no destroy hooks after one. So this file wraps the start hooks of every provider.
  *
  * @module
  */
@@ -19,7 +20,7 @@ function instancesOf(modules: NestModules): Set<object> {
   return new Set(instances.map(({ instance }) => instance).filter(isObject));
 }
 
-/** Wraps one hook, and returns a function that unwraps it. */
+/** Wraps the method `hook` of `instance` so that `onFailure` runs if it throws. Returns a function that undoes this. */
 function watchHook(instance: object, hook: string, onFailure: () => Promise<void>): () => void {
   const original: unknown = Reflect.get(instance, hook);
   if (typeof original !== "function") return () => {};
@@ -39,8 +40,8 @@ function watchHook(instance: object, hook: string, onFailure: () => Promise<void
 }
 
 /**
- * Awaits `onFailure` if a hook of the start throws, before Nest sees the error. Returns a function that restores the
- * hooks.
+ * Wraps every `onModuleInit` and `onApplicationBootstrap` in the application. If one of them throws, `onFailure` is
+ * awaited before Nest sees the error. Returns a function that restores the original hooks.
  */
 export function watchStart(modules: NestModules, onFailure: () => Promise<void>): () => void {
   const restores = [...instancesOf(modules)].flatMap((each) => HOOKS.map((hook) => watchHook(each, hook, onFailure)));

@@ -10,7 +10,7 @@ import { watchStart } from "./failed_start.ts";
 import { findMarked } from "./marks.ts";
 import { type JobDefaults, startMarked } from "./start.ts";
 
-/** The member's part in one application. */
+/** Starts the jobs and closes the member of one NestJS application. The hooks in `module.ts` call its methods. */
 export class Lifecycle {
   readonly #democracy: Democracy;
   readonly #modules: NestModules;
@@ -25,21 +25,27 @@ export class Lifecycle {
     this.#defaults = defaults;
   }
 
-  /** Closes the member if the start fails from now on, because it would keep the process running. */
+  /**
+   * From now on, closes the member if the application fails to start. An open member would keep the process running.
+   */
   watch(): void {
     this.#stopWatching ??= watchStart(this.#modules, () => this.close());
   }
 
-  /** Starts the jobs, once: a test may initialize both its module and an application made from it. */
+  /**
+   * Starts the jobs. A second call returns the first call's promise, because a test may initialize both its testing
+   * module and an application made from that module.
+   */
   start(): Promise<void> {
     this.#stopWatching?.();
     return this.#started ??= startMarked(this.#democracy, findMarked(this.#modules), this.#defaults);
   }
 
-  /** Waits for running work, and closes the member, once. */
+  /** Waits for running work, and then closes the member. Further calls wait for the same close. */
   async close(): Promise<void> {
     this.#stopWatching?.();
-    // Any other close would cut short the graceful one that SIGTERM has begun. A mock may lack the method.
+    // SIGTERM may already have begun a graceful close, which a close without `graceful` would cut short. `close` is
+    // called with `?.` because a test may have replaced the member with a mock that lacks the method.
     await (this.#closed ??= this.#democracy.close?.({ graceful: true }));
   }
 }

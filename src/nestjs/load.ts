@@ -4,7 +4,7 @@
  * @module
  */
 
-/** In a variable, so that JSR does not make it a dependency of the package. */
+/** The specifier is in a variable, because JSR would make a literal specifier a dependency of the package. */
 const CORE = "@nestjs/core";
 
 /** Imports `@nestjs/core`. */

@@ -1,5 +1,6 @@
 /**
- * What the decorators note on a class, and how it is found in an application.
+ * Records which methods have a decorator of this library, and finds those methods in a NestJS application. Each use of
+ * a decorator leaves a _mark_ on the prototype of the method's class.
  *
  * @module
  */
@@ -18,21 +19,25 @@ export interface Mark {
 /** A decorated method of a provider. */
 export interface MarkedMethod extends Mark {
   readonly className: string;
-  /** Such as `ReportService.send`. */
+  /** The names of the class and the method, such as `ReportService.send`. */
   readonly path: string;
   readonly work: (context: unknown) => unknown;
 }
 
 type Marks = Map<string, Mark[]>;
 
-// Registered, because a process may load both the ES module and the CommonJS form.
+// The property that holds a prototype's marks. `Symbol.for` gives the same symbol to the ES module and the CommonJS
+// build of this package, which one process may both load.
 const MARKS = Symbol.for("@polis/democracy/nestjs-marks");
 
 function ownMarks(holder: object): Marks | undefined {
   return Object.getOwnPropertyDescriptor(holder, MARKS)?.value;
 }
 
-/** Returns a decorator that notes `mark` by the method's name, so that other decorators may replace the function. */
+/**
+ * Returns a decorator that records `mark`. The mark is stored under the method's name and not on its function, so it
+ * survives if another decorator replaces the function.
+ */
 export function marking(mark: Mark): (target: object, key: unknown, descriptor: unknown) => void {
   return (target, key, descriptor) => {
     if (isObject(key)) {
@@ -43,13 +48,16 @@ export function marking(mark: Mark): (target: object, key: unknown, descriptor: 
       throw new TypeError(`Cannot apply @${mark.decorator} to ${what}: it must be a named method that is not static`);
     }
     const marks: Marks = ownMarks(target) ?? new Map();
-    // Decorators are applied from the bottom up.
+    // Decorators are applied from the bottom up, so prepending keeps the marks in the order of the source.
     marks.set(key, [mark, ...marks.get(key) ?? []]);
     Object.defineProperty(target, MARKS, { value: marks });
   };
 }
 
-/** Returns the marks of an object, base classes first. As with `@Cron`, a method that overrides another has its own. */
+/**
+ * Returns the marks of an object's methods, those of base classes first. As with `@Cron`, a method that overrides
+ * another does not inherit its marks.
+ */
 function marksOf(instance: object): Marks {
   const chain: object[] = [];
   for (let each = Object.getPrototypeOf(instance); each !== null; each = Object.getPrototypeOf(each)) {
@@ -70,7 +78,7 @@ function methodsOf(instance: object): MarkedMethod[] {
     if (typeof Reflect.get(instance, key) !== "function") {
       throw new TypeError(`Cannot start ${path}: it has a job's decorator, but is not a method`);
     }
-    // Looked up for each run, because other modules and tests replace methods.
+    // The method is looked up for each run, because another module or a test may replace it after the bootstrap.
     const work = (context: unknown): unknown => Reflect.get(instance, key).call(instance, context);
     return marks.map((mark) => ({ ...mark, className, path, work }));
   });

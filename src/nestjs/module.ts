@@ -1,5 +1,5 @@
 /**
- * The module that an application imports.
+ * `DemocracyModule`, which a NestJS application imports to get a member of the cluster and to run decorated methods.
  *
  * @module
  */
@@ -31,13 +31,13 @@ export interface DemocracyModuleAsyncOptions {
 export interface DynamicDemocracyModule {
   /** The module's class. */
   readonly module: typeof DemocracyModule;
-  /** Every module can inject the member. */
+  /** The module is global, so every other module can inject the member without importing it. */
   readonly global: true;
 }
 
 const MODULE_OPTIONS = Symbol("DemocracyModuleOptions");
 
-/** Holds the hooks that start and end the jobs. */
+/** A second module, whose hooks start and end the jobs. It is separate so that its hooks can run last at the start. */
 class DemocracyJobsModule {}
 
 function checkOptions(options: DemocracyModuleOptions): DemocracyModuleOptions {
@@ -54,8 +54,10 @@ function checkOptions(options: DemocracyModuleOptions): DemocracyModuleOptions {
 }
 
 /**
- * Puts the hooks of `DemocracyModule` first and those of the jobs last, and the reverse at the end. Nest offers no
- * option for that, and would otherwise destroy the root module's providers while their jobs run.
+ * Makes Nest run the start hooks of `DemocracyModule` before those of all other modules, and those of
+ * `DemocracyJobsModule` after them. At shutdown the order is reversed, so the jobs end first. Otherwise Nest would
+ * destroy the root module's providers while their jobs still run. Nest has no option for this order, so this function
+ * overwrites the `distance` by which Nest sorts modules.
  */
 function orderHooks(modules: NestModules): void {
   const ofClass = (type: unknown) => [...modules.values()].filter(({ metatype }) => metatype === type);
@@ -67,7 +69,8 @@ function orderHooks(modules: NestModules): void {
 }
 
 async function join({ timeZone: _zone, store: _store, ...options }: DemocracyModuleOptions): Promise<Democracy> {
-  // Nest handles signals only after enableShutdownHooks(). If it does, the member leaves the exit to it.
+  // The member listens for signals by default, because Nest does so only if the application calls
+  // `enableShutdownHooks()`. If Nest listens too, the member leaves it to Nest to end the process.
   const democracy = new Democracy({ ...options, signals: options.signals ?? defaultSignals() });
   await democracy.ready;
   return democracy;
@@ -76,14 +79,16 @@ async function join({ timeZone: _zone, store: _store, ...options }: DemocracyMod
 function firstHooks(lifecycle: Lifecycle): object {
   return {
     onModuleInit: (): void => lifecycle.watch(),
-    // NestJS 10 destroys modules in the order of their start.
+    // NestJS 10 destroys modules in the order of their start, not in reverse. In that version this hook is the first to
+    // run, so it must close the member too.
     onModuleDestroy: (): Promise<void> => lifecycle.close(),
   };
 }
 
 function lastHooks(lifecycle: Lifecycle): object {
   return {
-    // If this throws, `watch` has the member closed.
+    // If the start of the jobs throws, the member is closed by the wrapper that `lifecycle.watch()` has put around this
+    // hook.
     onApplicationBootstrap: (): Promise<void> => lifecycle.start(),
     onModuleDestroy: (): Promise<void> => lifecycle.close(),
   };
@@ -117,8 +122,9 @@ async function define({ imports = [], inject = [], useFactory }: DemocracyModule
 }
 
 /**
- * Provides the member to all modules under the token `Democracy`, and runs the decorated methods. They start after every
- * other `onApplicationBootstrap`. They end, and the member closes, before any `onModuleDestroy`.
+ * Provides the member to all modules under the token `Democracy`, and runs the methods that have `@Scheduled`,
+ * `@RunOnce` or `@WhileLeading`. Those methods start after every other `onApplicationBootstrap` hook. They end, and the
+ * member closes, before any `onModuleDestroy` hook.
  *
  * @example
  * ```ts

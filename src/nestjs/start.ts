@@ -19,12 +19,13 @@ import { checkCronArguments, zoneOf } from "./cron.ts";
 import type { ScheduledOptions } from "./decorators.ts";
 import type { Mark, MarkedMethod } from "./marks.ts";
 
-/** What the module's options say about all decorated jobs. */
+/** The options of `DemocracyModule` that serve as defaults for all decorated jobs. */
 export interface JobDefaults {
   /** The time zone of each schedule that names none, such as `"Europe/Berlin"`. */
   readonly timeZone?: string;
   /**
-   * Where the records of jobs are kept. A cluster with fixed voters needs it. A `FakeDemocracy` does not use it.
+   * The store that keeps the records of jobs. It is required if the cluster has fixed voters, and so no witness. A
+   * `FakeDemocracy` ignores it.
    *
    * @default The member's `witness`
    */
@@ -36,9 +37,9 @@ interface Setting extends JobDefaults {
   readonly host: JobHost;
 }
 
-/** A validated method. */
+/** A decorated method whose arguments have been validated, and that is ready to start. */
 interface Task {
-  /** The name of its job, if it is one. */
+  /** The name of the method's job. A `@WhileLeading` method is not a job, and has no name. */
   readonly name?: string;
   start(): unknown;
 }
@@ -90,7 +91,8 @@ function scheduledTask(method: MarkedMethod, { democracy, store, timeZone }: Set
   }
   const { pattern } = new Firings(method.argument);
   const options = { ...rest, store: rest.store ?? store, timezone: zoneOf(pattern, given, timeZone) };
-  // These fail before a migration has run, which `schedule` would not.
+  // The next two calls only validate. `schedule` checks the same, but it is called after the `@RunOnce` methods have
+  // run, and an invalid argument should fail the bootstrap before a migration has changed anything.
   new Firings(pattern, options.timezone);
   readJob(democracy, name, method.work, options, Object.keys(options));
   return { name, start: () => schedule(democracy, name, pattern, method.work, options) };
@@ -112,7 +114,8 @@ function leadingTask(method: MarkedMethod, { democracy, host }: Setting): Task {
   return {
     async start(): Promise<void> {
       const ended = democracy.whileLeading(method.work, options);
-      // Invalid options have rejected it already. Later, only a failure of the member does.
+      // If the options are invalid, `ended` is already rejected, and this race throws that error without waiting for
+      // the work. A later rejection can only mean that the member has failed.
       await Promise.race([ended, undefined]);
       ended.catch((err) =>
         host.log("warn", "work-failed", `${method.path} no longer runs, because the member has failed`, { err })
@@ -121,14 +124,16 @@ function leadingTask(method: MarkedMethod, { democracy, host }: Setting): Task {
   };
 }
 
-/** In the order of their start. */
+/** The function that validates a method, for each decorator. The methods are started in the order of these keys. */
 const TASKS: Record<Mark["decorator"], (method: MarkedMethod, setting: Setting) => Task | undefined> = {
   RunOnce: onceTask,
   Scheduled: scheduledTask,
   WhileLeading: leadingTask,
 };
 
-/** Adds the method to the message of an invalid argument. */
+/**
+ * Returns a TypeError or RangeError with the decorator and the method added to its message. Other errors pass as is.
+ */
 function blaming({ decorator, path }: MarkedMethod, error: unknown): unknown {
   if (!(error instanceof TypeError || error instanceof RangeError)) return error;
   const Type = error instanceof TypeError ? TypeError : RangeError;
@@ -159,7 +164,7 @@ function tasksOf(methods: readonly MarkedMethod[], setting: Setting): Map<Marked
   return tasks;
 }
 
-/** Validates all methods, waits for each that runs once, and then starts the others. */
+/** Validates all decorated methods. Then runs the `@RunOnce` methods one after the other, and starts the rest. */
 export async function startMarked(
   democracy: Democracy,
   methods: readonly MarkedMethod[],
