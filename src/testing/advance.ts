@@ -1,5 +1,5 @@
 /**
- * The arguments of `advance`, for the fake and for the network in memory.
+ * Validates the arguments of `FakeDemocracy.advance` and `MemoryNetwork.advance`, which let virtual time pass.
  *
  * @module
  */
@@ -7,14 +7,15 @@
 import { Checks } from "../base/checks.ts";
 import { checkRange } from "./ranges.ts";
 
-/** Ten years, in ms. More is probably a date that was given as a span. */
+/** Ten years, in ms. A larger argument is probably a timestamp that was passed in place of a duration. */
 const LONGEST_ADVANCE = 3653 * 86_400_000;
 
 /** Options for `advance`. */
 export interface AdvanceOptions {
   /**
-   * Stops the clock while a job's work runs, until it ends or its signal aborts. Set it for work that does real I/O.
-   * Work that waits for virtual time, such as its `timeLimit`, would then never end.
+   * Stops the virtual clock while a job's work runs, until the work ends or its signal aborts. Set this for work that
+   * does real I/O. Do not set it for work that waits for virtual time to pass, for example until its `timeLimit`: with
+   * the clock stopped, that work would never end.
    *
    * @default false
    */

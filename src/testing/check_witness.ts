@@ -1,5 +1,6 @@
 /**
- * The contract that every witness must keep.
+ * `checkWitness`, which tests that a witness keeps its contract. A witness is a store that holds one text under each
+ * key, and offers `read` and `swap`, which is a compare-and-swap.
  *
  * @module
  */
@@ -34,12 +35,12 @@ export interface WitnessCheckOptions {
 }
 
 const SECOND = "-2";
-/** The swaps that race for one text, and the number of such races. */
+/** How many concurrent swaps try to replace the same text in one race. `RACES` is the number of races. */
 const RIVALS = 5;
 const RACES = 3;
 const WRITES = 5;
 
-/** One key of the witness, and the text that it should hold. */
+/** Makes checked calls on one key of the witness, and tracks in `text` what that key should hold. */
 class Register {
   text: string | undefined;
   readonly #clients: readonly Witness[];
@@ -53,7 +54,9 @@ class Register {
     this.#timeout = timeout;
   }
 
-  /** Like a member, takes `null` for a missing text. */
+  /**
+   * Reads the key. A result of `null` is treated as `undefined`, because members also accept both for a missing text.
+   */
   async read(stop = new AbortController()): Promise<unknown> {
     return await this.#limit("read", this.#nextClient().read(this.#key, stop.signal), stop) ?? undefined;
   }
@@ -107,7 +110,7 @@ class Register {
   }
 }
 
-/** A wrong answer, as opposed to an error of the witness. */
+/** The witness has broken the contract by a wrong or late answer. An error that the witness throws is not a Breach. */
 class Breach extends Error {}
 
 function shown(text: unknown): string {
@@ -116,7 +119,10 @@ function shown(text: unknown): string {
     : describe(text);
 }
 
-/** The clauses in order. Each goes on from the texts that the one before has left. */
+/**
+ * The clauses of the contract by name, each with its check. They run in this order on the same two keys, so each check
+ * starts from the texts that the previous check has left.
+ */
 const CLAUSES: Readonly<Record<string, (one: Register, other: Register) => Promise<void>>> = {
   "a missing key has no text": async (one) => {
     await one.verify().catch((error) => {
@@ -133,7 +139,7 @@ const CLAUSES: Readonly<Record<string, (one: Register, other: Register) => Promi
   "a swap replaces the expected text": (one) => one.expect("first", "second"),
   "a stale swap changes nothing": async (one) => {
     await one.expect("first", "third");
-    // Finding the new text already there is no success.
+    // The stored text already equals the new text. The swap must still fail, because the expected text is wrong.
     await one.expect("first", "second");
   },
   "keys are independent": (_, other) => other.verify(),
@@ -154,7 +160,10 @@ const CLAUSES: Readonly<Record<string, (one: Register, other: Register) => Promi
   },
 };
 
-/** A witness may ignore its signal. It must not answer "no text" or "not stored" because of it. */
+/**
+ * Aborts a read and a swap, before the call if `isEarly` and otherwise just after it. The witness may throw, or ignore
+ * the signal and finish. It must not report an abort as a missing text or as a failed comparison.
+ */
 async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
   const aborted = <Value>(call: (stop: AbortController) => Promise<Value>): Promise<Value | undefined> => {
     const stop = new AbortController();
@@ -167,7 +176,8 @@ async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
   const { text } = one;
   const isStored = await aborted((stop) => one.swap(text, `after ${text}`, stop));
   if (isStored === false) throw new Breach("swap() returned false although the expected text was stored");
-  // A swap that threw may still take effect, until another one has.
+  // A swap that threw may still take effect later. Settle that with a second swap of the same expected text: either the
+  // second succeeds and the first no longer can, or the second fails because the first has taken effect.
   if (isStored === undefined && !await one.swap(text, `instead of ${text}`)) one.text = `after ${text}`;
   await one.verify();
 }
@@ -176,7 +186,8 @@ async function abortCalls(one: Register, isEarly: boolean): Promise<void> {
  * Checks that a witness keeps its contract: missing keys, creation, swaps, stale and concurrent swaps, reads after
  * writes, exact texts of up to 8192 bytes, and aborted calls. It makes about 90 calls, and leaves texts under two keys.
  *
- * It cannot show that a store keeps its writes through a crash or a failover, nor without `second` that clients share it.
+ * It cannot show that a store keeps its writes through a crash or a failover. Without the option `second`, it also
+ * cannot show that separate clients see the same data.
  *
  * @param witness The witness, connected to a healthy store.
  * @param options The key, a second client and the time limit.

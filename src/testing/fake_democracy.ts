@@ -29,7 +29,10 @@ import { readStart } from "./ranges.ts";
 import { turn } from "./turn.ts";
 import { VIRTUAL_EPOCH, VirtualClock } from "./virtual_clock.ts";
 
-/** The options of a member that apply to a fake. `id` defaults to `"self"`, `weight` to 1. A `witness` is never called. */
+/**
+ * The options of a `FakeDemocracy`: those of a real member that apply to it. `id` defaults to `"self"`, and `weight` to
+ * 1. A `witness` is accepted, but never called.
+ */
 export type FakeOptions =
   & Partial<
     Pick<
@@ -53,7 +56,7 @@ export type FakeOptions =
   >
   & {
     /**
-     * The time at which the clock of its jobs starts, as a date or in ms since the Unix epoch.
+     * The time at which the virtual clock for the fake's jobs starts, as a date or in ms since the Unix epoch.
      *
      * @default 2100-01-01T00:00:00Z
      */
@@ -69,9 +72,9 @@ const FAKE_PORT = 12_345;
  * A {@linkcode Democracy} without a cluster. Nobody leads until the test says so. It fits wherever a `Democracy` or an
  * `Election` is expected, and `lead`, `whileLeading`, `spread`, events and errors run the real code.
  *
- * It has no timers: a lease lasts until the test ends it, `settle` and back-off take no time, and closing is optional.
- * Each method that it adds resolves after the application's handlers have run, and rejects with a ClosedError after
- * `close()`.
+ * No time passes in its elections: a lease lasts until the test ends it, `settle` and back-off take no time, and
+ * closing is optional. Each method that it adds to `Democracy` resolves after the application's handlers have run, and
+ * rejects with a ClosedError after `close()`.
  *
  * @example
  * ```ts
@@ -87,10 +90,12 @@ const FAKE_PORT = 12_345;
  * ```
  */
 export class FakeDemocracy extends Democracy {
-  /** Returns the loop after it has carried out the application's pending commands. */
+  /** Returns the `FakeLoop`, which stands in for the worker, after delivering the commands that are queued for it. */
   readonly #loop: () => FakeLoop;
   readonly #clock: VirtualClock;
-  /** The elections of its jobs. */
+  /**
+   * The names of the elections in which this member's jobs have waited to lead. `advance` lets it win the vacant ones.
+   */
   readonly #jobs: ReadonlySet<string>;
   #added = 0;
 
@@ -124,7 +129,7 @@ export class FakeDemocracy extends Democracy {
         ...near,
         post(command): void {
           near.post(command);
-          // No message waits in a fake, so none is dropped.
+          // Deliver each message at once. A real member drops messages when too many are queued, and a fake must not.
           if (command.type === "send") near.flush();
         },
         terminate: () => Promise.resolve(),
@@ -192,7 +197,8 @@ export class FakeDemocracy extends Democracy {
   }
 
   /**
-   * Changes a peer as its own `update()` would, and raises `updated`. A peer that is no longer eligible loses its leads.
+   * Changes a peer as its own `update()` would, and raises `updated`. A peer that is no longer eligible stops leading
+   * in every election.
    *
    * @param id The peer's name.
    * @param changes The attributes to change. The others keep their values.
@@ -204,7 +210,7 @@ export class FakeDemocracy extends Democracy {
   }
 
   /**
-   * Removes a peer, ends its leads, and raises `removed`.
+   * Removes a peer, ends its leadership in every election, and raises `removed`.
    *
    * @param id The peer's name.
    * @returns A promise that resolves once the application's handlers have run.
@@ -215,7 +221,8 @@ export class FakeDemocracy extends Democracy {
   }
 
   /**
-   * Changes `quorum().witness`, and nothing else: a lead lasts until `lose`. At first the witness has just answered.
+   * Changes what `quorum().witness` reports, and nothing else: even if the witness is reported as away, a leader stays
+   * until `lose` is called. Before the first change, the report is that of a witness that has just answered.
    *
    * @param changes The fields to change. The others keep their values.
    * @returns A promise that resolves once `quorum()` has the changes.
@@ -267,11 +274,13 @@ export class FakeDemocracy extends Democracy {
   }
 
   /**
-   * Lets time pass for this member's jobs, and for nothing else. Their clock starts at the option `now`.
+   * Advances the virtual clock of this member's jobs, which starts at the option `now`. Leases and elections are not
+   * affected.
    *
    * @param ms The virtual ms, at most ten years.
    * @param options `awaitJobs` waits for work that does real I/O.
-   * @returns A promise that resolves once the firings in that time have begun, and work that waits for nothing has ended.
+   * @returns A promise that resolves once every run that was due in that time has begun. Work that waits for neither
+   *   I/O nor a timer has also ended by then.
    * @throws {TypeError | RangeError} If `ms` is no number in that range, or an option is invalid.
    */
   async advance(ms: number, options: AdvanceOptions = {}): Promise<void> {
@@ -290,7 +299,10 @@ export class FakeDemocracy extends Democracy {
   }
 }
 
-/** Without this, `elect("beta")` would silently elect the member itself. */
+/**
+ * Returns `options`, or throws if it is not an object. Otherwise the mistake `elect("beta")`, for `elect({ id: "beta"
+ * })`, would silently elect this member.
+ */
 function checkObject<Given>(action: string, options: Given): Given {
   if (typeof options === "object" && options !== null) return options;
   throw new TypeError(`Cannot ${action}: "options" must be an object, got ${describe(options)}`);

@@ -1,5 +1,5 @@
 /**
- * What differs for the jobs of a fake.
+ * Adapts the `JobHost`, through which jobs use their member, to a `FakeDemocracy`.
  *
  * @module
  */
@@ -8,25 +8,28 @@ import type { Clock } from "../base/clock.ts";
 import type { JobHost } from "../host/job_host.ts";
 import { MemoryWitness } from "./memory_witness.ts";
 
-/** Returns the parts that replace those of a real host. */
+/** Returns the properties that a fake assigns over those of its real `JobHost`. */
 export function fakeJobs({ enter, log, patience }: JobHost, clock: Clock): Partial<JobHost> {
   return {
     isFake: true,
     clock,
     store: new MemoryWitness(clock),
-    // A test may let years pass. Its leases last until it ends them, and each `advance` reads the commands.
+    // No polling: a test may advance the clock by years, which would take very many polls. None is needed, because a
+    // fake's leases last until the test ends them, and each `advance` makes the jobs read their stored commands.
     waits: { failureDelay: () => 0, pollDelay: () => Infinity },
-    // A fake stands in for a member that is configured elsewhere.
+    // A real member warns if nobody has named the cluster. A fake needs no name, because it stands in for a member
+    // that the application configures elsewhere.
     isUnnamed: false,
     mayBypass: () => false,
     isBesideListed: () => false,
-    // Its hand-overs take real time.
+    // `patience`, the wait for running work at a hand-over, passes in real time even in a fake. Cap a job's patience at
+    // the member's, so that work that ignores its signal does not hold the test up for long.
     enter: (election, runs, target) =>
       enter(election, { ...runs, patience: Math.min(runs.patience, patience) }, target),
     publish(): void {},
     subscribe(): void {},
     log(level, event, ...rest): void {
-      // Only the test can have ended a lease.
+      // Drop the warning that a run was aborted. A fake loses a lease only because the test has asked for that.
       if (level !== "warn" || event !== "run-aborted") log(level, event, ...rest);
     },
   };

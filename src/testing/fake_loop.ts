@@ -1,5 +1,7 @@
 /**
- * A loop that reports scripted results instead of running an election. The application's side of the member is real.
+ * The stand-in for the worker of a `FakeDemocracy`. A real member sends commands to a loop in a worker, which runs the
+ * elections and sends back reports. This loop takes the same commands and sends the same reports, but the test decides
+ * who leads. The member's code on the application's side is the real code.
  *
  * @module
  */
@@ -21,10 +23,13 @@ import type { Port } from "../ipc/port.ts";
 import type { EncodedMessage, LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
 
-/** Time stands still, so a lease never ends and no timer is left behind. */
+/** A clock on which time stands still and timers never fire, so a lease never expires and no timer outlives a test. */
 export const STOPPED_CLOCK: Clock = { now: () => 0, wall: () => 0, after: () => () => {}, jitter: () => 0 };
 
-/** Real timers, so that work that ignores its signal cannot hold up a hand-over for good. Fake timers leave these alone. */
+/**
+ * Real timers for the wait at a hand-over, so that work that ignores its signal cannot block the hand-over for ever.
+ * They are imported from `node:timers`, so a test that fakes the global timers does not stop them.
+ */
 export const REAL_TIMERS: Pick<Clock, "after"> = {
   after(ms, run): () => void {
     const timer = setTimeout(run, ms);
@@ -65,11 +70,11 @@ export class FakeLoop {
     this.#views.set(undefined, new LeaseView(this.#leases, view));
     port.post({ type: "ready", address: source });
     if (settings.witness !== undefined) {
-      // Applications compare these times with their own clock.
+      // Use the real time and not the stopped clock, because applications compare these times with `Date.now()`.
       const lastContact = Date.now();
       const lastsUntil = lastContact + Math.round(leaseLength(settings.witness.outage, settings.drift));
       this.#witness = { ...NO_CONTACT, lastContact, lastsUntil, version: 1, outage: settings.witness.outage };
-      // A member with a witness takes itself for a voter only once it is told.
+      // A member with a witness does not regard itself as a voter until its loop reports that it is one.
       port.post({ type: "updated", member: this.#self });
     }
     port.post({ type: "readiness", ready: true });
@@ -135,7 +140,10 @@ export class FakeLoop {
     return token;
   }
 
-  /** Elects the member itself if nobody leads, and it may. */
+  /**
+   * Elects this member if the election has no leader, provided that the member is an eligible candidate in it and has
+   * not closed.
+   */
   fill(election: string): void {
     const { id } = this.#self;
     if (this.#isClosed || this.#leaders.has(election) || this.#obstacle(election, id) !== undefined) return;

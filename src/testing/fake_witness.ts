@@ -1,5 +1,5 @@
 /**
- * Validates what a test says about a fake's witness.
+ * Validates the argument of `FakeDemocracy.updateWitness`, by which a test sets the reported state of the witness.
  *
  * @module
  */

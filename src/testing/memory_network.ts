@@ -75,7 +75,7 @@ export function memoryNetwork(options: Conditions & { readonly seed?: number } =
 export class MemoryNetwork {
   readonly #clock: VirtualClock;
   readonly #switchboard: Switchboard;
-  /** The members that run, by address. */
+  /** The members that are running, by address. */
   readonly #members = new Map<string, Democracy>();
   /** The options of every member that has ever joined. */
   readonly #options = new WeakMap<Democracy, Options | WitnessOptions>();
@@ -83,7 +83,7 @@ export class MemoryNetwork {
   #lastPort = 0;
 
   /**
-   * Use {@linkcode memoryNetwork}.
+   * Do not call this directly. {@linkcode memoryNetwork} creates a network.
    *
    * @param seed Determines every random choice.
    */
@@ -98,8 +98,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Starts members that list each other as peers. By default they are `member-0`, `member-1`, ..., and the first is the
-   * heaviest.
+   * Starts members that list each other as peers. By default their ids are `member-0`, `member-1` and so on, and the
+   * first has the highest weight.
    *
    * @param size The number of members.
    * @param options Options for all members, or a function of a member's index.
@@ -185,7 +185,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Waits on the network's clock without moving it. Give it to work that would otherwise wait on a real timer.
+   * Waits on the network's clock without moving it. Use it in code under test that would otherwise wait on a real
+   * timer.
    *
    * @param ms Virtual ms.
    * @returns A promise that resolves once the clock has advanced by `ms`.
@@ -231,8 +232,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Ends a member without a hand-over, so the others wait for its lease. It raises `error`, as if its worker had died, and
-   * its `whileLeading` rejects.
+   * Ends a member as a crash would: it hands nothing over, so the other members must wait until its lease has expired.
+   * The member emits `error`, as if its worker had died, and its `whileLeading` rejects.
    *
    * @param member A member of this network. If it has ended, nothing happens.
    * @returns A promise that resolves once the member has ended.
@@ -281,7 +282,10 @@ export class MemoryNetwork {
     return options;
   }
 
-  /** A test that awaits a hand-over cannot advance the clock. `patience` bounds the wait. */
+  /**
+   * Runs the clock until a hand-over has ended. A hand-over needs time to pass, and a test that awaits it cannot call
+   * `advance` meanwhile. The member's `patience` bounds how long a hand-over takes.
+   */
   #runDuring(handOver: Promise<void>): void {
     let isOver = false;
     const end = (): void => void (isOver = true);
@@ -297,7 +301,8 @@ export class MemoryNetwork {
       ...near,
       post: (command) => {
         near.post(command);
-        // Leaving takes time, and a test that awaits `close()` cannot advance the clock. The host bounds the wait.
+        // Closing needs time to pass, and a test that awaits `close()` cannot call `advance` meanwhile. So run the
+        // clock until the member has terminated this thread, which it does after a bounded wait.
         if (command.type === "step-down" || command.type === "close") void this.#clock.run(LONGEST_SPAN, () => isOver);
       },
       terminate: () => {

@@ -18,7 +18,8 @@ export interface WitnessConditions {
    */
   readonly away?: boolean;
   /**
-   * The virtual ms that a request takes, and its answer again. With 0 a call needs no time to pass.
+   * The one-way delay in virtual ms, which applies to the request and again to the answer. With 0, a call completes
+   * without the clock being advanced.
    *
    * @default 0
    */
@@ -35,7 +36,7 @@ export class MemoryWitness implements Witness {
   #writes = 0;
 
   /**
-   * Use `MemoryNetwork.witness`.
+   * Do not call this directly. `MemoryNetwork.witness` creates a witness.
    *
    * @param clock The network's clock.
    */

@@ -1,9 +1,9 @@
 /**
- * Tools for the tests of applications. The first two use no socket, no worker and not the machine's time.
+ * Tools for testing applications. The first two use no sockets and no workers, and do not depend on the real time.
  *
  * - {@linkcode FakeDemocracy} is one member whose elections the test decides.
  * - {@linkcode memoryNetwork} runs real members in virtual time, with partitions, delay and loss.
- * - {@linkcode checkWitness} holds a witness of your own against the contract.
+ * - {@linkcode checkWitness} tests that a witness which you have written keeps the contract of `Witness`.
  *
  * @example
  * ```ts

@@ -11,7 +11,7 @@ class ObservedPromise<Value> extends Promise<Value> {
 
   onAwait = (): void => {};
 
-  // `await` skips `then` only for ordinary promises.
+  // `await` bypasses `then` for a native promise, but calls it for a subclass. So this method sees every `await`.
   override then<Fulfilled = Value, Rejected = never>(
     onFulfilled?: ((value: Value) => Fulfilled | PromiseLike<Fulfilled>) | null,
     onRejected?: ((reason: unknown) => Rejected | PromiseLike<Rejected>) | null,

@@ -1,5 +1,5 @@
 /**
- * Datagrams in memory.
+ * Delivers datagrams between the members of a memory network, with simulated delay, loss and partitions.
  *
  * @module
  */
@@ -13,7 +13,9 @@ export class Switchboard {
   delay: readonly [number, number] = [1, 1];
   /** The share of datagrams that are lost. */
   loss = 0;
-  /** The side of a partition that each address is on. Addresses that are missing share one side. */
+  /**
+   * The number of the partition's side that each address is on. All addresses without an entry are on one further side.
+   */
   sides: ReadonlyMap<string, number> = new Map();
   readonly #sockets = new Map<string, DatagramHandlers>();
   readonly #clock: Clock;
@@ -32,7 +34,9 @@ export class Switchboard {
     };
   }
 
-  /** Breaks a socket, which ends its loop without a leave message. */
+  /**
+   * Reports an error on a socket. The member that owns the socket then fails without telling its peers, as in a crash.
+   */
   fail(address: string, error: Error): void {
     this.#sockets.get(address)?.onError(error);
   }

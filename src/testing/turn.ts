@@ -6,7 +6,7 @@
 
 import { setImmediate } from "node:timers";
 
-// Captured once: fake timers replace the exports of `node:timers` too.
+// Captured at import, because a test's fake timers may later replace even the exports of `node:timers`.
 const immediately = setImmediate;
 
 /** Resolves after all pending promise callbacks have run, and all that they queue. */

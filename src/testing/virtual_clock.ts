@@ -10,8 +10,9 @@ import { nextRandom, type Random } from "../core/util/random.ts";
 import { turn } from "./turn.ts";
 
 /**
- * The start time is fixed so that tokens are reproducible. It lies in the future so that attached views do not treat
- * leases as expired.
+ * The default wall time at which a virtual clock starts, in Unix ms. It is fixed because fencing tokens derive from the
+ * wall time, and should be the same in every run. It lies in the future because a view that is attached to the member
+ * compares lease deadlines with the real clock, and would otherwise find every lease expired.
  */
 export const VIRTUAL_EPOCH: number = Date.UTC(2100, 0);
 
@@ -20,7 +21,10 @@ interface Timer {
   readonly run: () => void;
 }
 
-/** A clock whose timers fire in order, with a turn for the application's promises after each instant. */
+/**
+ * A clock that advances only in `run`. Its timers fire in the order of their due times. After the timers of one instant
+ * have fired, pending promise callbacks run before the clock moves on.
+ */
 export class VirtualClock implements Clock {
   /** Sorted by due time, earliest first. */
   readonly #timers: Timer[] = [];
@@ -46,7 +50,10 @@ export class VirtualClock implements Clock {
     return nextRandom(this.#random);
   }
 
-  /** Waits at least 1 ms, like Node's timers: a timer that sets itself again cannot stop time. */
+  /**
+   * Sets a timer, and returns a function that cancels it. As in Node, the delay is at least 1 ms, so a timer that keeps
+   * setting itself again cannot hold the clock at one instant.
+   */
   after(ms: number, run: () => void): () => void {
     const timer = { due: this.#now + Math.max(1, ms), run };
     this.#timers.splice(this.#timers.findLastIndex(({ due }) => due <= timer.due) + 1, 0, timer);
@@ -56,14 +63,19 @@ export class VirtualClock implements Clock {
     };
   }
 
-  /** Notes the work of a job, for the runs that await it. */
+  /**
+   * Registers a job's work until it ends or `signal` aborts. With `awaitsJobs`, `run` holds the clock for that long.
+   */
   track(work: Promise<void>, signal: AbortSignal): void {
     const forget = (): boolean => this.#work.delete(ended);
     const ended = unlessAborted(work, signal).then(forget, forget);
     this.#work.add(ended);
   }
 
-  /** Lets time pass until `look` returns something truthy, for `ms` at most, and returns its last result. Runs may overlap. */
+  /**
+   * Advances the clock until `look` returns something truthy, but by `ms` at most. Returns the last result of `look`.
+   * Several calls may be in progress at once.
+   */
   async run<Seen>(ms: number, look: () => Seen, awaitsJobs = false): Promise<Seen> {
     const end = this.#now + ms;
     for (;;) {
