@@ -1,5 +1,5 @@
 /**
- * The cluster's jobs as the page shows them.
+ * The server's side of the page's list of jobs: reads the jobs from the store, and stores the commands of the buttons.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { BOARD_LIMITS } from "./limits.ts";
 import { FAULTS, type JobReport, JOBS_SHOWN, type Overview, owedFirings, type PageAction } from "./page/overview.ts";
 import { SharedReading } from "./readings.ts";
 
-/** A cluster that is seen through its store alone. */
+/** The source of a page that has no member, and shows a cluster only by reading its store. */
 export interface PageStore {
   /** The name of the cluster. */
   readonly cluster: string;
@@ -34,13 +34,19 @@ interface Listing {
 
 const PRESENT_STATES: readonly string[] = ["votes", "quarantined"];
 
-/** Reads only while somebody asks, and no more for many viewers than for one. */
+/**
+ * Supplies the jobs for the page. It reads the store only when a viewer asks, and all viewers share each read, so many
+ * viewers cost the store no more than one.
+ */
 export class Board {
   readonly #source: Democracy | PageStore;
   readonly #jobs: SharedReading<Listing>;
   readonly #notes = new JobNotes();
   readonly #voters: SharedReading<string[]> | undefined;
-  /** Each history with the last run that its job had then. The least recently shown comes first. */
+  /**
+   * The cached history of each job, by name. `last` is the job's last run as JSON: when that changes, the history is
+   * read again. The job that was shown least recently comes first, and is evicted first.
+   */
   readonly #histories = new Map<string, { readonly last: string; readonly runs: SharedReading<RunInfo[]> }>();
   #admin: Promise<JobOperations> | undefined;
 
@@ -57,7 +63,10 @@ export class Board {
     }
   }
 
-  /** Describes all jobs, and details those from `offset` on whose name or state contains `filter`. Never rejects. */
+  /**
+   * Returns the totals for all jobs, and the details of one page of them. That page begins at `offset` among the jobs
+   * whose name contains `filter` or whose state equals it. Never rejects: a failed read is reported in `error`.
+   */
   async overview(filter: string, offset: number): Promise<Omit<Overview, "hasActions">> {
     const source = this.#source;
     const [{ value, at, error }, voters] = await Promise.all([this.#jobs.get(), this.#voters?.get()]);
@@ -101,18 +110,25 @@ export class Board {
     return { all: judge(jobs), commands: await recentCommands(this.#source) };
   }
 
-  /** Stores a command. `time` names the run to cancel, or the firing to retry. Rejects with a JobError if refused. */
+  /**
+   * Stores a button's command. `time` is the start of the run to cancel, or the due time of the run to retry, in Unix
+   * ms. Rejects with a JobError if the command is refused.
+   */
   async command(action: PageAction, name: string, time: number): Promise<void> {
     const admin = await this.#load();
     if (action === "cancel") await admin.cancel(name, { startedAt: time });
     else if (action === "retry") await admin.retry(name, { at: time });
     else await admin[action](name);
     this.#jobs.expire();
-    // A cancel between attempts may change a run that is not the last.
+    // A cached history is normally read again when the job's last run changes. A cancel between two attempts may change
+    // an earlier run instead, so drop the cached history.
     if (action === "cancel") this.#histories.delete(name);
   }
 
-  /** Loads on demand, so that a member whose page nobody opens never loads the parser of patterns. */
+  /**
+   * Imports the code that administers jobs on first use. That code includes the parser of cron patterns, which a member
+   * should not load if nobody opens its page.
+   */
   #load(): Promise<JobOperations> {
     return this.#admin ??= import("../jobs/admin.ts").then(({ jobAdmin }) => jobAdmin(this.#source));
   }
@@ -125,7 +141,8 @@ export class Board {
     if (last === null) return report;
     if (listError !== null) return { ...report, runs: [last], historyError: listError };
     const { value = [], error } = await this.#historyOf(name, last).get();
-    // The history is written apart from the record, so it may be behind or ahead of it.
+    // The history is stored separately from the job's record, so it may lack `last` or already have later runs. Take
+    // `last` from the record, and only the runs before it from the history.
     const earlier = value.filter(({ startedAt, attempt, at }) =>
       startedAt <= last.startedAt && !(startedAt === last.startedAt && attempt === last.attempt && at === last.at)
     );
@@ -156,7 +173,10 @@ function absentVoters(democracy: Democracy): string[] {
     .map(({ id, source, state }) => `${id ?? source} (${state})`);
 }
 
-/** Returns the addresses of the newest set of voters. The record's key stays here. */
+/**
+ * Returns the addresses of the current voters in the witness's record, without those that have ended. The record also
+ * holds a secret key, so nothing else of it may be passed to the page.
+ */
 async function recordedVoters({ cluster, store }: PageStore): Promise<string[]> {
   const text = await readVotersText(store, cluster);
   const record = text === undefined ? undefined : parseRecord(text, cluster).record;

@@ -1,5 +1,6 @@
 /**
- * Streams changes to open pages and retains them for pages opened later.
+ * Streams the changes in a cluster (see `page/change.ts`) to the browsers that have its page open, and keeps them for
+ * browsers that open the page later.
  *
  * @module
  */
@@ -13,14 +14,20 @@ interface Numbered {
   readonly change: Change;
 }
 
-/** Returns the key under which a newer change supersedes this one in the current state. */
+/**
+ * Returns a key for what a change describes, such as one member's phase. A later change with the same key supersedes it
+ * in the current state. A note, which is a line of the log, supersedes nothing and has no key.
+ */
 function keyOf(change: Change): string | undefined {
   const { kind, id } = change;
   if (kind === "note") return undefined;
   return JSON.stringify(kind === "link" ? [kind, id, change.to] : [kind, id]);
 }
 
-/** Whether `change` makes `former` unnecessary to keep. */
+/**
+ * Whether `former`, the previous change with the same key, can be dropped from the history. That holds for a lease that
+ * `change` only renews, and for the kinds of which the page shows only the latest value.
+ */
 function replaces(change: Change, former: Change): boolean {
   if (change.kind === "lead") {
     return former.kind === "lead" && former.token === change.token && former.from === change.from;
@@ -28,7 +35,10 @@ function replaces(change: Change, former: Change): boolean {
   return ["beat", "member", "apart", "election", "why", "witness", "jobs"].includes(change.kind);
 }
 
-/** A bounded history. Evicted changes are folded into a base snapshot. */
+/**
+ * A bounded history of changes. When the oldest change is evicted, it moves into a snapshot that keeps only the latest
+ * change for each key. The snapshot followed by the history thus still yields the current state.
+ */
 export class Chronicle {
   readonly heading: Heading;
   readonly #now: () => number;
@@ -38,9 +48,9 @@ export class Chronicle {
   readonly #changes = new Map<number, Numbered>();
   /** The newest change for each key. */
   readonly #newest = new Map<string, Numbered>();
-  /** The snapshot of evicted changes, by member and then by key. */
+  /** The latest evicted change for each member and key. Changes of named elections are in `#elections` instead. */
   readonly #base = new Map<string, Map<string, Change>>();
-  /** The snapshot of evicted election changes, by name. */
+  /** The latest evicted change of each named election, by the election's name. */
   readonly #elections = new Map<string, Change>();
   #sequence = 0;
   /** The highest evicted sequence number. */
@@ -75,7 +85,7 @@ export class Chronicle {
   respond(client: string): Response {
     const stream = this.#streams.open((cursor) => this.#next(cursor), undefined, client);
     if (stream === undefined) return new Response("Too many readers\n", { status: 503 });
-    // Compressing middleware and nginx would otherwise hold the events back.
+    // Without `no-transform` and `x-accel-buffering`, compressing middleware and nginx would buffer the events.
     const headers = {
       "content-type": "text/event-stream",
       "cache-control": "no-cache, no-transform",

@@ -1,5 +1,5 @@
 /**
- * The page as an application mounts it.
+ * `page()`, which creates the request handler that an application mounts in its own HTTP server.
  *
  * @module
  */
@@ -37,7 +37,10 @@ export interface Page {
    * @returns The response.
    */
   (request: Request): Promise<Response>;
-  /** Ends the streams of open pages, and answers 503 from now on. The page of a member closes with that member. */
+  /**
+   * Disconnects the browsers that have the page open, and answers 503 from now on. A page that was created for a member
+   * also closes when that member closes.
+   */
   close(): void;
 }
 
@@ -45,7 +48,8 @@ export interface Page {
  * Creates a web page that shows whether anything is wrong with a cluster, its jobs and its members. It has no login, so
  * mount it behind your own.
  *
- * @param source A member, or a cluster's name and store. With those it joins nothing, and shows no live members.
+ * @param source A member, or a cluster's name and store. With a name and a store, the page does not join the
+ *   cluster, and so shows no live members.
  * @param options Whether the page has buttons.
  * @returns A fetch handler that is also Node middleware, for any path.
  * @throws {TypeError} If an argument is invalid.
@@ -66,21 +70,24 @@ export function page(source: Democracy | PageStore, options: PageOptions = {}): 
   checkSource(source);
   const site = new Site(source, hasActionsIn(options));
   function handle(request: Request | NodeRequest, response?: NodeResponse, next?: (error?: unknown) => void): unknown {
-    // Servers pass a fetch handler a second argument of their own.
+    // A second argument alone does not mean Node: servers such as `Deno.serve` pass one to a fetch handler too.
     if (typeof response?.writeHead === "function") {
       return void site.answer(pageRequestOf(request as NodeRequest)).then((answer) => sendTo(response, answer))
         .catch((error) => next === undefined ? response.destroy() : next(error));
     }
     const { method, url, headers } = request as Request;
     const { host, searchParams } = new URL(url);
-    // HTTP/2 has no Host header.
+    // An HTTP/2 request has no Host header, so fall back on the host in the URL.
     const header = (name: string): string | null => headers.get(name) ?? (name === "host" ? host : null);
     return site.answer({ method, query: searchParams, header });
   }
   return Object.assign(handle, { close: site.close }) as Page;
 }
 
-/** Never quotes the value, which may be a URL with a password. */
+/**
+ * Throws a TypeError unless `source` is a member, or a cluster's name and store. The message never quotes the value,
+ * which may be a URL with a password.
+ */
 function checkSource(source: unknown): void {
   if (isMember(source)) return;
   const { cluster, store } = Object(source);

@@ -19,7 +19,10 @@ const COMMAND_NOTES: ReadonlyMap<string, string> = new Map([
   ["remove", "was removed"],
 ]);
 
-/** Remembers the latest failed runs, because a job's history is read only while the job is shown. */
+/**
+ * Collects the log's lines about failed runs. They must be remembered here, because a job's history is read only while
+ * the job is in the visible part of the list, and its lines should not vanish when the viewer turns the page.
+ */
 export class JobNotes {
   #failures = new Map<string, Note>();
 

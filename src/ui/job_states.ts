@@ -1,5 +1,5 @@
 /**
- * Judges jobs, and puts those that need attention first.
+ * Derives the state that the page shows for each job, and sorts the jobs that need attention to the top.
  *
  * @module
  */
@@ -29,7 +29,10 @@ export function jobStateOf(job: JobStatus): JobState {
   return pattern === null ? "done" : "ok";
 }
 
-/** Healthy schedules share one rank, so that a row does not move whenever its job runs. */
+/**
+ * Returns a state's position in the list, lowest first. The states `running`, `ok` and `waiting` share one rank, so
+ * that a healthy job's row does not move each time that the job runs.
+ */
 function rankOf(state: JobState): number {
   const first: readonly JobState[] = [...FAULTS, "undone", "retrying", "paused", "cancelled"];
   return first.includes(state) ? first.indexOf(state) : first.length + Number(state === "done");

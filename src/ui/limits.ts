@@ -4,11 +4,16 @@
  * @module
  */
 
-/** The bounds of a chronicle. */
+/** The bounds of a `Chronicle`, the history of changes that a member streams to its open pages. */
 export const CHRONICLE_LIMITS = {
+  /** The most changes in the history. */
   kept: 2000,
+  /**
+   * The most members whose last state is kept after their changes are evicted. `elections` is the same for elections.
+   */
   members: 256,
   elections: 10_000,
+  /** The most open streams. This field and those after it are explained in `sidecar/streams.ts`. */
   readers: 64,
   readersPerClient: 16,
   keepAlive: 15_000,
@@ -17,17 +22,24 @@ export const CHRONICLE_LIMITS = {
 
 /** The bounds on what a page reads from the store. */
 export const BOARD_LIMITS = {
-  /** The list is kept for `perJob` for each job, which allows 100 reads a second, and for at least `list`. */
+  /** The shortest time for which the list of jobs is cached. */
   list: 2000,
+  /**
+   * The list is cached for at least this long per job in it, which limits the page to 100 reads of the store a second.
+   */
   perJob: 10,
-  /** A history is kept this long, unless its job runs. */
+  /** How long a job's history is cached. It is read again earlier if the job's last run changes. */
   history: 60_000,
+  /** The most jobs whose histories are cached. */
   histories: 500,
-  /** The runs that are shown of a job, and the names that are given for a fault. */
+  /** The most runs that are shown for one job. */
   runs: 20,
+  /** The most jobs that the summary at the top of the page names for one kind of problem. */
   names: 3,
-  /** The failed runs in the log. */
+  /** The most failed runs that the page's log shows. */
   failures: 20,
+  /** How long a viewer waits for a new read before it gets a cached value that has only just expired. */
   wait: 500,
+  /** The time after which a read of the store counts as failed. */
   timeout: 10_000,
 } as const;

@@ -20,11 +20,14 @@ export interface MemberPageOptions {
   readonly cluster: string;
   /** The member's own `timeout`, in ms. */
   readonly timeout: number;
-  /** Whether the stream has the member's jobs, as a sidecar's does. An application may have thousands. */
+  /**
+   * Whether the stream of changes includes the member's jobs. The sidecar sets this. It is off by default, because an
+   * application may have thousands of jobs.
+   */
   readonly streamsJobs?: boolean;
 }
 
-/** The polling interval for the lease and heartbeats, which have no events, in ms. */
+/** How often the member is polled for its lease and heartbeats, in ms. No events announce changes of those. */
 const LOOK = 250;
 
 type Note = Extract<Change, { kind: "note" }>;
@@ -51,11 +54,15 @@ export class MemberPage {
   readonly #chronicle: Chronicle;
   readonly #stopListening: () => void;
   readonly #timer: ReturnType<typeof setInterval>;
+  /**
+   * What was last published about each member, as JSON, by id. Like the four fields below, it serves to publish only
+   * what has changed.
+   */
   readonly #known = new Map<string, string>();
   readonly #elections = new Map<string, string>();
   #why: string | null = null;
   #witness = "";
-  /** Undefined if the stream has no jobs. */
+  /** The jobs as last published, in JSON. Undefined if `streamsJobs` is off. */
   #jobs: string | undefined;
   #isAway = false;
   #leader: (LeaderInfo & { readonly from: number }) | null = null;
@@ -74,7 +81,7 @@ export class MemberPage {
       leader: (leader) => this.#change(leader),
       elected: ({ id, token }) => this.#note(id, `was elected, token ${token}`, "good"),
       resigned: ({ id, reason }) => this.#note(id, `resigned: ${reason}`, "bad"),
-      // A failed member's page is no longer requested.
+      // Errors need no handler here, because nobody requests the page of a member that has failed.
       error: undefined,
     });
     this.#timer = setInterval(() => this.#poll(), LOOK);
@@ -109,7 +116,10 @@ export class MemberPage {
     this.#look([{ kind: "note", at: Date.now(), id, text, tone }]);
   }
 
-  /** An outage of the witness belongs in the log even if no page is open. */
+  /**
+   * Looks for changes while a page is open. With no page open, it does so only when the witness has become unreachable
+   * or reachable again, so that a later visitor finds the outage in the log.
+   */
   #poll(): void {
     const { isAway = false } = this.#democracy.quorum().witness ?? {};
     if (this.#chronicle.readers > 0 || isAway !== this.#isAway) this.#look();
@@ -149,7 +159,11 @@ export class MemberPage {
     return [...changes, ...this.#beats(at, Object.values(nodes))];
   }
 
-  /** Approximates heartbeats. The counters are not per peer, but every member was heard from within `timeout`. */
+  /**
+   * Returns a `beat`, which the page draws as a pulse, for each member that seems to have sent a heartbeat. This is an
+   * approximation: packets are not counted per peer, so any received packet counts for all peers. Every listed peer has
+   * at least been heard within `timeout`.
+   */
   #beats(at: number, nodes: readonly NodeInfo[]): Change[] {
     const { sent, received } = this.#democracy.stats();
     const before = this.#packets;
@@ -174,7 +188,7 @@ export class MemberPage {
     return changes;
   }
 
-  /** Reports the jobs if any has changed. */
+  /** Returns a change with all of the member's jobs, if any job has changed since the last call. */
   #declared(at: number): Change[] {
     if (this.#jobs === undefined) return [];
     const jobs = jobsOf(this.#democracy);
@@ -184,7 +198,10 @@ export class MemberPage {
     return [{ kind: "jobs", at, id: this.#democracy.id, jobs }];
   }
 
-  /** Reports why there is no leader. The text contains durations, so it is republished as time passes. */
+  /**
+   * Returns a change if the explanation of why nobody leads has changed. That text contains durations, so it also
+   * changes as time passes.
+   */
   #reasons(at: number): Change[] {
     const { id } = this.#democracy;
     const { why: text } = this.#democracy.quorum();
@@ -193,7 +210,10 @@ export class MemberPage {
     return [{ kind: "why", at, id, text }];
   }
 
-  /** Reports the witness and its voters. A wait for recovery is among the reasons. */
+  /**
+   * Returns a change if the state of the witness or of its voters has changed, and a line for the log when an outage
+   * begins or ends. A wait for recovery is left out, because the text from `#reasons` covers it.
+   */
   #contact(at: number): Change[] {
     const { id } = this.#democracy;
     const { witness, voters: all } = this.#democracy.quorum();
@@ -227,7 +247,8 @@ export class MemberPage {
     const now = this.#leader;
     if (now === null) return changes;
     const own = now.id === democracy.id;
-    // Only the leader knows its lease deadline.
+    // Only the leader knows its lease deadline. So report this member's own lease at every poll, and a peer's
+    // leadership only when it begins.
     if (!same || own) {
       changes.push({
         kind: "lead",

@@ -8,7 +8,7 @@ import type { Board } from "./board.ts";
 import type { MemberPage } from "./member_page.ts";
 import { jobsResponse } from "./respond.ts";
 
-/** A request's path and client. */
+/** The parts of a Hono context that the routes use. `client` identifies who has sent the request. */
 interface Context {
   readonly req: { readonly path: string; readonly url: string };
   readonly env: { readonly client: string };

@@ -62,7 +62,8 @@ export async function sendTo(target: NodeResponse, { status, headers, body }: Re
     resume();
     reader?.cancel().catch(() => {});
   });
-  // The stream fails when its client has stopped reading, and then no drain comes.
+  // The body's stream fails if the client has stopped reading for too long. Such a client never causes a `drain`, so
+  // destroy the connection, whose `close` event ends the wait in the loop below.
   reader?.closed.catch(() => target.destroy());
   target.writeHead(status, Object.fromEntries(headers));
   for (let chunk; (chunk = (await reader?.read())?.value) !== undefined;) {

@@ -8,7 +8,7 @@ import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { escapeUnprintable } from "../base/printable.ts";
 import { endsWithin } from "../base/waits.ts";
 
-/** The last value that could be read, and why a later read has failed. */
+/** The last value that was read successfully, and the error of the latest read if that one has failed. */
 export interface Reading<Value> {
   readonly value: Value | undefined;
   /** When the read that returned `value` began, in monotonic ms. */
@@ -16,17 +16,20 @@ export interface Reading<Value> {
   readonly error: string | null;
 }
 
-/** Durations in ms. */
+/** How long a `SharedReading` caches and waits. Durations are in ms. */
 export interface ReadingOptions<Value> {
-  /** How long a reading is good for. */
+  /** Returns how long the result of a read is cached. `value` is undefined if no read has succeeded yet. */
   keep(value: Value | undefined): number;
-  /** How long a viewer waits for a new reading when there is one that has only just run out. */
+  /**
+   * How long `get` waits for a new read if the cached value expired less than `timeout` ago. It then returns that
+   * value.
+   */
   readonly wait: number;
   /** After this time a read counts as failed. */
   readonly timeout: number;
 }
 
-/** A value that is read on demand, by one read at a time. */
+/** A cached value that is read on demand. Callers that ask while a read is in progress share that read. */
 export class SharedReading<Value> {
   readonly #read: () => Promise<Value>;
   readonly #options: ReadingOptions<Value>;
@@ -39,19 +42,22 @@ export class SharedReading<Value> {
     this.#options = options;
   }
 
-  /** Never rejects. */
+  /** Returns the cached reading, or starts a new read if that has expired. Never rejects: a failure is in `error`. */
   async get(): Promise<Reading<Value>> {
     if (performance.now() < this.#goodUntil) return this.#last;
     const { timeout } = this.#options;
     const pending = this.#pending ??= this.#begin();
     const wait = pending.waitsUntil - performance.now();
     if (wait > 0) await endsWithin(pending.done, wait, SYSTEM_CLOCK);
-    // Timers may fire a little early.
+    // The factor 0.99 allows for a timer that fires slightly before its time.
     const isLate = this.#pending === pending && performance.now() - pending.since >= timeout * 0.99;
     return isLate ? { ...this.#last, error: `The store has not answered within ${timeout / 1000} s` } : this.#last;
   }
 
-  /** Makes the next viewer wait for a new read. One that is under way may have missed the change, and is ignored. */
+  /**
+   * Makes the next `get` wait for a new read. Call it after changing the store. The result of a read that is already in
+   * progress is ignored, because that read may have missed the change.
+   */
   expire(): void {
     this.#goodUntil = -Infinity;
     this.#pending = undefined;

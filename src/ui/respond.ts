@@ -8,10 +8,16 @@ import { ASSETS } from "./assets.ts";
 import type { Board } from "./board.ts";
 import type { Overview } from "./page/overview.ts";
 
-/** The page's mode: one member's view, a store's, the interactive demo or a recorded trace. */
+/**
+ * What the page shows: the cluster as one member sees it, the jobs in a store, the interactive demo, or a recording of
+ * a simulation.
+ */
 export type PageMode = "member" | "store" | "demo" | "recorded";
 
-/** Forbids external resources, inline code and framing, because member names come from the network. */
+/**
+ * The headers of every response. The policy forbids external resources, inline code and framing, because the page
+ * displays text that comes from the network, such as members' names.
+ */
 const HEADERS = {
   "content-security-policy":
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
@@ -47,7 +53,7 @@ export async function jobsResponse(board: Board, query: URLSearchParams, hasActi
   return textResponse(200, JSON.stringify(overview), { "content-type": "application/json" });
 }
 
-/** Returns a line of text that is never cached. */
+/** Returns a response with one line of text, which browsers must not cache. `more` adds or overrides headers. */
 export function textResponse(status: number, text: string, more: Readonly<Record<string, string>> = {}): Response {
   const headers = { ...HEADERS, "cache-control": "no-store", "content-type": "text/plain; charset=utf-8", ...more };
   return new Response(`${text}\n`, { status, headers });

@@ -1,6 +1,7 @@
 /**
- * Answers the requests of a mounted page. The query names what is wanted, and the path is ignored. So the page needs one
- * route, and works whatever a framework or a proxy does to the path.
+ * Answers the requests for a page that an application has mounted in its own server. The query parameter `part` names
+ * the file or the data that is wanted, and the path is ignored. So the page needs only one route, and works however a
+ * framework or a proxy rewrites the path.
  *
  * @module
  */
@@ -60,7 +61,8 @@ export class Site {
 
   #read(part: string, query: URLSearchParams): Promise<Response> | Response | undefined {
     if (part === "jobs") return jobsResponse(this.#board, query, this.#hasActions);
-    // Behind a proxy all viewers have one address, so only the limit on all readers applies.
+    // Give each stream a client id of its own, which turns off the limit of streams per client. Behind a proxy all
+    // viewers have the same address, and would share that limit. The limit on the total still applies.
     if (part === "changes") return this.#member?.respond(part, String(this.#streams++));
     return mountedResponse(part, this.#member === undefined ? "store" : "member");
   }
@@ -70,7 +72,7 @@ export class Site {
     if (method !== "POST") return textResponse(405, "A command requires a POST", { allow: "POST" });
     const refusal = whyCrossSite(header);
     if (refusal !== undefined) return textResponse(403, refusal);
-    // The query calls the action "deed". Releases have offered that name, so it stays.
+    // The query parameter for the action is named "deed". Programs may rely on that name, so it must not change.
     const [action, name] = [PAGE_ACTIONS.find((each) => each === query.get("deed")), query.get("job")];
     if (action === undefined || !name) {
       return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause, resume, cancel or retry');

@@ -18,7 +18,7 @@ export type Change =
     readonly weight: number;
     readonly source: string;
     readonly eligible: boolean;
-    /** As JSON. */
+    /** The member's metadata, as JSON. */
     readonly metadata?: string;
   }
   | { readonly kind: "phase"; readonly at: number; readonly id: string; readonly phase: Phase }
@@ -43,7 +43,7 @@ export type Change =
     readonly id: string;
     readonly leader: string | null;
     readonly token: number | null;
-    /** Set once nobody stands in it any more. */
+    /** Set once the election has no candidates any more. */
     readonly isIdle?: boolean;
   }
   /** The member's explanation for a missing leader, or null if there is a leader. */
@@ -60,13 +60,16 @@ export type Change =
     readonly lastsUntil: number | null;
     readonly outageReason?: string;
   }
-  /** The member's jobs, as `jobsOf` gives them. The page ignores them, but 0.2.0 sent them to programs too. */
+  /**
+   * The member's jobs, as `jobsOf` returns them. The page ignores this kind. It is kept for programs that read the
+   * stream, to which release 0.2.0 sent it.
+   */
   | { readonly kind: "jobs"; readonly at: number; readonly id: string; readonly jobs: readonly object[] }
   /** The leader that the member recognizes. */
   | { readonly kind: "follow"; readonly at: number; readonly id: string; readonly leader: string | null }
   /** The link from one member to another was cut or restored. */
   | { readonly kind: "link"; readonly at: number; readonly id: string; readonly to: string; readonly cut: boolean }
-  /** The member entered or left the minority side of a deliberate partition. */
+  /** The member was cut off from the rest of the cluster by a partition that the demo has made, or was reconnected. */
   | { readonly kind: "apart"; readonly at: number; readonly id: string; readonly apart: boolean }
   /** Heartbeats from the member were received. */
   | { readonly kind: "beat"; readonly at: number; readonly id: string }
@@ -79,27 +82,27 @@ export type Change =
     readonly tone: "plain" | "good" | "bad";
   };
 
-/** Static information about a story. */
+/** The facts about a {@linkcode Story} that never change. */
 export interface Heading {
   readonly title: string;
   readonly detail: string;
-  /** The timeout in ms, or 0 if unknown. */
+  /** The members' option `timeout`, which is the length of a lease, in ms. It is 0 if unknown. */
   readonly timeout: number;
-  /** Whether two simultaneous leaders violate safety. */
+  /** Whether the cluster promises at most one leader at a time. If so, the page shows two leaders as a fault. */
   readonly exclusive: boolean;
   /** The member whose view this is, or null for a global view. */
   readonly observer: string | null;
 }
 
-/** The full history. */
+/** The full history of a cluster, which a page receives when it connects. */
 export interface Story {
   readonly heading: Heading;
   readonly changes: readonly Change[];
-  /** When the story was sent or ended. */
+  /** The time at which the server sent the story, or at which a recorded story ends, in ms. */
   readonly now: number;
 }
 
-/** An incremental update. */
+/** The changes since the server's previous message, and the server's time in ms. */
 export interface News {
   readonly changes: readonly Change[];
   readonly now: number;

@@ -82,19 +82,24 @@ export function setAttribute(element: Element, name: string, value: string | und
   } else if (element.getAttribute(name) !== value) element.setAttribute(name, value);
 }
 
-/** Replaces the children, and gives the focus back, which an element loses when it moves. */
+/**
+ * Replaces the children of `parent`. An element loses the focus when it is moved, so the focus is restored afterwards.
+ */
 export function rearrange(parent: Element, children: readonly Element[]): void {
   const focused = page().activeElement;
   parent.replaceChildren(...children);
   focused?.focus({ preventScroll: true });
 }
 
-/** Asks in the browser's own dialog. */
+/** Asks the user a question in the browser's `confirm` dialog, and returns whether they agreed. */
 export function isConfirmed(question: string): boolean {
   return Reflect.get(globalThis, "confirm")(question);
 }
 
-/** Ignores presses until `work` has ended. It uses aria-disabled, because a disabled button would lose focus. */
+/**
+ * Calls `work` when the button is pressed. Ignores the second click of a double click, and presses while `work` runs.
+ * The button is marked with `aria-disabled` meanwhile, because `disabled` would take the focus away from it.
+ */
 export function onPress(button: Element, work: () => Promise<void>): void {
   button.addEventListener("click", async (event) => {
     const isRepeat = Number(Reflect.get(event, "detail")) > 1;

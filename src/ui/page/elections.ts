@@ -1,6 +1,6 @@
 /**
- * The table of named elections, with counts per leader and times of change. A filter keeps a thousand elections
- * manageable.
+ * The table of named elections. It shows who leads each election and since when, and how many each member leads. A
+ * cluster may have thousands of elections, so the table has a filter.
  *
  * @module
  */
@@ -15,7 +15,7 @@ const ROWS_SHOWN = 100;
 /** The table's contents. */
 export interface ElectionsShown {
   readonly rows: readonly NamedLead[];
-  /** Election counts per leader, in descending order. The empty id means no leader. */
+  /** How many elections each member leads, the highest count first. The id "" counts the elections without a leader. */
   readonly shares: readonly (readonly [id: string, count: number])[];
   /** The number of elections that match the filter. */
   readonly found: number;

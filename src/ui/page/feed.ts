@@ -1,5 +1,6 @@
 /**
- * The page's data sources: server-sent events or a recorded story, and the jobs.
+ * The page's requests to its server. The history of the cluster arrives as server-sent events: first a _story_, which
+ * is the full history, and then _news_, which are the changes since. A recorded story and the jobs are fetched.
  *
  * @module
  */
@@ -8,7 +9,10 @@ import { type News, readNews, readStory, type Story } from "./change.ts";
 import { page } from "./dom.ts";
 import { ACTION_TIMES, type Overview, type PageAction } from "./overview.ts";
 
-/** How long the server has to answer, in ms. It may wait for the list and then for the histories. */
+/**
+ * How long the page waits for its server, in ms. This allows for two slow reads of the store in a row: the list of
+ * jobs, and then their histories.
+ */
 const SERVER_TIMEOUT = 25_000;
 
 /** Returns the relative address of a part of the page. */
@@ -32,7 +36,7 @@ export function follow(listener: Listener): void {
   source.addEventListener("open", () => listener.onConnected(true));
   source.addEventListener("error", () => {
     listener.onConnected(false);
-    // The browser does not retry after the server rejects the request.
+    // The browser does not reconnect by itself after the server has rejected the request, so subscribe again.
     if (source.readyState === EventSource.CLOSED) setTimeout(() => follow(listener), 5000);
   });
   source.addEventListener("story", ({ data }) => {
@@ -53,7 +57,10 @@ export async function load(): Promise<Story> {
   return story;
 }
 
-/** Fetches the jobs that match `find`. Resolves with undefined if the server fails, or a login answers in its place. */
+/**
+ * Fetches the jobs that match `find`. Resolves with undefined if the request fails, or if something else answers in the
+ * server's place, such as a login page after the session has expired.
+ */
 export async function askJobs(find: string, offset: number): Promise<Overview | undefined> {
   try {
     const signal = AbortSignal.timeout(SERVER_TIMEOUT);
@@ -99,7 +106,10 @@ export async function request(id: string, action: string): Promise<string | unde
   }
 }
 
-/** Estimates the server's clock from the update with the lowest latency. */
+/**
+ * Estimates the server's clock from the timestamps in its messages. Every message arrives late by its latency, so the
+ * largest offset seen so far is the most accurate, and is the one that is kept.
+ */
 export class ServerClock {
   #offset = -Infinity;
   readonly #local: () => number;

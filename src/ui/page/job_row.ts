@@ -1,5 +1,6 @@
 /**
- * One job in the list. Its elements are kept while their texts change, so that a reader's focus and selection stay.
+ * The row of one job in the list. An update changes the texts of the row's elements and does not replace the elements,
+ * so that the user's focus and selection are not lost.
  *
  * @module
  */
@@ -9,7 +10,10 @@ import { cancelQuestion, jobTextsOf, lengthOf, runTextsOf } from "./job_words.ts
 import { type JobReport, type PageAction, type RunReport, shownOutcome } from "./overview.ts";
 import { RetryList } from "./retry_list.ts";
 
-/** A run gets its button after this many ms. So a press that is meant for one run misses the next, and short runs move no row. */
+/**
+ * How long after the start of a run its cancel button appears, in ms. Without the delay, a press that was meant for a
+ * run that has just ended could cancel the next run, and the button would shift the layout at every short run.
+ */
 const CANCEL_AFTER = 5000;
 
 export class JobRow {
@@ -35,7 +39,9 @@ export class JobRow {
   #bars: readonly Element[] = [];
   #drawn = "";
   #isPaused = false;
-  /** The run that the button cancels. */
+  /**
+   * The run that the cancel button applies to: the run in progress, or a failed run that waits for its next attempt.
+   */
   #cancellable: RunReport | undefined;
 
   constructor(name: string, act: (action: PageAction, time?: number) => Promise<void>) {

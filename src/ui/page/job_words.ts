@@ -1,5 +1,6 @@
 /**
- * Text descriptions of a job and its runs.
+ * The texts that the page shows for a job and its runs. A _firing_ is a time at which a job was due. It may take
+ * several runs, which are its attempts.
  *
  * @module
  */
@@ -53,7 +54,7 @@ function pendingOf({ state, isCancelling, waiting, givenUp = [] }: JobReport): s
   ];
 }
 
-/** Names a firing that can be retried. */
+/** Returns the label of a firing that was given up, for the list of firings that can be retried. */
 export function givenUpTextOf({ at, isTriggered, isRetried }: FiringReport): string {
   return `${dateOf(at)}${isTriggered ? " · triggered" : ""}${isRetried ? " · retry pending" : ""}`;
 }
@@ -102,17 +103,20 @@ export function runTextsOf(run: RunReport): readonly string[] {
   return [dateOf(startedAt), ending, duration === null ? "" : formatDuration(duration), runner, errorOf(run)];
 }
 
-/** Formats a duration that is still changing. */
+/** Formats a duration without fractions of a second. It is for durations that keep changing while they are shown. */
 export function wholeSeconds(ms: number): string {
   return ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : formatDuration(ms);
 }
 
-/** Keeps only the largest unit. */
+/** Formats a duration with only its largest unit, such as "3 min" for 3 min 20 s. */
 function roughly(ms: number): string {
   return wholeSeconds(ms).split(" ", 2).join(" ");
 }
 
-/** Includes the day, because a firing can be months away, and the zone, because a schedule has its own. */
+/**
+ * Formats a time in the browser's time zone. The text includes the day, because a firing can be months away. It also
+ * names the zone, because the job's schedule may use a different one.
+ */
 export function dateOf(at: number): string {
   return new Date(at).toLocaleString(undefined, {
     month: "short",

@@ -10,11 +10,11 @@ import { JobRow } from "./job_row.ts";
 import { wholeSeconds } from "./job_words.ts";
 import { JOBS_SHOWN, type Overview, type PageAction } from "./overview.ts";
 
-/** The ms between two requests, and between a key press in the filter and the next request. */
+/** The delays before the next request for the jobs, in ms: after an answer, and after a key press in the filter. */
 const ASKING = { regular: 1000, typing: 150 } as const;
-/** The age in ms from which the list says how old it is. */
+/** Once the server's data is this many ms old, the list shows its age. */
 const NOTABLE_AGE = 5000;
-/** The ms for which the answer to a stored command stays. A refusal stays until the next command. */
+/** How long the confirmation of a command stays on the page, in ms. An error stays until the next command. */
 const RECEIPT_SHOWN = 8000;
 
 const RECEIPTS: Readonly<Record<PageAction, string>> = {
@@ -34,11 +34,14 @@ export class Jobs {
   readonly #filter = byId("jobs-filter");
   #rows = new Map<string, JobRow>();
   #offset = 0;
+  /**
+   * Counts requests and changes of the filter or offset. An answer is ignored if this has changed since its request.
+   */
   #asked = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #receiptTimer: ReturnType<typeof setTimeout> | undefined;
 
-  /** Begins to ask the server. */
+  /** Starts polling the server for the jobs. */
   constructor() {
     this.#filter.addEventListener("input", () => this.#turnTo(0, ASKING.typing));
     for (const [id, step] of [["jobs-back", -JOBS_SHOWN], ["jobs-forth", JOBS_SHOWN]] as const) {
@@ -60,7 +63,8 @@ export class Jobs {
   async #ask(): Promise<void> {
     clearTimeout(this.#timer);
     const asked = ++this.#asked;
-    // A forgotten tab must not keep the store busy.
+    // Stop polling while the tab is hidden, so that a forgotten tab causes no reads of the store. The listener for
+    // `visibilitychange` starts the polling again.
     if (page().hidden) return;
     const overview = await askJobs(this.#filter.value, this.#offset);
     if (asked !== this.#asked) return;
@@ -74,7 +78,8 @@ export class Jobs {
 
   async #act(action: PageAction, name: string, time?: number): Promise<void> {
     const trouble = await commandJob(action, name, time);
-    // Only a page without a member lists the voters. It cannot tell the members, who find the command at their next poll.
+    // `voters` is set only if the server has no member, and just reads the store. Such a server cannot notify the
+    // members of a command, so they find it only when they next poll the store.
     const delay = this.overview?.voters ? " The members learn of it within 25 s by default." : "";
     const answer = byId("jobs-answer");
     setText(answer, trouble ?? `${name} ${RECEIPTS[action]}.${delay}`);

@@ -26,6 +26,7 @@ import type { Clock } from "./words.ts";
 /** A lane's size in SVG units. The browser scales it to fit. */
 const WIDTH = 1000;
 const HEIGHT = 28;
+/** The least width of a leadership's bar in SVG units, so that a very short leadership is still visible. */
 const LEAST = 1.5;
 /** Width of a tick label in pixels. */
 const LABEL_WIDTH = 88;
@@ -40,21 +41,24 @@ const LAYERS = [
 
 type Layers = Readonly<Record<typeof LAYERS[number]["name"], Element>>;
 
-/** The visible part of a trace. */
+/** Which part of the trace, the cluster's history, the timeline shows, and how. */
 export interface Shown {
   readonly span: Span;
-  /** The end of the known data. */
+  /** The time up to which the trace has data, in ms. */
   readonly now: number;
   readonly clock: Clock;
   /** Whether the trace is still growing. Reports from different members may briefly be out of order. */
   readonly live: boolean;
   /** The cursor's time, or undefined to hide it. */
   readonly cursor: number | undefined;
-  /** Whether two simultaneous leaders violate safety. */
+  /** Whether the cluster promises at most one leader at a time. If so, two leaders are shown as a fault. */
   readonly exclusive: boolean;
 }
 
-/** How far live reports from two members may be out of order, in ms. */
+/**
+ * How far live reports from two members may be out of order, in ms. Overlaps within this last stretch of time are not
+ * shown yet, because the report that the old leader has stopped may still be on its way.
+ */
 const SETTLING = 1000;
 
 export class Lanes {
@@ -132,7 +136,7 @@ export class Lanes {
 
   #mark({ span, clock, now }: Shown): void {
     const most = Math.max(2, Math.floor(this.#axis.clientWidth / LABEL_WIDTH));
-    // Live ticks are relative to now, so they stay in place as time passes.
+    // In a live view, the tick marks show ages and not times of day, so they stay in place as time passes.
     const zero = clock === "simulated" ? 0 : now;
     const ticks = ticksOf({ from: span.from - zero, to: span.to - zero }, most);
     const labels = ticks.filter((tick) => zero === 0 || tick < 0).map((tick) => {

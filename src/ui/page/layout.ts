@@ -37,7 +37,10 @@ export function ringPoints(count: number, center: Point, radius: number): Point[
   });
 }
 
-/** Sizes members by weight, heaviest largest. Uses rank because weights can have any magnitude. */
+/**
+ * Returns a size from `least` to `most` for each weight. The size follows the weight's rank and not its value, because
+ * weights can have any magnitude.
+ */
 export function sizesByWeight(weights: readonly number[], least: number, most: number): number[] {
   const ranks = [...new Set(weights)].sort((one, other) => one - other);
   const highest = ranks.length - 1;
@@ -91,7 +94,7 @@ export function beliefSpans({ beliefs }: Pick<Track, "beliefs">, now: number): S
   return beliefs.filter(({ from }) => from <= now).map((belief) => ({ from: belief.from, to: endOf(belief, now) }));
 }
 
-/** Times that differ by less than this are considered equal. */
+/** Two leaderships that overlap by no more than this many ms do not count as overlapping. That is a rounding error. */
 const ROUNDING = 1e-3;
 
 /** Returns the spans in which two or more members considered themselves leader. */
@@ -116,7 +119,7 @@ export function overlapsOf(tracks: readonly Pick<Track, "id" | "beliefs">[], now
 const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 15_000, 30_000, 60_000, 120_000, 300_000];
 const HOUR = 3_600_000;
 
-/** Returns up to `most` round tick times. */
+/** Returns the times for up to `most` tick marks on an axis. They are multiples of a round step, such as 5 s. */
 export function ticksOf({ from, to }: Span, most: number): number[] {
   const wanted = (to - from) / most;
   const step = STEPS.find((each) => each >= wanted) ?? Math.max(600_000, Math.ceil(wanted / HOUR) * HOUR);

@@ -8,14 +8,17 @@ import { byId, html, setText } from "./dom.ts";
 import type { Note } from "./trace.ts";
 import { type Clock, formatTime } from "./words.ts";
 
-/** The most lines about members. */
+/** The most lines about members that the log shows. Lines about jobs come on top of these. */
 const SHOWN = 60;
 
 export class Log {
   readonly #list = byId("log");
   #drawn = "";
 
-  /** Renders the notes up to time `at`, which must be in chronological order, and among them those of the jobs. */
+  /**
+   * Renders the log. `notes` are the lines about members, in chronological order, of which those after time `at` are
+   * left out. `ofJobs` are the lines about jobs, which are merged in by time.
+   */
   show(notes: readonly Note[], at: number, clock: Clock, ofJobs: readonly Note[] = []): void {
     let end = notes.length;
     while (end > 0 && (notes[end - 1]?.at ?? 0) > at) end--;
@@ -38,7 +41,10 @@ export class Log {
   }
 }
 
-/** A job may have failed long before the page was opened. */
+/**
+ * Returns the date to print before a time, or "" if the time is today. The log needs dates because a job may have
+ * failed days before the page was opened.
+ */
 function dayUnless(today: string, at: number): string {
   const date = new Date(at);
   return date.toDateString() === today

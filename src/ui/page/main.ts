@@ -1,5 +1,6 @@
 /**
- * The page.
+ * Starts the page in the browser, and connects its components to their data. The page has four modes: the live view of
+ * one member, the jobs of a store, the interactive demo, and the playback of a recorded simulation.
  *
  * @module
  */
@@ -30,7 +31,7 @@ const WINDOWS = {
   recorded: { "everything": 0, "10 seconds": 10_000, "2 seconds": 2000 },
 } as const;
 
-/** Lets the user choose how much is shown. */
+/** Fills the menu in which the user chooses how much time the timeline shows. */
 function offer(windows: Readonly<Record<string, number>>, onChange: () => void): void {
   const select = byId("window");
   select.append(...Object.entries(windows).map(([label, ms]) => html("option", { value: String(ms) }, label)));
@@ -43,11 +44,13 @@ function showWitness(report: WitnessReport | undefined, at: number): void {
   for (const [part, text] of Object.entries(witnessOf(report, at))) setText(byId(`witness-${part}`), text);
 }
 
-/** All page components, which show one trace at one instant. */
+/**
+ * The components that draw the cluster. They all show the same instant of one trace, which is the cluster's history.
+ */
 class View {
   heading = NO_HEADING;
   trace = new Trace();
-  /** What was last shown. */
+  /** The state of the cluster that `show` last rendered. */
   scene: Scene | undefined;
   readonly lanes = new Lanes();
   readonly #clock: Clock;
@@ -121,7 +124,7 @@ function showVerdict(findings: Findings): void {
   entitle(title);
 }
 
-/** Shows the jobs of a store. */
+/** Runs the page for a server that has no member. It shows only the jobs that the store records, and their log. */
 function stored(): void {
   const [jobs, log] = [new Jobs(), new Log()];
   setText(byId("detail"), "as its store records it");
@@ -134,7 +137,10 @@ function stored(): void {
   }, REDRAW);
 }
 
-/** Runs the live view. A member's has jobs, and the demo's has buttons. */
+/**
+ * Runs the live view of a cluster. A member's page passes `jobs`, to show the list of jobs. The demo passes `act`, to
+ * give each member buttons.
+ */
 function live({ jobs, act }: { readonly jobs?: Jobs; readonly act?: Act }): void {
   const view = new View("wall", act);
   const clock = new ServerClock();

@@ -1,17 +1,24 @@
 /**
  * What the server says about the cluster's jobs when the page asks. Times are in ms since the Unix epoch.
  *
+ * A _firing_ is a time at which a job was due. It may take several runs, which are its attempts. A firing is _given up_
+ * when no more attempts will follow, and it then counts as _undone_ until it is retried, dismissed or replaced by a
+ * later run, for a week at most. A cancelled firing is not undone.
+ *
  * @module
  */
 
 import type { Note } from "./trace.ts";
 
-/** What the buttons do. */
+/** The commands that the page's buttons can give to a job. */
 export const PAGE_ACTIONS = ["trigger", "pause", "resume", "cancel", "retry"] as const;
 
 export type PageAction = typeof PAGE_ACTIONS[number];
 
-/** The actions that must name their target, so that a page that is out of date hits no other. */
+/**
+ * The actions that apply to one particular run or firing, each with the query parameter that identifies it by its time.
+ * Without that time, a page that is out of date could cancel or retry a different run than the one it shows.
+ */
 export const ACTION_TIMES: Readonly<Partial<Record<PageAction, { readonly field: string; readonly meaning: string }>>> =
   {
     cancel: { field: "started", meaning: "the start of its run" },
@@ -24,7 +31,7 @@ export const FAULTS = ["hung", "overdue", "failing"] as const;
 export type Fault = typeof FAULTS[number];
 export type JobState = Fault | "undone" | "paused" | "cancelled" | "retrying" | "running" | "ok" | "waiting" | "done";
 
-/** How many jobs are shown at once. Only their histories are read. */
+/** How many jobs the page lists at a time. The server reads the histories of only those jobs from the store. */
 export const JOBS_SHOWN = 20;
 
 /** What the page shows of a run. See `RunInfo`. */
@@ -39,7 +46,7 @@ export interface RunReport {
   readonly isCancelled?: true;
 }
 
-/** See `GivenUpFiring`. */
+/** What the page shows of a firing that was given up and can be retried. See `GivenUpFiring`. */
 export interface FiringReport {
   readonly at: number;
   readonly isTriggered: boolean;
@@ -60,9 +67,11 @@ export interface JobReport {
   readonly isCancelling?: true;
   readonly waiting?: RunReport;
   readonly givenUp?: readonly FiringReport[];
-  /** The newest first. */
+  /** The job's latest runs, the newest first. */
   readonly runs: readonly RunReport[];
-  /** Why `runs` has only the last run, or null. */
+  /**
+   * The error if the job's history could not be read, in which case `runs` may have only the last run. Otherwise null.
+   */
   readonly historyError: string | null;
 }
 
@@ -78,15 +87,19 @@ export interface Overview {
   readonly hasActions: boolean;
   readonly total: number;
   readonly paused: number;
-  /** The number of jobs with each fault, and the first few names. */
+  /** For each fault that some job has: how many jobs have it, and the names of the first few. */
   readonly faults: readonly { readonly fault: Fault; readonly count: number; readonly names: readonly string[] }[];
   /** The undone firings of all jobs with `catchUp: "all"`, the number of those jobs, and the first few names. */
   readonly undone: { readonly firings: number; readonly count: number; readonly names: readonly string[] };
-  /** The voters that the member does not hear. */
+  /**
+   * The voters that the member which serves the page does not hear, each with its state. Empty if there is no member.
+   */
   readonly absent: readonly string[];
-  /** The addresses of the recorded voters, or null if a member serves the page. */
+  /**
+   * The addresses of the voters in the witness's record, if the server only reads the store. Null if it has a member.
+   */
   readonly voters: readonly string[] | null;
-  /** How many jobs match the filter, and how many of those come before `jobs`. */
+  /** How many jobs match the filter. `offset` is how many of those come before the first one in `jobs`. */
   readonly found: number;
   readonly offset: number;
   readonly jobs: readonly JobReport[];
@@ -94,12 +107,15 @@ export interface Overview {
   readonly notes: readonly Note[];
 }
 
-/** Whether the run is a later attempt that is in progress. */
+/** Whether the run is in progress, and is a second or later attempt. */
 export function isRetry(run: RunReport | null | undefined): boolean {
   return run?.outcome === "running" && run.attempt > 1;
 }
 
-/** Returns the outcome for people. Programs get "failed" or "lost" for a cancelled run. */
+/**
+ * Returns the outcome to display. A cancelled run has the outcome "failed" or "lost" in the API, but is displayed as
+ * "cancelled".
+ */
 export function shownOutcome({ outcome, isCancelled }: RunReport): string {
   return isCancelled && (outcome === "failed" || outcome === "lost") ? "cancelled" : outcome;
 }
@@ -111,16 +127,25 @@ export function isFailing({ failures, last }: JobHealth): boolean {
   return failures > 0 && !isRetry(last) && !last?.isCancelled;
 }
 
-/** Whether a failed firing waits for another attempt, which explains why later ones are overdue. */
+/**
+ * Whether a failed firing waits for its next attempt. Later firings wait behind it, which explains why they are
+ * overdue.
+ */
 export function isHeldUp(job: JobHealth): boolean {
   return job.waiting !== undefined && isFailing(job);
 }
 
-/** Returns the undone firings that a summary counts. Unless `catchUp` is "all", a later firing takes their place. */
+/**
+ * Returns how many of a job's undone firings count as a problem. They count only with `catchUp: "all"`, where every
+ * firing must run. For any other job, the next firing makes up for those before it.
+ */
 export function owedFirings({ catchUp, undone = 0 }: { readonly catchUp?: "all"; readonly undone?: number }): number {
   return catchUp === "all" ? undone : 0;
 }
 
-/** The advice for jobs that are overdue and not running. A store does not record who declares a job. */
+/**
+ * The advice for jobs that are overdue and not running. It is only a guess, because the store does not record whether
+ * any member still declares a job.
+ */
 export const UNDECLARED_HINT =
   'An overdue job may no longer be declared by any member. If it is gone from the code, run "democracy jobs remove NAME".';

@@ -7,7 +7,7 @@
 import { byId, setAttribute, setText } from "./dom.ts";
 import { formatSimulated, type Span } from "./layout.ts";
 
-/** Returns the next or previous stop from `at`, or undefined if there is none. */
+/** Returns the first time in `stops` after `at`, or the last one before it, or undefined if there is none. */
 export function stopFrom(stops: readonly number[], at: number, forward: boolean): number | undefined {
   // Skip stops at the current position, or stepping would get stuck.
   const near = 0.5;
@@ -48,7 +48,7 @@ export class Player {
     this.#slider.value = String(Math.round(this.at));
   }
 
-  /** Describes the current position for screen readers. */
+  /** Displays the current position, and gives screen readers that position together with `text`. */
   tell(text: string): void {
     setText(byId("position"), formatSimulated(this.at));
     // During playback, constant updates would drown out other announcements.

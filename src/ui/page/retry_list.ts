@@ -1,5 +1,5 @@
 /**
- * The firings of one job that can be retried.
+ * The list of a job's firings (the times at which it was due) that were given up, each with a button to retry it.
  *
  * @module
  */

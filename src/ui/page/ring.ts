@@ -12,7 +12,7 @@ import { announcementOf, badgeOf } from "./words.ts";
 const CENTER: Point = { x: 220, y: 190 };
 const RADIUS = 128;
 const SIZE = { least: 19, most: 29 };
-/** With more members, the links would merge into a gray disc. */
+/** The most members for which working links are drawn. With more, the lines would merge into a gray disc. */
 const MOST_LINES = 12;
 /** Minimum time between a member's pulses, in ms. Pulsing on every heartbeat would flicker. */
 const CALM = 1000;
@@ -34,7 +34,7 @@ export class Ring {
   readonly #byId = new Map<string, Figure>();
   #drawn = "";
 
-  /** Shows a scene; `timeout` is the length of a lease. */
+  /** Draws the cluster at one instant. `timeout` is the length of a full lease, in ms. */
   show(scene: Scene, timeout: number): void {
     const { members } = scene;
     this.#arrange(members);
@@ -100,7 +100,8 @@ export class Ring {
 }
 
 function pulse(figure: Figure, sign: number): void {
-  // Seeking backward also triggers a pulse.
+  // `sign` is the time of the member's last heartbeat. If the user seeks backward in a recording, `passed` is negative,
+  // which also causes a pulse.
   const passed = sign - figure.pulsed;
   if (!Number.isFinite(sign) || (passed >= 0 && passed < CALM)) return;
   figure.pulsed = sign;

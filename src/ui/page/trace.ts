@@ -1,5 +1,6 @@
 /**
- * Reconstructs the state at any time from a list of changes.
+ * Reconstructs the state of the cluster at any time from a list of changes. A `Trace` is the whole history, a `Track`
+ * is the history of one member, and a `Scene` is the state at one instant. Times are in ms.
  *
  * @module
  */
@@ -28,16 +29,16 @@ export interface Track {
   weight: number;
   source: string;
   eligible: boolean;
-  /** As JSON. */
+  /** The member's metadata, as JSON. */
   metadata?: string;
-  /** Whether it is on the minority side of a deliberate partition. */
+  /** Whether the demo has cut the member off from the rest of the cluster. */
   apart: boolean;
   readonly beliefs: Belief[];
-  /** Its lease deadline after each renewal. */
+  /** The member's lease deadline after each renewal, or null where the deadline is unknown. */
   readonly leases: Step<number | null>[];
   readonly phases: Step<Phase>[];
   readonly follows: Step<string | null>[];
-  /** Its explanations for a missing leader. */
+  /** The member's explanations of why nobody leads. The value is null while it knows a leader. */
   readonly reasons: Step<string | null>[];
   /** The time of its last heartbeat. */
   beat: number;
@@ -48,7 +49,7 @@ export interface NamedLead {
   readonly name: string;
   readonly leader: string | null;
   readonly token: number | null;
-  /** Whether nobody stands in it any more, so that it needs no leader. */
+  /** Whether the election has no candidates any more, in which case a missing leader is not a fault. */
   readonly isIdle?: boolean;
   readonly at: number;
 }
@@ -92,7 +93,10 @@ export interface Scene {
   readonly vacantSince: number | undefined;
 }
 
-/** How long a departed member stays in a scene and on the timeline, in ms. A replaced member never returns. */
+/**
+ * How long a member that has gone is still shown in a scene and on the timeline, in ms. It must disappear in the end,
+ * because a member that was replaced by one with another id never returns.
+ */
 const LINGER = { scene: 10_000, timeline: 600_000 } as const;
 
 /** Retention limits. The oldest entries are evicted first. */
@@ -102,8 +106,9 @@ const KEPT = { members: 256, elections: 10_000, steps: 20_000, beliefs: 5_000, n
 export class Trace {
   readonly tracks = new Map<string, Track>();
   readonly notes: Note[] = [];
-  /** The named elections, by name; and how often they have changed. */
+  /** The latest state of each named election, by name. */
   readonly elections = new Map<string, NamedLead>();
+  /** How many changes `elections` has had, by which its table knows when to redraw. */
   electionChanges = 0;
   /** The latest report on the witness, if the cluster has one. */
   witness: WitnessReport | undefined;
@@ -239,7 +244,9 @@ function end({ beliefs }: Track, at: number): void {
   if (last !== undefined && last.to === undefined) last.to = Math.max(last.from, Math.min(at, last.until ?? at));
 }
 
-/** When a belief ended, as far as is known at `now`. */
+/**
+ * Returns when a leadership ended. If no end is recorded, returns its lease deadline or `now`, whichever is earlier.
+ */
 export function endOf({ to, until }: Belief, now: number): number {
   return to ?? Math.min(until ?? now, now);
 }

@@ -7,13 +7,13 @@
 import { type Fault, type Overview, UNDECLARED_HINT } from "./overview.ts";
 import type { Scene } from "./trace.ts";
 
-/** What the page knows. */
+/** Everything that the page knows, from which the verdict is derived. */
 export interface Findings {
-  /** Undefined until the server has answered. */
+  /** The server's report on the jobs. Undefined until the server has answered. */
   readonly overview: Overview | undefined;
-  /** Whether the server has stopped answering, so that the rest is out of date. */
+  /** Whether the server has stopped answering, in which case the other fields are out of date. */
   readonly isLost: boolean;
-  /** Undefined if no member serves the page. */
+  /** The current members and leaders. Undefined if the server has no member, and only reads the store. */
   readonly scene?: Pick<Scene, "leaders" | "members">;
   readonly isWitnessAway?: boolean;
 }
@@ -21,7 +21,7 @@ export interface Findings {
 export interface Verdict {
   readonly tone: "good" | "bad" | "plain";
   readonly title: string;
-  /** A line for each problem that has more to say than its part of the title. */
+  /** Further lines that explain the problems in the title. A problem that needs no explanation has no line. */
   readonly details: readonly string[];
   readonly summary: string;
 }
@@ -88,7 +88,10 @@ function summaryOf({ scene, overview }: Findings): string {
   return parts.join(" · ");
 }
 
-/** Says that all is well only if the page has heard so from its server. */
+/**
+ * Returns the headline and details for the top of the page. It says that all is well only if the server has answered
+ * and reported no problem, and never merely because nothing is known.
+ */
 export function verdictOf(findings: Findings): Verdict {
   const { overview, isLost } = findings;
   if (isLost) {

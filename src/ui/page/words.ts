@@ -1,5 +1,5 @@
 /**
- * Text descriptions of a scene.
+ * The texts that the page shows for a `Scene`, which is the state of the cluster at one instant.
  *
  * @module
  */
@@ -67,7 +67,7 @@ export function headlineOf(scene: Scene, clock: Clock): { readonly title: string
       detail: scene.members.length === 0 ? "No member is known" : `for ${formatDuration(since)}`,
     };
   }
-  // An overlap begins when the second leader starts.
+  // With several leaders, show the time since the second of them began, because that is when the overlap began.
   const begins = leaders.map(({ belief }) => belief?.from ?? at).sort((one, other) => one - other);
   const from = begins[1] ?? leader.belief.from;
   const since = `since ${formatTime(from, clock)}, for ${formatDuration(at - from)}`;
