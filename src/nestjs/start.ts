@@ -5,7 +5,6 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
-import { closestTo } from "../base/closest.ts";
 import { describe } from "../base/errors.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
@@ -71,18 +70,10 @@ function optionsOf({ options }: Mark): object {
   return options;
 }
 
-function checkNames(options: object, known: readonly string[]): void {
-  const unknown = Object.keys(options).find((key) => !known.includes(key));
-  if (unknown === undefined) return;
-  const meant = closestTo(unknown, known);
-  const { message } = DECLARE.wrongType("options", `among ${known.join(", ")}`, unknown);
-  throw new TypeError(meant === undefined ? message : `${message}. Did you mean "${meant}"?`);
-}
-
 function scheduledTask(method: MarkedMethod, { democracy, store, timeZone }: Setting): Task | undefined {
   const given: ScheduledOptions = optionsOf(method);
   checkCronArguments(method.argument, given);
-  checkNames(given, Object.keys(SCHEDULED_OPTIONS));
+  DECLARE.known(given, Object.keys(SCHEDULED_OPTIONS));
   const { name = method.path, disabled, timeZone: _zone, utcOffset: _offset, waitForCompletion: _waits, ...rest } =
     given;
   if (disabled) return undefined;
@@ -110,7 +101,7 @@ function onceTask(method: MarkedMethod, { democracy, store }: Setting): Task {
 
 function leadingTask(method: MarkedMethod, { democracy, host }: Setting): Task {
   const options = optionsOf(method);
-  checkNames(options, ["backoff"]);
+  DECLARE.known(options, ["backoff"]);
   return {
     async start(): Promise<void> {
       const ended = democracy.whileLeading(method.work, options);

@@ -5,6 +5,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { isMember, type PageStore } from "./board.ts";
 import { type NodeRequest, type NodeResponse, pageRequestOf, sendTo } from "./node_http.ts";
@@ -103,7 +104,7 @@ function hasActionsIn(options: PageOptions): boolean {
     throw new TypeError(`Cannot create the page: "${label}" must be ${must}, got ${describe(value)}`);
   };
   if (typeof options !== "object" || options === null) refuse("options", "an object", options);
-  const { actions = false, ...others } = options;
-  for (const name of Object.keys(others)) refuse("options", "among actions", name);
+  new Checks("create the page").known(options, ["actions"]);
+  const { actions = false } = options;
   return typeof actions === "boolean" ? actions : refuse("actions", "true or false", actions);
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
+import { LinkedController } from "../../base/abort.ts";
 import { BOUNDS } from "../../base/limits.ts";
 import { JOIN } from "../../base/checks.ts";
 import { withoutPasswords } from "../../base/passwords.ts";
@@ -42,9 +42,8 @@ export function readCheck(values: Values, environment: Environment): HealthCheck
 }
 
 async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Promise<CheckFailure | undefined> {
-  const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(), timeout);
-  const callOff = onAbort(stop, () => limit.abort());
+  const limit = new LinkedController(stop);
+  limit.abortAfter(timeout, "The check has timed out");
   try {
     await probe(limit.signal);
     return undefined;
@@ -52,8 +51,7 @@ async function failureOf(probe: Probe, timeout: number, stop: AbortSignal): Prom
     if (limit.signal.aborted) return { kind: "failed", reason: `no result within ${timeout} ms` };
     return { kind: error instanceof NotStartedError ? "unstartable" : "failed", reason: reasonOf(error) };
   } finally {
-    clearTimeout(timer);
-    callOff();
+    limit.release();
   }
 }
 

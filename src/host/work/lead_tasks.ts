@@ -4,7 +4,7 @@
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
+import { LinkedController } from "../../base/abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
 
@@ -18,7 +18,7 @@ export interface LeadContext {
 
 /** The tasks that run while this member leads. */
 export class LeadTasks {
-  readonly #running = new Set<{ readonly token: number; readonly controller: AbortController }>();
+  readonly #running = new Set<{ readonly token: number; readonly controller: LinkedController }>();
   readonly #clock: Clock;
 
   constructor(clock: Clock = SYSTEM_CLOCK) {
@@ -41,10 +41,9 @@ export class LeadTasks {
     options: { readonly signal: AbortSignal | undefined; readonly holds: () => boolean; readonly wait: () => number },
   ): Promise<Result> {
     const { signal, holds, wait } = options;
-    const controller = new AbortController();
+    const controller = signal === undefined ? new LinkedController() : new LinkedController(signal);
     const task = { token, controller };
     this.#running.add(task);
-    const callOff = signal && onAbort(signal, () => controller.abort(signal.reason));
     const watch = (): void => {
       if (holds()) stopWatching = this.#clock.after(wait(), watch);
       else controller.abort(lost(token, "lease-expired"));
@@ -54,7 +53,7 @@ export class LeadTasks {
       return await work({ token, signal: controller.signal });
     } finally {
       stopWatching();
-      callOff?.();
+      controller.release();
       this.#running.delete(task);
     }
   }
