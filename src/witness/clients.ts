@@ -26,7 +26,10 @@ export function replyText(value: unknown): string {
   throw new TypeError(`the client returned ${describe(value)} in place of a text`);
 }
 
-/** Finds the driver's own class by one of its methods, because the constructor of a subclass may take anything. */
+/**
+ * Returns the most basic class in the prototype chain of `value` that defines `method`. That is the driver's own class
+ * and not the application's subclass, whose constructor may take other arguments.
+ */
 export function driverClassOf<Class>(value: unknown, method: string): Class | undefined {
   const prototype = Object.getPrototypeOf(value);
   if (prototype === null) return undefined;

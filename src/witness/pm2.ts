@@ -11,15 +11,19 @@ import type { Attachment } from "../host/seams.ts";
 
 /** https://pm2.keymetrics.io/docs/usage/signals-clean-restart/ */
 const PM2_KILL_TIMEOUT = 1600;
-/** One for the default `patience`, three to be replaced, and two for the last write. */
+/**
+ * How many times its `timeout` a member may need to close: one to wait for its work (the default `patience`), three for
+ * another member to replace it, and two for its last write.
+ */
 export const TIMEOUTS_TO_CLOSE = 6;
 
-// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
+// Marks the settings of a member that has been warned. It is in the global symbol registry, because the npm package has
+// a copy of this module in each entry point.
 const WARNED = Symbol.for("@polis/democracy/warned-of-pm2");
 
 /**
- * Returns PM2's `kill_timeout` if it is under `needed`, but only once for the member that has these `settings`. PM2
- * passes its own settings as variables.
+ * Returns PM2's `kill_timeout` in ms if it is less than `needed`, but only once for the member that has these
+ * `settings`. PM2 passes its configuration to the process as environment variables.
  */
 export function killTimeoutToWarnOf(settings: object, needed: number): number | undefined {
   const mayRead = (variable: string): boolean => isGranted({ name: "env", variable });

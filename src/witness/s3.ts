@@ -65,12 +65,16 @@ export function s3(client: string | URL | S3Client | undefined, options: S3Optio
   return storeWitness("s3", client, checked, (own) => throughClient(own, options));
 }
 
-/** The client is not copied, which would lose its middleware and agents. Aborting a request closes its socket anyway. */
+/**
+ * Returns the function that loads a connector for the application's client. The client is used as it is, because a copy
+ * would lose its middleware and agents. The witness can still close a hanging socket, by aborting the request.
+ */
 function throughClient(client: S3Client, { bucket, prefix = "", driver }: S3Options): () => Promise<Connector> {
   if (!hasMethods(client, "send") || Object(client.config).serviceId !== "S3") {
     throw clientError("s3", "or an S3Client of the package @aws-sdk/client-s3", client);
   }
-  // This refuses the ARN of a Multi-Region Access Point, whose buckets each check a condition on their own.
+  // This also refuses the ARN of a Multi-Region Access Point. Each of its buckets checks a write's condition on its
+  // own, so two members could both succeed.
   if (typeof bucket !== "string" || !BUCKET_NAME.test(bucket)) {
     throw new TypeError('s3() with a client needs "bucket": a name such as "acme-state", not a URL or an ARN');
   }

@@ -20,14 +20,18 @@ import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import type { ThreadStore } from "./thread_main.ts";
 
-/** A client of Redis may have selected another database since its last witness, and the other clients are not copied. */
+/**
+ * The stores for which all witnesses made from one client share their connections. A Redis client may have selected
+ * another database between two witnesses, and with S3 and Deno KV the witness opens no connections of its own.
+ */
 const CACHED_KINDS: readonly StoreUrl["kind"][] = ["postgres", "mysql", "mongodb"];
-/** The connections that each client has led to, by the place of the records. */
+/** For each client of the application, the shared connections, by the server, schema and table that they use. */
 const COPIES_BY_CLIENT = new WeakMap<object, Map<string, StoreConnection>>();
 
 /**
- * Returns the witness for a URL or for the application's client. `onClient` checks that client, and returns the way to
- * load its connector. `urlOf` names its server for errors. Throws a TypeError that quotes nothing. The options are validated.
+ * Returns the witness for a URL or for the application's client. `onClient` checks the client, and returns the function
+ * that loads its connector. `urlOf` names the client's server for error messages. The options must be validated. Throws
+ * a TypeError, which never quotes the URL.
  */
 export function storeWitness<Client extends object>(
   kind: StoreUrl["kind"],
@@ -42,7 +46,9 @@ export function storeWitness<Client extends object>(
   return withProofs(clientWitness(given, urlOf?.(given) ?? { kind }, options, onClient(given)), options, false);
 }
 
-/** A program may make a witness for each request, so those of one client share their connections. */
+/**
+ * Returns the witness for a client. A program may make one for each request, so those of one client share connections.
+ */
 function clientWitness(
   client: object,
   store: Pick<StoreUrl, "kind">,
@@ -77,6 +83,7 @@ function urlWitness(
     (connect ?? await loadDriver(kind))(url, options, (destination) => thread.noteDestination(destination));
   const connection = new StoreConnection(url, load, shareBeside(thread));
   const witness = withProofs(connection, options, false);
-  // An imported package cannot pass to another thread.
+  // Offer the witness's thread only without the option `driver`, because an imported package cannot be sent to a
+  // worker.
   return connect === undefined ? withTraits(witness, { thread }) : witness;
 }

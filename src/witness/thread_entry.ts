@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Returns its URL. The extension differs between the source and a published copy. */
+/** Returns the URL of `thread_main`, whose extension differs between the source and a published copy. */
 export function threadEntry(): string {
   const { url } = import.meta;
   return new URL(`./thread_main${url.slice(url.lastIndexOf("."))}`, url).href;

@@ -1,5 +1,6 @@
 /**
- * The entry point of the thread for `local()` and for a store's URL.
+ * The entry point of the witness's thread, a worker that reads and writes the record while the application's thread is
+ * blocked. It serves `local()` and the stores that were given as a URL.
  *
  * @module
  */
@@ -19,7 +20,8 @@ export type ThreadStore = { readonly directory: string | undefined } | ({ readon
 serveWitness<ThreadStore>(async ({ store, taken }) => {
   if (!("url" in store)) return folderWitness(store.directory);
   const connect = await loadDriver(store.url.kind);
-  // The thread has one connection at a time.
+  // Identifies the server that the connection has reached. One variable is enough, since this thread has one
+  // connection.
   let destination: string | undefined;
   const load = (): Connector => connect(store.url, store, (found) => destination = found);
   const connection = new StoreConnection(store.url, load, shareOfThread(taken));

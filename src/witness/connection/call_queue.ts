@@ -1,5 +1,6 @@
 /**
- * The calls that wait for a connection. Here they fill no client, and can be taken back.
+ * The calls that wait for a connection. They wait here and not in a driver's queue, so that they can be ordered by
+ * urgency, and withdrawn when their caller aborts.
  *
  * @module
  */
@@ -7,10 +8,13 @@
 import type { Priority } from "../../base/store_calls.ts";
 import type { PoolLink } from "./link.ts";
 
-/** The most calls that wait. A job has about two at a time. */
+/** The most calls that may wait. It allows for many jobs, each of which has about two calls open at a time. */
 export const QUEUE_LENGTH = 65_536;
 
-/** "blocked" is for a key whose last call has held a connection in vain. */
+/**
+ * The queue that a call waits in: that of its priority, or "blocked" if an earlier call for its key held a connection
+ * for long and then failed. The blocked calls share one connection, so that they cannot hold up the others.
+ */
 export type Lane = Priority | "blocked";
 
 const LANES: readonly Lane[] = ["voters", "lease", "job", "blocked", "history"];
@@ -20,11 +24,11 @@ export interface Call {
   readonly action: "read" | "swap";
   readonly key: string;
   lane: Lane;
-  /** When it first met a lock, in monotonic ms. */
+  /** When the call first failed on another session's lock, in monotonic ms. Undefined if it never has. */
   lockedAt?: number;
-  /** Whether its caller has had an error, as after an abort. */
+  /** Whether the call's promise has been rejected, as by an abort. It is then never queued again. */
   isRejected: boolean;
-  /** Sends it, and gives its caller the answer. */
+  /** Sends the call, and resolves its promise with the answer. If this rejects, the pool retries or calls `reject`. */
   run(link: PoolLink): Promise<void>;
   reject(error: unknown): void;
 }
@@ -34,7 +38,7 @@ export function isUrgent({ lane }: Call): boolean {
   return lane === "voters" || lane === "lease";
 }
 
-/** Calls leave by their lane, and within a lane in order. */
+/** A priority queue. Calls leave in the order of `LANES`, and within a lane in the order of their arrival. */
 export class CallQueue {
   /** Each call, with the time at which it came. */
   readonly #lanes = new Map(LANES.map((lane) => [lane, new Map<Call, number>()]));
@@ -53,7 +57,7 @@ export class CallQueue {
 
   delete(call: Call): void {
     const calls = this.#of(call.lane);
-    // An old Map keeps all that has passed through it until a full collection.
+    // Replace an emptied Map. A long-lived one keeps its deleted entries in memory until a full garbage collection.
     if (calls.delete(call) && calls.size === 0) this.#lanes.set(call.lane, new Map());
   }
 

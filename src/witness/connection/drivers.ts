@@ -1,5 +1,5 @@
 /**
- * Loads the package through which a URL is reached. These are optional peer dependencies.
+ * Loads the npm package that connects to a store's URL. These drivers are optional peer dependencies.
  *
  * @module
  */
@@ -61,7 +61,10 @@ export function throughDriver(kind: StoreUrl["kind"], module: unknown): Connect 
   throw new TypeError(`Cannot join: "driver" must be the imported package ${STORE_KINDS[kind].packages.join(" or ")}`);
 }
 
-/** Logs in again with the password's other reading, if there is one and Postgres or Redis refuses the first. */
+/**
+ * If a URL's `password` parameter has a +, it may mean a plus or a space. This tries the plus first, and the space if
+ * Postgres or Redis refuses the login.
+ */
 function withEitherPassword(connect: Connect): Connect {
   return (url, ...rest) => {
     const first = connect(url, ...rest);
@@ -83,7 +86,10 @@ export function exportsOf(module: unknown): unknown {
   return Object(module).default ?? module;
 }
 
-/** The runtimes' codes and words differ, but all quote the name. A broken package lacks something else. */
+/**
+ * Whether an import failed because the package is not installed. The runtimes' codes and messages differ, but all quote
+ * the package's name. If an installed package is broken, the error names some other module.
+ */
 function isAbsent(error: unknown, name: string): boolean {
   return new RegExp(`['"]${name}['"]`, "u").test(String(Object(error).message));
 }

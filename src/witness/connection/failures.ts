@@ -1,5 +1,5 @@
 /**
- * Words the failure of a call: with the server and the remedy, and without the password.
+ * Builds the error for a failed call. It names the server and a remedy, and never contains the password.
  *
  * @module
  */
@@ -33,7 +33,7 @@ export function withoutLogin(error: unknown): unknown {
   return error;
 }
 
-/** Whether an error, or one of its causes, is a refusal by this kind of store that no waiting ends. */
+/** Whether an error, or one of its causes, is a refusal that retrying cannot cure, such as a wrong password. */
 export function isDeniedBy(kind: StoreKind, error: unknown): boolean {
   return error instanceof Error && (kind.isDenial(error) || isDeniedBy(kind, error.cause));
 }

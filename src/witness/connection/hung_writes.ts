@@ -1,6 +1,7 @@
 /**
- * Keeps writes from piling up on a server of SQL. Neither a time limit nor a close ends a commit that waits for a replica,
- * and cancelling it would show a write that a failover can lose.
+ * Keeps writes from piling up on an SQL server whose synchronous replica is away. A commit that waits for that replica
+ * is ended neither by a time limit nor by closing its connection, so every retry would occupy one more session.
+ * Cancelling the commit is no way out, because that makes a write visible that a failover can still lose.
  *
  * @module
  */
@@ -8,12 +9,16 @@
 import { randomUUID } from "node:crypto";
 import { ignore } from "./link.ts";
 
-/** Returns a comment by which one store object finds its statements among the server's sessions. */
+/** Returns a random SQL comment. A witness puts it in its statements, to find them in the server's list of sessions. */
 export function statementTag(): string {
   return `/* democracy ${randomUUID().slice(0, 13)} */`;
 }
 
-/** Returns the check that precedes each write of a connection. It passes on a server that hides its sessions. */
+/**
+ * Returns a check to run before each write of a connection. It throws while `findHung` finds an earlier write that
+ * hangs, and stops asking once it has found none. If `findHung` fails, as on a server that hides its sessions, the
+ * check passes.
+ */
 export function hungWriteCheck(findHung: () => Promise<unknown>): () => Promise<void> {
   let isClear = false;
   return async () => {

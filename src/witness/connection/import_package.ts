@@ -1,6 +1,6 @@
 /**
- * Imports a driver. The copy of the witness's thread that the npm package embeds replaces this file (see
- * scripts/npm/loaders.ts).
+ * Imports a driver. The npm package embeds the code of the witness's worker thread, and in that copy this file is
+ * replaced (see scripts/npm/loaders.ts).
  *
  * @module
  */

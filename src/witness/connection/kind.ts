@@ -18,21 +18,31 @@ export interface StoreKind {
   readonly prefixes: readonly string[];
   /** The environment variable that usually holds its URL. */
   readonly variable: string;
-  /** Whether it can lose a text by itself. */
+  /** Whether the store can lose a record by itself, as Redis can. The option `patient` then defaults to true. */
   readonly isPatient?: boolean;
   /** The npm packages that can reach it, the preferred one first. */
   readonly packages: readonly string[];
-  /** A command that Deno runs straight from a registry has no project to install anything in, so it fetches this. */
+  /**
+   * The driver's `npm:` specifier. The `democracy` command imports it when Deno runs the command straight from a
+   * registry, where there is no project to install a package in.
+   */
   readonly fetched: string;
   /** Returns the runtime's own driver, if it has one. Throws a WitnessError if that is switched off. */
   builtIn?(): unknown;
-  /** Parses a text that has one of the prefixes. Throws a TypeError that begins with `label` and quotes nothing. */
+  /**
+   * Parses a URL that has one of the prefixes. Throws a TypeError that begins with `label`, and that quotes no part of
+   * the URL, which may hold a password.
+   */
   readUrl(text: string, label: string): StoreUrl;
-  /** Validates the names that place the records, or throws a TypeError or RangeError. Absent if the store takes none. */
+  /**
+   * Validates the options `schema` and `table`, or throws a TypeError or RangeError. Absent if the store takes neither.
+   */
   readTable?(options: TableOptions): TableOptions;
   /** Returns the way to connect with the exports of a package, or undefined if they are no driver of this store. */
   through(driver: unknown): Connect | undefined;
-  /** Whether a driver's error is a refusal that no waiting ends: of the login, of a right, or of the database's name. */
+  /**
+   * Whether a driver's error is one that retrying cannot cure: a refused login, a missing right or an unknown database.
+   */
   isDenial(error: Error): boolean;
   /** Whether a parameter can hold a secret, although its name does not say so. */
   hidesSecret?(name: string, value: string): boolean;

@@ -1,5 +1,6 @@
 /**
- * A store provides a way to open one connection, and the calls on it. `Pool` decides when to do either.
+ * The contract between a store's adapter and `Pool`. The adapter provides a `Connector`, which opens one connection,
+ * and a `Link`, the calls on that connection. The pool decides when to open, to call and to close.
  *
  * @module
  */
@@ -16,43 +17,48 @@ import type { StoreUrl } from "./store_url.ts";
 
 /** What the pool knows of an open connection. */
 export interface PoolLink {
-  /** How many calls it takes together, if more than one. */
+  /** How many calls the pool may start on the connection at once. Defaults to 1. */
   readonly batchSize?: number;
 }
 
-/** The calls on one connection. None writes after its signal has aborted, or rejects while the server works on it. */
+/**
+ * The calls on one connection. A call must not start a write after its signal has aborted. It must not reject while the
+ * server is still working on it, because the pool would then take the connection for free.
+ */
 export interface Link extends PoolLink, Pick<Witness, "read" | "swap"> {
   /** Whether the witness has yet to create its table, which its first read does. */
   lacksTable?(signal: AbortSignal): Promise<boolean>;
 }
 
-/** What a connection knows of its owner. */
+/** What the pool gives to each connection that it opens. */
 export interface Owner {
   /** Aborts when the connection must close, also during or after a failed login. */
   readonly closed: AbortSignal;
   /**
-   * `CONNECTING_TIME`, stretched while this thread is busy. It is for a driver that cannot use {@linkcode inLoginTime},
-   * because its own limit also makes it try another host or give a reason.
+   * The time limit for connecting, in ms: `CONNECTING_TIME`, or more while this thread is often blocked. It is for
+   * drivers that need their own timeout to try another host or to report a reason. The others use {@linkcode
+   * inLoginTime}.
    */
   readonly connectingTime: number;
   /** Says that the connection has ended by itself, or should be replaced. */
   onLost(): void;
-  /** Each member logs each message once. */
+  /** Logs a warning through every member that uses the store, once for each distinct message. */
   warn(message: string): void;
 }
 
-/** Opens the connections of one store object. */
+/** Opens the connections to one store. */
 export interface Connector<Opened = Link> {
   open(owner: Owner): Opened | Promise<Opened>;
-  /** Returns the ms for which the server has asked to be left alone with this error, or 0. */
+  /** If this error carries the server's request for a pause, such as `Retry-After`, returns its ms. Otherwise 0. */
   retryAfter?(error: unknown): number;
   /** Returns a warning for the start of a member, if there is one. */
   advice?(): string | undefined | Promise<string | undefined>;
 }
 
 /**
- * Learns where a connection has really gone, before its login, and gets undefined when it closes. Two connections with
- * the same destination reach the same store. Only a driver that shows its socket calls this.
+ * Called before a connection's login with a digest of the server and the user that it has really reached, and with
+ * undefined when it closes. Two threads compare these to confirm that they use the same store. Only a driver that
+ * exposes its socket calls this.
  */
 export type OnDestination = (destination: string | undefined) => void;
 
@@ -74,15 +80,21 @@ export class LockedError extends Error {
 
 /** How long a client may take to connect, in ms. */
 export const CONNECTING_TIME = 5000;
-/** How long the server may work on a statement, in ms. It has stopped before the pool gives up on the connection. */
+/**
+ * How long the server may work on a statement, in ms. This is shorter than the pool's wait for an answer, so the server
+ * has stopped by the time that the pool drops the connection.
+ */
 export const STATEMENT_TIME = 5000;
 /** How long a driver has to say goodbye to its server, in ms. */
 export const CLOSING_TIME = 25;
 
-/** After this many ms on the application's connections, the witness tries again to get its own. */
+/**
+ * How long a witness that had to borrow the application's connections waits before it tries to open its own again, in
+ * ms.
+ */
 export const BORROWING_TIME = 60_000;
 
-/** Its timers do not keep the process alive. */
+/** The system's clock, with timers that do not keep the process alive. */
 export const UNHELD_CLOCK: Clock = {
   ...SYSTEM_CLOCK,
   after(ms, run): () => void {
@@ -94,21 +106,33 @@ export const UNHELD_CLOCK: Clock = {
 /** A login has taken too long. */
 export class LateLoginError extends Error {}
 
-/** Limits a login. That takes many turns of this thread, so the time in which it is blocked does not count. */
+/**
+ * Rejects with a LateLoginError if `login` takes more than `ms`. Time in which this thread is blocked does not count,
+ * because a login needs many turns of the event loop.
+ */
 export async function inLoginTime<Result>(login: Promise<Result>, ms: number = CONNECTING_TIME): Promise<Result> {
   if (await endsWithin(login, ms, runningTime(UNHELD_CLOCK))) return login;
   throw new LateLoginError(`no answer within ${ms} ms`);
 }
 
-/** A client without an error listener ends the process when its server restarts. The next call reports the failure. */
+/**
+ * Does nothing. It serves as a client's "error" listener, without which a restart of the server would end the process.
+ * The next call reports the failure.
+ */
 export function ignore(): void {}
 
-/** Drivers wait for the server to close, which a silent one never does. An application's own socket may be any stream. */
+/**
+ * Destroys a socket after `CLOSING_TIME`. Drivers wait for the server to close its side, which a silent server never
+ * does. The type is partial because an application can supply any stream as the socket.
+ */
 export function destroySoon(socket: Partial<Socket> | undefined): void {
   setTimeout(() => socket?.on?.("error", ignore).destroy(), CLOSING_TIME).unref();
 }
 
-/** Connects in one of several ways. If that fails, what it has opened is closed, and the owner can try the next. */
+/**
+ * Runs one attempt to connect, with its own `closed` signal. If the attempt fails, whatever it has opened is closed,
+ * and `owner` is unaffected, so the caller can try another way.
+ */
 export async function tryOpening<Opened>(
   owner: Owner,
   open: (owner: Owner) => Opened | Promise<Opened>,

@@ -1,6 +1,7 @@
 /**
- * A + in a URL's parameter is a space to the drivers, and a plus to earlier releases. It stays a plus unless that cannot
- * work, so that no URL comes to name another database.
+ * Decides whether a + in a URL's parameter means a plus or a space. The drivers read a space, but released versions of
+ * this library read a plus. So that no working URL comes to name another database, it stays a plus unless that cannot
+ * work.
  *
  * @module
  */
@@ -13,7 +14,7 @@ const FILE_PARAMETER = /^(?:ssl(?:rootcert|cert|key|identity)|tls\w+File)$/iu;
 /** Chooses between the two readings of a parameter's value. */
 export function plusOrSpace(name: string, plus: string, space: string): string {
   if (plus === space) return plus;
-  // Between the switches of Postgres, and in the JSON or the certificates of mysql2.
+  // A plus cannot work between the switches in Postgres's `options`, or in the JSON or PEM syntax of mysql2's `ssl`.
   if (name === "options") return /^\+|(?:^| )-c\+|\+-[-c]/u.test(plus) ? space : plus;
   if (name === "ssl") return /-BEGIN\+|":\+/u.test(plus) ? space : plus;
   const exists = (path: string): boolean => optional({ name: "read", path }, () => statSync(path)) !== undefined;

@@ -1,8 +1,14 @@
 /**
- * The one owner of a store object's connections and calls. Times are in ms.
+ * Owns the connections to one store, and decides when each call is sent. Times are in ms.
  *
- * A connection keeps its place until the server has answered, even if the caller has left. Only silence that outlasts
- * the server's own time limits frees the place without an answer. So the server's count agrees with this one.
+ * Calls wait in _lanes_ by urgency (see `call_queue.ts`). The most urgent, "voters", is for the cluster's record, on
+ * which leadership depends. A connection is connecting, idle or serving calls. It is _overdue_ once it has waited
+ * `OVERDUE_AFTER` for the server, and is dropped as _silent_ after `silenceTimeout()`. Such waits are measured in _the
+ * pool's time_, which stands still while this thread is blocked.
+ *
+ * A connection counts against the limit until the server has answered, even if the caller has aborted. Only a silence
+ * that outlasts the server's own time limits ends that without an answer. So the server does not see more connections
+ * at work than the pool counts.
  *
  * @module
  */
@@ -19,18 +25,27 @@ import { untraced } from "../../base/tracing.ts";
 const OVERDUE_AFTER = 750;
 /** While calls are open, the pool looks at them this often. */
 const POOL_TICK = 100;
-/** What one tick leaves of the memory of a busy thread, and the bound of that memory. */
+/** `#slowness` is multiplied by `decay` at each tick, and never exceeds `most`. */
 const SLOWNESS = { decay: 0.8, most: 50 };
-/** A shorter wait in the queue is not worth one of the server's connections. */
+/** How long a call must have waited in the queue before the pool opens a further connection for it. */
 const GROW_AFTER = 300;
-/** The pauses between attempts to connect, and the time without an attempt after which they start anew. */
+/** The backoff between attempts to connect. It returns to `first` after `reset` ms without an attempt. */
 const CONNECTING_PAUSE = { first: 100, longest: 1000, reset: 5000 };
 const LOCKED_PAUSE = { first: 10, longest: 1000 };
-/** The last connection outlasts the pause between a voter's reads. Without a member, nothing else would close it. */
+/**
+ * How long an idle connection stays open. The last one outlasts the pause between a voter's reads. If no member uses
+ * the store, connections close soon, because no member's `close()` will do it.
+ */
 const IDLE_TIME = { last: 60_000, others: 5000, memberless: 500 };
-/** Any error may mean a replica, so it closes its connection. Not before this age, or each bad record would cost a login. */
+/**
+ * A failed call retires its connection, because the server may have become a replica. But the connection is kept until
+ * it has this age, or every call for a bad record would cost a new login.
+ */
 const LEAST_AGE = 2000;
-/** Calls fail during a server's pause, but wait in its last ms. That exceeds a voter's retry, so one is sent at its end. */
+/**
+ * While the server has asked for a pause, calls fail at once, except in this last part of the pause, where they wait.
+ * It is longer than a voter's delay between retries, so that a call is ready to go when the pause ends.
+ */
 const PAUSE_WAIT = 3000;
 
 /** What the pool needs to know of the members. */
@@ -38,11 +53,11 @@ export interface PoolUsers {
   /** How long a connection may leave its calls unanswered before the pool drops it, in ms. */
   silenceTimeout(): number;
   mostConnections(): number;
-  /** Told how many there are. */
+  /** Called with the number of connections whenever that changes. */
   onConnections?(count: number): void;
   hasMembers(): boolean;
   warn(message: string): void;
-  /** Told of a failure that concerns more than one job. */
+  /** Called for a failure that is likely to affect the whole store, and not only one job's record. */
   onFailure(error: unknown): void;
 }
 
@@ -55,7 +70,7 @@ interface Connection {
   calls: readonly Call[];
   /** When it last got or finished a call, in the pool's time. */
   activeAt: number;
-  /** From when it takes no more calls. */
+  /** The clock's time from which it is closed as soon as it is idle. Infinity until a call fails or it is lost. */
   retiresAt: number;
   cancelTimer(): void;
 }
@@ -70,19 +85,29 @@ export class Pool {
   readonly #pauses = new ServerPauses();
   /** Bounds the pool's own retries after a lock. The caller of any other failure decides whether to try again. */
   readonly #lockRetries = new SharedBackoff();
-  /** The keys whose calls share one connection, each with the action whose success ends that. */
+  /**
+   * The keys whose calls go to the lane "blocked", because a call for them was overdue and then failed. A key is
+   * removed when a call with the same action succeeds.
+   */
   readonly #blocked = new Map<string, Call["action"]>();
   #connections: Connection[] = [];
-  /** The pool's time. It passes only while calls are open and this thread runs, so a busy thread is no silent store. */
+  /**
+   * The pool's time. It advances only while calls are open, and by at most two ticks at once, so that a blocked thread
+   * is not mistaken for a silent store.
+   */
   #time = 0;
-  /** How many times faster than that the clock has lately run. */
+  /**
+   * How many times faster than the pool's time the clock has lately run. It stretches the time limit for connecting.
+   */
   #slowness = 1;
   #isTicking = false;
+  /** The clock's time before which no further connection is opened. */
   #opensAt = -Infinity;
-  /** When a job's call was last answered, in the pool's time. */
+  /** When a call outside the lane "voters" was last answered, in the pool's time. */
   #servedAt = -Infinity;
-  /** The last error and the first silence since an answer. */
+  /** The latest error since the last answer. Calls that time out in the queue are rejected with it. */
   #failure: unknown;
+  /** The clock's time at which a connection was first dropped as silent since the last answer, or Infinity. */
   #silentAt = Infinity;
 
   constructor(connector: Connector<PoolLink>, users: PoolUsers, clock: Clock) {
@@ -92,7 +117,10 @@ export class Pool {
     this.#backoff = new Backoff(CONNECTING_PAUSE.first, CONNECTING_PAUSE.longest, clock);
   }
 
-  /** Settles the call. It waits only for as long as the store answers others. */
+  /**
+   * Queues a call, which the pool will resolve or reject. It may wait beyond `silenceTimeout()` only while the store is
+   * answering other calls.
+   */
   add(call: Call): void {
     if (call.isRejected) return;
     if ((call.lockedAt !== undefined || !isUrgent(call)) && this.#blocked.has(call.key)) call.lane = "blocked";
@@ -111,7 +139,10 @@ export class Pool {
     this.#opensAt = -Infinity;
   }
 
-  /** The last connection is opened for the voters' record while all others are overdue. Being new, it is not silent too. */
+  /**
+   * Returns how many connections ordinary calls may use. One more is reserved for the lane "voters", and is opened only
+   * when all others are overdue. A spare that was kept open could have gone silent together with them.
+   */
   #usual(): number {
     return Math.max(1, this.#users.mostConnections() - 1);
   }
@@ -125,7 +156,7 @@ export class Pool {
     for (const connection of this.#connections) {
       const lane = isIdle(connection) ? this.#nextLane() : undefined;
       if (lane === undefined) continue;
-      // The context here may be that of an earlier call.
+      // Suppress tracing here, because the async context may still be that of an earlier call.
       void untraced(() => this.#serve(connection, this.#queue.take(lane, connection.link!.batchSize ?? 1)));
     }
     if (this.#connections.length === 0) this.#grow();
@@ -172,7 +203,8 @@ export class Pool {
     const overdue = this.#waitingFor(OVERDUE_AFTER);
     const extra = lane === "voters" && overdue.length === all.length ? 1 : 0;
     if (all.length >= Math.min(this.#usual() + extra, this.#users.mostConnections())) return;
-    // A close may not reach a silent server, so one connection at a time finds out whether it is back.
+    // After a silence, open one connection at a time until the server answers. It may not have seen the earlier ones
+    // close, so more attempts would pile up there.
     if (all.filter(({ openedAt }) => openedAt >= this.#silentAt).length > extra) return;
     const opening = all.filter(({ link }) => link === undefined);
     if (opening.length >= this.#queue.size || opening.some((each) => !overdue.includes(each))) return;
@@ -258,11 +290,14 @@ export class Pool {
     else this.#fail(call, error);
   }
 
-  /** A call that has met a lock waits without a connection, and tries again. */
+  /**
+   * Rejects a failed call, unless it failed on another session's lock. Such a call is queued again after a pause,
+   * during which it holds no connection.
+   */
   #fail(call: Call, error: unknown): void {
     const now = this.#clock.now();
     const waited = error instanceof LockedError ? now - (call.lockedAt ??= now) : Infinity;
-    // The caller should hear of the lock before a deadline of its own.
+    // Stop retrying at half the timeout, so that the caller gets the error about the lock and not a plain timeout.
     if (waited >= this.#users.silenceTimeout() / 2) return call.reject(error);
     const pause = Math.min(LOCKED_PAUSE.first + waited, LOCKED_PAUSE.longest);
     this.#clock.after(pause * (1 + this.#clock.jitter()) / 2, () => this.add(call));
@@ -273,7 +308,7 @@ export class Pool {
     connection.calls = [];
     const isSurplus = this.#connections.length > this.#usual() &&
       this.#waitingFor(OVERDUE_AFTER).length < this.#usual();
-    // The first idle connection gets the next call, so the others run out of work.
+    // Calls go to the first idle connection in the list, so under a light load the later ones stay idle and expire.
     const idleTime =
       IDLE_TIME[!this.#users.hasMembers() ? "memberless" : connection === this.#connections[0] ? "last" : "others"];
     const left = Math.min(idleTime, connection.retiresAt - this.#clock.now());
@@ -284,7 +319,7 @@ export class Pool {
 
   #drop(connection: Connection): void {
     this.#connections = this.#connections.filter((each) => each !== connection);
-    // The server needs a moment to notice.
+    // Delay the next connection, so that the server has noticed this close and does not count both.
     if (this.#connections.length > 0) this.#opensAt = Math.max(this.#opensAt, this.#clock.now() + POOL_TICK);
     connection.cancelTimer();
     connection.closing.abort();

@@ -1,5 +1,6 @@
 /**
- * Stands between the members and the pool of any store.
+ * Connects the members that use a store to its `Pool`. It loads the driver, turns each call into a promise that follows
+ * its caller's signal, passes warnings on to the members, and closes the connections after the last member.
  *
  * @module
  */
@@ -29,15 +30,15 @@ const HOLDING_INTERVAL = 3_600_000;
 export interface PooledStore<Opened> {
   /** Called when a member or a call first needs the driver. */
   load(): Connector<Opened> | Promise<Connector<Opened>>;
-  /** Whether an error is a refusal that no waiting ends. */
+  /** Whether an error is a refusal that retrying cannot cure, such as a wrong password. */
   isDenial(error: unknown): boolean;
   /** Returns the error that the caller gets. */
   explain?(error: unknown): unknown;
-  /** That of a call whose signal has no options. */
+  /** The priority of a call that does not specify one. */
   readonly priority: Priority;
 }
 
-/** The pool's clock, and its part in a bound that two threads share. */
+/** The pool's clock, and its share of the limit on connections if a second thread also connects to the store. */
 export interface ConnectionOptions {
   readonly clock?: Clock;
   /** Returns this thread's share of the witness's connections. */
@@ -50,7 +51,10 @@ export class PooledCalls<Opened extends PoolLink> {
   readonly #store: PooledStore<Opened>;
   readonly #clock: Clock;
   readonly #share: Omit<ConnectionOptions, "clock">;
-  /** The members that have not closed, by their signals, and when each may hear of a refusal again. */
+  /**
+   * The members that have not closed, by their signals. `denials` limits how often each is told of a refused login or
+   * right.
+   */
   readonly #members = new Map<AbortSignal, StoreUser & { readonly denials: WarningLimiter }>();
   readonly #warnings = new Set<string>();
   #loaded: { readonly connector: Connector<Opened>; readonly pool: Pool } | undefined;
@@ -58,7 +62,7 @@ export class PooledCalls<Opened extends PoolLink> {
   #calls = 0;
   /** Keeps the process alive during calls, because the sockets do not. */
   #hold: ReturnType<typeof setInterval> | undefined;
-  /** Whether the last member has closed during a call. */
+  /** Whether the last member has closed, and the pool is to be closed as soon as no call is open. */
   #isDeserted = false;
 
   constructor(store: PooledStore<Opened>, { clock = UNHELD_CLOCK, ...share }: ConnectionOptions = {}) {
@@ -105,7 +109,7 @@ export class PooledCalls<Opened extends PoolLink> {
     };
   }
 
-  /** Gives `send` a connection once it is its turn. */
+  /** Queues a call, and runs `send` with a connection when its turn comes. Rejects as soon as `signal` aborts. */
   call<Result>(
     action: Call["action"],
     key: string,
@@ -118,10 +122,12 @@ export class PooledCalls<Opened extends PoolLink> {
       return this.#untilLoaded(signal).then(() => this.call(action, key, signal, send, options));
     }
     const { pool } = this.#loaded;
-    // No member attaches to a store that keeps only jobs, or that the application has wrapped.
+    // Register the caller's member at its first call if it has not joined. That happens with a store that keeps only
+    // jobs, and with one that the application has wrapped.
     if (options?.user && !this.#members.has(options.user.signal)) this.join(options.user).catch(ignore);
     const lane = this.#isVotersKey(key) ? "voters" : options?.priority ?? this.#store.priority;
-    // A member repeats a late call for the voters' record by itself, so those would pile up without their deadline.
+    // The pool times the call, so suspend the caller's own deadline. Calls for the cluster's record keep theirs: a
+    // member repeats such a call when it is late, so without a deadline they would pile up.
     const resumeDeadline = lane === "voters" ? undefined : options?.suspendDeadline?.();
     this.#calls++;
     this.#hold ??= setInterval(ignore, HOLDING_INTERVAL);
@@ -132,7 +138,7 @@ export class PooledCalls<Opened extends PoolLink> {
         isOpen = false;
         callOff();
         resumeDeadline?.();
-        // The pool is still at work on this call, and must not be closed under it.
+        // Defer this, because the pool is still finishing this call, and `#rest` may close the pool.
         if (--this.#calls === 0) soon(() => this.#rest());
       };
       const call: Call = {
@@ -160,7 +166,9 @@ export class PooledCalls<Opened extends PoolLink> {
     });
   }
 
-  /** The pool, which gives a call its deadline, does not exist before the driver has loaded. */
+  /**
+   * Waits for the driver, with its own time limit. The pool, which times all other waits, does not exist until then.
+   */
   async #untilLoaded(signal: AbortSignal): Promise<void> {
     const [started, ms] = [unlessAborted(this.#start(), signal), LIMITS.storeCallTimeout];
     if (!await endsWithin(started, ms, runningTime(this.#clock))) throw noAnswer(ms);
@@ -172,6 +180,7 @@ export class PooledCalls<Opened extends PoolLink> {
     return false;
   }
 
+  /** If no call is open, lets the process exit, and closes the pool if the last member has left. */
   #rest(): void {
     if (this.#calls > 0) return;
     clearInterval(this.#hold);

@@ -9,7 +9,10 @@ import { codeOf } from "../../base/error_code.ts";
 /** OpenSSL puts its reason between codes and a place in its source, and ends with a line break. */
 const OPENSSL_ERROR = /\b[\dA-F]+:error:[\dA-F]+:SSL routines:\w*:([^:\n]+):.*\n?/gu;
 
-/** A failure to reach a name with several addresses has no message of its own. */
+/**
+ * Returns an error's message. A failure to reach a host with several addresses is an AggregateError without a message,
+ * so its first error is used.
+ */
 export function reasonOf(error: unknown): string {
   const { message, errors } = Object(error);
   const reason = String(message || errors?.[0]?.message || (codeOf(error) ?? error));

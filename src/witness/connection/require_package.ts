@@ -21,7 +21,10 @@ export function ownFiles(): string[] {
   return files.filter((file) => file !== undefined);
 }
 
-/** Loads a package as the first of these files that finds it would. Otherwise throws the error of the first. */
+/**
+ * Requires a package relative to each of `files` in turn, and returns the first success. Otherwise throws the first
+ * error.
+ */
 export function requirePackage(name: string, files: readonly string[]): unknown {
   const errors: unknown[] = [];
   for (const file of files) {
@@ -35,11 +38,11 @@ export function requirePackage(name: string, files: readonly string[]): unknown 
 }
 
 /**
- * Imports a package. That can take twenty turns of the event loop, so after a block `require` gets a try, which takes
- * none.
+ * Imports a package. `import()` can take twenty turns of the event loop, which is long if the application keeps
+ * blocking the loop. So after the first blocked turn, this also tries the synchronous `require`.
  */
 export function importDespiteBlocks(name: string): Promise<unknown> {
-  // Deno would ask for the permission to search.
+  // Without this permission, `require` would make Deno prompt the user while it searches for the package.
   if (!isGranted({ name: "read" })) return importPackage(name);
   return new Promise((resolve, reject) => {
     const endWatch = watchBlocks(() => {

@@ -6,7 +6,10 @@
 
 import type { Lane } from "./call_queue.ts";
 
-/** The longest pause that a server gets. With the short outage, a leader outlasts one pause of the voters' record. */
+/**
+ * The cap on a requested pause. That for the cluster's record (`voters`) is low enough that a leader keeps its lease
+ * through one pause, even with the short default `outage`.
+ */
 export const LONGEST_PAUSE = { voters: 8000, others: 30_000 } as const;
 
 /** A pause that the server has asked for. */
@@ -17,7 +20,10 @@ export interface ServerPause {
 
 const NO_PAUSE: ServerPause = { until: -Infinity };
 
-/** The pauses of one pool. The voters' record has its own, so that a burst of jobs cannot cost the lead. */
+/**
+ * The pauses of one pool. Calls for the cluster's record have a separate pause, so that a burst of jobs that gets
+ * throttled cannot cost the leader its lease.
+ */
 export class ServerPauses {
   readonly #pauses: Record<keyof typeof LONGEST_PAUSE, ServerPause> = { voters: NO_PAUSE, others: NO_PAUSE };
 

@@ -1,5 +1,6 @@
 /**
- * Divides a witness's connections between the application's thread and the witness's.
+ * Divides the limit on a witness's connections between the application's thread and the witness's thread, a worker that
+ * calls the store while the application's thread is blocked.
  *
  * @module
  */
@@ -16,7 +17,9 @@ export function shareBeside(thread: WitnessThread<unknown>): ConnectionOptions {
   };
 }
 
-/** Returns the share of the witness's thread. `taken` counts the other's connections. */
+/**
+ * Returns the share of the witness's thread. `taken[0]` is the number of connections that the application's thread has.
+ */
 export function shareOfThread(taken: Int32Array): ConnectionOptions {
   return { mostConnections: () => Math.min(1, LIMITS.storeConnections - Atomics.load(taken, 0)) };
 }

@@ -17,12 +17,12 @@ import { CLOSING_TIME, type Connector, type Link } from "./link.ts";
 import { type ConnectionOptions, PooledCalls } from "./pooled_calls.ts";
 import type { StoreUrl } from "./store_url.ts";
 
-/** With a URL, errors name the server. */
+/** A `Witness` whose calls run on a pool of connections. If `store` is a whole URL, its errors name the server. */
 export class StoreConnection implements Witness {
   readonly patient: boolean;
   readonly adaptiveOutage = true;
   readonly #calls: PooledCalls<Link>;
-  /** The members that learn of the texts under their key. */
+  /** The members whose `onText` is called with each text that is read or stored under their key. */
   readonly #followers = new Set<Attachment>();
 
   constructor(

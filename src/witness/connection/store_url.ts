@@ -14,7 +14,7 @@ export interface StoreUrl {
   readonly scheme: string;
   readonly user: string;
   readonly password: string;
-  /** The parameter `password` as the drivers read it, if it has a +. */
+  /** If the parameter `password` has a +: its value with each + read as a space, as the drivers would read it. */
   readonly spacedPassword?: string;
   /** An IPv6 address keeps its brackets. Several hosts are joined by commas, each with its port. */
   readonly host: string;
@@ -29,11 +29,17 @@ export interface UrlForm {
   readonly kind: StoreUrl["kind"];
   /** What the path means, such as DATABASE. */
   readonly path: string;
-  /** The common parameters. Any other text after `password=...&` may be the rest of the password. */
+  /**
+   * Matches the known parameters. An unknown one after `password=...&` is refused, as it may be the rest of the
+   * password.
+   */
   readonly parameters: RegExp;
-  /** If set, all other parameters are refused, and the error lists these. */
+  /** If set, unknown parameters are refused, and the error gives this text as the list of the allowed ones. */
   readonly only?: string;
-  /** Limits that refusal to the parameters that may concern TLS, a secret or the place of the records. */
+  /**
+   * Whether an unknown parameter is dropped instead, unless its name suggests TLS, a secret or another server or
+   * database.
+   */
   readonly ignoresHarmless?: boolean;
   /** The parameters that are left out of the result. */
   readonly ignored?: readonly RegExp[];
@@ -47,7 +53,10 @@ export interface UrlForm {
 
 const URL_PARTS = /^(?:([^/?]*)@)?([^/?@]*)(?:\/([^?@]*))?(?:\?(.*))?$/u;
 const HOST_PARTS = /^(\[[\da-f:.]+\]|[\p{L}\d._%-]*)(?::(\d{0,5}))?$/iu;
-/** A driver would silently ignore a misspelt request for TLS, such as `ssl-mode`. */
+/**
+ * Matches NAME=VALUE. A name that begins with ssl or tls must have no dot or hyphen, because a driver would silently
+ * ignore a misspelt request for TLS, such as `ssl-mode`.
+ */
 const PARAMETER_PARTS = /^(\w+|(?!ssl|tls)[\w.-]+)=(.*)$/iu;
 const WEIGHTY_PARAMETER =
   /ssl|tls|secure(?!Auth)|cert|crypt|key|pas+w|pwd|secret|token|prefix|sentinel|^(?:host|port|path|uri|db|dbname|database)$/iu;
@@ -69,7 +78,8 @@ export function serverUrlIn(text: string, label: string, form: UrlForm): StoreUr
   const [, login = "", list = "", path = "", query = ""] = URL_PARTS.exec(address) ?? refuse(MALFORMED_HOST);
   const { host, port } = form.hasHostList && list.includes(",") ? hostListIn(list, refuse) : hostIn(list, refuse);
   const [name = "", ...rest] = login.split(":");
-  // The drivers disagree on which of these names they read, so none reaches them.
+  // Take the login and the database out of the parameters, because the drivers disagree on which of these names they
+  // read.
   const { user, username, password, db, dbname, database: named, ...parameters } = parametersIn(query, form, refuse);
   const database = dbname ?? named ?? db ?? decoded(path);
   if (!form.hasHostList && [host, parameters.host, parameters.port].join("").includes(",")) {
@@ -132,7 +142,7 @@ function spaced(value: string): string {
   return decoded(value.replaceAll("+", " "));
 }
 
-/** Text that is no valid percent-encoding was typed without any. */
+/** Percent-decodes a text. If it is not valid percent-encoding, it is taken to be unencoded, and returned as it is. */
 export function decoded(text: string): string {
   try {
     return decodeURIComponent(text);

@@ -9,9 +9,9 @@ import { JOIN } from "../../base/checks.ts";
 /**
  * Where `postgres()` keeps the records. All members of a cluster need the same values.
  *
- * Naming `democracy_witness` in `_democracy` or `public` only says where to create it: if the other exists, members use
- * that. With any other table, a member refuses a record that one of those two has too, if its role may read them. It
- * cannot notice members that use a third table.
+ * There are two default tables: `democracy_witness` in the schemas `_democracy` and `public`. Naming one of them only
+ * says where to create it. If the other exists, members use that. With any other table, a call fails if a default table
+ * that the role may read has a record with the same key. A member cannot notice members that use yet another table.
  */
 export interface TableOptions {
   /**

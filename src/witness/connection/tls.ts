@@ -32,7 +32,7 @@ export function postgresTls(url: StoreUrl, isStrict: boolean): ConnectionOptions
   if (mode === undefined) return undefined;
   if (PLAIN_MODES.includes(mode)) return false;
   const files = filesOf(parameters);
-  // Without the host, the package `postgres` 3 checks an address's certificate against "localhost".
+  // Pass the host explicitly. Version 3 of `postgres` would check the certificate of an IP address against "localhost".
   const checked: ConnectionOptions = { ...files, host: bareHost(parameters.host ?? url.host) || undefined };
   if (parameters.sslaccept === "strict") return checked;
   if (isStrict) return mode === "no-verify" ? { ...checked, rejectUnauthorized: false } : checked;
@@ -47,7 +47,7 @@ export function postgresTls(url: StoreUrl, isStrict: boolean): ConnectionOptions
 /** Returns the TLS of a Redis URL for `host`, which may be another node of its cluster. */
 export function redisTls({ scheme, host: first, parameters }: StoreUrl, host: string): ConnectionOptions | undefined {
   if (scheme !== "rediss") return undefined;
-  // A cluster may announce addresses, while its certificate has only the name.
+  // A Redis Cluster may announce its nodes by IP address, while their certificate has only the URL's host name.
   const servername = [host, bareHost(first)].find((each) => each !== "" && isIP(each) === 0);
   const options: ConnectionOptions = { ...filesOf(parameters), servername };
   return parameters.sslmode === "no-verify" ? { ...options, rejectUnauthorized: false } : options;
@@ -64,7 +64,8 @@ function modeOf(parameters: UrlParameters): string | undefined {
   if (sslmode !== undefined) return sslmode;
   const hasFiles = (sslrootcert ?? sslcert ?? sslkey ?? sslidentity) !== undefined;
   if (!hasFiles && sslnegotiation !== "direct" && sslaccept !== "strict") return ssl;
-  // These parameters turn TLS on, so `ssl` and the variable can only add a check.
+  // A certificate file, direct negotiation or `sslaccept=strict` turns TLS on. `ssl` and PGSSLMODE can then make the
+  // check stricter, but cannot turn TLS off.
   const wanted = ssl ?? optionalVariable("PGSSLMODE") ?? "require";
   return PLAIN_MODES.includes(wanted) || UNCHECKED_MODES.includes(wanted) ? "require" : wanted;
 }
@@ -72,7 +73,7 @@ function modeOf(parameters: UrlParameters): string | undefined {
 /** Reads the files for each client, so that a renewed certificate needs no restart. */
 export function filesOf({ sslrootcert, sslcert, sslkey, sslidentity, sslpassword }: UrlParameters): ConnectionOptions {
   const files: ConnectionOptions = {};
-  // In Prisma's URLs, `sslcert` has no key and names the authority.
+  // In Prisma's URLs, `sslcert` comes without `sslkey`, and names the certificate authority's file.
   const authority = sslrootcert ?? (sslkey === undefined ? sslcert : undefined);
   if (authority !== undefined && authority !== "system") files.ca = readFileSync(authority, "utf8");
   if (sslcert !== undefined && sslkey !== undefined) {

@@ -1,12 +1,11 @@
 /**
  * Compare-and-swap on files, without a lock.
  *
- * Each text is a file named by its version. A writer links its draft to the next version's name, which fails if another
- * writer was first. Pruning frees old names, so two rules keep a paused process from taking one for current:
+ * Each version of the text is a file, `record.N`. A writer writes a temporary file, its _draft_, and hard-links it to
+ * the next version's name, which fails if another writer was first. Pruning deletes old versions and so frees their
+ * names. Two rules keep a process that was paused from mistaking an old version for the latest:
  *
- * 1. Versions are pruned from the oldest on. So if version n + 1 is missing, and n is there afterwards, n was the latest.
- * 2. A writer makes its draft before it finds the latest version, and pruning removes all drafts before any version. So
- *    when the name that a writer wants is free again, its draft is gone.
+ * RULES
  *
  * @module
  */
@@ -29,9 +28,15 @@ import {
 
 const VERSION_NAME = /^record\.([1-9]\d{0,14})$/u;
 const DRAFT_PREFIX = "draft.";
-/** Version 0, the missing text, has no file to remove. This file says that it has been pruned. */
+/**
+ * A marker file that the first pruning creates. Without it, a listing with no version means that nothing was ever
+ * written.
+ */
 const PRUNED = "pruned";
-/** A listing misses the latest version only if a write overtakes it, so this many misses mean damage. */
+/**
+ * How many listings may show no version, although `PRUNED` exists, before the folder counts as damaged. A listing
+ * misses the latest version only if a write happens during it.
+ */
 const EMPTY_LISTINGS = 20;
 
 interface Latest {
@@ -61,7 +66,7 @@ export async function swapText(
       if (text !== expected) return false;
       if (!await linkOnce(draft, pathOf(folder, version + 1))) continue;
       await (maySync ? syncFolder(folder) : writeThrough(draft, next));
-      // The text is stored, and the next writer prunes what is left.
+      // The swap has succeeded even if pruning fails. The next writer prunes what is left.
       await prune(folder, version + 1).catch(() => {});
       return true;
     } finally {
@@ -102,7 +107,7 @@ async function findLatest(folder: string, signal: AbortSignal): Promise<Latest> 
   );
 }
 
-/** Returns whether it could use fsync. */
+/** Writes a new file, and returns whether it was allowed to fsync it. */
 async function writeDraft(path: string, text: string): Promise<boolean> {
   const handle = await open(path, "wx", PRIVATE_FILE);
   try {
@@ -124,7 +129,10 @@ async function linkOnce(draft: string, path: string): Promise<boolean> {
   }
 }
 
-/** Stops at the first failure, because both rules rest on the order. */
+/**
+ * Deletes all drafts, and then the versions before `latest`. It stops at the first failure, because the two rules at
+ * the top of this file depend on that order.
+ */
 async function prune(folder: string, latest: number): Promise<void> {
   const names = await namesIn(folder);
   for (const name of names) if (name.startsWith(DRAFT_PREFIX)) await remove(join(folder, name));
