@@ -5,7 +5,10 @@
  * the next version's name, which fails if another writer was first. Pruning deletes old versions and so frees their
  * names. Two rules keep a process that was paused from mistaking an old version for the latest:
  *
- * RULES
+ * 1. Versions are pruned from the oldest on. So if version n + 1 is missing, and n is there afterwards, n was the
+ *    latest.
+ * 2. A writer makes its draft before it finds the latest version, and pruning removes all drafts before any version. So
+ *    when the name that a writer wants is free again, its draft is gone.
  *
  * @module
  */
