@@ -11,16 +11,19 @@ import type { Link } from "../connection/link.ts";
 import type { DenoKvClient } from "./client.ts";
 
 const KV_NAMESPACE = "democracy";
-/** Deno KV takes 2048 bytes, with the namespace and its own encoding. */
+/** The longest key in bytes. Deno KV allows 2048, which must also cover the namespace and its own encoding. */
 const LONGEST_KV_KEY = 2000;
 /** How long a locked file is tried, and the longest pause between two attempts, in ms. */
 const KV_LOCK = { retryFor: 9000, longestPause: 50 };
-/** No remote client repeats a request sooner than this many ms after the first. */
+/**
+ * The least time after which a client of a KV server resends a request, in ms. A commit that took less was sent only
+ * once.
+ */
 const KV_RESEND_PAUSE = 200;
 const KV_ENCODER = new TextEncoder();
 const KV_DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** A text and its versionstamp, or the lack of both. */
+/** A stored text and its versionstamp. For a missing entry they are undefined and null. */
 interface TextEntry {
   readonly text: string | undefined;
   readonly versionstamp: string | null;
@@ -35,7 +38,9 @@ export function entryLink(database: () => DenoKvClient | Promise<DenoKvClient>):
   };
 }
 
-/** Repeats an attempt that another process's write has made fail. SQLite has then changed nothing. */
+/**
+ * Runs `attempt`, and repeats it while another process has the SQLite file locked. Such a failure has changed nothing.
+ */
 export async function whenUnlocked<Value>(signal: AbortSignal, attempt: () => Promise<Value>): Promise<Value> {
   const end = performance.now() + KV_LOCK.retryFor;
   for (let tries = 0;; tries++) {
@@ -63,7 +68,10 @@ async function readEntry(kv: DenoKvClient, key: string): Promise<TextEntry> {
   throw new TypeError(`the key ["${KV_NAMESPACE}", ${describe(key)}] holds something else, which is left as it is`);
 }
 
-/** A commit compares versionstamps, and one text can have had several. So only a read can say that the text differs. */
+/**
+ * Swaps by reading the entry and committing against its versionstamp. A failed commit does not mean that the text
+ * differs, because the same text may have been written again. So it reads again, and only a read returns false.
+ */
 async function swapEntry(
   kv: DenoKvClient,
   key: string,
@@ -77,7 +85,8 @@ async function swapEntry(
   for (let mayBeStored = false;;) {
     const { text, versionstamp } = await readEntry(kv, key);
     if (text !== expected) {
-      // A remote client repeats a commit whose reply was lost, and the repetition fails because of the first.
+      // Do not return false if our own commit may have succeeded. A remote client resends a commit whose reply was
+      // lost, and the second attempt then fails because of the first.
       if (mayBeStored && text === next) throw new Error("the text is stored, but another member may have written it");
       return false;
     }
@@ -89,7 +98,9 @@ async function swapEntry(
   }
 }
 
-/** UTF-8 turns all lone surrogates into one character. */
+/**
+ * Encodes a text. Lone surrogates are refused, because UTF-8 turns them all into U+FFFD, so that texts would collide.
+ */
 function utf8Of(text: string, what: string): Uint8Array {
   if (/\p{Surrogate}/u.test(text)) throw new TypeError(`a ${what} in Deno KV must have no lone surrogates`);
   return KV_ENCODER.encode(text);

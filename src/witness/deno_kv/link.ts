@@ -21,7 +21,10 @@ export interface KvDriver {
   openKv(location: string, options: object): Promise<OpenKv>;
 }
 
-/** A connection opens the database at its first call, because that creates a missing file. */
+/**
+ * Returns the connector for a URL. A connection opens the database only at its first read or swap, because opening
+ * creates a missing file, and `lacksTable` must not do that.
+ */
 export function kvConnector(driver: KvDriver, url: StoreUrl): Connector {
   const isFile = url.scheme === "file";
   return {
@@ -49,16 +52,19 @@ async function openDatabase(driver: KvDriver, { database }: StoreUrl, signal: Ab
   try {
     return await whenUnlocked(signal, () => driver.openKv(database, options));
   } catch (error) {
-    // The package quotes an answer that it does not understand, with the token in it.
+    // Replace this error, because `@deno/kv` quotes the server's answer in it, which may contain a token.
     if (/^Bad DatabaseMetadata/u.test(Object(error).message)) throw new Error("its answer is not that of KV Connect");
     throw error;
   }
 }
 
-/** Makes the protocol's first request. Deno's client would never report a server that is down, nor let the process end. */
+/**
+ * Checks that the server answers and accepts the token, by sending the first request of KV Connect. Deno's own client
+ * would retry a server that is down forever, without reporting it or letting the process exit.
+ */
 async function checkServer(location: string, closed: AbortSignal): Promise<void> {
   const token = process.env[KV_TOKEN_VARIABLE] ?? "";
-  // The error for a bad header would quote it.
+  // Check the token here, because the error of `fetch` for an invalid header would quote it.
   if (!/^[ -~]+$/u.test(token)) {
     throw new Error(`the variable ${KV_TOKEN_VARIABLE} must hold the access token, in ASCII and without a line break`);
   }

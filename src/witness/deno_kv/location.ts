@@ -1,5 +1,6 @@
 /**
- * Reads where a database of Deno KV is. No error quotes any of it.
+ * Parses the location of a Deno KV database: a path or a server's URL. No error quotes it, because it may hold a
+ * secret.
  *
  * @module
  */
@@ -35,13 +36,15 @@ export function kvUrlIn(text: string, label: string): StoreUrl {
         "its own database, and so its own leader",
     );
   }
-  // As a path, this would give each machine its own database. The port alone is what remains of "denokv:4512".
+  // Refuse HOST:PORT without a scheme. Taken as a path, it would give each machine its own database. A bare number is
+  // refused too: it is what remains of "denokv:4512", where "denokv" was meant as the host.
   if (/^(?:\d+\/?$|(?:[\w.-]{2,}|\[[\da-f:.]+\]):\d+(?:\/|$))/iu.test(location)) {
     throw new TypeError(
       `${label} looks like a server's address: begin a server with http:// or https://, and a file with ./`,
     );
   }
-  // One letter is a drive of Windows. Two slashes begin a host, and three a path.
+  // Refuse other schemes, //HOST, ~ and control characters. A one-letter scheme is a Windows drive, and /// begins a
+  // path.
   if (/^(?:[a-z][a-z\d+.-]+:|\/\/(?!\/)|~)|\p{Cc}/iu.test(location)) {
     throw new TypeError(
       `${label} must look like ${KV_SCHEME}PATH or ${KV_SCHEME}https://HOST/PATH, with no ~ for the home directory`,
@@ -79,6 +82,6 @@ function kvServerIn(location: string, label: string): StoreUrl {
     );
   }
   const url = serverUrlIn(location, label, { kind: "denoKv", path: "PATH", parameters: /^$/u });
-  // Deno takes a scheme in upper case for the name of a file.
+  // Normalize the URL, because Deno takes one with an upper-case scheme for the name of a file.
   return { ...url, database: new URL(location).href };
 }

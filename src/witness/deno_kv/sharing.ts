@@ -1,5 +1,6 @@
 /**
- * The signs that a database is shared with too few, or with the application.
+ * Warnings about a Deno KV database that not all members share, so that several could lead, or whose connection the
+ * witness shares with the application.
  *
  * @module
  */
@@ -23,7 +24,7 @@ const LIKE_HOST = /^(?:[\w-]+$|(?:localhost|\[[\da-f:.]+\]|[\w-]+(?:\.[\w-]+)+\.
 const LIKE_KV_FILE = /\.(?:db|kv|sqlite)3?$/iu;
 const SHARED_KV = "Use a KV Connect server, or a file on a volume that all containers of one machine share";
 
-/** Says that the path of a file may be meant as a server, if it looks so. */
+/** Returns a warning if the path of a file looks as if a server was meant. */
 export function nameRisk({ database, parameters: { typed = "" } }: StoreUrl): string | undefined {
   if (!LIKE_HOST.test(typed) || LIKE_KV_FILE.test(typed)) return undefined;
   return `Deno KV's location looks like a host, but names the file ${database}, so every other machine elects its own ` +
@@ -44,7 +45,10 @@ export async function fileRisk(
     "two machines can both lead, and damage it. Use a KV Connect server";
 }
 
-/** Like {@linkcode fileRisk}, for an open database. Deno's does not tell where it is, but Linux lists the open files. */
+/**
+ * Like {@linkcode fileRisk}, for an open database. A `Deno.Kv` does not reveal its path, so this searches the process's
+ * open files, which Linux lists.
+ */
 export function clientRisk(kv: DenoKvClient): string | undefined {
   if (kv.constructor?.name === "InMemoryKv") {
     return "denoKv() has a database in memory, so every other process elects its own leader. Give openKv() a path or a URL";
@@ -57,13 +61,19 @@ export function clientRisk(kv: DenoKvClient): string | undefined {
     `other container elects its own leader. ${SHARED_KV}`;
 }
 
-/** Returns a warning if an open database may be remote. It does not tell, but only a server needs a token. */
+/**
+ * Returns a warning if an open database may be remote. The object does not reveal that, but a token in the environment
+ * suggests it, since only a server needs one.
+ */
 export function remoteRisk(): string | undefined {
   const token = optionalVariable(KV_TOKEN_VARIABLE);
   return token ? sharingWarning("it cannot copy an open database") : undefined;
 }
 
-/** A volume has another device than the root. Overlayfs gives its own device only to directories. */
+/**
+ * Whether a file is in the container's own file system and not on a volume, which would have another device than `/`.
+ * It compares directories, because overlayfs reports its own device only for those.
+ */
 function isContainersOwn(file: string): boolean {
   const deviceAt = (path: string): number | undefined => optional({ name: "read", path }, () => statSync(path).dev);
   if (!isInContainer()) return false;

@@ -1,5 +1,6 @@
 /**
- * Connects with the settings of the application's client, or else through that client.
+ * Opens the witness's own connection with the settings of the application's client, called a _copy_ here. If that is
+ * not possible, the witness sends its commands through the application's client.
  *
  * @module
  */
@@ -46,14 +47,15 @@ export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: str
   checkDatabaseName("database", database.databaseName);
   const client = Object(isClient ? given : Reflect.get(given, "client"));
   const MongoClient = driverClassOf<MongodbDriver["MongoClient"]>(client, "startSession");
-  // Closing a copy would also close the encrypter that the two share.
+  // A client with `autoEncryption` is not copied, because closing the copy would close the encrypter that the two
+  // share.
   if (MongoClient === undefined || optionsOf(client) === undefined || client.options.autoEncryption) {
     const advice = (): string => sharingWarning("it cannot copy this kind of client");
     return () => ({ open: () => new Documents(database, table), advice });
   }
   return () =>
     mongodbConnector((connectingTime) => {
-      // The constructor does not take parsed options, so they replace those of this placeholder.
+      // The constructor does not accept parsed options. So make a client for a dummy URL, and overwrite its options.
       const copy = new MongoClient("mongodb://placeholder.invalid");
       const [from, to] = [optionsOf(client)!, optionsOf(copy)!];
       for (const key of Reflect.ownKeys(from)) Reflect.set(to, key, Reflect.get(from, key));

@@ -1,6 +1,7 @@
 /**
- * The documents of a witness in MongoDB, and the commands that use them. These are plain commands, because the driver
- * gives those neither the client's concerns, read preference and BSON options, nor a second attempt after a lost reply.
+ * The documents of a witness in MongoDB, and the commands that use them. They go through `db.command()` and not the
+ * collection's methods. That way the driver applies none of the client's concerns, read preference or BSON options, and
+ * does not retry a write whose reply was lost.
  *
  * @module
  */
@@ -27,7 +28,7 @@ interface Failure {
 }
 
 interface Reply {
-  /** Only a standalone server leaves it out. */
+  /** Present in every reply, except those of a standalone server. */
   readonly operationTime?: unknown;
   readonly n?: number;
   readonly value?: object | null;
@@ -47,7 +48,10 @@ export const MONGODB_CODES = {
 } as const;
 
 const JOURNALED_MAJORITY = { w: "majority", j: true, wtimeout: STATEMENT_TIME } as const;
-/** Asked for a majority, a standalone MongoDB 8.3 answers before its journal has the write, in spite of `j`. */
+/**
+ * The write concern for a standalone server. With "majority", MongoDB 8.3 would answer before its journal has the
+ * write, in spite of `j`.
+ */
 const JOURNALED_ALONE = { w: 1, j: true } as const;
 /** Overrides a collection's default, which may ignore case or accents. */
 const EXACT_COLLATION = { locale: "simple" } as const;
@@ -58,9 +62,12 @@ export class Documents implements Link {
   readonly #database: MongodbDatabase;
   readonly #name: string;
   readonly #title: string;
-  /** What the latest read has found. */
+  /** Whether the latest read found a server without a replica set. Undefined until a read has shown which it is. */
   #isStandalone: boolean | undefined;
-  /** Empty for a server without collations, such as DocumentDB before 8, which always compares exactly. */
+  /**
+   * The field that makes a command compare texts exactly. It is empty for a server without collations, such as
+   * DocumentDB before 8, which always compares exactly.
+   */
   #exactly: object = { collation: EXACT_COLLATION };
 
   constructor(database: MongodbDatabase, name = "democracy_witness") {
@@ -120,7 +127,10 @@ export class Documents implements Link {
     return cursor.firstBatch[0];
   }
 
-  /** A plain read shows writes that a crash can still undo. This update changes nothing, but waits for the journal. */
+  /**
+   * Reads on a standalone server, where `find` can show writes that a crash would undo. This update changes nothing,
+   * but returns the document only once the journal is on disk.
+   */
   async #findStandalone(key: string): Promise<object | undefined> {
     const { value } = await this.#runDurably({
       findAndModify: this.#name,

@@ -16,7 +16,8 @@ const MONGODB_URL: UrlForm = {
   kind: "mongodb",
   path: "DATABASE",
   parameters: /^(?:auth\w+|tls\w*|ssl|replicaSet|directConnection|appName|\w+MS)$/iu,
-  // These tune the application's traffic. The last is for the drivers of other languages, and this one refuses it.
+  // These are dropped, because they tune the application's traffic. `uuidRepresentation` is for the drivers of other
+  // languages, and the package `mongodb` refuses it.
   ignored: [
     /^(?:w|j|journal|fsync|wtimeout(?:MS)?|readConcernLevel|readPreference(?:Tags)?|maxStalenessSeconds)$/iu,
     /^(?:m(?:in|ax)PoolSize|waitQueueTimeoutMS|timeoutMS|uuidRepresentation)$/iu,
@@ -59,7 +60,7 @@ export const MONGODB_KIND: StoreKind = {
     if (code === MONGODB_CODES.atlasRefusal) return /bad auth|not allowed/iu.test(message);
     return code === MONGODB_CODES.unauthorized || code === MONGODB_CODES.authenticationFailed;
   },
-  // Such as AWS_SESSION_TOKEN.
+  // This parameter can hold AWS_SESSION_TOKEN.
   hidesSecret: (name) => name.toLowerCase() === "authmechanismproperties",
   remedy: (url, reason) => certificateRemedy(reason, MONGODB_TLS) ?? mongodbRemedy(url, reason),
 };

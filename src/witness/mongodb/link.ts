@@ -30,7 +30,7 @@ export interface MongodbDriver {
   readonly MongoClient: new (url: string, options?: object) => OwnMongoClient;
 }
 
-/** These replace the driver's 30 s, and its endless wait for a reply. */
+/** Returns the client's time limits. The driver's defaults are 30 s to connect, and no limit for a reply. */
 export function mongodbLimits(connectingTime: number): Record<string, number> {
   return {
     serverSelectionTimeoutMS: connectingTime,
@@ -61,10 +61,12 @@ export function mongodbConnector(
       const database = client.db(schema);
       checkDatabaseName("database", database.databaseName);
       const ready = neverTraced(() => client.connect());
-      // A client that is still reading files or DNS records goes on to connect after it has been closed.
+      // Close again once `connect()` has settled. A client that is closed while it reads files or DNS records still
+      // connects.
       onAbort(closed, () => void Promise.allSettled([close(), ready]).then(close));
       await ready;
-      // A failed command restarts the client's monitor, in that command's context.
+      // Keep tracing off for good in each command's async context, because a failed command restarts the client's
+      // background monitor in that context.
       const command: MongodbDatabase["command"] = (...values) => neverTraced(() => database.command(...values));
       return new Documents({ databaseName: database.databaseName, command }, table);
     },

@@ -6,12 +6,14 @@
 
 import { JOIN } from "../../base/checks.ts";
 
-/** With a dot between them, the two fit the 235 bytes that a sharded collection's full name may have. */
+/**
+ * The longest names in bytes. Joined by a dot, they fit the 235 bytes that a sharded collection's full name may have.
+ */
 const MONGODB_NAME_BYTES = { database: 63, collection: 171 } as const;
 
 /** Says why a database cannot hold the records, if it cannot. */
 export function databaseFault(name: string): string | undefined {
-  // A write to it satisfies any write concern without leaving its server.
+  // A write to the database "local" satisfies any write concern without being replicated, so a failover would lose it.
   if (name === "local") return 'a database other than "local", which MongoDB does not replicate';
   return /[/\\. "$\p{Cc}]/u.test(name) ? 'a database without a space or any of / \\ . " $ in its name' : undefined;
 }

@@ -50,7 +50,7 @@ interface DriverPool {
 
 type DriverClass<Instance> = new (options: { config: object }) => Instance;
 
-/** These replace whatever the application has set to change statements and results. 45 is utf8mb4. */
+/** Overrides the application's options that would change statements or results. Character set 45 is utf8mb4. */
 const SESSION_SETTINGS = {
   charsetNumber: 45,
   connectTimeout: 0,
@@ -69,14 +69,15 @@ export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession 
   const isSocket = host.startsWith("/");
   const stream = (): Socket => {
     const socket = isSocket ? connect(host) : connect(port, host).setNoDelay(true).setKeepAlive(true);
-    // The driver gives TLS no name for an IP address, whose certificate would then be checked against "localhost".
+    // Set `_host`, the name that TLS checks. For an IP address the driver passes none, and the certificate would be
+    // checked against "localhost".
     return isSocket ? socket : Object.assign(socket, { _host: host });
   };
   return async (owner) => {
     const pool = driver.createPool({
       ...SESSION_SETTINGS,
       ...isSocket ? { socketPath: host } : { host, port },
-      // Older versions print a warning about options that they do not know.
+      // Pass these two only if they are set, because older versions of mysql2 warn about options that they do not know.
       ...allowPublicKeyRetrieval === "true" ? { allowPublicKeyRetrieval: true } : {},
       ...enableCleartextPlugin === "true" ? { enableCleartextPlugin: true } : {},
       stream,
@@ -91,8 +92,9 @@ export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession 
 }
 
 /**
- * Returns the way to connect with a client's settings, and a URL that only names its server. Throws a TypeError. On the
- * client's own connections, a transaction that the application has left open could roll a confirmed swap back.
+ * Returns a function that connects with the client's settings, and a URL that only names the server, for messages.
+ * Throws a TypeError for an unusable client. The client's own connections are never used, because a transaction that
+ * the application has left open there could roll back a confirmed swap.
  */
 export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl; readonly open: OpenSession } {
   const core = Object(Object(client).connection ?? Object(client).pool ?? client);
@@ -105,7 +107,7 @@ export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl
   if (config.stream && typeof config.stream !== "function") {
     throw new TypeError(`mysql() opens its own connections, so the client's option "stream" must be a function`);
   }
-  // A later changeUser() must not move the records to another database.
+  // Read these now, so that a later changeUser() on the client cannot move the records to another database.
   const { host, port, socketPath, database } = config;
   const open: OpenSession = async (owner) => {
     const copy = Object.create(Object.getPrototypeOf(config), Object.getOwnPropertyDescriptors(config));
@@ -142,7 +144,10 @@ function sessionInPool(pool: DriverPool, owner: Owner): Promise<MysqlSession> {
   );
 }
 
-/** The driver's goodbye would wait behind a login or a statement that hangs. */
+/**
+ * Ends the client when `closed` aborts. It also destroys the socket, because `end()` waits for a login or a statement
+ * that may hang.
+ */
 function closeWith({ closed }: Owner, client: Pick<DriverPool, "end">, connection: DriverConnection | undefined): void {
   connection?.on("error", ignore);
   onAbort(closed, () => {
@@ -160,7 +165,8 @@ function sessionOn(connection: DriverConnection, { onLost }: Owner): MysqlSessio
       new Promise((resolve, reject) => {
         connection.query(sql, (error, result) => {
           if (!error) return resolve(result);
-          // The driver attaches the statement, and a record may hold its cluster's key.
+          // Remove the statement that the driver attaches to the error, because a record may hold its cluster's secret
+          // key.
           Reflect.deleteProperty(Object(error), "sql");
           if (Object(error).fatal) onLost();
           reject(error);

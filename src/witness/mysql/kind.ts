@@ -36,7 +36,7 @@ export const MYSQL_KIND: StoreKind = {
   },
   isDenial: (error) => MYSQL_DENIAL.test(codeOf(error) ?? ""),
   hidesSecret: (name, value) => name === "ssl" && /"(?:passphrase|key|pfx)"/u.test(value),
-  // The URL of the application's client has no scheme, and no parameter to change.
+  // An empty scheme means that the application passed a client, so advice about a URL's parameters would not apply.
   remedy: ({ scheme }, reason) =>
     scheme === "" ? undefined : certificateRemedy(reason, MYSQL_CERTIFICATES) ?? mysqlRemedy(reason),
 };

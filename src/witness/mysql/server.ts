@@ -20,7 +20,10 @@ const MYSQL_VARIABLES = [
   "wsrep_on",
 ];
 
-/** The strict mode refuses what it would cut short. The time limits end the statements of abandoned calls. */
+/**
+ * The settings of each session. Strict mode refuses a value that is too long instead of truncating it. The lock
+ * timeouts, in seconds, end the statements of calls whose callers have given up.
+ */
 const MYSQL_SESSION = "NAMES utf8mb4, autocommit = 1, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', " +
   "sql_select_limit = 100, innodb_lock_wait_timeout = 1, lock_wait_timeout = 2";
 
@@ -32,20 +35,22 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
   ) as unknown[][];
   const settings = Object.fromEntries(rows.map(([name, value]) => [replyText(name), replyText(value ?? "")]));
   const hasLog = settings.log_bin === "ON";
-  // A replica would evaluate a write's test of read_only again, and skip the write.
+  // The writes have a condition on read_only. With statement-based replication, a replica would evaluate it again, find
+  // itself read-only, and skip the write.
   if (hasLog && settings.binlog_format === "STATEMENT") {
     throw new Error("binlog_format is STATEMENT, so replicas would miss the witness's writes; set it to ROW or MIXED");
   }
-  // Only MariaDB has the second of these variables, and can refuse to wait for a row at all.
+  // MySQL has max_execution_time. MariaDB has max_statement_time, and also allows not waiting for a row's lock at all.
   if ("max_execution_time" in settings) await session.query(`SET max_execution_time = ${STATEMENT_TIME}`);
   else if ("max_statement_time" in settings) {
     await session.query(`SET max_statement_time = ${STATEMENT_TIME / 1000}, innodb_lock_wait_timeout = 0`);
   }
-  // With these, a node first applies all that its cluster has committed, and fails if it is cut off.
+  // On Galera and Group Replication, make a node apply all of its cluster's commits before each statement, and fail if
+  // it is cut off. Otherwise a read could be stale.
   if (settings.wsrep_on === "ON") await session.query("SET wsrep_sync_wait = 7, wsrep_dirty_reads = 0");
   if (settings.group_replication_group_name) await session.query("SET group_replication_consistency = 'BEFORE'");
   return ["innodb_flush_log_at_trx_commit", ...hasLog ? ["sync_binlog"] : []]
-    // MariaDB's 3 flushes more often than 1.
+    // MariaDB's innodb_flush_log_at_trx_commit = 3 is safe too, because it flushes more often than 1.
     .filter((name) => !(name === "sync_binlog" ? ["1"] : ["1", "3"]).includes(settings[name] ?? "1"))
     .map((name) =>
       `The MySQL server confirms writes before they are on disk, because ${name} is ${

@@ -23,7 +23,10 @@ const MYSQL_LAYOUT = [
   /PRIMARY KEY \(`key`\)/u,
   /=InnoDB/u,
 ];
-/** A login with SUPER may write despite read_only. Newer versions of MariaDB give that variable as a word. */
+/**
+ * The condition that the server is writable. Statements test it themselves, because a login with SUPER may write
+ * despite read_only. Newer versions of MariaDB give that variable as a word.
+ */
 const MYSQL_IS_PRIMARY = "(CONCAT(@@global.read_only) IN ('0', 'OFF') AND @@global.innodb_read_only = 0)";
 const MYSQL_NAME_BYTES = 64;
 const MYSQL_ATTEMPTS = 10;
@@ -104,9 +107,13 @@ class MysqlTable {
     }
   }
 
-  /** A write that changes nothing does not say why, so only a read can answer false. */
+  /**
+   * A write that changes no row may have met another text, a conflict or a read-only server. So a read follows, and
+   * only that read can return false.
+   */
   async swap(session: MysqlSession, key: string, expected: string | undefined, next: string): Promise<boolean> {
-    // The count of rows would depend on the flag FOUND_ROWS.
+    // Only read if the text stays the same. Whether such an UPDATE counts its row depends on the client's flag
+    // FOUND_ROWS.
     if (next === expected) return await this.read(session, key) === expected;
     const sql = expected === undefined
       ? `INSERT INTO ${this.#name} (\`key\`, \`value\`) SELECT ${hexLiteral(key)}, ${hexLiteral(next)} FROM DUAL ` +
@@ -140,7 +147,7 @@ class MysqlTable {
 
   async ensure(session: MysqlSession): Promise<void> {
     if (await this.exists(session)) return;
-    // A proxy may send a plain SELECT to a replica.
+    // FOR UPDATE makes a proxy send this to the primary. It may send a plain SELECT to a replica.
     const [[isPrimary]] = await session.query(`SELECT ${MYSQL_IS_PRIMARY} FOR UPDATE`) as [[unknown]];
     if (Number(isPrimary) !== 1) throw readOnlyError();
     await session.query(this.#creation()).catch(async (error) => {
@@ -169,14 +176,17 @@ class MysqlTable {
   }
 }
 
-/** Needs no escaping, so it means the same in every character set and `sql_mode`. */
+/**
+ * Returns a text as a hex literal, which needs no escaping, and means the same in every character set and `sql_mode`.
+ */
 function hexLiteral(text: string): string {
   return `X'${Buffer.from(text).toString("hex")}'`;
 }
 
 function hasErrno(error: unknown, kind: keyof typeof MYSQL_ERRNO): boolean {
   const { errno, message } = Object(error);
-  // Group Replication reports a deadlock as the engine's error 149 during COMMIT. Other such errors prove nothing.
+  // Error 1180 is any failure during COMMIT. Only with the engine's code 149, Group Replication's deadlock, is it
+  // certain that nothing was written.
   if (errno === 1180) return kind === "conflict" && /\b149\b/u.test(message);
   return MYSQL_ERRNO[kind].some((each) => each === errno);
 }

@@ -7,7 +7,10 @@
 import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_url.ts";
 import { filesOf } from "../connection/tls.ts";
 
-/** What each `ssl-mode` checks. Those of libpq and of MariaDB's connectors are included. */
+/**
+ * What each value of `ssl-mode` checks, including the spellings of libpq and of MariaDB's connectors. "plain" is no
+ * TLS, and "given" checks the authority only if the URL gives its certificate.
+ */
 const MYSQL_TLS_MODES: readonly (readonly [RegExp, "plain" | "nothing" | "given" | "authority" | "host"])[] = [
   [/^(?:disabled?|false|0)$/iu, "plain"],
   [/^(?:no-verify|trust|accept_invalid_certs)$/iu, "nothing"],
@@ -45,7 +48,7 @@ const MYSQL_URL: UrlForm = {
         "accept_invalid_certs";
     }
     const checksHost = [sslmode, sslaccept].some((mode) => checkOfMode(mode ?? "") === "host");
-    // The driver takes a profile only by itself.
+    // mysql2 cannot combine a named TLS profile with other TLS options.
     if (typeof driverTlsIn(ssl ?? "") === "string" && (checksHost || (sslrootcert ?? sslcert ?? sslkey))) {
       return 'its ssl "Amazon RDS" can neither check the host nor use a file; put ssl-ca=FILE in its place';
     }
@@ -87,7 +90,8 @@ export function mysqlTls({ parameters }: StoreUrl): object | string | undefined 
 /** Like {@linkcode mysqlTls}, but throws if the driver would skip the check of the host. */
 export function mysqlTlsFor(driver: object, url: StoreUrl): object | string | undefined {
   const tls = mysqlTls(url);
-  // The package does not export its version. Its promise API of version 2 is not accepted as a driver.
+  // mysql2 does not export its version, so version 2 is recognized by its exports. Its promise API needs no test here,
+  // because it is refused as a driver.
   const isVersion2 = "createServer" in driver && !("ConnectionConfig" in driver);
   if (!isVersion2 || !Object(tls).verifyIdentity) return tls;
   throw new Error(
@@ -99,7 +103,7 @@ function checkOfMode(mode: string): typeof MYSQL_TLS_MODES[number][1] | undefine
   return MYSQL_TLS_MODES.find(([pattern]) => pattern.test(mode))?.[1];
 }
 
-/** The driver takes its only profile by name, or its options as JSON. */
+/** Parses the parameter `ssl` as mysql2 does: the name of its only TLS profile, or TLS options as JSON. */
 function driverTlsIn(ssl: string): object | string | undefined {
   if (/^"?Amazon[ +]RDS"?$/u.test(ssl)) return "Amazon RDS";
   try {

@@ -50,7 +50,10 @@ export type Evaluate = (script: string, key: string, values: string[], signal: A
 /** How long a call waits for the client to connect, and how often it looks, in ms. */
 const CONNECTING = { maxWait: 5000, interval: 20 };
 
-/** With "wait", the first command makes ioredis connect. With "end", it rejects the command. */
+/**
+ * The states of ioredis in which waiting is pointless. In "wait", only a command makes it connect. In "end", it rejects
+ * the command at once.
+ */
 const SENDING_STATES = ["wait", "end"];
 
 /** Returns the way to run scripts through `client`, or throws a TypeError. */
@@ -71,27 +74,33 @@ export function evaluateThrough(client: RedisClient): Evaluate {
   throw clientError("redis", 'a client of the package "ioredis", or of "redis" from version 4 on', client);
 }
 
-/** A cluster is open before it knows its nodes, and then fails with a TypeError. Not every version has `isReady`. */
+/**
+ * Whether the client can send a command. A cluster client of `redis` is open before it knows its nodes, and a command
+ * then fails with a TypeError. Not every version has `isReady`, so its list of masters is checked too.
+ */
 export function isReady(client: RedisClient): boolean {
   if ("status" in client) return client.status === "ready";
   return client.isOpen && client.isReady !== false &&
     !(hasMethods(client, "getSlotMaster") && Object(client).masters?.length === 0);
 }
 
-/** Evens out the ways in which version 4 differs. */
+/** Returns an `eval` that behaves in version 4 of the package `redis` as it does in later versions. */
 function modernized(client: NodeRedisClient): Pick<NodeRedisClient, "eval"> {
   const old = Object(client);
   // In legacy mode, the client's own methods take callbacks.
   if (old.options?.legacyMode) return old.v4;
   if (!hasMethods(client, "getSlotMaster") || hasMethods(client, "withTypeMapping")) return client;
-  // A cluster's own `eval` overlooks the key, and picks any node.
+  // In version 4, a cluster's `eval` ignores the key and picks any node, so route the command by its key here.
   return {
     eval: (script, { keys, arguments: values }) =>
       old.sendCommand(keys[0], false, ["EVAL", script, `${keys.length}`, ...keys, ...values]),
   };
 }
 
-/** Keeps a command out of the client's offline queue, which would send it long after its call was aborted. */
+/**
+ * Waits until the client is connected. A command sent earlier would enter the client's offline queue, and could be sent
+ * long after its call was aborted.
+ */
 export async function untilConnected(client: RedisClient, signal: AbortSignal): Promise<void> {
   for (let waited = 0; !isReady(client); waited += CONNECTING.interval) {
     if ("status" in client && SENDING_STATES.includes(client.status)) return;

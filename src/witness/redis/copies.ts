@@ -1,5 +1,6 @@
 /**
- * Connects with the settings of the application's client, or else through that client.
+ * Opens the witness's own connection with the settings of the application's client, called a _copy_ here. If that is
+ * not possible, the witness sends its commands through the application's client.
  *
  * @module
  */
@@ -24,9 +25,12 @@ const REDIS_SHARING = {
     "Put the login into those, and leave at least one of the server's connections free for each member",
   ),
 };
-/** The ms after which the calls of jobs ask for the client's database again. */
+/** How often the calls of jobs ask which database the application's client has selected, in ms. */
 const SELECT_CHECK_INTERVAL = 1000;
-/** How long a call waits for the answer, in ms. The client may be busy or silent. */
+/**
+ * How long a call waits to learn the client's database, in ms. The client may be busy or silent, so the call then goes
+ * on with the previous answer.
+ */
 const SELECT_CHECK_WAIT = 100;
 /** How the server refuses a command that an ACL hides, or that it lacks. */
 const NO_SUCH_COMMAND = /^(?:NOPERM|ERR(?! max number))\b/u;
@@ -34,7 +38,8 @@ const NO_SUCH_COMMAND = /^(?:NOPERM|ERR(?! max number))\b/u;
 /** Returns the connector, or throws a TypeError. */
 export function redisCopies(client: RedisClient): Connector {
   const shared = evaluateThrough(client);
-  // A client with `_mgr` moves between servers by itself, and a copy might choose another.
+  // Do not copy a client that has `_mgr`. It switches between servers by itself, and a copy might choose another
+  // server.
   if (!hasMethods(client, "duplicate") || "_mgr" in client) {
     return { open: (owner) => keyLink(shared, owner), advice: () => REDIS_SHARING.kind };
   }
@@ -42,7 +47,7 @@ export function redisCopies(client: RedisClient): Connector {
   return {
     async open(owner) {
       const database = await selected.get(owner.closed).catch(async (error) => {
-        // A client tells only its listeners why it cannot connect. A copy fails in the same way.
+        // A client reports why it cannot connect only to its event listeners. Try a copy, which throws the real reason.
         if (!owner.closed.aborted) await copyOf(client, 0, owner);
         throw error;
       });
@@ -70,7 +75,10 @@ export function redisCopies(client: RedisClient): Connector {
   };
 }
 
-/** The options do not show a `select()`, and a copy in another database would elect another leader. */
+/**
+ * Tracks which database the application's client has selected, by asking the server. The client's options do not show a
+ * `select()`, and a copy in another database would elect a second leader.
+ */
 class SelectedDatabase {
   readonly #client: RedisClient;
   #answer: { readonly database: number | undefined } | undefined;
@@ -81,7 +89,10 @@ class SelectedDatabase {
     this.#client = client;
   }
 
-  /** Resolves to undefined if the server does not tell. Only the first answer depends on the client's connection. */
+  /**
+   * Resolves to the database's number, or to undefined if the server does not tell. Only the first call waits for the
+   * client. Later ones return the latest answer.
+   */
   async get(signal: AbortSignal): Promise<number | undefined> {
     if (this.#answer === undefined) {
       await untilConnected(this.#client, signal);
@@ -90,7 +101,10 @@ class SelectedDatabase {
     return this.#answer!.database;
   }
 
-  /** A program may select late in its start, so this keeps asking, and always before a call that can give a lease. */
+  /**
+   * Whether the client is still in `database`. A program may call `select()` late in its start, so this asks again from
+   * time to time, and before every call for the cluster's record (`isForVoters`), which can grant a lease.
+   */
   async isStill(database: number, isForVoters: boolean): Promise<boolean> {
     const isDue = isForVoters || (this.#asking === undefined && performance.now() >= this.#asksAt);
     if (isDue && isReady(this.#client)) {
@@ -135,7 +149,7 @@ async function copyOf(client: RedisClient, database: number, owner: Owner): Prom
     copy = await openIoredis(original.duplicate(...settings), owner);
   } else {
     const socket = { ...original.options?.socket, ...nodeRedisSocket(owner) };
-    // These are for the nodes of a cluster. Version 4 does not show them.
+    // `defaults` holds the options for a cluster's nodes. Version 4 of `redis` does not expose them.
     const { defaults } = original._options ?? {};
     const nodes = original._options &&
       { defaults: { ...defaults, socket: { ...defaults?.socket, ...nodeRedisSocket(owner) } } };
@@ -143,12 +157,13 @@ async function copyOf(client: RedisClient, database: number, owner: Owner): Prom
       original.duplicate({ socket, ...nodes, legacyMode: false, clientSideCache: undefined }),
       owner,
     );
-    // A URL among the options would override `database`.
+    // Select the database with a command, because a `url` among the client's options would override the option
+    // `database`.
     if (hasMethods(copy, "select") && database !== (original.options?.database ?? 0)) {
       await Object(copy).select(database);
     }
   }
-  // This fails if the application has logged in with `auth()`.
+  // Test the copy. It is not logged in if the application gave its password to `auth()` and not in the options.
   await ping(copy);
   return copy;
 }

@@ -11,8 +11,10 @@ const REDIS_NAMESPACE = "democracy:";
 const PIPELINED_CALLS = 256;
 
 /**
- * An ACL or a provider may hide INFO. PERSIST changes nothing, but counts as a write, so a read-only replica refuses it,
- * and so does a primary that has lost its `min-replicas-to-write`. Clients know the code READONLY as a cue to reconnect.
+ * The start of every script, which fails unless the server is a primary that accepts writes. INFO is not enough,
+ * because an ACL or a provider may hide it. PERSIST changes nothing here but counts as a write, so a read-only replica
+ * refuses it, and so does a primary with fewer replicas than `min-replicas-to-write`. The error begins with READONLY,
+ * which clients know as a cue to reconnect.
  */
 const ON_PRIMARY = `
 local function info(section)
@@ -37,7 +39,10 @@ return {'stored'}`,
   settings: `${ON_PRIMARY}return {info('memory'), info('persistence')}`,
 };
 
-/** Returns the calls of a connection, which run their scripts through `evaluate`. The first read checks the settings. */
+/**
+ * Returns the calls of a connection, which run their scripts through `evaluate`. The first read also warns of server
+ * settings that can lose the record.
+ */
 export function keyLink(evaluate: Evaluate, { warn }: Owner): Link {
   const run: Evaluate = (script, key, values, signal) => evaluate(script, REDIS_NAMESPACE + key, values, signal);
   let isChecked = false;
@@ -51,7 +56,8 @@ export function keyLink(evaluate: Evaluate, { warn }: Owner): Link {
       return text;
     },
     async swap(key, expected, next, signal) {
-      // A client that resends a swap whose reply was lost gets `false`. The member then reads, and finds its own text.
+      // If a reply is lost and the client resends the script, the swap returns `false` although it was stored. That is
+      // safe: the member then reads, and finds its own text.
       const reply = await run(LUA.swap, key, expected === undefined ? [next] : [next, expected], signal);
       return reply.length > 0;
     },

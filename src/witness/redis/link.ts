@@ -11,7 +11,10 @@ import type { OpenNode } from "./nodes.ts";
 import { bareHost } from "../connection/tls.ts";
 
 const REDIS_PORT = 6379;
-/** A node's answer for a key of another node. The script has not run. An empty host means the same one. */
+/**
+ * The error with which a cluster's node redirects a key to another node. The script has not run. An empty host means
+ * the same host.
+ */
 const MOVED = /^MOVED \d+ (.*):(\d+)$/u;
 const MOST_REDIRECTIONS = 3;
 

@@ -15,7 +15,7 @@ import { redisTls } from "../connection/tls.ts";
 export type OpenNode = (url: StoreUrl, host: string, port: number, owner: Owner) => Promise<RedisClient>;
 
 interface OwnIoredis extends IoredisClient, Emitter {
-  /** A cluster has none. */
+  /** The socket. A cluster client has none. */
   readonly stream?: { unref?(): void };
   connect(): Promise<unknown>;
   disconnect(): void;
@@ -25,7 +25,7 @@ interface OwnNodeRedis extends NodeRedisClient, Emitter {
   connect(): Promise<unknown>;
   /** Since version 4.2. */
   unref?(): void;
-  /** Version 5 renamed `disconnect`. */
+  /** Replaces `disconnect` from version 5 on. */
   destroy?(): unknown;
   disconnect(): Promise<void>;
 }
@@ -38,30 +38,36 @@ export interface NodeRedisDriver {
   createClient(options: object): OwnNodeRedis;
 }
 
-/** With these, a client of `ioredis` connects once. */
+/**
+ * Returns the options with which a client of `ioredis` connects once and never reconnects. The pool does the retrying.
+ */
 export function ioredisSettings({ connectingTime }: Owner): object {
   return {
     connectTimeout: connectingTime,
     lazyConnect: true,
     retryStrategy: (): null => null,
     reconnectOnError: null,
-    // It needs INFO, and prints a line if an ACL denies that.
+    // The ready check needs INFO, and prints to the console if an ACL denies that command.
     enableReadyCheck: false,
     // This timer would keep the process alive after a failed connection.
     disconnectTimeout: 0,
   };
 }
 
-/** With these options of its socket, a client of `redis` connects once. Version 4 needs the signal while it does. */
+/**
+ * Returns the socket options with which a client of `redis` connects once and never reconnects. Version 4 needs the
+ * signal to abort an attempt that is under way.
+ */
 export function nodeRedisSocket({ closed, connectingTime }: Owner): object {
-  // Each node of a cluster adds a listener.
+  // Each node of a cluster adds a listener to the signal, so turn off Node's warning about too many listeners.
   setMaxListeners(0, closed);
   return { connectTimeout: connectingTime, reconnectStrategy: false, signal: closed };
 }
 
 /** Connects a new client of `ioredis`. */
 export async function openIoredis(client: OwnIoredis, { closed, onLost }: Owner): Promise<RedisClient> {
-  // `connect` does not say why it fails, and stays in database 0 if the server refuses another.
+  // Fail on the first "error" event. `connect` does not say why it fails, and if the server refuses the requested
+  // database, it succeeds in database 0.
   const failed = new Promise((_, reject) => client.on("error", reject));
   const ready = Promise.race([failed, client.connect()]);
   client.on("end", onLost);
@@ -78,7 +84,7 @@ export async function openNodeRedis(client: OwnNodeRedis, { closed, onLost }: Ow
   client.on("error", () => queueMicrotask(() => client.isOpen || onLost()));
   client.unref?.();
   closeWithOwner();
-  // A cluster goes on to connect after it has been closed.
+  // Close again if need be, because a cluster client that is closed while it connects still finishes connecting.
   await client.connect().finally(closeWithOwner);
   return client;
 }

@@ -66,7 +66,9 @@ interface GetOutput {
   readonly ReplicationStatus?: string;
 }
 
-/** Wider than Amazon's rule, as some stores and old buckets are. */
+/**
+ * Matches a bucket's name. It allows more than Amazon's present rules, as some compatible stores and old buckets do.
+ */
 export const BUCKET_NAME: RegExp = /^[a-z\d][\w.-]{0,254}$/iu;
 /** What {@linkcode folderOf} accepts, for messages. */
 export const PREFIX_RULE = 'a text of at most 512 bytes, without a control character or an empty, "." or ".." part';
@@ -105,7 +107,7 @@ export class Bucket {
     const { GetObjectCommand } = this.#driver;
     try {
       const output = await this.#send(name, new GetObjectCommand(this.#place(name)), signal) as GetOutput;
-      // An unread body would hold its socket.
+      // Read the body before any check can throw, because an unread body would keep its socket busy.
       const text = replyText(await output.Body.transformToByteArray());
       if (output.ReplicationStatus === "REPLICA") {
         throw new Error("the object is a replica, which can be out of date; name the bucket that is its source");
@@ -114,7 +116,7 @@ export class Bucket {
       const etag = output.ETag?.replace(/^W\//u, "");
       return { text, etag, writeId: output.Metadata?.write, expires: output.Expiration !== undefined };
     } catch (error) {
-      // A missing bucket and a proxy answer 404 too.
+      // Test the error's name and not the status, because a missing bucket or a proxy can answer 404 too.
       if (Object(error).name === "NoSuchKey") return undefined;
       throw requestFailure(error);
     }
@@ -154,7 +156,10 @@ export class Bucket {
     }
   }
 
-  /** Deno sends even a destroyed request again if its socket was reused, and nobody would close the new one. */
+  /**
+   * Keeps Deno from resending an aborted request for the object `name`. Deno resends even a destroyed request if its
+   * socket was a reused one, and nothing would close the new socket.
+   */
   #preventResend(name: string): void {
     for (const socket of this.#agents().flatMap((agent) => Object.values(agent?.sockets ?? {}).flat())) {
       const request = Object(socket)._httpMessage;
@@ -168,7 +173,10 @@ export class Bucket {
   }
 }
 
-/** The SDK's error is no cause: it holds the request, and whatever the store has quoted of the key and the token. */
+/**
+ * Returns the error for a failed request. The SDK's error is not attached as its cause, because it holds the request,
+ * and whatever the store has quoted of the access key and the session token.
+ */
 function requestFailure(error: unknown): Error {
   const { name, $metadata } = Object(error);
   const status: number = $metadata?.httpStatusCode ?? 0;

@@ -25,7 +25,10 @@ const S3_URL: UrlForm = {
   fault: s3UrlFault,
 };
 
-/** Amazon's secrets are in Base64, and are pasted with their slashes. A bucket has no port, so that is not ambiguous. */
+/**
+ * Matches the secret in `s3://KEY:SECRET@`, in order to percent-encode it. Amazon's secrets are Base64, and users paste
+ * them with their slashes. A bucket has no port, so the text after the colon can only be a secret.
+ */
 const PASTED_SECRET = /(?<=^s3:\/\/\w+:)[\w+/=]+(?=@)/iu;
 const S3_ENDPOINT = /^(?:https?:\/\/)?(?:\[[\da-f:.]+\]|[\w.-]+)(?::\d+)?(?:\/[\w./-]*)?$/iu;
 const S3_DENIALS: readonly unknown[] = [
@@ -97,7 +100,7 @@ function s3Connector(driver: S3Driver, url: StoreUrl): Connector {
   };
 }
 
-/** What is left out comes from the SDK's variables and files. */
+/** Returns the client's configuration for a URL. The SDK fills in the rest from its environment variables and files. */
 function s3Config({ user, password, parameters }: StoreUrl, connectionTimeout: number): object {
   const { endpoint, region, forcePathStyle, sslmode, sslrootcert } = parameters;
   const httpsAgent = {
@@ -112,7 +115,7 @@ function s3Config({ user, password, parameters }: StoreUrl, connectionTimeout: n
   };
   if (endpoint !== undefined) {
     config.endpoint = withScheme(endpoint);
-    // Most such stores have no regions, and no DNS name for each bucket.
+    // Most stores with a custom endpoint have no regions, and no DNS name for each bucket.
     config.region = optionalVariable("AWS_REGION") || "us-east-1";
     // R2 refuses Amazon's regions, which the variable may hold for other services.
     if (/\.r2\.cloudflarestorage\.com\b/iu.test(endpoint)) config.region = "auto";

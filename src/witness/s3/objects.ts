@@ -19,18 +19,19 @@ const S3_WARNINGS = {
 };
 
 /**
- * The hash tells keys apart, and the rest is for people. A key itself may be too long, have `..` in it, be the folder
- * of another, or differ from another only in ways that a file system ignores.
+ * Returns the name of a key's object: a readable part for people, and a hash that keeps keys apart. The key itself is
+ * unfit as a name. It may be too long, contain `..`, be a folder of another key, or differ from another only in case.
  */
 export function objectNameOf(key: string): string {
   return `${key.replace(/[^A-Za-z\d-]/gu, "_").slice(0, 100)}.${createHash("sha256").update(key).digest("hex")}`;
 }
 
-/** Returns the calls of a connection. `probe` belongs to all connections to the store. */
+/** Returns the calls of a connection. All connections to a store share one `probe`, its test of conditional writes. */
 export function objectLink(bucket: Bucket, probe: ConditionProbe, { closed, warn }: Owner): Link {
   const run = <Value>(signal: AbortSignal, call: (own: AbortSignal) => Promise<Value>): Promise<Value> => {
     if (bucket.isBusy()) warn(S3_WARNINGS.busy);
-    // The SDK adds a listener to the signal for each request, and Node warns of eleven.
+    // Give each call its own signal. The SDK adds a listener for each request, and Node warns if a signal has more than
+    // ten.
     const own = new LinkedController(signal, closed);
     return call(own.signal).finally(() => own.release());
   };
@@ -47,8 +48,9 @@ export function objectLink(bucket: Bucket, probe: ConditionProbe, { closed, warn
 }
 
 /**
- * Only a read decides on `false`. A refusal does not: the expected text may be back under another ETag, and the rival
- * in a conflict may have failed too. Reading first also covers the stores that ignore `If-Match` for a missing object.
+ * Reads the object, and writes on the condition that its ETag is unchanged. Only the read can return false. A failed
+ * write is retried, because the expected text may be back under another ETag, or the other writer in a conflict may
+ * have failed too. Reading first also covers the stores that ignore `If-Match` for a missing object.
  */
 async function swapObject(
   bucket: Bucket,
@@ -63,7 +65,8 @@ async function swapObject(
   let isUnsure = false;
   for (let tries = 0;; tries++) {
     const found = await bucket.get(name, signal);
-    // A write whose reply was lost is sent again and refused. Deno does that without telling the SDK.
+    // Our own write may be stored although it was reported as refused: if a reply is lost, the request is resent and
+    // fails its condition. Deno resends without telling the SDK, so look for the write's id every time.
     if (found?.writeId === write.id) return true;
     if (isUnsure) throw new Error("the client has repeated a write, and its first attempt may have been stored");
     if (found?.text !== expected) return false;

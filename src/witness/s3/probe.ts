@@ -1,5 +1,6 @@
 /**
- * Finds out whether conditions reach the store and bind it. One that ignores them would let every swap succeed.
+ * Tests that a store enforces the conditions `If-None-Match` and `If-Match` on a write. If the store ignored them, or a
+ * proxy dropped them, every swap would succeed and two members could lead.
  *
  * @module
  */
@@ -26,7 +27,7 @@ export const WRITE_TRIES = 6;
 /** The code of the error for a store that ignores a condition, or never finds it met. */
 export const CONDITION_IGNORED = "ConditionIgnored";
 
-/** Waits before another try, for a random time so that rivals part. */
+/** Waits before another try. The time is random, so that competing writers do not collide again. */
 export function pauseAfter(tries: number, signal: AbortSignal): Promise<unknown> {
   return sleep(Math.random() * doubled(20, tries), signal);
 }
@@ -39,14 +40,14 @@ export function ifUnchanged(found: Pick<S3Object, "etag"> | undefined, form: Eta
   return { IfMatch: etag };
 }
 
-/** The check of one store. Only a success is remembered. */
+/** Runs the test for one store. A success is remembered, and after a failure the next write runs the test again. */
 export class ConditionProbe {
   #form: EtagForm | undefined;
   #running: Promise<EtagForm> | undefined;
 
   /** Resolves once the store has refused a write for each of the two conditions, and has matched an ETag. */
   async pass(bucket: Bucket, signal: AbortSignal): Promise<EtagForm> {
-    // Another call's check may fail only because that call was aborted.
+    // Wait for a test that another call has started, but ignore its failure, which may only mean that call was aborted.
     while (this.#running !== undefined) await this.#running.catch(ignore);
     if (this.#form !== undefined) return this.#form;
     signal.throwIfAborted();
@@ -63,7 +64,7 @@ export class ConditionProbe {
       }
       throw new Error(`${WRITE_TRIES} writes of the object "${PROBE_OBJECT}" have met a conflict`);
     };
-    // The first write may create the object.
+    // Try twice, because the first write rightly succeeds if the object does not exist yet.
     if (!await isRefused({ IfNoneMatch: "*" }) && !await isRefused({ IfNoneMatch: "*" })) {
       throw ignoredCondition("If-None-Match");
     }
@@ -71,7 +72,8 @@ export class ConditionProbe {
       if (!await isRefused(ifUnchanged({ etag: WRONG_ETAG }, form))) throw ignoredCondition("If-Match");
       const { etag } = await bucket.get(PROBE_OBJECT, signal) ?? {};
       if (!await isRefused(ifUnchanged({ etag }, form), form)) return this.#form = form;
-      // Where each write gives a new ETag, a faster member has shown that this form matches.
+      // On a store that gives each write a new ETag, another member's test may have changed the object since our read.
+      // If that member wrote with this form, the form works.
       const after = await bucket.get(PROBE_OBJECT, signal);
       if (after?.writeId === form && after.etag !== etag) return this.#form = form;
     }
