@@ -15,9 +15,10 @@ const VIRTUAL = /^(?:docker|br-|veth|virbr|cni|flannel|cali|podman|lx[cd]|vmnet|
 const IPV4 = /^\d+\./u;
 const PRIVATE_IPV4 = /^(?:10\.|172\.(?:1[6-9]|2\d|3[01])\.|192\.168\.)/u;
 /**
- * On a link that has a public address, one from this range may be an anchor: the end of a floating address, which no peer
- * reaches, as on DigitalOcean. It yields only to other private addresses, because some hosts put their private network
- * there. Linode does so in 192.168, which therefore never yields.
+ * The range of _anchor_ addresses. On an interface that also has a public address, an address in 10/8 may only be the
+ * local end of a floating IP, which no peer can reach, as on DigitalOcean. So other private addresses are preferred to
+ * it. It still beats a public address, because some providers put a real private network on that interface. Linode does
+ * so in 192.168/16, which is therefore never taken for an anchor.
  */
 const ANCHOR_RANGE = /^10\./u;
 /** The best come first: the private network of Fly.io, private IPv4, any IPv4, private IPv6 and any other. */

@@ -30,19 +30,23 @@ export interface DiscoveryUpdate {
   /** The `peers` that the platform is about to kill. With a witness, other members take over their votes. */
   readonly terminating?: readonly string[];
   /**
-   * The `peers` that seem to run no member, such as the pods of a Job with the application's labels. One that does run
-   * a member joins like any other. With a witness, a first start does not wait for the silent ones, so never name a
-   * member that may lead. With fixed voters they still count, and a warning names them.
+   * The `peers` that probably run no member, such as the pods of a Kubernetes Job that has the application's labels. If
+   * one does run a member, it joins like any other. With a witness, a new cluster's first election does not wait for
+   * those that stay silent, so never list a member that may be leading. With fixed voters they still count as voters,
+   * and a warning names them.
    */
   readonly jobPods?: readonly string[];
   /**
-   * Set it if `peers` names all members, whatever their health, and this member is not among them. With a witness, a
-   * member that has never been listed then leaves each election to the listed members that may lead it.
+   * Set this if `peers` lists all members, whatever their health, and this member is not among them. With a witness, a
+   * member that has never been listed then does not run in an election that a listed member can win.
    */
   readonly unlisted?: boolean;
   /** The zone of each of the `peers`, by `ip:port`. With `adaptiveOutage`, the voters are spread over the zones. */
   readonly zones?: Readonly<Record<string, string>>;
-  /** What the platform calls the `peers`, by `ip:port`. The log uses it for members that a first start waits for. */
+  /**
+   * The platform's names for the `peers`, such as pod names, by `ip:port`. The log uses them to say which members a new
+   * cluster's first election is waiting for.
+   */
   readonly names?: Readonly<Record<string, string>>;
 }
 

@@ -8,9 +8,15 @@ import { inWords } from "../base/log/error_text.ts";
 import type { Level, Log } from "../base/log/events.ts";
 import type { Logger } from "../base/logger.ts";
 
-/** The last detail of the line that ends a failure. The `Logger` of a discovery has no other place for an event. */
+/**
+ * Pass this as the last argument of a logger's method to mark the line as the end of a failure. A discovery's `Logger`
+ * has no other way to set a line's `event`.
+ */
 export const RECOVERED = { event: "discovery-recovered" } as const;
-/** The last detail of a warning that no such line will follow. */
+/**
+ * Pass this as the last argument to mark a warning as a problem of configuration, which no line of recovery will
+ * follow.
+ */
 export const MISCONFIGURED = { event: "configuration" } as const;
 
 /** Returns a logger whose calls become lines of `log`. */

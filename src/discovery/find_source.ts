@@ -20,7 +20,10 @@ import { TroubleLog } from "../base/log/trouble.ts";
 
 /** The candidates for this member's address. */
 export interface SourceSearch {
-  /** The host name in `source`. Without one, the member is one of `peers`, and without those it chooses. */
+  /**
+   * The host name in `source`. Without one, the member looks for itself in `peers`. Without either, it chooses an
+   * address.
+   */
   readonly name: Address | undefined;
   /** The distinct entries of `peers`; undefined if it is a discovery, or left out. */
   readonly peers: readonly Address[] | undefined;
@@ -28,7 +31,7 @@ export interface SourceSearch {
 
 /** The network queries that the search needs. */
 export interface LocalNetwork {
-  /** The addresses of its interfaces; empty if they cannot be listed. */
+  /** The addresses of this machine's interfaces; empty if they cannot be listed. */
   hosts(): ReadonlySet<string>;
   readonly resolve: Resolve;
   readonly canBind: typeof canBind;
@@ -37,7 +40,7 @@ export interface LocalNetwork {
 
 const THIS_MACHINE: LocalNetwork = { hosts: localHosts, resolve: systemNames.addresses, canBind, routeFrom };
 
-/** One entry, compared with this machine. */
+/** The name in `source` or one entry of `peers`, compared with this machine's addresses. */
 interface Comparison {
   readonly entry: Address;
   /** The entry's resolved addresses. */
@@ -50,7 +53,7 @@ interface Comparison {
 interface Miss {
   /** The problem, and what was compared. */
   readonly text: string;
-  /** Whether a late DNS record or a late interface could explain it. */
+  /** Whether a later search may succeed, because a DNS record or a network interface may only be late. */
   readonly mayPass: boolean;
 }
 
@@ -63,7 +66,10 @@ export interface FindOptions {
   readonly network?: LocalNetwork;
 }
 
-/** Outlasts a missing or outdated record in the cache of CoreDNS, which keeps it for 30 s. In ms. */
+/**
+ * How long the search is repeated by default, in ms. It outlasts the 30 s for which CoreDNS caches a missing or old
+ * record.
+ */
 const SEARCH_TIME = 40_000;
 /** The first and the longest pause between two searches, in ms. */
 const SEARCH_PAUSE = { first: 100, longest: 1000 } as const;
@@ -125,7 +131,8 @@ async function searchOnce(
   const { entry } = matches[0]!;
   const own = matches[0]!.own!;
   if (entry.kind !== "name" || isLocalhost(entry.host) || !isLoopback(own.host)) return formatAddress(own);
-  // Debian maps a machine's own name to 127.0.1.1, which other machines cannot reach.
+  // The name resolves to a loopback address, which other machines cannot reach. Debian maps a machine's own name to
+  // 127.0.1.1. If any peer is remote, use the local address of the route to that peer instead.
   const remote = (name === undefined ? candidates : await compareAll(peers)).filter(({ own }) => own === undefined);
   if (peers !== undefined && remote.length === 0) return formatAddress(own);
   for (const target of remote.flatMap(({ addresses }) => addresses)) {
@@ -161,7 +168,8 @@ async function ownAmong(
   const others = addresses.filter(({ host }) => !isLoopback(host));
   for (const address of others) {
     const isLocal = hosts.size > 0 ? hosts.has(address.host) : await network.canBind(address);
-    // All must be local: many machines have a bridge with the same address.
+    // All of a name's addresses must be local. One is not enough, because many machines have a bridge with the same
+    // address.
     if (!isLocal) return loopback;
   }
   return others[0] ?? loopback;

@@ -24,7 +24,7 @@ export interface Voters {
   readonly clusterSize: number;
   /** Host names that do not resolve. */
   readonly unresolved?: readonly string[];
-  /** See `DiscoveryUpdate`. */
+  /** This field and the following ones are the validated fields of `DiscoveryUpdate`, which describes them. */
   readonly terminating?: readonly string[];
   readonly jobPods?: readonly string[];
   readonly unlisted?: boolean;
@@ -63,7 +63,7 @@ export async function followDiscovery(discovery: Discovery, options: FollowOptio
       for await (const update of until(signal, () => watch(discovery, options))) {
         if (backoff.failures > 0) options.onStale?.(false);
         backoff.reset();
-        // A watch may fail each time after its first update.
+        // Log the recovery only once the watch has lasted a while, because it may fail again after each first update.
         if (isFailing) cancelRecovery ??= SYSTEM_CLOCK.after(LONGEST_RETRY, recover);
         const problems = new Set<string>();
         const voters = readUpdate(update, options, problems);

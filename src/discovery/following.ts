@@ -9,7 +9,9 @@ import type { Discovery } from "./discovery.ts";
 import { MISCONFIGURED } from "./discovery_logger.ts";
 import { followDiscovery, type FollowOptions, type Voters } from "./follow.ts";
 
-/** Timeouts that a newly listed member has to respond before its next address is tried. */
+/**
+ * How long a newly listed member has to respond before its next address is tried, in multiples of the option `timeout`.
+ */
 const RESPONSE_TIMEOUTS = 2;
 
 /** Callbacks and settings for following a discovery. */
@@ -22,10 +24,10 @@ export class Following {
   readonly #discovery: Discovery;
   readonly #followers: Followers;
   readonly #stop = new AbortController();
-  /** The other listed members, or `null` while not even this one is listed. */
+  /** The listed members other than this one, or `null` while the discovery lists nobody at all. */
   #peers: readonly string[] | null = null;
   #isUnlisted = false;
-  /** The Jobs' pods of the last update, which have been named in a warning. */
+  /** The voters of the last update that seem to run no member (`jobPods`). Each has been named in a warning. */
   #jobPods: ReadonlySet<string> = new Set();
 
   constructor(discovery: Discovery, followers: Followers) {
@@ -48,7 +50,9 @@ export class Following {
     void followDiscovery(this.#discovery, { ...followers, onVoters, clusterSize, patience, source, signal });
   }
 
-  /** See `StoreUser`. */
+  /**
+   * Returns the listed peers that this member does not see alive, or `null` while the discovery lists nobody at all.
+   */
   silentPeers(): readonly string[] | null {
     return this.#peers && this.#peers.filter((peer) => !this.#followers.isAlive?.(peer));
   }
@@ -63,7 +67,10 @@ export class Following {
     this.#stop.abort();
   }
 
-  /** A fixed voter cannot be left out on a guess, because that could give two leaders. */
+  /**
+   * Warns of pods that count as voters but seem to run no member. Without a witness they cannot simply be left out: if
+   * the guess were wrong, members would disagree on the voters, and two could lead.
+   */
   #warnOfJobPods({ jobPods = [], voters, names }: Voters, source: string): void {
     const { logger, settings: { witness, quorum } } = this.#followers;
     if (witness !== undefined || quorum === "none") return;

@@ -6,20 +6,23 @@
  */
 
 /**
- * How often an address would have been drawn by the time it is dropped. Chance omits it that long less than once in e^20,
- * or 485 million, times.
+ * A live address is dropped after so many replies without it that random draws should have included it this many times.
+ * The chance of that happening to a listed address is below e^-20, or one in 485 million.
  */
 const EXPECTED_DRAWS = 20;
-/** How often a cache may repeat one partial reply. At the default `refresh`, this outlasts a TTL of 300 s. */
+/**
+ * How many repeats of a partial reply are taken to come from a cache, and are not counted against the missing
+ * addresses. At the default `refresh`, this outlasts a TTL of 300 s.
+ */
 const CACHED_REPEATS = 100;
-/** The most records that those services give. */
+/** The most records that Route 53 and Cloud Map put in one reply. */
 const CAPPED_REPLY = 8;
 
-/** The addresses of one name. */
+/** Collects the addresses of one DNS name over successive replies. */
 export class PartialAnswers {
   readonly #isAlive: (address: string) => boolean;
   readonly #clusterSize: number;
-  /** For each address, the replies without it since the last one with it. */
+  /** For each known address, how many counted replies have lacked it since the last one that had it. */
   readonly #misses = new Map<string, number>();
   #last: ReadonlySet<string> = new Set();
   /** How many more repeats of the last reply are put down to a cache. */
@@ -30,7 +33,10 @@ export class PartialAnswers {
     this.#isAlive = isAlive;
   }
 
-  /** Takes a reply with at least one address, and returns the sorted list. A silent address goes as soon as it is missing. */
+  /**
+   * Takes a reply with at least one address, and returns all known addresses, sorted. An address at which no member
+   * answers is dropped as soon as one reply lacks it.
+   */
   take(addresses: readonly string[]): string[] {
     const reply = new Set(addresses);
     for (const known of this.#misses.keys()) if (!reply.has(known) && !this.#isAlive(known)) this.#misses.delete(known);
@@ -48,15 +54,19 @@ export class PartialAnswers {
   }
 
   /**
-   * Whether a reply of this size means that members were replaced. The former ones must then go at once: they would be
-   * a quorum of the longer list, while the new ones are a quorum of the reply.
+   * Whether a reply of this size is the whole list, so that the addresses it lacks belong to members that were
+   * replaced. Those must be dropped at once. Otherwise the old members could form a quorum of the combined list, while
+   * the new ones form a quorum of the reply.
    */
   #isWhole(size: number): boolean {
     if (size === CAPPED_REPLY && this.#clusterSize !== CAPPED_REPLY) return false;
     return size >= this.#clusterSize || (size < CAPPED_REPLY && this.#misses.size > this.#clusterSize);
   }
 
-  /** A reply that gains an address while it lacks a live one looks like a new draw. Its repeats are not new draws. */
+  /**
+   * Whether a reply counts against the addresses that it lacks. One that has a new address but lacks a live one looks
+   * like a random selection. Its next `CACHED_REPEATS` repeats do not count, because they probably come from a cache.
+   */
   #counts(reply: ReadonlySet<string>): boolean {
     const gains = [...reply].some((address) => !this.#last.has(address));
     const isRepeat = !gains && reply.size === this.#last.size;

@@ -99,8 +99,8 @@ export class StaticPeers implements Discovery {
     const { source } = peerContext;
     const peers = new Set<string>();
     for (const [entry, { kind }] of this.#entries) if (kind !== "name") peers.add(entry);
-    // If one entry matches this member exactly, no other entry is an alias. Two members may use different addresses of
-    // one machine.
+    // If one entry is exactly this member's address, take no other entry for an alias of it, because two members may
+    // use different addresses of one machine.
     const isSelfKnown = peers.has(source) || names.some((name) => name.isExactly(source));
     for (const name of names) {
       const found = !isSelfKnown && name.isOwn(peerContext) ? source : name.found;

@@ -15,7 +15,7 @@ export interface DatagramHandlers {
   onDatagram(bytes: Uint8Array, from: string): void;
   /** Called if the socket is lost for good. A failed send or receive is only a lost datagram. */
   onError(error: Error): void;
-  /** Told of problems that are being retried. */
+  /** Logs problems that the socket is still retrying. */
   readonly log?: Log;
 }
 
@@ -25,7 +25,7 @@ export interface Datagram {
   readonly address: string;
   /** The largest datagram that it can send, in bytes, if that is less than UDP allows. */
   readonly sendLimit?: number;
-  /** The number of datagrams that wait for the system to take them. It may count only those that were sent as bulk. */
+  /** How many datagrams wait for the operating system to take them. It may count only those sent with `isBulk`. */
   readonly queued?: number;
   /** Sends one datagram, or drops it if it cannot be sent. Never throws. `bytes` may be changed afterwards. */
   send(bytes: Uint8Array, to: string, isBulk?: boolean): void;

@@ -27,12 +27,12 @@ export function isLocalOnly(host: string): boolean {
   return /^(?:127\.|169\.254\.|::1$|fe80:)/u.test(host);
 }
 
-/** The same addresses with their subnets. */
+/** Returns the addresses of this machine's interfaces with their subnets, or none if the runtime withholds them. */
 export function localInterfaces(): NetworkInterfaceInfo[] {
   return Object.values(namedInterfaces()).flatMap((addresses) => addresses ?? []);
 }
 
-/** The same by the names of their interfaces. */
+/** Returns this machine's addresses by the name of their interface, or none if the runtime withholds them. */
 export function namedInterfaces(): Readonly<Record<string, NetworkInterfaceInfo[] | undefined>> {
   return isGranted({ name: "sys", kind: "networkInterfaces" }) ? builtin("node:os").networkInterfaces() : {};
 }

@@ -47,7 +47,7 @@ export interface NamesOptions {
 const HOSTS = process.platform === "win32" ? "C:\\Windows\\System32\\drivers\\etc\\hosts" : "/etc/hosts";
 const CONFIG = "/etc/resolv.conf";
 const { timeout, tries, altogether } = LIMITS.lookUps;
-/** A negative answer within this many ms counts as prompt. */
+/** If the name servers say "no such name" within this many ms, getaddrinfo is tried too. */
 const PROMPT = 1000;
 
 /**
@@ -56,7 +56,10 @@ const PROMPT = 1000;
  */
 const SILENT: ReadonlySet<string> = new Set(["ETIMEOUT", "ECANCELLED"]);
 
-/** Look-ups run one at a time. An aborted one keeps its place until it ends, because getaddrinfo cannot be cancelled. */
+/**
+ * Lets one lookup run at a time. An aborted one holds up the next until it ends, because getaddrinfo cannot be
+ * cancelled.
+ */
 const lookUps = new Semaphore(1);
 
 /** The system's resolver. */
@@ -66,7 +69,8 @@ export const systemNames: Names = {
 };
 
 /**
- * Picks a resolver. Deno's needs no permission to read system files, so it is used if it may contact any name server.
+ * Resolves a host with the best resolver for this runtime. Deno's own needs no permission to read system files, so it
+ * is used if Deno may contact any name server.
  */
 async function addressesOf(host: string, signal: AbortSignal): Promise<readonly string[]> {
   const deno = denoOf();
@@ -145,7 +149,10 @@ async function both(...questions: readonly Promise<string[]>[]): Promise<string[
   return undefined;
 }
 
-/** Falls back to getaddrinfo after a prompt negative answer. Servers that answer promptly will not stall it either. */
+/**
+ * Called after the name servers have found no address. If they answered quickly, it tries getaddrinfo, which they will
+ * then not stall either. Otherwise it throws.
+ */
 async function afterNo(host: string, started: number, fallback: (host: string) => Promise<readonly string[]>) {
   if (performance.now() - started < PROMPT) return await fallback(host);
   throw new Error(`No name server knows "${host}"`);

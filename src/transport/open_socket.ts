@@ -1,5 +1,5 @@
 /**
- * Binds a `node:dgram` socket. It waits out conditions that pass, and explains the others.
+ * Binds a `node:dgram` socket. It retries temporary failures, and turns the others into errors that name a remedy.
  *
  * @module
  */
@@ -73,7 +73,8 @@ function bound(socket: Socket, address: string, port: number): Promise<void> {
 }
 
 /**
- * Skips the lookup, because every host is an IP address by now. A resolver would cost an event loop turn or a thread.
+ * The socket's `lookup`, which returns the host unchanged because it is always an IP address. The default would cost a
+ * turn of the event loop or a thread.
  */
 function answerLiteral(
   host: string,
@@ -144,11 +145,12 @@ export function release(socket: Socket): void {
  */
 function setReceiveBuffer(socket: Socket, longest: number): void {
   const isDeno = "deno" in process.versions;
-  // Windows reports an error instead of truncating an oversized datagram, and any sender could trigger that.
+  // Keep Deno's large default on Windows, which fails a receive instead of truncating an oversized datagram. Any sender
+  // could cause such failures.
   if (isDeno && process.platform === "win32") return;
   try {
     socket.setRecvBufferSize(isDeno ? Math.max(longest, DATAGRAM_BUFFER_BYTES) : SYSTEM_BUFFER_BYTES);
   } catch {
-    // The default buffer holds a few hundred heartbeats.
+    // The default size will do: it holds a few hundred heartbeats.
   }
 }

@@ -26,7 +26,10 @@ export async function routeFrom(target: Address): Promise<string | undefined> {
   return await localEnd(target, "connect", (socket) => socket.connect(target.port, target.host)) ?? inSubnetOf(target);
 }
 
-/** Deno does not really connect UDP sockets, so fall back to the interface list. */
+/**
+ * Returns this machine's address in the target's subnet. It is the fallback for Deno, where connecting a UDP socket
+ * does not choose a local address.
+ */
 function inSubnetOf({ kind, host }: Address): string | undefined {
   if (kind === "name") return undefined;
   const { BlockList } = builtin("node:net");
@@ -43,7 +46,7 @@ async function localEnd({ kind }: Address, event: string, open: (socket: Socket)
   const socket = builtin("node:dgram").createSocket(kind === "ipv6" ? "udp6" : "udp4");
   try {
     const opened = once(socket, event);
-    // Node looks up even an IP address.
+    // Node calls `dns.lookup` even for an IP address, which must not show in the application's traces.
     await untraced(() => {
       open(socket);
       return opened;

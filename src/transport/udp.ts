@@ -64,21 +64,28 @@ const UNDELIVERED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Bun reports the ICMP error of one datagram by failing the next send, whatever its destination. Without another attempt, a
- * dead peer would cost every heartbeat to the peer after it.
+ * Whether sends must be retried. Bun reports the ICMP error of one datagram by failing the next send, whatever its
+ * destination. Without a retry, one dead peer would make every heartbeat to the next peer in the list fail.
  */
 const BLAMES_NEXT_SEND = "bun" in process.versions;
-/** Each failure uses up one ICMP error, so each attempt halves what remains of a burst. This covers 2048 datagrams. */
+/**
+ * The most attempts for one datagram in Bun. Each failed send clears one pending ICMP error, so at least half of the
+ * remaining datagrams of a burst go out in each round. Twelve rounds cover 2048 datagrams.
+ */
 const SEND_ATTEMPTS = 12;
 
 /**
- * The runtimes receive again right after an error, so a socket that fails forever would take a whole core. Such a socket
- * is replaced after a pause in ms. It is told by its failures beyond one for each datagram sent, which Windows reports for
- * closed ports. A replacement that has received nothing yet is allowed few.
+ * When a socket counts as broken, and is replaced after `pause` ms. The runtimes receive again right after an error, so
+ * a socket that always fails would use a whole core. It is broken after `failures` errors with no datagram received.
+ * Each datagram sent excuses one error, because Windows reports one for a closed port. A replacement that has received
+ * nothing yet is allowed only `failuresAgain`.
  */
 const BROKEN = { failures: 2048, failuresAgain: 16, pause: 200 } as const;
 
-/** Deno sends in a later task, and does not tell how many datagrams wait. Their callbacks do. */
+/**
+ * Whether this class must count the queued datagrams itself, through the callbacks of `send`. Deno sends in a later
+ * task, and does not report the length of its queue.
+ */
 const HIDES_QUEUE = "deno" in process.versions;
 
 /** The default of `net.inet.udp.maxdgram`, in bytes. A larger send buffer would lift it, but Deno cannot set one. */
@@ -134,7 +141,8 @@ class UdpDatagram implements Datagram {
     this.#stop.abort();
     const socket = this.#socket;
     this.#closed ??= socket === undefined ? Promise.resolve(this.#replaced) : new Promise((resolve) => {
-      // Retries finish within this turn of the event loop, and the leave message may be among them.
+      // In Bun, close in the next turn of the event loop. Sends are still being retried in this one, and the member's
+      // last message, which says that it leaves, may be among them.
       if (BLAMES_NEXT_SEND) setTimeout(() => socket.close(resolve));
       else socket.close(resolve);
     });
@@ -150,7 +158,7 @@ class UdpDatagram implements Datagram {
       this.#isDeaf = false;
       if (this.#closed === undefined) this.#handlers.onDatagram(message, this.#sources.of(remote.address, remote.port));
     });
-    // The code says nothing about the socket: Deno reports every failed receive as UNKNOWN.
+    // Count the errors without looking at their codes, because Deno reports every failed receive as UNKNOWN.
     socket.on("error", (error: Error) => {
       if (this.#closed !== undefined || this.#socket !== socket || --this.#allowance > 0) return;
       this.#replaced = this.#replace(socket, error);
@@ -177,14 +185,15 @@ class UdpDatagram implements Datagram {
       if (signal.aborted) release(socket);
       else this.#listen(socket);
     } catch (error) {
-      // Another process may vote at this address now, so waiting for it would be unsafe.
+      // Give up for good. Another process may have taken this address and be voting under it, so it would be unsafe to
+      // wait for the address and resume.
       if (!signal.aborted) this.#handlers.onError(error as Error);
     }
   }
 
   #send(datagram: Uint8Array, target: Target, attempts: number): void {
     try {
-      // A callback would add a tenth to a member's CPU time in Node.
+      // Pass no callback unless it is needed. In Node it would add a tenth to a member's CPU time.
       if (!BLAMES_NEXT_SEND) return this.#socket?.send(datagram, target.port, target.host);
       this.#socket?.send(datagram, target.port, target.host, (error: NodeJS.ErrnoException | null) => {
         if (attempts > 1 && UNDELIVERED.has(error?.code ?? "")) this.#send(datagram, target, attempts - 1);
