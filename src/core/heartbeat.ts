@@ -61,7 +61,7 @@ export function heartbeat(self: MemberState): void {
   remindOfVacancies(election);
   const eligible = isWilling(election);
   if (eligible !== membership.toldEligible) tellEligible(membership, eligible);
-  // Check that a quorum is reachable before standing.
+  // The voters are also pinged shortly before this member stands, because it stands only if it reaches a quorum.
   const voters = stands(self) || isAboutToStand(election) || seeksQuorum(election);
   findTurns(membership, {
     voters,

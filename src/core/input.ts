@@ -87,8 +87,8 @@ export interface Ends {
   /** The members that will never vote again, and whose leases nothing uses. */
   readonly gone: readonly string[];
   /**
-   * Whether no other member ran, or had a lease in use, at a moment after all of `gone` had gone. Only a member that
-   * has not started yet may be told so.
+   * Whether the host has seen a moment at which all of `gone` had gone, and no other member ran or had a lease in use.
+   * It may be true only for a member that has not started yet.
    */
   readonly isAlone: boolean;
 }
@@ -147,7 +147,7 @@ export type InputEvent =
   /** The application changes the configuration. */
   | ({ readonly kind: "update" } & ConfigChanges & Kept)
   | ElectionEvent
-  /** These commands share one review of the elections, and their datagrams. */
+  /** Several commands in one step, so that the elections are reviewed once and the messages share datagrams. */
   | { readonly kind: "batch"; readonly events: readonly ElectionEvent[] }
   /** The application has a message for the peer with this boot, which has not issued a cookie yet. */
   | { readonly kind: "introduce"; readonly boot: Boot }
@@ -161,7 +161,10 @@ export type InputEvent =
   | { readonly kind: "ping-voters" }
   | {
     readonly kind: "close";
-    /** Whether to keep voting while the peers lack a quorum without this member, for at most two timeouts. */
+    /**
+     * Whether to keep voting while the peers lack a quorum without this member, for at most two timeouts, or three with
+     * a witness.
+     */
     readonly graceful?: boolean;
   };
 
@@ -197,7 +200,10 @@ export interface WitnessConfig {
    * - `"patient"`: only after a _blank_, a record without voters, has stood for an outage.
    */
   readonly founding: "quick" | "when-heard" | "patient";
-  /** Names the network namespace, if a new holder of an address there proves that the old one has ended. */
+  /**
+   * Names this member's network namespace. Set only if two processes there cannot hold one address at once, so that
+   * binding an address proves that its earlier holder has ended.
+   */
   readonly place?: string;
   /** The id under which `Ends` names this member if there is no `place`. */
   readonly ownPlace?: string;

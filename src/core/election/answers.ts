@@ -52,8 +52,9 @@ function takeVote(self: ElectionState, peer: Peer, { election, term, refusal, li
   const candidacy = candidacyIn(self, election);
   if (candidacy?.term !== term) {
     if (refusal !== undefined) return;
-    // The vote is for a term that this member does not stand for, so it is released. The kernel may have taken that
-    // term back because another voter's clock is far behind. Noting the term ends it, which a release requires.
+    // The vote is for a term that this member does not stand for, so it is released. Only a term that this member will
+    // never use may be released. A term that was far ahead of a voter's clock may have been taken back for later use,
+    // so it is first marked as used.
     if (!hasEnded(self.lease, election, term) && !isAbsurd(self.lease, term)) noteTerm(self.lease, election, term);
     releaseGrant(self, peer, election, term);
     return;

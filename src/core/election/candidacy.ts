@@ -65,11 +65,15 @@ export function takeOffice(self: ElectionState, candidacy: Candidacy): void {
   if (candidacy.election === DEFAULT_ELECTION) return;
   self.named.candidates -= 1;
   self.named.isDirty = true;
-  // A higher-ranked member may have missed its turn without ever being removed.
+  // This member may have won only because a higher-ranked one was slow to stand. No later event would show that, so a
+  // rebalance checks whether the lead should move.
   scheduleRebalance(self);
 }
 
-/** Goes on leading above `term`, so that this member's token fences the one who used it. Only for quorum "none". */
+/**
+ * Goes on leading above `term`, so that this member's fencing token exceeds that of whoever used `term`. Only for
+ * quorum "none".
+ */
 export function overtake(self: ElectionState, lead: Candidacy | undefined, term: number): void {
   if (lead === undefined || self.context.voters.kind.hasVotes || term < lead.term) return;
   raiseTerm(self.lease, lead, term + 1);

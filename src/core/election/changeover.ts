@@ -66,7 +66,7 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
 /** Whether a promise of an earlier process at the peer's address still holds. */
 function hasOldPromise(self: ElectionState, peer: Peer, from: Boot): boolean {
   const { now, config, voters } = self.context;
-  // The new process is then another voter.
+  // With a witness, a voter is a process and not an address, so a new process takes over nothing from the old one.
   if (voters.kind.votesByProcess) return false;
   const old = self.lease.proposer.acknowledgements.get(peer.address);
   return old !== undefined && old.boot !== from && now < old.sentAt.now + leaseLength(config.timeout, config.drift);

@@ -15,7 +15,9 @@ export interface Successor {
   readonly until: number;
   /** Whether the application chose it. */
   readonly chosen?: boolean;
-  /** Set on the former leader: when it names a second successor, unless `boot` has acknowledged the release by then. */
+  /**
+   * Only on the former leader: the time by which `boot` must acknowledge the release, or a second successor is named.
+   */
   answerDue?: number;
 }
 
@@ -31,7 +33,9 @@ export interface Participation {
   lot: number;
   /** This member does not stand before this time. */
   notBefore: number;
-  /** After resigning on request, this member does not stand until this time. */
+  /**
+   * After a resignation that was requested, or that followed failed work, this member does not stand until this time.
+   */
   retiredUntil: number;
   /** Whether the application wants this member to lead only while no other member can. */
   isLastResort: boolean;

@@ -48,7 +48,7 @@ export function releaseGrant(self: ElectionState, peer: Peer, election: Election
 /** Tells a peer that a term has ended: at once in the default election, and otherwise when its window has room. */
 export function queueRelease(self: ElectionState, peer: Peer, released: ReleasedTerm): void {
   const { election, term } = released;
-  // The term may come from a voter's answer, and be one that this member could still use. It must not be released.
+  // The term may come from a voter's answer. If this member could still stand for that term, it must not release it.
   if (!hasEnded(self.lease, election, term) || !(peer.alive || isVoter(self.membership, peer))) return;
   const window = windowTo(self, peer);
   if (term <= pendingTerm(window, election)) return;

@@ -48,7 +48,8 @@ export function noteShorterLease(self: ElectionState, peer: Peer, timeout: numbe
 
 /**
  * Whether the voters may keep their answers for their own next heartbeats, so that named leads cost no extra packets.
- * They may while every lease has half of its time left, and if answers that come an interval late still keep it so.
+ * That requires every lease to have half of its time left, and half a lease to be longer than the two intervals that a
+ * late renewal takes.
  */
 function mayWait(self: ElectionState, length: number): boolean {
   const { lease: { proposer }, membership, context: { now, config } } = self;

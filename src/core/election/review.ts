@@ -67,8 +67,8 @@ export function review(self: ElectionState, anew: boolean): void {
 
 /**
  * Whether the leader has left or fallen silent. A leader that has this member's vote is remembered for as long as the
- * vote is in force. Its latest status was sent before that vote renewed its lease, and no other candidate can get the
- * vote meanwhile.
+ * vote is in force. Its status understates its lease, because this member's answer to that status has renewed the lease
+ * since. Forgetting it sooner would gain nothing, because no other candidate can get the vote.
  */
 function isGone({ lease, membership, context }: ElectionState, { address, boot, term, until }: KnownLeader): boolean {
   if (membership.peers.get(address)?.departed === boot) return true;

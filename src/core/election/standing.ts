@@ -206,8 +206,8 @@ export function rivals(self: ElectionState): Peer[] {
 }
 
 /**
- * Returns the listed peers that are not suspected, or were heard recently despite a suspicion. Excludes peers rumored
- * to have left.
+ * Returns the peers that are allowed to lead and seem to run: they are not suspected, or were heard recently despite a
+ * suspicion. Excludes peers rumored to have left.
  */
 export function healthyPeers(
   { membership, context: { now, voters, config: { interval, timeout } } }: ElectionState,

@@ -115,7 +115,8 @@ function findBar(self: ElectionState, peer: Peer, claim: Claim): Refusal | undef
     effects.push({ kind: "mismatch", what: "clock-ahead", member: nameOf(peer), value: claim.term - wall });
   }
   if (bar !== undefined || claim.inOffice) return bar;
-  // Majorities of two lists need not share a voter if the lists differ by more than one.
+  // If the candidate's list of voters differs from this member's by more than one voter, majorities of the two lists
+  // need not overlap, and each could elect a leader.
   const value = votersApart(membership, peer);
   if (value <= 1) return undefined;
   effects.push({ kind: "mismatch", what: "other-voters", member: nameOf(peer), value });
@@ -192,7 +193,7 @@ export function deferAnswer(self: ElectionState, peer: Peer, { epoch, votes }: A
   return recordOf(self, peer).awaitsAnswer = true;
 }
 
-/** Takes the answer that rides on a heartbeat to this peer, if any. */
+/** Returns the answer that was left for the next heartbeat to this peer, if any, and marks it as sent. */
 export function owedAnswer(self: ElectionState, peer: Peer): Answer | undefined {
   const record = recordOf(self, peer);
   if (!record.awaitsAnswer) return undefined;

@@ -11,15 +11,18 @@ import type { ElectionState } from "./state.ts";
 
 /** Intervals that a candidate waits for a quorum before giving up. */
 const ASKING_INTERVALS = 3;
-/** The same wait in round trips. The longer of the two applies. */
+/** Round trips that a candidate waits for a quorum, if that is longer than `ASKING_INTERVALS`. */
 const ASKING_TRIPS = 1.5;
-/** Intervals within which a candidate retries after rivals blocked it. */
+/** Turns (see `turnOf`) within which a candidate retries after rivals blocked it. */
 export const RETRY = 2;
 /** Maximum backoff after unanswered candidacies, in timeouts. */
 const LONGEST_WAIT = 32;
-/** Maximum backoff after the first unanswered candidacy, in intervals. A short pause of the machine can cause one. */
+/**
+ * Maximum backoff after the first unanswered candidacy, in intervals. It is low because a short pause of the machine is
+ * enough to leave one candidacy unanswered.
+ */
 const LONGEST_FIRST_WAIT = 30;
-/** Timeouts that a member stands aside after resigning on request. */
+/** The least time, in timeouts, for which a member stands aside after resigning. */
 export const RETIREMENT = 2;
 /**
  * Timeouts for which a candidate of last resort, which leads only while no other can, leaves a vacancy to the others.

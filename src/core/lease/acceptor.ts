@@ -75,7 +75,8 @@ function copyClaims({ address, boot }: Process, claims: readonly Claim[]): PeerC
 }
 
 /**
- * Returns a copy of a claim for answering later. It counts as no leader's claim, because the lease may end meanwhile.
+ * Returns a copy of a claim for answering later. The copy does not say that its sender leads, because that lease may
+ * end before the answer.
  */
 export function deferredClaim(claim: PeerClaim): PeerClaim {
   return { ...claim, inOffice: false } as PeerClaim;
@@ -164,7 +165,10 @@ function isHeldAgainst(self: LeaseState, from: Boot, claim: Claim): boolean {
   return state.holder?.boot !== from && isInForce(self, state) && !isReleasedTo(self, state, claim);
 }
 
-/** Whether the claim succeeds the term that has the vote. A leader names a successor only after its lead has ended. */
+/**
+ * Whether the claim comes from the successor that the vote's holder has named. The vote may then move at once, because
+ * a leader names a successor only after its lead has ended.
+ */
 function isReleasedTo(self: LeaseState, { holder, term }: AcceptorState, { election, succeeds }: Claim): boolean {
   if (succeeds === undefined || succeeds.term !== term || succeeds.boot !== holder?.boot) return false;
   return holder.boot !== self.context.config.boot || self.proposer.candidacies.get(election)?.term !== term;
@@ -191,7 +195,8 @@ function requireSave(self: LeaseState, state: AcceptorState, from: Boot, { term,
 }
 
 /**
- * Builds the refusal of a claim, with the limit that it exceeded. No exported function builds a granted vote unchecked.
+ * Builds the refusal of a claim, with the limit that it exceeded. Unlike `answerTo`, it cannot build a granted vote,
+ * and so is safe to export.
  */
 export function refusalTo(self: LeaseState, claim: Claim, refusal: Refusal): Vote {
   return answerTo(self, claim, refusal);
@@ -213,7 +218,10 @@ export function release(self: LeaseState, from: Boot, election: ElectionName, te
   if (state.holder?.boot === from && state.term <= term) setVote(self, state, undefined);
 }
 
-/** Takes the term at `index` of this step's release. Returns false if there is none, or it is absurd. */
+/**
+ * Frees the vote for the term at `index` of the release received in this step. Returns false if there is no such term,
+ * or it is implausibly high.
+ */
 export function freeReleased(self: LeaseState, index: number): boolean {
   const { boot: from, message } = self.received;
   const released = message?.kind === "release" ? message.terms[index] : undefined;

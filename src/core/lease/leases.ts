@@ -3,8 +3,8 @@
  * each lease, however many elections depend on it. A lead is a candidacy that has won. Its view is the shared memory
  * that `isLeader()` reads, which points to the lease's slot.
  *
- * With a witness, a lease keeps its deadline when it no longer has a quorum. No record drops the set under which it was
- * counted before then, so new voters have that long to answer.
+ * With a witness, a lease keeps its deadline when it no longer has a quorum. That is safe because the voters that gave
+ * the deadline stay in the witness's record until it has passed. New voters have that long to answer.
  *
  * @module
  */
@@ -183,8 +183,9 @@ function countLease(self: LeaseState, lease: Lease): boolean {
   const from = voters.set.quorumTime((address, boot) => supportedSince(self, lease, address, boot));
   if (from === undefined) return false;
   const length = leaseLength(config.timeout, config.drift);
-  // With a witness, a lease also ends one `outage` after the record was last confirmed. By then, a member that
-  // announced so in the record just after that confirmation may replace the voters.
+  // With a witness, a lease also ends one `outage` after the witness last confirmed the record. Right after that
+  // confirmation, a peer may have announced in the record that it will replace the voters, and may do so one `outage`
+  // later.
   const outage = leaseLength(voters.set.bounds.outage, config.drift);
   const valid = validAt(voters);
   const deadline = Math.min(from.now + length, valid.now + outage);

@@ -80,7 +80,10 @@ export function noteIdle(self: LeaseState, address: Fact<string>): void {
   }
 }
 
-/** After a quarantine, takes the highest term seen in place of the forgotten promises. Returns whether it just did. */
+/**
+ * Once a quarantine has ended, sets the lowest term that this voter grants to the highest term seen, because it has
+ * forgotten which terms it promised. Returns whether this call set it.
+ */
 export function reviewFloor(self: LeaseState): boolean {
   if (self.acceptor.floorTerm > 0 || isQuarantined(self)) return false;
   self.acceptor.floorTerm = Math.max(self.terms.seen, 1);

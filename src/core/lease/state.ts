@@ -156,7 +156,8 @@ export interface Lease {
 /** This member as a candidate and leader. One round of requests serves all its elections. */
 export interface Proposer {
   /**
-   * Requests and releases are numbered in one series. `sequence` is its last number, and `request` that of a request.
+   * Requests and releases are numbered in one series. `sequence` is the last number used, and `request` is the number
+   * of the newest request.
    */
   sequence: number;
   request: number;
@@ -222,7 +223,7 @@ export interface Durability {
 
 /** The code that decides when to stand. These calls tell it of the changes that it has not asked for itself. */
 export interface Observer {
-  /** Whether requests of the process would be heard. */
+  /** Whether the process is a live peer, and so may send further requests. */
   isAlive(boot: Boot): boolean;
   /** A new vote was granted. `replaced` held the previous vote in that election. */
   voted(election: ElectionName, replaced: Holder | undefined): void;

@@ -63,7 +63,8 @@ export function hasEnded(self: LeaseState, election: ElectionName, term: number)
 export function retractTerm(self: LeaseState, { election, term, refusedAt, granted }: Candidacy): void {
   const { terms, acceptor, context: { wall, voters } } = self;
   const state = acceptor.states.get(election);
-  // A term that a peer has voted for is not taken back. Only a term that `hasEnded` can be released to that peer.
+  // A term that a peer has voted for is not taken back. That vote has to be released, and a release is allowed only for
+  // a term that this member will never use again.
   if (state === undefined || [...granted].some((address) => address !== voters.own)) return;
   if (election !== DEFAULT_ELECTION) return retractPromise(self, state, refusedAt ?? wall);
   if (refusedAt === undefined || term <= refusedAt + LIMITS.clockLead) return;

@@ -296,7 +296,7 @@ export function orderOf(self: Membership, peer: Peer): ProbeOrder<Peer> {
   return isCredible(self, peer) ? credible : strangers;
 }
 
-/** Whether this member hears from every credible peer in each interval. */
+/** Whether the credible peers are a full mesh, so that this member hears from each of them regularly. */
 export function isMeshed({ orders }: Membership): boolean {
   return isMesh(orders.credible.size);
 }

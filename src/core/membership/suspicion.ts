@@ -32,10 +32,11 @@ export function suspect(self: Membership, peer: Peer, incarnation: number, by: B
     self.suspects.add(peer);
   }
   if (own && !peer.suspicion.own) {
-    // Count the suspicion from the peer's silence even if a rumor started it. Members that ping only every second
-    // interval do not all probe the peer in the same interval.
+    // This member's own probe has failed, so the suspicion is backdated to the peer's silence even if a rumor began it.
+    // Members probe a peer in different intervals, and the rumor may have come first.
     peer.suspicion = { ...peer.suspicion, own, since: Math.min(peer.suspicion.since, silentSince(self, peer)) };
-    // Removal no longer has to wait for a direct ping, however many members already suspect the peer.
+    // The failed probe is the direct ping that a removal waits for, so the removal may be due sooner. This must happen
+    // here, because the function returns early if enough members already suspect the peer.
     hasten(self, peer, peer.suspicion);
   }
   const { suspicion } = peer;

@@ -65,7 +65,8 @@ function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor):
   if (peer !== undefined && (rumor.incarnation <= peer.incarnation || isOver)) return;
   // A rumor does not replace a process that answers. The ack to a direct ping shows which process is there.
   if (peer?.alive === true && peer.proved) return lookUp(self, peer);
-  // The member may have moved. If so, the rumor arrives again after its old address has been silent long enough.
+  // A live peer at another address has this id. If that member has moved, the rumor is accepted when it comes again
+  // after the old address has become suspected.
   if (isTaken(self, rumor, peer)) return;
   const newcomer = peer ?? meet(self, rumor.address);
   if (newcomer === undefined) return;

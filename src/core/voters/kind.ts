@@ -11,8 +11,8 @@ export interface ClusterKind {
   /** Whether a leader needs votes. Otherwise every member may lead, and nothing promises a single leader. */
   readonly hasVotes: boolean;
   /**
-   * Whether a voter is a process instead of an address. A new process has then promised nothing, and any member may turn
-   * out to be a voter.
+   * Whether a voter is a process instead of an address. If so, a restarted member is a new voter with no earlier
+   * promises to wait out, and any member may be made a voter at any time.
    */
   readonly votesByProcess: boolean;
   /** Whether members compare their lists of voters, to notice mistakes. */

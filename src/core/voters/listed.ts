@@ -10,7 +10,10 @@ import type { Fact } from "../util/access.ts";
 import type { Listed, Process, Proposal, Role, Voters } from "./state.ts";
 import { configurationOf, VoterSet } from "./voter_set.ts";
 
-/** Adopts a list. `isDelisted` is as in {@linkcode setDelisted}. A smaller size applies in full after a timeout. */
+/**
+ * Adopts a list. `isDelisted` is as in {@linkcode setDelisted}. If the number of voters has shrunk, a leader needs a
+ * quorum of the former number too for one more timeout.
+ */
 export function takeVoters(self: Listed, list: Fact<List>, isDelisted: boolean): void {
   const { dropped, owner: { now, config, voters } } = self;
   const [before, proposal] = [voters.proposal, proposalOf(list, config.address)];

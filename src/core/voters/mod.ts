@@ -1,6 +1,6 @@
 /**
  * The voters. This file and `../lease/mod.ts` are the two entries to the kernel, the code that "at most one leader"
- * rests on. The rest of the core is called policy. That file says what policy can and cannot do.
+ * rests on. The rest of the core is called policy. `../lease/mod.ts` says what policy can and cannot do.
  *
  * @module
  */

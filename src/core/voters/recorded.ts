@@ -179,7 +179,10 @@ export function sayRecord({ record, confirmedAt, place, owner }: Recorded, statu
   } satisfies Pick<RecordStatus, SaidOfRecord>);
 }
 
-/** Records a term that has been used. Later terms must not be below it, nor the `floor` of the next written record. */
+/**
+ * Records a term that has been used. This member's later terms exceed it, and the next record that it writes has a
+ * `floor` of at least that term.
+ */
 export function raiseFloor(self: Recorded, term: number): void {
   self.highestTerm = Math.max(self.highestTerm, term);
 }

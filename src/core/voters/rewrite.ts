@@ -1,11 +1,12 @@
 /**
  * Builds the next version of the witness's record. A set of voters is dropped only when it has lapsed: no lease that
- * was counted with it as the current set remains, or can arise. So of two leases, the one with the later record needs
- * half of the other's set.
+ * was counted with it as the current set remains, or can arise. While a lease under an older set may last, that set
+ * therefore stays in the record, and a newer lease needs half of its voters too.
  *
- * A set lapses a timeout after half of it has moved on or ended, or an outage after a notice was written. A notice is a
- * flag that stops the witness's answers from prolonging leases. A blank is a record without sets that replaces a lost
- * record, and begins a new lineage of versions. The base is what the witness was last seen to hold.
+ * A set lapses a timeout after half of its voters have adopted a later set or ended, or an outage after a notice was
+ * written. A notice is a flag that stops the witness's answers from prolonging leases. A blank is a record without sets
+ * that replaces a lost record, and begins a new lineage of versions. The base is what the witness was last seen to
+ * hold.
  *
  * @module
  */

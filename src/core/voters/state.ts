@@ -94,7 +94,7 @@ export interface Recorded extends Genuine {
   readonly shown: Map<Boot, number>;
   /** The place that each process has given as its own, the oldest first. */
   readonly places: Map<Boot, string>;
-  /** Processes that will never vote again. Silence is no end. */
+  /** Processes that will never vote again. A process that is merely silent is not among them. */
   readonly ended: Set<Boot>;
   /** The places whose end the host has proved, the oldest first. */
   readonly endedPlaces: Set<string>;

@@ -3,7 +3,8 @@
  * voters, and its outage, which is how long leases last without the witness (see `outage.ts`).
  *
  * A nominee is a member that could vote. A failure domain is a zone or a machine. To trim a set is to leave out voters
- * until no domain holds most of them. The member that tends the record, normally the leader, writes the choice.
+ * until no domain holds most of them. A cluster is settled once most members have run for a while, and such members
+ * vote in several domains. The member that keeps the record up to date, normally the leader, writes the choice.
  *
  * @module
  */
@@ -79,8 +80,9 @@ export function stayingPeers(self: WitnessState): Peer[] {
   return [...membership.byBoot.values()].filter((peer) => {
     const { isLeaving = false, lineage = "" } = statusOf(self, peer) ?? {};
     const isListed = config.sealed || voters.discovered?.has(peer.address) === true;
-    // A peer whose record has another lineage, and so another origin, is left out. After the loss of the record,
-    // members keep their old version until the new record has voters, so they still count each other meanwhile.
+    // A lineage identifies a record from its creation on. A peer with another lineage neither gives this member votes
+    // nor counts its votes. A lost record does not split the members in this way, because all keep their old lineage
+    // until the replacement has voters.
     const isForeign = lineage !== "" && lineage !== record?.lineage;
     return isListed && !isLeaving && !isForeign && !ended.has(peer.boot) && peer.suspicion?.left !== true;
   });
@@ -121,8 +123,8 @@ export function chooseSet(self: WitnessState): NewSet {
   // All members must accept a trimmed set. A member that does not would wait for the usual number of voters before it
   // is ready, or write that number back.
   const mayTrim = config.isAdaptive === true && staying.every((peer) => statusOf(self, peer)?.acceptsFewer !== false);
-  // Without a leader every member tends the record, so all must agree on an even number of voters. A member that names
-  // no machine may want an odd number, and would overwrite the choice.
+  // Without a leader every member may write its choice, so all must agree on an even number of voters. A member that
+  // names no machine may run an older release, which would write an odd number back.
   const mayBeEven = mayTrim || leadIn(election) !== undefined ||
     nominees.every(({ machine }) => machine !== UNKNOWN_MACHINE);
   const usual = config.isAdaptive ? spreadVoters(nominees, count, { probation, mayBeEven }) : nominees.slice(0, count);
@@ -133,7 +135,8 @@ export function chooseSet(self: WitnessState): NewSet {
 
 /**
  * Returns the ms for which a member must have run before its zone counts as a new failure domain. A zone with only new
- * members would give the set the short outage. So under the long outage, the member must first cease to be new.
+ * members would give the set the short outage. So while the set has the long outage, the member must have run for as
+ * long as trimming requires.
  */
 function zoneProbation({ config, recorded: { record } }: WitnessState, probation: number): number {
   const isLong = record !== undefined && currentOf(record).outage > config.shortOutage;
@@ -179,9 +182,9 @@ export function explainOutage(self: WitnessState, current: RecordedSet): OutageC
 }
 
 /**
- * Returns the trimmed voters if the cluster is settled, and otherwise the usual ones. A trimmed set may survive a crash
- * only by a write to the witness, so a cluster of mostly new members keeps the usual number. Unless this member leads
- * or is first in turn to write, it keeps whichever of the two sets is current.
+ * Returns the trimmed voters if the cluster is settled, and otherwise the usual ones. A trimmed set may have no vote to
+ * spare, and then needs a write to the witness to survive a single crash. So a cluster of mostly new members keeps the
+ * usual number. Unless this member leads or is first in turn to write, it keeps whichever of the two sets is current.
  */
 function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: readonly number[]): readonly Nominee[] {
   const trimmed = trimVoters(usual);
@@ -192,8 +195,8 @@ function trimIfSettled(self: WitnessState, usual: readonly Nominee[], uptimes: r
 }
 
 /**
- * Returns the uptime, in ms, from which voters are trimmed. An outage above the default does not put that off: the loss
- * of a domain with most voters costs a whole outage, so trimming matters all the more.
+ * Returns the uptime, in ms, from which voters are trimmed. It is at most the default outage, even if `outage` is
+ * longer. Losing a domain with most voters costs a whole outage, so a long outage makes trimming more urgent.
  */
 function trimsAfter(outage: number): number {
   return Math.min(outage, DEFAULTS.outage);
@@ -236,8 +239,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[], zones: Zone
   const able: (Nominee & { readonly since: number })[] = [];
   const nominate = (peer: Peer): void => {
     const status = reachesPeer(self, peer) ? statusOf(self, peer) : undefined;
-    // A peer must have adopted the stored record. It cannot vote without it, and never gets it if it has another
-    // witness.
+    // A peer can vote only once it has adopted the stored record. A peer that uses another witness never will.
     if (status === undefined || (base === record && status.lineage !== record?.lineage)) return;
     able.push({
       voter: { address: peer.address, boot: peer.boot },

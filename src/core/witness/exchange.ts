@@ -1,6 +1,7 @@
 /**
  * What members tell each other about the record. Every heartbeat, claim and vote shows its sender's version, and a
- * member that is behind is sent the record.
+ * member that is behind is sent the record. The witness _confirms_ the record by answering with it, and leases need a
+ * recent confirmation. `state.ts` defines the other terms.
  *
  * @module
  */
@@ -34,8 +35,8 @@ export function mayHaveStatus(
 
 /**
  * Drops a message if either its sender or this member has a witness and the other has none, and returns whether it did.
- * The two could not count each other's votes. A member without a witness still answers a ping, as releases without
- * witnesses do, so that the sender learns of the mismatch.
+ * The two could not count each other's votes. A member without a witness still answers a ping, as do the releases that
+ * predate witnesses, so that the sender learns of the mismatch.
  */
 export function dropsOtherKind(self: WitnessState | undefined, membership: Membership, message: Message): boolean {
   if (!mayHaveStatus(message) || (message.witness === undefined) === (self === undefined)) return false;

@@ -38,7 +38,7 @@ type Risk =
   | "one-domain"
   /** A member reaches the witness but not the voters, so it can take over only after an outage. */
   | "cut-off"
-  /** New members are often a release that fails, or that is about to replace all others. */
+  /** Most members are new. They may belong to a rollout that fails, or that is about to replace all others. */
   | "new-members"
   /** The voters that are not new run in one failure domain. */
   | "new-voters"

@@ -1,6 +1,7 @@
 /**
  * Decides what to write to the witness's record. The leader of the default election tends the record: it keeps the
- * voters up to date. Other members do so only when nobody leads, or to keep a lease of their own. A write can:
+ * voters up to date. Other members write only when nobody leads, to keep a lease of their own, or to record an end. A
+ * write can:
  *
  * - Found a cluster, if the witness has no record.
  * - Replace a lost record by a blank, which has no voters and must stand for an outage before it gets any.
@@ -48,7 +49,7 @@ const STILL_ASKED = 2;
 const NOTICE_PAUSE = { outages: 1 / 5, timeouts: 3, jitter: 1 / 3, skew: 4 };
 /** Timeouts for which a member must have led before it replaces a voter that only others reach. */
 const STEADY_LEAD = 15;
-/** Timeouts after which better voters are appended although they have not voted for all of this member's leads. */
+/** The longest wait, in timeouts, for future voters to vote for this member's leads before they are appended. */
 const LONGEST_CATCH_UP = 30;
 /**
  * Timeouts for which this member goes on claiming votes from its chosen future voters after it has ceased to tend the
@@ -73,20 +74,22 @@ function hearsRival(self: WitnessState): boolean {
 }
 
 /**
- * Returns the listed members that this one cannot hear. They may still lead under a record that was deleted. The pod of
- * a Kubernetes Job counts only once it has shown that it runs a member.
+ * Returns the listed addresses that may hide a leader when the witness holds no record. The record may have been
+ * deleted, and a member that this one cannot hear may still have a lease under it. The pod of a Kubernetes Job counts
+ * only once it has shown that it runs a member.
  */
 export function unheard(self: WitnessState): string[] {
   const { membership, context: { voters: { discovered = new Set<string>() } } } = self;
-  // During a migration, pods of the old program hold a lock of their own, and no member has a lease meanwhile. If that
-  // was so just before the record was found missing, the silent addresses are those old pods, and not members.
+  // During a migration to this library, pods of the old program hold their former lock, and no member can have a lease.
+  // If this member found that lock held within an outage before it found the record missing, or since, the silent
+  // addresses are taken for those old pods.
   if (self.recorded.baseAt - (self.election.witnessNews.lockedOutAt ?? -Infinity) < self.config.outage) return [];
   return [...discovered].filter((address) => {
     const peer = membership.peers.get(address)!;
     if (peer.boot === UNKNOWN_BOOT && membership.listing.jobPods.has(address)) return false;
     // In a small cluster, a peer that is known only from gossip counts as unheard, because gossip does not say whether
-    // it has a record. In a large cluster gossip is enough: the members that have met the peer would have its record
-    // too.
+    // it has a record. A member of a large cluster seldom meets a given peer, so gossip has to do. If that peer had a
+    // record, it would have passed it on to the members that it has met.
     return !peer.alive || (isMeshed(membership) && statusOf(self, peer) === undefined);
   });
 }
@@ -153,7 +156,8 @@ function chooseChange(self: WitnessState, record: WitnessRecord): Change | undef
   if (isStuck || rescues || (tends && isAppendDue(self, record, isQuorate))) {
     const append = chooseSet(self);
     const isNew = !isSameChoice(append, current) && keep.length < LIMITS.recordedSets;
-    // A member that peers have refused uses a copy of their store. A new lineage makes the copy a cluster of its own.
+    // Peers refuse to admit a member whose store is a copy of theirs. That member gives its record a new lineage, a new
+    // identity, so that the copy becomes a separate cluster.
     const renews = self.isRefused && mayRenew(recorded);
     if (isNew && keep.every((set) => hasHalf(self, set))) return { keep, append, notice: false, renews };
   }
@@ -238,8 +242,9 @@ function isAppendDue(self: WitnessState, record: WitnessRecord, isQuorate: boole
 
 /**
  * Whether a member that is not first in turn to write may append better voters. Members can get different zones and
- * terminating members from the platform, and would overwrite each other's choices. So a member that uses those only
- * mends what all agree on, a lone or an unreachable voter, in case the first in turn has lost the witness.
+ * terminating members from the platform, and would overwrite each other's choices. So if this member goes by the
+ * platform, it only mends faults that every member sees: a single voter, or an unreachable one. It does that much
+ * because the first in turn may be unable to reach the witness.
  */
 function mayImprove(self: WitnessState, { voters }: RecordedSet): boolean {
   return !followsPlatform(self) || voters.length === 1 || voters.some((voter) => !reaches(self, voter));

@@ -33,9 +33,12 @@ import { considerAsking } from "./requests.ts";
 import { statusOf, type WitnessState } from "./state.ts";
 import { isOnlyWaiting } from "./status.ts";
 
-/** Intervals in which a closing member hears of others that close at the same moment. */
+/** Intervals for which a closing member stays at least, to hear whether a voter closes at the same moment. */
 const CROSSING = 1 / 8;
-/** Timeouts for which a write may wait for a blocked main thread, and then for the start of the witness's thread. */
+/**
+ * Timeouts by which a peer's write may be late. It can wait for the peer's blocked main thread, and then for the start
+ * of the thread that calls the store.
+ */
 const LATE_WRITE = 2;
 
 /**
@@ -54,7 +57,8 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
   for (const voter of record.sets.flatMap(({ voters }) => voters)) {
     if (isDisplaced(recorded, voter)) oweEnd(self, voter.boot);
   }
-  // The peer with the "other" record had only seen this one first, as the founder of a cluster does. It is no rival.
+  // A peer was taken for a rival because it showed this lineage before this member had adopted it, as the founder of a
+  // cluster does. Both now have the same lineage, so the wait for that rival ends.
   if (record.lineage === self.otherLineage) {
     self.otherRecordUntil = -Infinity;
     if (self.applied === undefined) forgetMismatch(election.witnessNews);
@@ -71,7 +75,7 @@ export function applyRecord(self: WitnessState, isNews: boolean): boolean {
     if (before !== undefined) noteChange(self, currentOf(before), currentOf(record));
   } else if (isTendedAfar(self, before, record)) {
     setCutOff(election.witnessNews, true);
-    // The notice may have come and gone between two reads.
+    // This member has not seen the removed notice, which came and went between two of its reads.
     if (!before.notice) self.noticeAt = now;
   }
   followVoters(membership, self.voterSet, self.role);
@@ -149,7 +153,8 @@ export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   setLacksVoters(election.witnessNews, lacksVoters(self));
   self.hasQuorum = isLed || (record !== undefined && reachesAll(self, record.sets));
   if (self.hasQuorum) setCutOff(election.witnessNews, false);
-  // In both cases the voters use this member's store. So any refusal came from a peer that is itself on a copy.
+  // This member has a quorum, or sees the voters' writes in its store. Either way it uses the voters' store, so a peer
+  // that refused it must be the one that uses a copy.
   if (self.hasQuorum || election.witnessNews.isCutOff) self.isRefused = false;
   if (!election.joined) setWaiting(election.witnessNews, isOnlyWaiting(self));
   let due = sooner(sooner(Infinity, considerAsking(self), now), listensUntil(self), now);
@@ -190,7 +195,7 @@ function wasAboutToVote(self: WitnessState, since: number): boolean {
   return voters.role === "none" && currentOf(record!).voters.length === 1 && since - currentSince >= timeout;
 }
 
-/** As {@linkcode isEndUnrecorded}, also for a member that has yet to end. */
+/** Whether the witness may list this member as a live voter, whether or not the member has ended. */
 export function mayBeListedAsLive(self: WitnessState): boolean {
   const { recorded: { record }, context: { config: { boot } } } = self;
   return isEndUnrecorded(self) || (record !== undefined && lists(record.sets, boot) && !record.ended.includes(boot));

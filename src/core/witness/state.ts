@@ -45,7 +45,7 @@ export interface PeerStatus {
   heardAt: number;
   /** When this member sent the latest ping that the process answered while it was not leaving. */
   stayedAt: number;
-  /** The value of `adoptions` when the peer was last sent this member's record, and the time of that. */
+  /** The value of `recorded.adoptions` when the peer was last sent this member's record, and the time of that. */
   told: number;
   toldAt: number;
 }
@@ -159,8 +159,8 @@ export interface WitnessState {
   /** The members' zones as of the latest discovery. Undefined if the discovery knows no zones. */
   zones: Zones | undefined;
   /**
-   * For how many ms most members must have ceased to be new before the long outage returns. It is 0 at first, and grows
-   * up to a limit if new members soon shorten the outage again. See `damping.ts`.
+   * The extra ms for which the outage stays short after most members were last found to be new. It is 0 at first, and
+   * grows up to a limit if new members soon shorten the outage again. See `damping.ts`.
    */
   damping: number;
   /** Until this time new sets get the short outage. It is `damping` after most members were last found to be new. */

@@ -117,8 +117,9 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
 }
 
 /**
- * Whether only the passing of an outage keeps this member from electing, and the wait has lasted so long that a wrong
- * setting would have shown. The latest request must not have failed, because the witness's refusal can come late.
+ * Whether this member only has to wait out an outage before it can elect a leader. It may then report that it is ready,
+ * so no sign of a wrong setting may be present or still to come. The latest request must not have failed: a store can
+ * answer the first read, and only later report a missing permission.
  */
 export function isOnlyWaiting(self: WitnessState): boolean {
   const { election, recorded: { baseAt }, context: { now, config } } = self;
@@ -158,8 +159,8 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   if (self.hasQuorum) return isConfirmed || isFresh ? [] : [{ reason: "unconfirmed" }];
   const blocking = record.sets.filter((set) => !reachesAll(self, [set]));
   const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
-  // Running voters remove a notice after their next read. If it has stood for two periods of reading, they have
-  // stopped.
+  // Running voters remove a notice after their next read. If the notice has outlasted two of their regular reads, the
+  // voters have stopped.
   const isOver = record.notice ? self.readAt - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
   const silent = blocking.flatMap(({ voters }) => voters).filter((voter) => !reaches(self, voter));
   const addresses = [...new Set(silent.map(({ address }) => address))];
@@ -169,7 +170,8 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   const isFailing = self.unanswered > 1 && now - self.unansweredSince >= self.context.config.timeout;
   if (until <= now && isFailing) return [{ reason: "unwritten" }];
   if (!Number.isFinite(until)) return [];
-  // An end that is proved after the notice was written makes the notice irrelevant.
+  // If enough voters have ended or adopted a later set, their sets can be dropped before the notice runs out. The
+  // notice is then not what the cluster waits for.
   const isOutvoted = blocking.every((set) => outvotedAt(recorded, set) <= until);
   if (!record.notice || isOutvoted) return [{ reason: "ended" }, until];
   const isReplaced = ({ address, boot }: RecordedVoter): boolean => {

@@ -94,8 +94,9 @@ function follow(self: ElectionState, peer: Peer, { term, remaining }: Lead, beat
   }
   const leaseEnd = now + Math.min(remaining, config.timeout);
   const grace = remaining > 0 ? Math.max(0, config.drift - FOLLOWED_DRIFT) * config.timeout : 0;
-  // A voter that hears the leader in every interval can go by the lease, because `isGone` in `../review.ts` keeps the
-  // leader for as long as the vote lasts. Other members wait for a full timeout, so that they forget no sooner.
+  // In a small cluster, a voter waits only until about the end of the reported lease, because `isGone` in
+  // `../review.ts` also keeps the leader while this voter's vote lasts. Other members have no such vote to go by, and
+  // wait for a full timeout so that they do not forget the leader before the voters do.
   const followsLease = isMeshed(self.membership) && (votes(self.membership) || remaining === 0);
   const until = Math.min(followsLease ? leaseEnd + grace : Infinity, now + config.timeout);
   if (until <= now) return;

@@ -128,8 +128,8 @@ export function nextTelling({ named: { list }, context: { config } }: ElectionSt
 export function answerListRequest(self: ElectionState, peer: Peer, known: number): void {
   const { list } = self.named;
   const since = known < list.floor || known > list.version ? 0 : known;
-  // The peer's congestion window limits the reply. A whole page counts only as much as one claim there, because a peer
-  // with a stale list makes futile claims, which cost more than the pages.
+  // The peer's congestion window limits the reply. That window is measured in claims, but here it allows as many whole
+  // datagrams. This is generous because a peer with a stale list makes futile claims, which cost more than the reply.
   const pages = Math.min(LIMITS.listPages, windowTo(self, peer).size);
   for (const message of changesSince(self, since, pages)) send(self.membership, peer, message);
 }

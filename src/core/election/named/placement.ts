@@ -55,7 +55,7 @@ export function placeShards(self: ElectionState, others: readonly Rival[], isExa
   for (const { candidates, owners } of groupsOf(self, members, ranked)) {
     const moves = apportion(candidates, owners);
     for (const [shard, taker] of moves) {
-      // A member gets one owned shard fewer for each shard that it declines. See `countDeclined`.
+      // For each shard that the taker declines, one move to it from a present owner is canceled. See `countDeclined`.
       if (owners.get(shard) === undefined || declined.get(taker) === 0) continue;
       declined.set(taker, declined.get(taker)! - 1);
       moves.delete(shard);

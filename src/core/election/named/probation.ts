@@ -7,8 +7,8 @@
  *   that peer still stands for it, the member begins to wait.
  * - Waiting (before `trialAt`): it stands only for the shards that it owns.
  * - On trial (from `trialAt` on): it also stands for one more shard, `trial`. If that shard fails, the member waits
- *   again, twice as long. It is healthy again once it has kept the shard for `trialLength`, if it is owed no shard, or
- *   if the shard does not arrive.
+ *   again, twice as long. It is healthy again once it has kept the shard for `trialLength`, if it already owns its
+ *   share, or if the shard does not arrive.
  *
  * @module
  */
@@ -82,8 +82,8 @@ export function reviewProbation(self: ElectionState): void {
   const { trialAt, trial } = probation;
   if (now < probation.reviewAt || self.named.placement.shards.size === 0) return;
   probation.reviewAt = now + config.timeout;
-  // A peer that gave a shard up stands for it again after two timeouts, and the shard may fail here later than that. So
-  // this check cannot wait for the failure.
+  // A peer on which a shard has failed stops standing for it, but only for a while. By the time the shard fails here
+  // too, that peer may stand again. So the givers are checked regularly, and not only at a failure.
   for (const shard of self.named.placement.shards) reviewGiver(self, shard);
   if (trialAt === undefined || now < trialAt) return;
   if (trial !== undefined && leadIn(self, trial.election) !== undefined) {

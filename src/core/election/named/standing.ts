@@ -180,7 +180,8 @@ function standingAt(
 ): number {
   const { context: { now, config }, lease } = self;
   const { successor, vacantSince = now, election } = participation;
-  // Wait while a peer holds this member's vote. Standing would obstruct candidates that have their own.
+  // Wait while a peer holds this member's vote. Without its own vote this member is unlikely to win, and would take
+  // votes from candidates that can.
   const { holder } = stateIn(lease, election);
   const freeAt = holder?.boot === config.boot ? -Infinity : forceEnds(lease, holder);
   if (successor?.boot === config.boot) {
@@ -275,7 +276,7 @@ function mayStand(self: ElectionState): boolean {
     (!isMeshed(self.membership) && [...self.named.open].some((each) => isSuccessor(self, each)));
 }
 
-/** Re-enters the elections that this member resigned from on request, once the wait is over. */
+/** Re-enters the elections that this member has resigned from, once the wait is over. */
 function returnFromRetirement(self: ElectionState): void {
   const { named, context: { now } } = self;
   for (const participation of named.retired) {
