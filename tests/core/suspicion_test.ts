@@ -9,13 +9,13 @@ import { alive, dead } from "./rumors.ts";
 const NOTICED = 2 * INTERVAL;
 const SHORTEST = TIMEOUT - 2 * INTERVAL;
 
-/** m2 goes silent at time 0. The `others` witnesses keep replying and do not run for election. */
-function silence(others = 3, overrides = {}): { solo: Solo; silent: Puppet; witnesses: Puppet[] } {
+/** m2 goes silent at time 0. The `others` confirmers keep replying and do not run for election. */
+function silence(others = 3, overrides = {}): { solo: Solo; silent: Puppet; confirmers: Puppet[] } {
   const silent = puppetOf(2, { answers: false });
-  const witnesses = Array.from({ length: others }, (_, index) => puppetOf(3 + index));
-  const solo = new Solo([silent, ...witnesses], { eligible: false, ...overrides });
+  const confirmers = Array.from({ length: others }, (_, index) => puppetOf(3 + index));
+  const solo = new Solo([silent, ...confirmers], { eligible: false, ...overrides });
   for (const puppet of solo.puppets) solo.introduce(puppet);
-  return { solo, silent, witnesses };
+  return { solo, silent, confirmers };
 }
 
 function known(solo: Solo, { address }: Puppet): Peer {
@@ -38,38 +38,38 @@ Deno.test("a silent member is suspected only after its probe fails", () => {
 });
 
 Deno.test("a suspicion is refuted by a later incarnation, not by the same one", () => {
-  const { solo, silent, witnesses } = silence();
+  const { solo, silent, confirmers } = silence();
   solo.advance(NOTICED);
-  solo.tell(witnesses[0]!, alive(silent, { incarnation: silent.incarnation }));
+  solo.tell(confirmers[0]!, alive(silent, { incarnation: silent.incarnation }));
   assert(known(solo, silent).suspicion !== undefined);
-  solo.tell(witnesses[0]!, alive(silent, { incarnation: silent.incarnation + 1 }));
+  solo.tell(confirmers[0]!, alive(silent, { incarnation: silent.incarnation + 1 }));
   assertEquals(known(solo, silent).suspicion, undefined);
   assertEquals(known(solo, silent).incarnation, silent.incarnation + 1);
 });
 
 Deno.test("a suspicion of an outdated incarnation is ignored", () => {
-  const { solo, silent, witnesses } = silence();
-  solo.tell(witnesses[0]!, alive(silent, { incarnation: 7 }));
-  solo.accuse(witnesses[0]!, { ...silent, incarnation: 6 });
+  const { solo, silent, confirmers } = silence();
+  solo.tell(confirmers[0]!, alive(silent, { incarnation: 7 }));
+  solo.accuse(confirmers[0]!, { ...silent, incarnation: 6 });
   assertEquals(known(solo, silent).suspicion, undefined);
-  solo.accuse(witnesses[0]!, { ...silent, incarnation: 7 });
+  solo.accuse(confirmers[0]!, { ...silent, incarnation: 7 });
   assertEquals(known(solo, silent).suspicion?.incarnation, 7);
 });
 
 Deno.test("a suspicion of a later incarnation starts anew", () => {
-  const { solo, silent, witnesses } = silence();
-  for (const witness of witnesses) solo.accuse(witness, silent);
+  const { solo, silent, confirmers } = silence();
+  for (const confirmer of confirmers) solo.accuse(confirmer, silent);
   solo.advance(NOTICED);
   const { since } = known(solo, silent).suspicion!;
-  solo.accuse(witnesses[0]!, { ...silent, incarnation: silent.incarnation + 1 });
+  solo.accuse(confirmers[0]!, { ...silent, incarnation: silent.incarnation + 1 });
   const { suspicion } = known(solo, silent);
   assert(suspicion!.since > since || since === solo.now);
-  assertEquals([...suspicion!.by], [witnesses[0]!.boot]);
+  assertEquals([...suspicion!.by], [confirmers[0]!.boot]);
 });
 
 Deno.test("a fully confirmed suspect that also fails a local probe needs no further probe", () => {
-  const { solo, silent, witnesses } = silence(6, { timeout: 3 * INTERVAL });
-  for (const witness of witnesses.slice(0, 4)) solo.accuse(witness, silent);
+  const { solo, silent, confirmers } = silence(6, { timeout: 3 * INTERVAL });
+  for (const confirmer of confirmers.slice(0, 4)) solo.accuse(confirmer, silent);
   solo.advance(INTERVAL / 2);
   const { membership } = solo.state;
   const peer = known(solo, silent);
@@ -82,14 +82,14 @@ Deno.test("a fully confirmed suspect that also fails a local probe needs no furt
 
 Deno.test("more confirmations remove a silent member sooner", () => {
   for (let confirmations = 0; confirmations <= 3; confirmations++) {
-    const { solo, silent, witnesses } = silence();
+    const { solo, silent, confirmers } = silence();
     solo.advance(NOTICED);
-    for (const witness of witnesses.slice(0, confirmations)) solo.accuse(witness, silent);
+    for (const confirmer of confirmers.slice(0, confirmations)) solo.accuse(confirmer, silent);
     const length = suspicionTimeout({
       interval: INTERVAL,
       timeout: TIMEOUT,
       confirmations,
-      witnesses: witnesses.length,
+      confirmers: confirmers.length,
     });
     assertAlmostEquals(removedAt(solo, silent), NOTICED + length, 1, `${confirmations} confirmations`);
   }
@@ -106,20 +106,20 @@ Deno.test("a silent member is removed one timeout after its last sign of life if
 });
 
 Deno.test("one accuser counts once, and a fourth confirmation is not kept", () => {
-  const { solo, silent, witnesses } = silence(6);
-  for (let time = 0; time < 5; time++) solo.accuse(witnesses[0]!, silent);
+  const { solo, silent, confirmers } = silence(6);
+  for (let time = 0; time < 5; time++) solo.accuse(confirmers[0]!, silent);
   assertEquals(known(solo, silent).suspicion?.by.size, 1);
-  for (const witness of witnesses) solo.accuse(witness, silent);
+  for (const confirmer of confirmers) solo.accuse(confirmer, silent);
   assertEquals(known(solo, silent).suspicion?.by.size, 4);
 });
 
 Deno.test("direct contact keeps a member despite any suspicions or verdicts", () => {
-  const { solo, silent, witnesses } = silence();
+  const { solo, silent, confirmers } = silence();
   silent.answers = true;
   for (let beat = 0; beat < 60; beat++) {
-    for (const witness of witnesses) {
-      solo.accuse(witness, silent);
-      solo.tell(witness, dead(silent));
+    for (const confirmer of confirmers) {
+      solo.accuse(confirmer, silent);
+      solo.tell(confirmer, dead(silent));
     }
     solo.advance(INTERVAL / 2);
     silent.incarnation += beat % 3;
@@ -137,63 +137,63 @@ Deno.test("a sign of life clears a suspicion", () => {
 });
 
 Deno.test("a vouch clears a suspicion only if the contact is newer than the suspicion", () => {
-  const { solo, silent, witnesses } = silence();
+  const { solo, silent, confirmers } = silence();
   solo.advance(NOTICED + 50);
   const vouch = { kind: "vouch", target: silent.address, boot: silent.boot } as const;
-  solo.packet(witnesses[0]!, { ...vouch, age: 60 });
+  solo.packet(confirmers[0]!, { ...vouch, age: 60 });
   assert(known(solo, silent).suspicion !== undefined);
-  solo.packet(witnesses[0]!, { ...vouch, age: 10 });
+  solo.packet(confirmers[0]!, { ...vouch, age: 10 });
   assertEquals(known(solo, silent).suspicion, undefined);
 });
 
 Deno.test("a verdict counts as full confirmation, and leaves the minimum suspicion time", () => {
-  const { solo, silent, witnesses } = silence();
+  const { solo, silent, confirmers } = silence();
   // Simulate the state after a long partition: this member's probes would take nine intervals.
   solo.state.membership.localHealth = 8;
   solo.advance(INTERVAL + 50);
-  solo.tell(witnesses[0]!, dead(silent));
+  solo.tell(confirmers[0]!, dead(silent));
   assert(solo.ids.includes("m2"), "m2 should not be removed at once");
   assertEquals(solo.state.membership.removalsFrom, TIMEOUT, "nothing else must happen first");
   assertEquals(removedAt(solo, silent), TIMEOUT);
 });
 
 Deno.test("a recently heard member gets the full minimum time to refute a verdict", () => {
-  const { solo, silent, witnesses } = silence();
+  const { solo, silent, confirmers } = silence();
   solo.advance(NOTICED + 50);
-  solo.packet(witnesses[0]!, { kind: "vouch", target: silent.address, boot: silent.boot, age: 0 });
+  solo.packet(confirmers[0]!, { kind: "vouch", target: silent.address, boot: silent.boot, age: 0 });
   const told = solo.now;
-  solo.tell(witnesses[0]!, dead(silent));
+  solo.tell(confirmers[0]!, dead(silent));
   assertEquals(removedAt(solo, silent), told + TIMEOUT);
 });
 
 Deno.test("a verdict is passed on at once, so that the others count down, too", () => {
-  const { solo, silent, witnesses } = silence();
-  solo.tell(witnesses[0]!, dead(silent));
-  const pings = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === witnesses[1]!.address);
+  const { solo, silent, confirmers } = silence();
+  solo.tell(confirmers[0]!, dead(silent));
+  const pings = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === confirmers[1]!.address);
   assertEquals(pings[0]?.message.gossip?.rumors.find(({ address }) => address === silent.address)?.kind, "dead");
 });
 
 Deno.test("a verdict on an earlier incarnation is ignored, and a later incarnation refutes a verdict", () => {
-  const { solo, silent, witnesses } = silence();
-  solo.tell(witnesses[0]!, alive(silent, { incarnation: 7 }), dead({ ...silent, incarnation: 6 }));
+  const { solo, silent, confirmers } = silence();
+  solo.tell(confirmers[0]!, alive(silent, { incarnation: 7 }), dead({ ...silent, incarnation: 6 }));
   assertEquals(known(solo, silent).suspicion, undefined);
-  solo.tell(witnesses[0]!, dead({ ...silent, incarnation: 7 }));
+  solo.tell(confirmers[0]!, dead({ ...silent, incarnation: 7 }));
   assertEquals(known(solo, silent).suspicion?.confirmed, true);
-  solo.tell(witnesses[1]!, alive(silent, { incarnation: 8 }));
+  solo.tell(confirmers[1]!, alive(silent, { incarnation: 8 }));
   assertEquals(known(solo, silent).suspicion, undefined);
 });
 
 Deno.test("a verdict on a later incarnation than the suspected one restarts the timer", () => {
-  const { solo, silent, witnesses } = silence();
+  const { solo, silent, confirmers } = silence();
   solo.advance(2 * TIMEOUT);
-  solo.tell(witnesses[0]!, dead({ ...silent, incarnation: silent.incarnation + 1 }));
+  solo.tell(confirmers[0]!, dead({ ...silent, incarnation: silent.incarnation + 1 }));
   assertEquals(removedAt(solo, silent), 2 * TIMEOUT + SHORTEST);
 });
 
 Deno.test("a suspect is notified first, by the ping that probes it", () => {
-  const { solo, silent, witnesses } = silence();
+  const { solo, silent, confirmers } = silence();
   // Other rumors must not take priority over the suspicion.
-  solo.tell(witnesses[1]!, ...witnesses.map((witness) => alive(witness, { incarnation: 9 })));
+  solo.tell(confirmers[1]!, ...confirmers.map((confirmer) => alive(confirmer, { incarnation: 9 })));
   const pings = messages(solo.advance(NOTICED + INTERVAL), "ping").filter(({ address }) => address === silent.address);
   const { address, boot, incarnation } = silent;
   const told = pings.at(-1)?.message.gossip?.rumors[0];
@@ -201,20 +201,20 @@ Deno.test("a suspect is notified first, by the ping that probes it", () => {
 });
 
 Deno.test("a member suspected only by others is notified on behalf of one accuser", () => {
-  const { solo, silent, witnesses } = silence();
-  solo.accuse(witnesses[0]!, silent);
+  const { solo, silent, confirmers } = silence();
+  solo.accuse(confirmers[0]!, silent);
   const [ping] = messages(solo.advance(INTERVAL), "ping").filter(({ address }) => address === silent.address);
   const rumor = ping?.message.gossip?.rumors[0];
-  assertEquals(rumor?.kind === "suspect" && rumor.by, witnesses[0]!.boot);
+  assertEquals(rumor?.kind === "suspect" && rumor.by, confirmers[0]!.boot);
 });
 
 Deno.test("a suspicion of an absent member or another boot is ignored", () => {
-  const { solo, silent, witnesses } = silence();
-  solo.accuse(witnesses[0]!, { ...silent, boot: bootOf(0x200) });
-  solo.accuse(witnesses[0]!, puppetOf(99));
+  const { solo, silent, confirmers } = silence();
+  solo.accuse(confirmers[0]!, { ...silent, boot: bootOf(0x200) });
+  solo.accuse(confirmers[0]!, puppetOf(99));
   assertEquals(solo.state.membership.suspects.size, 0);
   removedAt(solo, silent);
-  solo.accuse(witnesses[0]!, silent);
+  solo.accuse(confirmers[0]!, silent);
   assertEquals(solo.state.membership.suspects.size, 0);
 });
 

@@ -11,7 +11,7 @@ import {
   WORST_HEALTH,
 } from "../../src/core/membership/swim.ts";
 
-const DOUBT: Doubt = { interval: 100, timeout: 500, confirmations: 0, witnesses: 3 };
+const DOUBT: Doubt = { interval: 100, timeout: 500, confirmations: 0, confirmers: 3 };
 
 Deno.test("each interval pings all peers up to nine, and five beyond that", () => {
   const table = [[0, 0], [1, 1], [2, 2], [8, 8], [9, 9], [10, 5], [11, 5], [100, 5], [1024, 5]] as const;
@@ -34,24 +34,24 @@ Deno.test("a suspicion reaches its minimum once it has all required and possible
   const short = 300;
   const table = [
     // No other member can confirm the suspicion.
-    { witnesses: 0, confirmations: 0, shortest: 1 },
-    { witnesses: 1, confirmations: 0, shortest: 6 },
-    { witnesses: 1, confirmations: 1, shortest: 1 },
-    { witnesses: 2, confirmations: 0, shortest: 6 },
-    { witnesses: 2, confirmations: 1, shortest: 6 - 5 * Math.log(2) / Math.log(3) },
-    { witnesses: 2, confirmations: 2, shortest: 1 },
-    { witnesses: 3, confirmations: 0, shortest: 6 },
-    { witnesses: 3, confirmations: 1, shortest: 3.5 },
-    { witnesses: 3, confirmations: 2, shortest: 6 - 5 * Math.log(3) / Math.log(4) },
-    { witnesses: 3, confirmations: 3, shortest: 1 },
-    // Three confirmations are enough, regardless of the number of witnesses.
-    { witnesses: 1000, confirmations: 0, shortest: 6 },
-    { witnesses: 1000, confirmations: 3, shortest: 1 },
-    { witnesses: 0, confirmations: 3, shortest: 1 },
+    { confirmers: 0, confirmations: 0, shortest: 1 },
+    { confirmers: 1, confirmations: 0, shortest: 6 },
+    { confirmers: 1, confirmations: 1, shortest: 1 },
+    { confirmers: 2, confirmations: 0, shortest: 6 },
+    { confirmers: 2, confirmations: 1, shortest: 6 - 5 * Math.log(2) / Math.log(3) },
+    { confirmers: 2, confirmations: 2, shortest: 1 },
+    { confirmers: 3, confirmations: 0, shortest: 6 },
+    { confirmers: 3, confirmations: 1, shortest: 3.5 },
+    { confirmers: 3, confirmations: 2, shortest: 6 - 5 * Math.log(3) / Math.log(4) },
+    { confirmers: 3, confirmations: 3, shortest: 1 },
+    // Three confirmations are enough, regardless of the number of confirmers.
+    { confirmers: 1000, confirmations: 0, shortest: 6 },
+    { confirmers: 1000, confirmations: 3, shortest: 1 },
+    { confirmers: 0, confirmations: 3, shortest: 1 },
   ];
-  for (const { witnesses, confirmations, shortest } of table) {
-    const ms = suspicionTimeout({ ...DOUBT, witnesses, confirmations });
-    assertAlmostEquals(ms, shortest * short, 1e-9, `${confirmations} of ${witnesses}`);
+  for (const { confirmers, confirmations, shortest } of table) {
+    const ms = suspicionTimeout({ ...DOUBT, confirmers, confirmations });
+    assertAlmostEquals(ms, shortest * short, 1e-9, `${confirmations} of ${confirmers}`);
   }
 });
 
@@ -64,11 +64,11 @@ Deno.test("the shortest suspicion is a timeout less the two intervals of the pro
 });
 
 Deno.test("a suspicion is finite, and a confirmation never extends it", () => {
-  for (let witnesses = 0; witnesses <= 10; witnesses++) {
+  for (let confirmers = 0; confirmers <= 10; confirmers++) {
     let before = Infinity;
     for (let confirmations = 0; confirmations < MOST_SUSPICIONS; confirmations++) {
-      const ms = suspicionTimeout({ ...DOUBT, witnesses, confirmations });
-      assert(Number.isFinite(ms) && ms >= 300 && ms <= before, `${ms} ms for ${confirmations} of ${witnesses}`);
+      const ms = suspicionTimeout({ ...DOUBT, confirmers, confirmations });
+      assert(Number.isFinite(ms) && ms >= 300 && ms <= before, `${ms} ms for ${confirmations} of ${confirmers}`);
       before = ms;
     }
   }

@@ -153,11 +153,11 @@ function hasten(self: Membership, peer: Peer, suspicion: Suspicion): void {
 
 /** Recomputes the next removal if few peers are left to confirm suspicions, because all suspicions then end sooner. */
 function hastenAll(self: Membership): void {
-  if (witnessesOf(self) < MOST_SUSPICIONS) self.removalsFrom = findRemovalDue(self);
+  if (countConfirmers(self) < MOST_SUSPICIONS) self.removalsFrom = findRemovalDue(self);
 }
 
 /** Returns the number of peers that could confirm a suspicion. */
-function witnessesOf({ byBoot, suspects }: Membership): number {
+function countConfirmers({ byBoot, suspects }: Membership): number {
   return byBoot.size - suspects.size;
 }
 
@@ -166,10 +166,10 @@ function removalDue(self: Membership, peer: Peer, suspicion: Suspicion): number 
   const { interval, timeout } = self.context.config;
   const answerDue = answerDueAt(self, suspicion);
   if (left) return Math.max(since + LAST_CALL * interval, answerDue);
-  const witnesses = confirmed ? 0 : witnessesOf(self);
+  const confirmers = confirmed ? 0 : countConfirmers(self);
   // `by` is empty if a dead rumor arrived before any suspicion.
   const confirmations = Math.max(0, by.size - 1);
-  const length = suspicionTimeout({ interval, timeout, confirmations, witnesses });
+  const length = suspicionTimeout({ interval, timeout, confirmations, confirmers });
   const due = since + length;
   // Whatever the rumors say, a peer stays for a timeout after its last sign of life.
   return Math.max(due, peer.lastSign + timeout, answerDue);

@@ -96,16 +96,16 @@ export interface Doubt {
   /** Number of members that suspect the peer, excluding the first. */
   readonly confirmations: number;
   /** Number of peers that could confirm, which excludes all suspects. */
-  readonly witnesses: number;
+  readonly confirmers: number;
 }
 
 /**
  * Returns the ms that a suspect has to refute before it is removed. In a full mesh, the minimum plus the preceding
  * probe equals one timeout since the last sign of life. The maximum applies to an unconfirmed suspicion.
  */
-export function suspicionTimeout({ interval, timeout, confirmations, witnesses }: Doubt): number {
+export function suspicionTimeout({ interval, timeout, confirmations, confirmers }: Doubt): number {
   const least = Math.max(interval, timeout - 2 * interval);
-  const wanted = Math.min(CONFIRMATIONS, witnesses);
+  const wanted = Math.min(CONFIRMATIONS, confirmers);
   if (confirmations >= wanted) return least;
   const share = Math.log(confirmations + 1) / Math.log(wanted + 1);
   return least + (1 - share) * (SUSPICION_SPAN - 1) * least;

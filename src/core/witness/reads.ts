@@ -87,10 +87,10 @@ function isTurnToRead(self: WitnessState): boolean {
  * last read and the next read could renew it.
  */
 function mayReadAgain(self: WitnessState): boolean {
-  const { recorded: { base, record, confirmedAt }, readAt, askedAt, context, context: { now, config } } = self;
+  const { recorded: { base, record, confirmedAt }, answeredAsOf, askedAt, context, context: { now, config } } = self;
   const period = periodOf(self);
   const mayConfirm = ageOf(confirmedAt, context) >= period && base === record && record?.notice === false;
-  return now - readAt >= period || (mayConfirm && now - askedAt >= REREAD * config.timeout);
+  return now - answeredAsOf >= period || (mayConfirm && now - askedAt >= REREAD * config.timeout);
 }
 
 /** The leader reads for the cluster. Without one, the first voter within reach does. */

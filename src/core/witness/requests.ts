@@ -112,7 +112,7 @@ export function takeAnswer(
   else {
     judgeFailedWork(self, ticket);
     self.answeredAt = now;
-    self.readAt = Math.max(self.readAt, sentAt.now);
+    self.answeredAsOf = Math.max(self.answeredAsOf, sentAt.now);
     // If the witness refuses only writes, at most two requests are unanswered here: the failed write and this read.
     // With more, reads have failed too. The witness was then away and is back, so the backoff of writes ends.
     if (self.unanswered > 2 && !isWrite) [self.failedWrites, self.writesFrom] = [0, Math.max(now, self.writingUntil)];

@@ -207,5 +207,5 @@ export function mayBeListedAsLive(self: WitnessState): boolean {
  */
 export function isEndUnrecorded(self: WitnessState): boolean {
   const { recorded: { record }, context: { config: { boot } } } = self;
-  return owesEnd(self) || (self.readAt < self.listedAt && record?.ended.includes(boot) !== true);
+  return owesEnd(self) || (self.answeredAsOf < self.listedAt && record?.ended.includes(boot) !== true);
 }

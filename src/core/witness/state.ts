@@ -26,7 +26,7 @@ import { hashOf } from "../util/hash.ts";
 import type { Recorded, Role, VoterSet } from "../voters/mod.ts";
 
 /** Timeouts without an answer after which the witness counts as silent. */
-const AWAY = 2;
+const SILENT_AFTER = 2;
 
 /** The names of the members' zones, by address. */
 export type Zones = Readonly<Record<string, string>>;
@@ -97,7 +97,7 @@ export interface WitnessState {
   /** When the newest request was sent, whether a read or a write. */
   askedAt: number;
   /** When the newest answered request was sent, whether a read or a write. It never falls, and is at most `askedAt`. */
-  readAt: number;
+  answeredAsOf: number;
   /**
    * No read is sent before this time, and no write either unless the only unanswered request is a read. Sending a
    * request sets it at least a timeout ahead. The request's answer ends the wait, and its failure sets the backoff.
@@ -124,8 +124,8 @@ export interface WitnessState {
   /** Until this time the newest write counts as in flight. It is `-Infinity` once that write is answered or fails. */
   writingUntil: number;
   /**
-   * When this member last sent a write that lists it as a voter. While `readAt` is lower, the witness may hold that
-   * write without this member knowing.
+   * When this member last sent a write that lists it as a voter. While `answeredAsOf` is lower, the witness may hold
+   * that write without this member knowing.
    */
   listedAt: number;
   /**
@@ -216,7 +216,7 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     currentSince: now,
     answeredAt: never,
     askedAt: never,
-    readAt: never,
+    answeredAsOf: never,
     busyUntil: never,
     unanswered: 0,
     unansweredSince: now,
@@ -261,7 +261,7 @@ export function uptimeOf({ context: { now, wall } }: WitnessState, { aliveSince,
 
 /** Whether the witness has answered no request for a while. */
 export function isSilent({ unanswered, unansweredSince, context: { now, config } }: WitnessState): boolean {
-  return unanswered > 0 && now - unansweredSince >= AWAY * config.timeout;
+  return unanswered > 0 && now - unansweredSince >= SILENT_AFTER * config.timeout;
 }
 
 /** Whether this member is closing or has been taken off the list of members, and so should not be a voter. */

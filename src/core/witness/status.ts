@@ -161,7 +161,7 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
   // Running voters remove a notice after their next read. If the notice has outlasted two of their regular reads, the
   // voters have stopped.
-  const isOver = record.notice ? self.readAt - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
+  const isOver = record.notice ? self.answeredAsOf - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
   const silent = blocking.flatMap(({ voters }) => voters).filter((voter) => !reaches(self, voter));
   const addresses = [...new Set(silent.map(({ address }) => address))];
   if (self.election.witnessNews.isCutOff && !isOver && self.unanswered <= 1) {
