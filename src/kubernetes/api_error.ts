@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../base/errors.ts";
-import { escapeUnprintable } from "../base/printable.ts";
+import { asLogLine } from "../base/log/error_text.ts";
 import { numberAt, parseObject, textAt } from "./json.ts";
 import { API_LIMITS } from "./limits.ts";
 
@@ -20,7 +20,7 @@ export class ApiError extends Error {
 
   /** Creates an error for a response with this status. */
   constructor(status: number, reason: string, message: string, retryAfter = 0) {
-    super(escapeUnprintable(message));
+    super(asLogLine(message));
     this.name = "ApiError";
     this.status = status;
     this.reason = reason;
@@ -43,7 +43,7 @@ export function errorOfAnswer(httpStatus: number, body: string, retryAfter: stri
   return errorOfStatus(status, httpStatus, wait);
 }
 
-/** Returns the ms for which an overloaded or stopping server has asked to be left alone, or 0. */
+/** Returns the `Retry-After` delay of an overloaded or stopping server in ms, or 0 if the error has none. */
 export function retryAfterOf(error: unknown): number {
   return error instanceof ApiError && (error.status === 429 || error.status >= 500) ? error.retryAfter : 0;
 }
