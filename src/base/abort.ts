@@ -36,7 +36,8 @@ export function onAbort(signal: AbortSignal, act: () => void): () => void {
   const once = (): void => act();
   acts.add(once);
   return () => {
-    // The tables that a Set has outgrown keep their entries until a full collection.
+    // Drop the callback, so that it can be collected. When a Set grows, the engine's old hash tables keep referring to
+    // `once` until the next full garbage collection.
     act = nothing;
     if (!acts.delete(once) || acts.size > 0) return;
     waiting.delete(signal);

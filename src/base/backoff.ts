@@ -6,7 +6,7 @@
 
 import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 
-/** Returns `first` after it has been doubled `times` times, but at most `longest`. For callers with their own jitter. */
+/** Returns `first` doubled `times` times, but at most `longest`. Unlike {@linkcode Backoff}, it adds no jitter. */
 export function doubled(first: number, times: number, longest = Infinity): number {
   return Math.min(first * 2 ** times, longest);
 }

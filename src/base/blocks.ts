@@ -1,20 +1,28 @@
 /**
- * Finds out why a wait is long: this thread was blocked, or the awaited thing is slow. Only a block delays timers.
+ * Finds out why an asynchronous operation takes long: because synchronous code blocks this thread, or because the
+ * operation itself is slow. A short timer runs during the wait. If the timer fires late, the thread was blocked.
  *
  * @module
  */
 
 import { clearTimeout, setTimeout } from "node:timers";
 
-/** In ms. With shorter turns, even fifty waits in a row end in a few seconds. */
+/**
+ * The shortest gap between two timer runs that counts as a block, in ms. Shorter gaps are harmless: an operation that
+ * needs fifty turns of the event loop still ends within a few seconds.
+ */
 const LEAST_BLOCK = 100;
 const LOOK_PERIOD = 20;
-/** If this many looks find no block and the wait goes on, it is slow by itself. It may never end, so the watch does. */
+/**
+ * The watch ends after this many timer runs that found no block. The operation is then slow by itself and may never
+ * end, and the timer must not run forever.
+ */
 const MOST_LOOKS = 5;
 
 /**
- * Watches this thread until the returned function is called. That returns the ms of the longest block, or 0 if there was
- * none or the wait was slow by itself. `onBlock` is called in the turn after each block.
+ * Watches this thread for blocks until the returned function is called. That function returns the length of the longest
+ * block in ms, or 0 if there was no block or the operation was slow by itself. `onBlock` is called after each block, as
+ * soon as the timer runs again.
  */
 export function watchBlocks(onBlock?: () => void): () => number {
   let [ranAt, longest, looks] = [performance.now(), 0, 0];

@@ -31,7 +31,10 @@ export class Checks {
     this.#action = action;
   }
 
-  /** Returns the message of an error that must not quote the value, or that needs other words. */
+  /**
+   * Builds an error message with the common prefix. Use it where `wrongType` and `outOfRange` do not fit, for instance
+   * because they would quote a secret.
+   */
   message(problem: string): string {
     return `Cannot ${this.#action}: ${problem}`;
   }
@@ -44,7 +47,10 @@ export class Checks {
     return new RangeError(this.message(`"${name}" must be ${must}, got ${describe(value)}`));
   }
 
-  /** Creates a TypeError for a value that is not a number. Text, as from `process.env`, gets the way to convert it. */
+  /**
+   * Creates a TypeError for a value that is not a number. If the value is a string that holds a number or a duration,
+   * as from `process.env`, the message says which number to pass.
+   */
   notNumber(name: string, must: string, value: unknown): TypeError {
     const error = this.wrongType(name, must, value);
     const meant = typeof value === "string" ? numberIn(value) ?? millisecondsIn(value) : undefined;

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Longer words are not compared. */
+/** Input of more characters than this gets no suggestion, which bounds the cost of the comparison. */
 const LONGEST = 64;
 
 /** Returns the entry of `known` that is closest to `name`, ignoring case, or undefined if none is close. */

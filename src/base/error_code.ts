@@ -4,7 +4,10 @@
  * @module
  */
 
-/** Returns a code such as `ENOENT`, if the error has one. In Jest, Node's errors are no instances of `Error`. */
+/**
+ * Returns a code such as `ENOENT`, if the error has one. It does not test `instanceof Error`, because Node's own errors
+ * fail that test inside Jest's sandbox.
+ */
 export function codeOf(error: unknown): string | undefined {
   return typeof error === "object" && error !== null && "code" in error ? String(error.code) : undefined;
 }
@@ -22,7 +25,10 @@ export function errorsIn(error: unknown): object[] {
   return [...found];
 }
 
-/** Returns the messages of an error and its causes, except those that an earlier one quotes. A code stands in for none. */
+/**
+ * Returns the messages of an error and its causes. A message is left out if an earlier message already contains it. An
+ * error without a message contributes its code instead.
+ */
 export function messagesIn(error: unknown): string[] {
   const messages: string[] = [];
   for (const each of errorsIn(error) as Partial<AggregateError>[]) {

@@ -51,7 +51,10 @@ export class DemocracyError extends Error {
   }
 }
 
-/** A job has failed in its last attempt, its record cannot be read or added, or a command to it cannot be carried out. */
+/**
+ * A job has failed in its last attempt, its record cannot be read or added to the store, or a command for the job
+ * cannot be carried out.
+ */
 export class JobError extends DemocracyError {
   /**
    * Creates the error.
@@ -125,8 +128,8 @@ export class PermissionError extends DemocracyError {
 }
 
 /**
- * The witness holds a record that is damaged, of a newer format or not Democracy's, which is never overwritten. Or the
- * driver for its URL cannot be loaded.
+ * The witness cannot be used. Either it holds a record that is damaged, of a newer format or not Democracy's, or the
+ * driver for its URL cannot be loaded. Such a record is never overwritten.
  */
 export class WitnessError extends DemocracyError {
   /**
@@ -205,8 +208,8 @@ export class HandOverError extends DemocracyError {
 
 /**
  * The file that the option `state` names is damaged or too large, belongs to another member, or cannot be read or
- * written at the start. A full disk, or a later write that fails, only makes the member withhold its vote. `fence` throws
- * this if it cannot use its table.
+ * written at the start. A full disk, or a later write that fails, only makes the member withhold its vote. `fence` also
+ * throws this error if it cannot use its database table.
  */
 export class StateError extends DemocracyError {
   /**
@@ -231,7 +234,7 @@ export interface ErrorData {
 
 type ErrorConstructor = new (message: string) => Error;
 
-/** By name, because a minifier may rename the classes. */
+/** The error classes by name. The names are keys here, because a minifier may change a class's own `name`. */
 const SUBCLASSES = {
   AddressInUseError,
   BindError,
@@ -251,13 +254,17 @@ const CLASSES: ReadonlyMap<string, ErrorConstructor> = new Map(
 
 for (const [name, Class] of Object.entries({ DemocracyError, JobError, ...SUBCLASSES })) brand(Class, name);
 
-/** Makes `instanceof` work in a process that has loaded both the ES module and the CommonJS form. */
+/**
+ * Makes `instanceof` work in a process that has loaded this package twice, as an ES module and as CommonJS. Both copies
+ * of the class mark their prototype with the same global symbol, and `instanceof` looks for that symbol.
+ */
 export function brand(Class: { readonly prototype: Error }, name: string): void {
   const mark = Symbol.for(`@polis/democracy/${name}`);
   Object.defineProperty(Class.prototype, mark, { value: true });
   Object.defineProperty(Class, Symbol.hasInstance, {
     value(this: object, value: unknown): boolean {
-      // An application's subclass inherits this method, and has no brand of its own.
+      // An application's subclass inherits this method. It needs the ordinary test, or every error with the mark would
+      // count as an instance of the subclass.
       if (this !== Class) return Function.prototype[Symbol.hasInstance].call(this, value);
       return typeof value === "object" && value !== null && mark in value;
     },

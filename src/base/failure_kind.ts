@@ -1,5 +1,6 @@
 /**
- * The kinds of a store's failures. Code decides by the kind, so that the words of an error are free to change.
+ * Classifies the failures of calls to a store, which is the database or Lease that holds the record of a cluster's
+ * voters or its jobs. Code branches on the kind and never on an error's message, so that messages are free to change.
  *
  * @module
  */
@@ -7,17 +8,24 @@
 /** Why a call to a store has failed. */
 export type FailureKind =
   /**
-   * The store knows of members with another record of this cluster. They may lead at any moment, so a member gives up
-   * all its leads at once, and stands again after the next answer.
+   * The store has found members of this cluster that use a different record of the voters. Those members may elect
+   * their own leader at any moment. A member that gets this failure therefore gives up all its leaderships at once, and
+   * stands for election again after the next call that succeeds.
    */
   | "split"
-  /** The store works, but answers no member until the members hold the former lock. A member is ready meanwhile. */
+  /**
+   * The store works, but refuses all calls until the members hold the former lock: the Kubernetes lock by which the
+   * pods that they replace elect a leader. A member still reports itself ready while it waits.
+   */
   | "former-lock"
-  /** Another transaction holds the record or its table. Other keys may work. */
+  /** Another transaction has locked the record or its table. Calls for other keys may work. */
   | "locked"
-  /** A time limit of the driver has passed. Only the relay of the witness's calls gives this kind. */
+  /** A time limit of the store's driver has passed. Only host/witness_relay.ts assigns this kind. */
   | "timeout"
-  /** The call has missed a deadline that goes on while its thread is blocked. Only that relay gives this kind. */
+  /**
+   * The call has missed a deadline that keeps running while the calling thread is blocked, so either the store or the
+   * thread may be at fault. Only host/witness_relay.ts assigns this kind.
+   */
   | "overdue"
   /** The worker has seen that the main thread was blocked for most of the call, so the store may be healthy. */
   | "blocked-thread"
@@ -32,19 +40,22 @@ export interface Failure {
 
 // The symbols come from the global registry, because the npm package has a copy of this module in each entry point.
 const KIND = Symbol.for("@polis/democracy/failure-kind");
-/** A store and its member may come from copies of different releases, and 0.5.0 knows a split only by this symbol. */
+/**
+ * Marks the kind "split". A store and its member may come from different releases of this package, and release 0.5.0
+ * sets and reads only this symbol.
+ */
 const SPLIT = Symbol.for("@polis/democracy/split");
 const DEEPEST_CAUSE = 32;
 
-/** Marks an error, and returns it. */
+/** Marks an error with a kind for {@linkcode kindOf} to read, and returns the error. */
 export function withKind<Marked extends Error>(error: Marked, kind: FailureKind): Marked {
   if (kind === "split") return Object.assign(error, { [SPLIT]: true });
   return Object.defineProperty(error, KIND, { value: kind, configurable: true });
 }
 
 /**
- * Returns the kind of an error, or of the first of its causes that has one. A split among the causes wins over any
- * other kind, because a member that missed it could be one of two leaders.
+ * Returns the kind of an error, or of the first of its causes that has one. "split" anywhere among the causes wins over
+ * any other kind, because a member that overlooked it could keep leading beside a second leader.
  */
 export function kindOf(error: unknown): FailureKind {
   let kind: FailureKind | undefined;

@@ -2,6 +2,10 @@
  * The library's limits and defaults. The Kubernetes client, the sidecar and the UI have their own `limits.ts`.
  * Durations are in ms and sizes in bytes.
  *
+ * A "timeout" as a unit is the member's option `timeout`. A "witness" is an external store that holds the "record",
+ * which lists the cluster's voters. The "outage" is how long leases stay valid without an answer from the witness. A
+ * "boot" is the random id of one start of a member.
+ *
  * @module
  */
 
@@ -17,9 +21,15 @@ export const DEFAULTS = {
   /** How long a running job may delay a close, in ms. Most platforms kill a process after 30 s. */
   jobPatience: 25_000,
   broadcast: "democracy",
-  /** chrony slews a clock by up to 1/12 either way, and 1 - 11/13 is 0.154. The rest covers the oscillators. */
+  /**
+   * The fraction by which a leader's clock may run slower than a voter's. The time daemon chrony changes a clock's
+   * speed by up to 1/12 either way, so two clocks can differ by 1 - 11/13 = 0.154. The rest covers hardware error.
+   */
   drift: 0.155,
-  /** With a witness: the long outage of a set of voters, and the short one for voters that may vanish together. */
+  /**
+   * The default outages. Voters that may all vanish together, as on one machine, get the short outage, because the
+   * cluster must wait for one outage before it can replace them.
+   */
   outage: 120_000,
   shortOutage: 15_000,
   /** Initial and maximum backoff after a leader's work fails. */
@@ -37,18 +47,21 @@ export const BOUNDS = {
   maxPreemptAfter: 86_400_000,
   /** A day. */
   maxBackoff: 86_400_000,
-  /** The lower bound covers two ordinary oscillators. Above the upper one, a lease may not survive a lost heartbeat. */
+  /**
+   * The lower bound covers the error of two ordinary hardware clocks. Above the upper bound, a lease is so short that
+   * it may not survive a lost heartbeat.
+   */
   drift: { min: 0.001, max: 0.25 },
   /** `timeout` must span at least this many intervals, so that one lost datagram is harmless. */
   minIntervalsPerTimeout: 3,
-  /** The smallest datagram size that fits every protocol message and a rumor about any member. */
+  /** The smallest datagram size that fits every protocol message together with one piece of gossip about a member. */
   minPacketSize: 656,
   /** Sizes from here up to `minPacketSize` are deprecated, and raised to it. */
   minDeprecatedPacketSize: 600,
   /** With a witness, a datagram must also fit the largest record. */
   minWitnessPacketSize: 1024,
   maxPacketSize: 65_507,
-  /** A shorter `outage` would cut leases short between two reads. */
+  /** `outage` must span at least this many timeouts. Otherwise leases would run out between two reads of the record. */
   minTimeoutsPerOutage: 3,
   /** The name of a machine, which may be that of a node in Kubernetes. */
   maxMachineBytes: 253,
@@ -57,7 +70,7 @@ export const BOUNDS = {
   maxNameBytes: 128,
   /** Maximum size of an election name on the wire. */
   maxElectionBytes: 64,
-  /** Leaves room for the prefix of a job's election. */
+  /** Maximum size of a job's name. The job's election is named by a prefix and this name, within `maxElectionBytes`. */
   maxJobBytes: 60,
   maxPatternBytes: 100,
   /** A member's metadata, as JSON in UTF-8. */
@@ -66,7 +79,7 @@ export const BOUNDS = {
   maxSecrets: 8,
   /** Shorter secrets are accepted with a warning. */
   wiseSecretBytes: 16,
-  /** A configuration file or a secret file. Parsing YAML takes several hundred times its size in memory. */
+  /** Maximum size of a configuration or secret file. Parsing YAML takes several hundred times its size in memory. */
   maxSettingsFileBytes: 262_144,
   maxConfiguredPeers: 1024,
   /** All configured peers plus this member. */
@@ -75,34 +88,49 @@ export const BOUNDS = {
 
 /** Limits on the resources that peers can consume, and other internal limits. */
 export const LIMITS = {
-  /** How long an exit waits in all: for workers that a busy machine delays, and after a signal for the store. */
+  /**
+   * The longest that the hand-over may delay a process's exit. The time goes to worker threads that get no CPU on a
+   * busy machine and, after a signal, to the write that tells the witness of the member's end.
+   */
   exitWorkerWait: 2000,
-  /** The part of that in which it waits for the peers' answers. */
+  /** The part of `exitWorkerWait` that is reserved for the peers' answers to the hand-over. */
   exitAnswerWait: 50,
   /** Unconfigured members that are tracked, including recently dead ones. */
   strangers: 1024,
   /** Rate limit for challenges to unverified processes. */
   greetings: { atOnce: 1024, perSecond: 200 },
-  /** Processes whose requests a voter remembers. */
+  /** Processes to which a voter remembers having promised a lease. */
   supports: 4096,
   /** Elections whose grants a voter remembers, and elections per request, reply or release. */
   elections: 10_000,
   electionsPerMessage: 64,
   /** The size of a state file. Votes in 10,000 elections take 0.5 MB, and 4.3 MB with the longest escaped names. */
   stateFileBytes: 67_108_864,
-  /** Parts of one request. A voter tracks them as the bits of an integer. */
+  /** Messages into which one request for votes may be split. A voter tracks them as the bits of an integer. */
   requestParts: 31,
-  /** Commands about named elections, or candidacies of a lone voter, in one step of the core. */
+  /**
+   * How many commands about named elections the state machine handles in one step. It also limits how many elections a
+   * member that is a quorum by itself enters in one step.
+   */
   electionsPerStep: 200,
-  /** Passes over more vacancies than this take so much CPU that they are paced, as are longer election lists. */
+  /**
+   * If more named elections than this lack a leader, a member pauses between its scans of them to save CPU time. If it
+   * is more changes than this behind a peer's list of elections, it asks for that list less often.
+   */
   unpacedElections: 1000,
-  /** Leases: the default election's, and one for each of 64 sets of voters in named elections. */
+  /**
+   * Leases that a member can hold: one for the default election, and one for each of 64 sets of voters that have
+   * granted it named elections.
+   */
   leases: 65,
   /** Concurrent token requests. */
   mints: 8,
   /** Messages per reply to an election list request. */
   listPages: 32,
-  /** Voters that a member lists to its peers. A larger set is reported only as "many". */
+  /**
+   * The most voters that a member lists to its peers, which compare the list with their own. A larger set is reported
+   * only as "many".
+   */
   toldVoters: 9,
   /** Rate limit for admitting unlisted processes. Each causes an application event when it joins and when it leaves. */
   entries: { atOnce: 1024, perSecond: 10 },
@@ -118,7 +146,7 @@ export const LIMITS = {
   earliestClock: 1_735_689_600_000,
   /** The highest accepted term. Terms follow the wall clock in ms, which reaches this in the year 144,683. */
   maxTerm: 2 ** 52,
-  /** Bytes of custom messages queued until their recipients issue a cookie. */
+  /** Bytes of custom messages that may wait for a recipient's cookie, the proof of address that a sender must echo. */
   waitingMessageBytes: 1_048_576,
   /** Encoded size of one custom message. */
   messageBytes: 65_536,
@@ -134,9 +162,9 @@ export const LIMITS = {
   messageDigits: 2048,
   /** Bytes of messages that wait for the application's thread, and of those that wait to be sent. */
   backlogBytes: { incoming: 4_194_304, outgoing: 33_554_432 },
-  /** Further room in each for the library's own messages, so that the application's do not crowd them out. */
+  /** Extra bytes in each backlog for the library's own messages, so that the application's cannot crowd them out. */
   ownMessageBytes: 1_048_576,
-  /** How long a closing member sends the messages that still wait. An exit has less time. */
+  /** How long a closing member keeps sending its queued messages. A process that exits allows less time. */
   lastMessages: 3000,
   /** Incomplete messages per sender. */
   reassembliesPerSender: 16,
@@ -150,31 +178,35 @@ export const LIMITS = {
   completedMessages: 256,
   /** Rate limit for deriving keys for unknown senders, at configured addresses and at others. */
   derivations: { atOnce: 256, perSecond: 100 },
-  /** Notices to processes whose datagrams cannot be read. */
+  /** Rate limit for the replies that tell a sender why its datagram could not be read. */
   notices: { atOnce: 8, perSecond: 1 },
   /** Rate limit for warnings about peers. */
   warnings: { atOnce: 16, perSecond: 0.1 },
   /** How long a closing member stays because its peers need its vote, in timeouts. */
   stay: 2,
-  /** The same with a witness, and how long it then tries to record its end. */
+  /** Replaces `stay` for a member with a witness, in timeouts. */
   recordedStay: 3,
+  /** How long a closing member then tries to write to the record that it has ended, in timeouts. */
   recordingEnd: 2,
-  /** The witness's record: its size as text, its sets, and the voters of a set. */
+  /** The size of a record's text in the store. */
   recordBytes: 8192,
-  /** Jobs in one list of names, and in one Lease, where all must fit into the annotations. */
+  /** Jobs in one stored list of job names. It is also the most jobs whose records fit into one Kubernetes Lease. */
   jobs: 200,
-  /** Firings that a schedule makes up. */
+  /** The most missed firings of a schedule that are run afterwards. */
   missedFirings: 1000,
+  /** Sets of voters in the record. It has more than one while the voters change. */
   recordedSets: 3,
+  /** Voters in one recorded set. */
   recordedVoters: 5,
-  /** The voters that a small cluster chooses. */
+  /** The number of voters that a cluster with a witness chooses while it has few members. */
   fewVoters: 3,
-  /** Processes that are remembered as admitted, and those that may wait for their admission. */
+  /** Processes that a member remembers as admitted, which means that they have proved to use the same witness. */
   admittedProcesses: 4096,
+  /** Processes that may wait for that admission at one time. */
   waitingProcesses: 1024,
-  /** The boots before a clock jump by which a member can still be recognized. */
+  /** Earlier boots by which a member can still be recognized. A member takes a new boot after its clock jumps. */
   formerBoots: 8,
-  /** Ended processes that are remembered. A record that lists them may arrive later. */
+  /** Processes that a member remembers as ended, because it may later get a record that still lists them as voters. */
   endedProcesses: 1024,
   /** How long a call to the witness or a store of jobs may take, unless `timeout` is longer. */
   storeCallTimeout: 10_000,
@@ -188,7 +220,10 @@ export const LIMITS = {
   replayWindows: 2048,
   /** How far a datagram may lag behind its sender's newest: ten seconds at 100 datagrams per second. */
   replaySpan: 1024,
-  /** Refutations that a member may have made since it was last heard from. */
+  /**
+   * How far gossip may put a member's incarnation ahead of the known one. A member raises its incarnation each time it
+   * refutes a rumor that it has failed.
+   */
   refutations: 1000,
   /** Parsed addresses cached per socket. */
   cachedAddresses: 4096,
@@ -198,7 +233,7 @@ export const LIMITS = {
   encodedTexts: 4096,
   /** Interned strings decoded from datagrams. */
   internedTexts: 4096,
-  /** Cached views of received datagrams: the limit on their end offset, and their number. */
+  /** Cached typed-array views of the buffer for received datagrams: their highest end offset, and their number. */
   cachedViews: { end: 2048, count: 512 },
   /** DNS lookups: the timeout of the first try, the number of tries and the overall timeout. */
   lookUps: { timeout: 2000, tries: 2, altogether: 5000 },

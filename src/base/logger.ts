@@ -7,8 +7,9 @@
 /**
  * A logger, such as one of pino, winston, LogTape or `@std/log`, or the console.
  *
- * Any other logger gets a message that stands alone. Its last detail is an object with the `event` and the facts. An
- * Error may come before that.
+ * The library adapts its calls to the loggers that it recognizes. Any other logger gets a message that is complete
+ * without the details. The last detail is an object with the name of the `event` and its fields. An Error may come
+ * before that object.
  *
  * @example
  * ```ts

@@ -6,7 +6,7 @@
 
 import { builtin } from "./builtin.ts";
 
-/** Whether this is the main thread. Deno's `node:worker_threads` takes a Web Worker for it. */
+/** Whether this is the main thread. In a Web Worker, Deno wrongly reports `isMainThread`, hence the second test. */
 export function isOnMainThread(): boolean {
   return builtin("node:worker_threads").isMainThread && !("WorkerGlobalScope" in globalThis);
 }

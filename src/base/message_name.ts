@@ -21,7 +21,7 @@ export const EVENT_NAMES = {
 
 const encoder = new TextEncoder();
 
-/** Whether messages must not use the name, so that peers cannot forge a lifecycle event. */
+/** Whether a name is closed to custom messages, so that peers cannot forge a lifecycle event. */
 function isReserved(name: string): boolean {
   return Object.hasOwn(EVENT_NAMES, name) && name !== "updated";
 }

@@ -4,13 +4,22 @@
  * @module
  */
 
-/** Digits before a slash or a space are a port. The bounds keep the search linear. */
+/**
+ * Matches the password in `scheme://user:password@host`. Digits that are followed by a slash or a space are taken for a
+ * port and not for a password. The limits on length keep the search time linear.
+ */
 const PASSWORD_IN_URL = /(:\/\/[^\s:/[]*:)(?!\d+[/\s])(?:\S{0,8192}|[^/@]{0,8192})@/gu;
-/** A bucket has no port, and its secret may begin with digits and a slash. */
+/**
+ * Matches the secret key in an S3 URL. The key may begin with digits and a slash, which `PASSWORD_IN_URL` would take
+ * for a port. An S3 URL never has a port.
+ */
 const SECRET_IN_S3_URL = /(\bs3:\/\/\w{1,256}:)[\w+/=]{1,8192}@/giu;
 const PASSWORD_PARAMETER = /((?:password|authMechanismProperties)=)(?:'[^']*'|"[^"]*"|[^&\s]+)/giu;
 
-/** Masks by position. To mask a password's text wherever it occurs would reveal one that is also a name or a word. */
+/**
+ * Replaces passwords with `***`. They are found by their position in a URL or parameter, and not by their value: if a
+ * password equals the user name, masking every occurrence would give it away.
+ */
 export function withoutPasswords(text: string): string {
   return text.replace(PASSWORD_PARAMETER, "$1***").replace(PASSWORD_IN_URL, "$1***@").replace(
     SECRET_IN_S3_URL,

@@ -1,5 +1,6 @@
 /**
- * The runtimes' permissions, and optional facts that they may withhold. Asking for those never makes Deno prompt.
+ * Handles the permissions of Deno and Node, and reads facts about the machine that the library can do without. If the
+ * permission for such a fact is missing, the fact counts as unknown, and Deno never prompts the user for it.
  *
  * @module
  */
@@ -16,7 +17,10 @@ export interface Permission {
   readonly variable?: string;
 }
 
-/** Whether the runtime grants a permission without asking. Only Deno asks: Node throws at the use. */
+/**
+ * Whether an operation can be tried without a permission prompt. Always true in Node, which never prompts and throws
+ * when the operation is tried.
+ */
 export function isGranted(permission: Permission): boolean {
   const { permissions } = Object(Reflect.get(globalThis, "Deno"));
   return permissions === undefined || permissions.querySync(permission).state === "granted";
@@ -48,19 +52,22 @@ const NODE_FLAGS: Readonly<Record<string, string>> = {
   WorkerThreads: "--allow-worker",
 };
 
-/** Whether Node's permission model has refused a call. For some calls, such as fsync, it has no flag. */
+/** Whether Node's permission model has refused a call. Some calls, such as fsync, cannot be allowed by any flag. */
 export function isDeniedByNode(error: unknown): boolean {
   return codeOf(error) === "ERR_ACCESS_DENIED";
 }
 
-/** Returns the flag for lack of which Node has refused a call. */
+/** If Node's permission model has refused a call, returns the command-line flag that would allow the call. */
 export function missingNodeFlag(error: unknown): string | undefined {
-  // A socket's error has the refusal as its `errno`.
+  // For sockets, Node puts the permission error into the `errno` property of another error.
   const { errno, permission = errno?.permission } = Object(error);
   return isDeniedByNode(error) ? NODE_FLAGS[permission] : undefined;
 }
 
-/** Returns the bytes between this process's size and its memory limit, or Infinity if there is none or it is withheld. */
+/**
+ * Returns how many more bytes this process may use before it reaches its memory limit. Returns Infinity if there is no
+ * limit, or no permission to read it.
+ */
 export function memoryBelowLimit(): number {
   const find = (): number => (process.constrainedMemory() || Infinity) - process.memoryUsage().rss;
   return optional({ name: "sys", kind: "systemMemoryInfo" }, find) ?? Infinity;
@@ -68,7 +75,7 @@ export function memoryBelowLimit(): number {
 
 /** Returns this machine's host name, or "" if it is withheld. */
 export function ownHostName(): string {
-  // Loading node:os takes up to 20 ms and 1 MB, and Deno and Linux tell without it.
+  // Loading node:os takes up to 20 ms and 1 MB, so prefer Deno's own API or Linux's /proc.
   const find = (): string => {
     const deno = Reflect.get(globalThis, "Deno");
     if (deno !== undefined) return deno.hostname();

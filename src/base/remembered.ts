@@ -1,5 +1,5 @@
 /**
- * A bounded cache for values derived from a few recurring strings, such as member addresses and boots.
+ * A bounded cache for values derived from a few recurring strings, such as the addresses and ids of members.
  *
  * @module
  */

@@ -6,7 +6,7 @@
 
 import { onAbort } from "./abort.ts";
 
-/** The tasks of one key. It exists only while at least one of them has a place. */
+/** The semaphore of one key. A running task occupies one place. A line is deleted when its last place is freed. */
 interface Line {
   /** The number of places that are taken. */
   taken: number;

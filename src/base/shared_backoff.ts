@@ -1,24 +1,30 @@
 /**
- * Keeps repeated calls from a store that fails, so that their rate does not grow with the number of keys.
+ * Limits the retries that reach a failing store, so that their rate does not grow with the number of keys.
  *
- * A fault begins with a failure. While it lasts, the keys that have failed share a small budget of repeats, and any
- * other repeat gets its key's last error without a call. The first repeat that succeeds ends the fault.
+ * A "fault" is a period of failures, and begins with the first failed call. A "repeat" is a call for a key that has
+ * failed during the fault. All repeats share a small budget. A repeat beyond the budget is not sent, and gets its key's
+ * last error again.
  *
- * Some keys can fail for good in a store that works. A key that fails later, for another cause, must not queue behind
- * them. So the keys that have begun to fail last have a budget of their own, and their success frees only them.
+ * Some keys can fail permanently in a store that works, and would use up the budget of a key that fails later for
+ * another reason. So there are two budgets: "latest" for the keys that began to fail most recently, and "earlier" for
+ * the others. If a repeat of a latest key succeeds, all latest keys are forgotten. If a repeat of an earlier key
+ * succeeds, the whole fault ends.
  *
  * Times are in monotonic ms.
  *
  * @module
  */
 
-/** So many repeats are free, and then one in each period. A few jobs stay below that by themselves. */
+/**
+ * Each budget is a token bucket: it allows a burst of `free` repeats, and then one per `period` ms. A member with only
+ * a few jobs never reaches this limit.
+ */
 const REPEAT_BUDGET = { free: 10, period: 500 } as const;
 /** A fault is also over after this long without a failure. */
 const FAULT_MEMORY = 5000;
-/** Keys that begin to fail within this time are taken to have one cause. */
+/** A key counts as "latest" if it began to fail less than this long before the newest failing key did. */
 const ONE_CAUSE = 5000;
-/** The most keys that a fault remembers. A job that has ended leaves its key behind. */
+/** The most keys that a fault remembers. A limit is needed because the key of a job that has ended is not removed. */
 const MOST_KEYS = 65_536;
 
 /** The two calls of a store. */
@@ -36,8 +42,9 @@ interface Fault {
   readonly keys: Map<string, KeyFailure>;
   /** When each budget has room for the next repeat. */
   readonly repeatsAt: Record<"earlier" | "latest", Record<Action, number>>;
-  /** When the last key began to fail. */
+  /** The time at which the newest failing key first failed. */
   latestSince: number;
+  /** When the fault is forgotten, unless another call fails before. */
   endsAt: number;
 }
 
@@ -45,7 +52,10 @@ interface Fault {
 export class SharedBackoff {
   #fault: Fault | undefined;
 
-  /** Returns the failure that a call gets again. Otherwise the call may be sent, and is counted. */
+  /**
+   * Decides whether a call may be sent. Returns undefined if so, and charges a repeat to its budget. Otherwise returns
+   * the key's last failure, which the caller reports in place of making the call.
+   */
   holdBack(key: string, action: Action, now: number): KeyFailure | undefined {
     const fault = this.#faultAt(now);
     const failure = fault?.keys.get(key);
@@ -59,7 +69,8 @@ export class SharedBackoff {
 
   noteFailure(key: string, action: Action, error: unknown, now: number, calledAt: number = now): void {
     const fault = this.#fault = this.#faultAt(now) ?? newFault();
-    // If the store hangs, the next failure takes as long to come.
+    // Add the duration of this call. If the store hangs, the next call takes as long to fail, and the fault must not be
+    // forgotten meanwhile.
     fault.endsAt = Math.max(fault.endsAt, now + (now - calledAt) + FAULT_MEMORY);
     if (fault.keys.size >= MOST_KEYS) fault.keys.clear();
     if (!fault.keys.has(key)) fault.latestSince = now;
@@ -70,7 +81,8 @@ export class SharedBackoff {
     const fault = this.#fault;
     const failure = fault?.keys.get(key);
     if (fault === undefined || failure === undefined) return;
-    // A store may take reads and refuse writes, and a job reads before each new try.
+    // A successful read does not show that writes work again: a store may answer reads and refuse writes. A job reads
+    // before each retry of its write, so counting that read would cancel the backoff every time.
     if (action === "read" && failure.action === "swap") return;
     if (!isLatest(failure, fault)) return this.#fault = undefined;
     for (const [each, failed] of fault.keys) if (isLatest(failed, fault)) fault.keys.delete(each);

@@ -6,7 +6,9 @@
 
 const RESOLVED = Promise.resolve();
 
-/** Like `queueMicrotask`, which Jest's fake timers replace. */
+/**
+ * Runs `run` in a microtask. It avoids `queueMicrotask`, because Jest's fake timers replace that and hold calls back.
+ */
 export function soon(run: () => void): void {
   void RESOLVED.then(run);
 }

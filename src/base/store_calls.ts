@@ -1,5 +1,7 @@
 /**
- * Calls to the application's store, for the witness and for jobs: their deadline, and the checks of their replies.
+ * Makes calls to a store under a deadline, and validates their replies. A store (the public type `Witness`) keeps texts
+ * by key, with `read` and a compare-and-swap. It holds the record of a cluster's voters and the records of jobs. It is
+ * either one of this package's adapters or the application's own code.
  *
  * @module
  */
@@ -13,7 +15,7 @@ import { messagesIn } from "./error_code.ts";
 import { untraced } from "./tracing.ts";
 import { withoutPasswords } from "./passwords.ts";
 
-/** The first field of the witness's record, which tells it from the other texts in a store. */
+/** The name of the first JSON field in the record of the voters. It tells that record from other texts in a store. */
 export const WITNESS_FIELD = "democracy-witness";
 
 /** A `Witness` as the application wrote it, so its replies may be anything. */
@@ -28,7 +30,7 @@ export interface CheckedStore {
   swap(key: string, expected: string | undefined, next: string): Promise<boolean>;
 }
 
-/** A member, as a store sees it. */
+/** The member on whose behalf a store is called. */
 export interface StoreUser {
   /** The key of the voters' record, if the store is known to hold it. */
   readonly key?: string;
@@ -37,15 +39,18 @@ export interface StoreUser {
   /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */
   readonly signal: AbortSignal;
   warn(message: string): void;
-  /** Told now and then why the store refuses the login or a right. */
+  /** Called with the reason if the store rejects the credentials or denies a permission. The calls are rate-limited. */
   onDenial?(reason: string): void;
-  /** Returns the listed addresses at which no member answers, or `null` while discovery lists nobody. */
+  /** Returns the addresses from discovery at which no member answers, or `null` while discovery lists nobody. */
   silentPeers?(): readonly string[] | null;
-  /** Whether it is eligible, and listed. */
+  /** Whether the member is eligible to lead, and discovery does not leave it out of the list of members. */
   mayLead?(): boolean;
 }
 
-/** What a call is for, the most urgent first. A newcomer's admission counts as a lease. */
+/**
+ * What a call is for, the most urgent first: the record of the voters, a lease, a job's record, or a job's history. A
+ * call that admits a new member to the cluster has the priority "lease".
+ */
 export type Priority = "voters" | "lease" | "job" | "history";
 
 /** What ends a call early, and how urgent it is. */
@@ -56,22 +61,26 @@ export interface CallLimits {
   readonly signal: AbortSignal;
   readonly priority: Priority;
   readonly user?: StoreUser;
-  /** Called when the call leaves the queue of one of this package's stores. */
+  /** Called when the call is sent, after any wait in the store's queue. Only this package's stores call it. */
   readonly onSent?: () => void;
 }
 
 /**
- * What this package's stores learn of a call. {@linkcode callStore} puts it on the signal, which also passes an
- * application's wrapper.
+ * Extra facts about a call, for this package's stores. {@linkcode callStore} attaches them to the call's abort signal,
+ * because an application that wraps a store passes the signal on, but would drop an extra argument.
  */
 export interface CallOptions extends Pick<CallLimits, "priority" | "user" | "onSent"> {
-  /** Leaves the deadline to the store, which can tell its queue from silence. Returns the way to start it anew. */
+  /**
+   * Stops the deadline of {@linkcode callStore}, so that the store can enforce its own. Only the store knows whether a
+   * call is waiting in its queue or for a silent server. Returns a function that restarts the deadline from zero.
+   */
   suspendDeadline?(): () => void;
 }
 
 /**
- * A store with the trait `hasOwnDeadline`. It ends each call and gives valid replies, so it needs no {@linkcode callStore},
- * and many calls can share one signal. The options then come as the last argument.
+ * A store with the trait `hasOwnDeadline` (see options/store_traits.ts). It enforces a deadline on each call and gives
+ * valid replies, so it can be called without {@linkcode callStore}. Many calls may then share one signal, so their
+ * options are passed as the last argument and not on the signal.
  */
 export interface QueuedStore {
   read(key: string, signal: AbortSignal, options?: CallOptions): Promise<string | undefined>;
@@ -85,7 +94,10 @@ export interface QueuedStore {
 }
 
 const CALL_OPTIONS = Symbol.for("@polis/democracy/call-terms");
-/** The last ms of a deadline have a timer of their own, so that an answer is still read after a blocked thread. */
+/**
+ * The final part of a deadline, in ms, which runs on a second timer. If the thread was blocked past the deadline, a
+ * single timer would fire before an answer that has already arrived is read. The second timer leaves time for that.
+ */
 const LAST_WAIT = 1000;
 
 /** Returns the options of the call that has this signal, if {@linkcode callStore} has made it. */
@@ -93,7 +105,10 @@ export function callOptionsOf(signal: AbortSignal): CallOptions | undefined {
   return Reflect.get(signal, CALL_OPTIONS);
 }
 
-/** Gives options to the signal of a request that serves several calls. Each of those keeps its own deadline. */
+/**
+ * Attaches options to the signal of one request that serves a batch of calls, derived from the options of those
+ * `calls`. The request gets no `suspendDeadline`, so each call keeps its own deadline.
+ */
 export function shareCallOptions(signal: AbortSignal, calls: readonly AbortSignal[]): void {
   const options = calls.flatMap((each) => callOptionsOf(each) ?? []);
   const shared: CallOptions = {
@@ -103,12 +118,18 @@ export function shareCallOptions(signal: AbortSignal, calls: readonly AbortSigna
   Reflect.set(signal, CALL_OPTIONS, shared);
 }
 
-/** Returns the error for a silent store. Stores tell an abort from their own failures by its name. */
+/**
+ * Returns the error for a call that has missed its deadline. It is named "AbortError", because stores use that name to
+ * tell an aborted call from a failure of their own.
+ */
 export function noAnswer(ms: number): Error {
   return new DOMException(`no answer within ${ms} ms`, "AbortError");
 }
 
-/** Gives `use` one deadline for all its calls. Rejects then, or when the signal aborts, even if the store ignores that. */
+/**
+ * Runs `use`, with one deadline for all the calls that it makes to the store. Rejects when the deadline passes or
+ * `signal` aborts, even if the store ignores the abort.
+ */
 export async function callStore<Result>(
   store: UncheckedStore,
   { clock, timeout, signal, priority, user, onSent }: CallLimits,
@@ -141,18 +162,18 @@ export async function callStore<Result>(
   } finally {
     suspendDeadline();
     callOff();
-    // Node 20 frees a signal only in a full collection, and with it all that it refers to.
+    // Node 20 frees a signal only in a full garbage collection. Detach the options, so that they can be freed sooner.
     Reflect.set(controller.signal, CALL_OPTIONS, undefined);
   }
 }
 
-/** Reads the text of a cluster's voters without a member, under the deadline of {@linkcode callStore}. */
+/** Reads the record of a cluster's voters, for a caller that is not a member. The usual deadline applies. */
 export function readVotersText(store: UncheckedStore, cluster: string): Promise<string | undefined> {
   const { signal } = new AbortController();
   return callStore(store, { clock: SYSTEM_CLOCK, timeout: 0, signal, priority: "voters" }, ({ read }) => read(cluster));
 }
 
-/** No call begins after the signal has aborted. */
+/** Wraps a store so that its replies are validated, and no call begins after the signal has aborted. */
 function checked(store: UncheckedStore, signal: AbortSignal): CheckedStore {
   return {
     async read(key) {
@@ -175,6 +196,7 @@ function checked(store: UncheckedStore, signal: AbortSignal): CheckedStore {
 export function describeFailure(error: unknown): string {
   const { message, code } = Object(error);
   if (typeof message !== "string" || message === "") return describe(code ?? error);
-  // Our stores give the cause after a colon, in better words than the driver's.
+  // This package's stores already append the cause after a colon, in clearer words than the driver's. For any other
+  // error, append the messages of its causes.
   return message.includes(": ") ? message : messagesIn(error).map(withoutPasswords).join(": ");
 }

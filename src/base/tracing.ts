@@ -1,7 +1,8 @@
 /**
  * Keeps this library's own I/O out of the application's traces.
  *
- * It finds an OpenTelemetry SDK where every copy of `@opentelemetry/api` 1.x does, so nothing is loaded for it.
+ * Every copy of `@opentelemetry/api` 1.x registers the application's SDK under one global symbol. This module reads
+ * that symbol, so it needs no dependency on OpenTelemetry.
  *
  * @module
  */
@@ -23,19 +24,20 @@ interface Telemetry {
 export const ACTIVE_SPAN: symbol = Symbol.for("OpenTelemetry Context Key SPAN");
 const TELEMETRY = Symbol.for("opentelemetry.js.api.1");
 const SUPPRESS_TRACING = Symbol.for("OpenTelemetry SDK Context Key SUPPRESS_TRACING");
-/** The key of the context that a suppression has replaced. */
+/** The key under which a context that suppresses tracing keeps the application's original context. */
 const OUTER_CONTEXT = Symbol.for("@polis/democracy/outer-context");
 
 const SPAN_METHODS = "addEvent addLink addLinks end recordException setAttribute setAttributes setStatus updateName";
 
-/** Returns the SDK's parts. It may start after the member, so they must not be kept. */
+/** Returns what the SDK has registered. Do not cache the result, because the SDK may start after the member. */
 export function telemetry(): Telemetry {
   return Reflect.get(globalThis, TELEMETRY) ?? {};
 }
 
 /**
- * Calls `act`, which makes no spans until its promise settles. A socket or a timer keeps the context in which it began,
- * and may serve the application later, so the suppression ends then for those too.
+ * Calls `act` with tracing suppressed until its promise settles. A socket or timer that `act` creates inherits the
+ * suppressing context, and may later serve the application, as a pooled connection does. So once the promise has
+ * settled, that context behaves like the original one again.
  */
 export function untraced<Result>(act: () => Result): Result {
   if (telemetry().context === undefined) return act();
@@ -48,12 +50,15 @@ export function untraced<Result>(act: () => Result): Result {
   }
 }
 
-/** As {@linkcode untraced}, without an end. It is for a client of our own that works in the background. */
+/** Like {@linkcode untraced}, but the suppression never ends. Use it for a client that only this library uses. */
 export function neverTraced<Result>(act: () => Result): Result {
   return suppressing(act, () => false);
 }
 
-/** Returns `act`, freed from its caller's suppression. It is for a function that leads to the application's code. */
+/**
+ * Wraps `act` so that it runs with tracing restored, even if it is called inside {@linkcode untraced}. Use it for
+ * callbacks that run the application's code.
+ */
 export function retraced<Values extends unknown[]>(act: (...values: Values) => void): (...values: Values) => void {
   return (...values) => {
     const { context } = telemetry();
@@ -79,8 +84,9 @@ function suppressing<Result>(act: () => Result, isOver: () => boolean): Result {
 }
 
 /**
- * Deno's tracer ignores the suppression, but can follow a parent that is not sampled. And the instrumentation of `pg`
- * carries a context through a pool's queue only if it has a span.
+ * Returns a span that is not sampled, to be the parent of any span in a suppressing context. It is needed for two
+ * reasons. Deno's tracer ignores `SUPPRESS_TRACING`, but can drop the children of an unsampled span. And the
+ * instrumentation of `pg` keeps a context across the wait for a pooled connection only if the context has a span.
  */
 function unsampledSpan(): object {
   let traceId: string | undefined;

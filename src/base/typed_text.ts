@@ -25,7 +25,7 @@ export function cleaned(text: string): string {
   return QUOTED.test(trimmed) ? trimmed.slice(1, -1).trim() : trimmed;
 }
 
-/** Returns the text without its line end, which no name may contain. */
+/** Returns the text without a trailing line feed or carriage return. */
 export function withoutLineEnd(text: string): string {
   return text.replace(/\r?\n$|\r$/u, "");
 }
@@ -38,8 +38,8 @@ export function numberIn(text: string): number | undefined {
 }
 
 /**
- * Warns about a value that looks mistyped but cannot be cleaned, because running members may already share it as it is.
- * The warning never quotes the value.
+ * Returns a warning if a name or secret looks mistyped. The value is not corrected, because running members may already
+ * use it exactly as it is, and a corrected one would not match theirs. The warning never quotes the value.
  */
 export function adviceOnTyping(label: string, text: string): readonly string[] {
   const oddity = oddityOf(text);

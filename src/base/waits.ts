@@ -1,5 +1,5 @@
 /**
- * Waits that a signal or a time limit ends. None leaves a timer or a listener behind.
+ * Functions that wait until a signal aborts or a time limit passes. None leaves a timer or a listener behind.
  *
  * @module
  */
@@ -9,7 +9,10 @@ import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 
 const RUNNING_STEP = 100;
 
-/** Returns timers that leave out the time in which this thread was blocked. A block counts as one short step. */
+/**
+ * Returns timers that do not count the time in which this thread was blocked. A timer waits in steps of `RUNNING_STEP`
+ * ms, and a step that ends far too late counts only with its planned length.
+ */
 export function runningTime(clock: Pick<Clock, "now" | "after">): Pick<Clock, "after"> {
   return {
     after(ms, run): () => void {

@@ -19,7 +19,7 @@ export class WatchedPromise<Value> extends Promise<Value> {
     super.then(undefined, () => {});
   }
 
-  // `await` skips `then` only for ordinary promises.
+  // `await` bypasses `then` for plain promises, but calls it for a subclass. So this override also notices an `await`.
   override then<Fulfilled = Value, Rejected = never>(
     onFulfilled?: ((value: Value) => Fulfilled | PromiseLike<Fulfilled>) | null,
     onRejected?: ((reason: unknown) => Rejected | PromiseLike<Rejected>) | null,
