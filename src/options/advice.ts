@@ -10,7 +10,7 @@ import type { Secrets } from "../wire/wire.ts";
 import { adviceOnTyping } from "../base/typed_text.ts";
 import { CHOSEN } from "./chosen_voters.ts";
 
-/** The line that stands for `null` in a file or variable of secrets. */
+/** In a file or variable of secrets, this line stands for `null`: accept datagrams from members without a secret. */
 export const UNSEALED = "(unsealed)";
 
 const encoder = new TextEncoder();
@@ -68,7 +68,7 @@ function adviceOnLength(label: string, secret: string): readonly string[] {
   ];
 }
 
-/** A warning if named elections are costly in a cluster of this size. */
+/** Returns a warning if the cluster is large and has so many voters that named elections cause much traffic. */
 export function adviceOnElections(members: number, voters: number): string | undefined {
   if (isMesh(members - 1) || voters <= CHOSEN) return undefined;
   return `Every member that leads a named election asks all ${voters} voters in each interval; name at most ${CHOSEN} "voters"`;

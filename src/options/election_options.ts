@@ -39,7 +39,7 @@ export interface ElectionOptions {
   readonly patience?: number;
 }
 
-/** How long work waits for the lead, and the lead for work, in ms. */
+/** The options `settle` and `patience`, in ms. See {@linkcode ElectionOptions}. */
 export interface Waits {
   readonly settle: number;
   readonly patience: number;

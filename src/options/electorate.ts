@@ -21,13 +21,16 @@ const LONGEST_EXAMPLE = 80;
 export interface OwnAddresses {
   readonly source: Address;
   readonly advertise: Address;
-  /** Set if `source` has yet to be found. It is then a host name, or a peer that stands in for it. */
+  /**
+   * Set if this member's IP address has yet to be found. Until then, `source` holds a host name or a placeholder, such
+   * as the address of one of the peers.
+   */
   readonly search?: SourceSearch;
 }
 
 const STAND_IN: Address = { kind: "ipv4", host: "127.0.0.1", port: 0 };
 
-/** The addresses of a member that will choose its own. */
+/** Placeholders for a member that has a witness and no configured address, and picks its address when it starts. */
 export const TO_BE_CHOSEN: OwnAddresses = {
   source: STAND_IN,
   advertise: STAND_IN,
@@ -47,7 +50,8 @@ export function readOwnAddresses(options: AddressOptions): OwnAddresses {
 function amongPeers(options: AddressOptions): OwnAddresses {
   if (options.advertise !== undefined) throw JOIN.wrongType("source", 'set together with "advertise"', undefined);
   const peers = distinctPeers(options.peers) ?? [];
-  // The number of voters is the same whichever peer this member turns out to be.
+  // This member is one of the peers, but it is not yet known which. Any of them can be the placeholder, because the
+  // number of voters comes out the same.
   const source = peers.find(({ kind }) => kind !== "name") ?? peers[0];
   if (source === undefined) {
     throw JOIN.wrongType("source", 'set unless "peers" is a list with this machine in it', undefined);
@@ -109,7 +113,7 @@ export interface Electorate {
   readonly discovery: Discovery;
   readonly clusterSize: number;
   readonly quorum: "majority" | "none" | number;
-  /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
+  /** Whether the options list every voter by its IP address, and the quorum is a simple majority of that list. */
   readonly fixedVoters: boolean;
 }
 
@@ -132,7 +136,7 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
   });
   const peers = isDiscovery(options.peers) ? options.peers : readPeers("peers", options.peers, own.source);
   if (options.witness !== undefined) {
-    // The record has the voters, so a list only names members.
+    // With a witness, the voters are recorded in the witness's store. `peers` only says where to find members.
     const discovery = isList(peers) ? new StaticPeers(peers.map(formatAddress)) : peers;
     return { discovery, clusterSize: 1, quorum, fixedVoters: false };
   }
@@ -156,7 +160,9 @@ export function readElectorate(options: ElectorateOptions, own: OwnAddresses): E
   const clusterSize = checkQuorum(quorum, given ?? most);
   // A user who sets `clusterSize` manages it manually, so the automatic voter rules must not apply.
   const isRuled = given === undefined && quorum === "majority";
-  // A member listed by name would count itself twice until its own name resolves, and the larger count holds for a timeout.
+  // Pass the size to the discovery only if the list has this member's IP address. If the list has its host name
+  // instead, `most` counts this member twice. The discovery counts correctly once the names resolve, whereas a size
+  // that is too large would stay in force for one `timeout`.
   const isListed = peers.some((peer) => formatAddress(peer) === formatAddress(own.advertise));
   return {
     discovery: new StaticPeers(peers.map(formatAddress), { clusterSize: isListed ? clusterSize : given }),
@@ -214,7 +220,8 @@ function withChosenVoters(
     discovery: new WithVoters(new StaticPeers(all), new StaticPeers(voters), clusterSize),
     clusterSize,
     quorum: quorum === "majority" ? chosenQuorum(members.size) : quorum,
-    // One more member may replace a voter here. `chosenQuorum` allows for that.
+    // The voters are not fixed, because adding a member to the list can displace one of them. The quorum from
+    // `chosenQuorum` is large enough to be safe during such a change.
     fixedVoters: false,
   };
 }
@@ -238,7 +245,7 @@ function readQuorum(value: unknown): "majority" | "none" | number {
   return JOIN.number("quorum", value, { min: 1, max: BOUNDS.maxClusterSize, whole: true });
 }
 
-/** Returns the cluster size. */
+/** Throws unless a numeric quorum is a majority that the cluster can reach. Returns `clusterSize` unchanged. */
 function checkQuorum(quorum: "majority" | "none" | number, clusterSize: number): number {
   if (typeof quorum === "string") return clusterSize;
   if (quorum > clusterSize) {

@@ -15,7 +15,10 @@ import { isLogger, type Logger } from "../base/logger.ts";
 import { ownHostName } from "../base/permission.ts";
 import type { Secrets } from "../wire/wire.ts";
 
-/** The characters of a host name that a default id keeps. Every heartbeat carries the id. */
+/**
+ * A default id keeps at most `most` characters of the host name, because every heartbeat carries the id. Of a longer
+ * name it keeps the first `start` and the last `end` characters.
+ */
 const HOST_IN_ID = { most: 40, start: 26, end: 12 };
 
 /** A member's identity. */
@@ -48,13 +51,19 @@ export function readWeight(weight: unknown, checks: Checks = JOIN): number {
   return weight + 0;
 }
 
-/** Returns `HOST-PID-RANDOM`. Containers may share a host name and a pid, and a process may hold several members. */
+/**
+ * Returns `HOST-PID-RANDOM`. The random part is needed because containers may share a host name and a pid, and one
+ * process may run several members.
+ */
 function defaultId(): string {
   const [bits = 0] = crypto.getRandomValues(new Uint32Array(1));
   return [shortHost(ownHostName()), String(OWN_PID), bits.toString(16).padStart(8, "0")].filter(Boolean).join("-");
 }
 
-/** Returns a host name without its domain, in ASCII. A long one loses its middle, because pods differ at the end. */
+/**
+ * Returns a host name without its domain, in ASCII. A long name is shortened in the middle, because the names of pods
+ * differ only at the end.
+ */
 export function shortHost(name: string): string {
   const label = /^[\d.]+$/u.test(name) ? name : name.replace(/\..*/su, "");
   const plain = label.match(/[\w.]+/gu)?.join("-") ?? "";
@@ -72,7 +81,7 @@ function randomWeight(): number {
 export interface Durations {
   readonly interval: number;
   readonly timeout: number;
-  /** A fraction of `timeout`. */
+  /** The allowance for clock drift, as a fraction of `timeout` and not in ms. */
   readonly drift: number;
   readonly stallTimeout: number;
   readonly quarantine: number | "until-idle";
@@ -266,7 +275,10 @@ function isFencing(value: unknown): value is Fencing {
   return typeof value === "object" && value !== null && "mint" in value && typeof value.mint === "function";
 }
 
-/** Returns the signals that close a member with a witness. One that ends without a word may cost an `outage`. */
+/**
+ * Returns the default `signals` of a member with a witness. Such a member should close before its process ends: if most
+ * voters vanish unannounced, the others may have to wait for one `outage` before they can elect.
+ */
 export function defaultSignals(): readonly NodeJS.Signals[] {
   return isOnMainThread() ? ["SIGTERM", "SIGINT"] : [];
 }

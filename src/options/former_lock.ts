@@ -1,5 +1,8 @@
 /**
- * Keeps the options that follow `...kubernetes({ formerLock })` from undoing what that lock guarantees.
+ * Checks that a member's other options do not defeat its former lock. That is the Kubernetes lock by which the old pods
+ * of a rollout elect their leader, and which the members hold so that they never lead beside an old pod (see
+ * kubernetes/former_lock/). An application could defeat it by overriding an option, as in `{ ...kubernetes({ formerLock
+ * }), witness: another }`.
  *
  * @module
  */
@@ -12,7 +15,10 @@ import { type FormerLockTraits, traitsOf, withTraits } from "./store_traits.ts";
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const NEEDS_LOCK = Symbol.for("@polis/democracy/former-lock");
 
-/** Marks both the options and their witness, because an application may pass on one without the other. */
+/**
+ * Marks options and their witness as using a former lock. Both get a mark, because an application may keep the options
+ * and replace the witness, or copy only the witness into other options.
+ */
 export function withFormerLock<Given extends { readonly witness: Witness }>(
   options: Given,
   formerLock: FormerLockTraits,
@@ -21,7 +27,7 @@ export function withFormerLock<Given extends { readonly witness: Witness }>(
   return { ...options, [NEEDS_LOCK]: true };
 }
 
-/** Throws if the options have a former lock, and another option gets around it. */
+/** Throws if the witness that holds the former lock was replaced, or if `fencing` would write to that lock. */
 export function checkFormerLock(given: Readonly<Record<string, unknown>>): void {
   const { formerLock } = traitsOf(given.witness);
   if (formerLock === undefined && NEEDS_LOCK in given) {
@@ -30,7 +36,10 @@ export function checkFormerLock(given: Readonly<Record<string, unknown>>): void 
   formerLock?.checkFencing(given.fencing);
 }
 
-/** Returns the longest `outage` that a witness allows, in ms. Throws if `timeout` is too long for that. */
+/**
+ * Returns the longest `outage` that a witness allows, in ms: the duration of its former lock, or Infinity without one.
+ * Throws if `timeout` is too long for that duration, since an outage must span several timeouts.
+ */
 export function outageCapOf(witness: unknown, timeout: number): number {
   const cap = traitsOf(witness).formerLock?.duration ?? Infinity;
   const most = Math.floor(cap / BOUNDS.minTimeoutsPerOutage);

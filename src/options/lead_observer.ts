@@ -1,6 +1,7 @@
 /**
- * Lets options carry code that acts on a member's lead in the default election. Unlike the application's work, it holds
- * up no hand-over, and its failure costs no lead.
+ * Lets options carry an observer: code of this library that reacts when the member gains or loses leadership of the
+ * default election. `kubernetes()` uses one to point a Service at the leader. Unlike the application's work, an
+ * observer never delays a hand-over, and the member does not resign if the observer fails.
  *
  * @module
  */
@@ -9,20 +10,20 @@ import type { Log } from "../base/log/events.ts";
 
 /** A member, as its observer sees it. */
 export interface ObservedMember {
-  /** In ms. */
+  /** The member's option `timeout`, in ms. */
   readonly timeout: number;
   readonly log: Log;
   /** Returns the fencing token if the member leads at this very moment, or else `null`. */
   token(): number | null;
-  /** Whether it knows of a leader. */
+  /** Whether the member knows of a current leader. */
   knowsLeader(): boolean;
-  /** Whether it has begun to close, and knows of no other member that is willing to lead. */
+  /** Whether the member has begun to close, and knows of no other member that is willing to lead. */
   isLastToLeave(): boolean;
 }
 
 /** Observes one member. Neither method throws. */
 export interface LeadObserver {
-  /** Called whenever the member's answers may have changed, which is often. */
+  /** Called whenever a method of {@linkcode ObservedMember} may return something new. Calls are frequent. */
   review(): void;
   /** Called once the member has closed or failed. */
   stop(): void;
@@ -34,7 +35,7 @@ export type ObserveLead = (member: ObservedMember) => LeadObserver;
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const LEAD_OBSERVER = Symbol.for("@polis/democracy/lead-observer");
 
-/** Returns the options for a member that is observed. */
+/** Returns an object to spread into a member's options. The member then creates its observer with `observe`. */
 export function observedBy(observe: ObserveLead): object {
   return { [LEAD_OBSERVER]: observe };
 }

@@ -25,7 +25,8 @@ export function readMetadata(
   if (bytes > BOUNDS.maxMetadataBytes) {
     throw checks.outOfRange("metadata", `at most ${BOUNDS.maxMetadataBytes} bytes as JSON`, bytes);
   }
-  // The smallest datagram has room to spare for the machine.
+  // With a witness, messages also carry a status of `RECORD_STATUS_BYTES`. The hash of the machine's name is part of
+  // that status, but is not counted, because `minPacketSize` has enough unused bytes for it.
   const least = BOUNDS.minPacketSize + metadataBytes(text) + (hasWitness ? RECORD_STATUS_BYTES - MACHINE_BYTES : 0);
   if (maxPacketSize >= least) return text;
   throw checks.outOfRange("maxPacketSize", `at least ${least} to carry ${bytes} bytes of "metadata"`, maxPacketSize);

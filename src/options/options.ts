@@ -52,26 +52,30 @@ export interface Options {
    * member on. Elections stay among the members, and a steady cluster never writes. Not with `voters`, `clusterSize`,
    * `quorum` or `state`.
    *
-   * @default The options fix the voters
+   * @default No witness. The voters follow from `peers`, `voters` and `clusterSize`.
    */
   witness?: Witness;
   /**
-   * With `witness`: how long the cluster outlives its witness, in ms, less a sixth and less `drift`. It is also how long
-   * recovery takes after most voters vanish without a word. From three times `timeout` to one day.
+   * With `witness`: how long the cluster can keep a leader while the witness is unreachable, in ms. The guaranteed time
+   * is shorter by a sixth and by the fraction `drift`. `outage` is also how long recovery takes after most voters
+   * vanish without closing. It must be from three times `timeout` to one day.
    *
-   * @default 15_000 or 120_000, as `adaptiveOutage` says. At least 6 and 12 times `timeout`.
+   * @default 15_000 or 120_000 (see `adaptiveOutage`), raised to 6 or 12 times `timeout` respectively if that is longer
    */
   outage?: number;
   /**
-   * With `witness`: whether the voters are spread over machines or zones, and get the longer default `outage` only on several of
-   * them, once most members have run for that long. Redis never gets it. With `false`, any two voters do.
+   * With `witness`: whether the default `outage` depends on where the voters run. With `true`, the members spread their
+   * voters over machines or zones. They use the longer default only if the voters are on several of those and most
+   * members have run for that long, and never with Redis. With `false`, two or more voters normally get the longer
+   * default, wherever they run.
    *
    * @default `true` for this package's stores, and `false` for other witnesses
    */
   adaptiveOutage?: boolean;
   /**
-   * With `witness`: whether a member that finds no record waits one `outage` before it founds a cluster. Only that is
-   * safe if the record can be lost while the member is cut off from the running ones.
+   * With `witness`: whether a member that finds no record waits one `outage` before it founds a cluster. The wait is
+   * needed if the store can lose the record: a member that is cut off from the running members would otherwise found a
+   * second cluster while their leader's lease is still valid.
    *
    * @default `true` for Redis. Otherwise it waits only while a `Discovery` lists a member that it cannot hear
    */
@@ -145,16 +149,18 @@ export interface Options {
   cluster?: string;
   /**
    * Encrypts and authenticates every datagram. For rotation, give up to 8 secrets: the first encrypts, and all can
-   * decrypt. A secret under 16 bytes causes a warning. In a list, `null` lets you roll out a first secret. It stands for
-   * the key in the record if there is a `witness` and no `peers`, and otherwise for unencrypted datagrams. A
-   * member without `peers` skips `null` if the record has no key.
+   * decrypt. A secret under 16 bytes causes a warning.
+   *
+   * To roll out a first secret, put `null` in the list. It stands for what members without a secret use: the key in the
+   * witness's record if there is a `witness` and no `peers`, and otherwise unencrypted datagrams. A member without
+   * `peers` skips `null` if the record has no key.
    *
    * @default The key in the record if there is a `witness` and no `peers`, and otherwise no encryption
    */
   secret?: string | readonly (string | null)[];
   /**
-   * A JSON object that all members see in `nodes()`, `leader()` and events, like `{ url: "http://10.0.0.7:8080" }`. At most 512
-   * bytes when encoded; the smallest `maxPacketSize` grows by its size and 2 bytes.
+   * A JSON object that all members see in `nodes()`, `leader()` and events, like `{ url: "http://10.0.0.7:8080" }`. It
+   * may take at most 512 bytes when encoded, and raises the minimum of `maxPacketSize` by its size plus 2 bytes.
    *
    * @default No metadata
    */
@@ -194,8 +200,8 @@ export interface Options {
   state?: string;
   /**
    * How long the main thread may be blocked before the member resigns, in ms. Must be between `timeout` and one day.
-   * The member may resign up to a tenth of this time early. Raise it to stop at breakpoints. The member logs at its
-   * start if its witness allows only a shorter block.
+   * The member may resign up to a tenth of this time early. Raise it to stop at breakpoints. Some witnesses tolerate
+   * only a shorter block, and the member then logs that limit when it starts.
    *
    * @default 10_000, or `timeout` if that is longer
    */
@@ -259,16 +265,19 @@ export interface Options {
   /**
    * Whether to hand over on process exit, as `close()` does. This covers uncaught exceptions, unhandled rejections,
    * `process.exit`, `Deno.exit` and an empty event loop. The exit waits up to 50 ms for the peers, and before that up
-   * to 2 s if the worker gets no CPU time. After one of `signals`, it also uses those 2 s to write the member's end to
-   * its witness, unless no job runs and a majority of the voters stays. In Deno, an uncaught exception hands over
-   * leadership, but peers must detect the departure themselves.
+   * to 2 s if the worker gets no CPU time.
+   *
+   * If the exit follows one of `signals`, the member also uses those 2 s to tell its witness that it has ended. It
+   * skips that write if no job is running and a majority of the voters remains. In Deno, an uncaught exception hands
+   * over leadership, but peers must detect the departure themselves.
    *
    * @default true
    */
   handOverOnExit?: boolean;
   /**
    * Signals that close the member, such as `["SIGTERM", "SIGINT"]`. The process then ends as it would without the
-   * member. If the signal would end it, or the application raises the signal again, that waits for the close.
+   * member, only later: if the signal would end the process, or the application raises the signal again, the process
+   * ends once the member has closed.
    *
    * @default [], or SIGTERM and SIGINT with `witness` on the main thread
    */

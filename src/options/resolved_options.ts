@@ -1,5 +1,5 @@
 /**
- * What a member's options come to.
+ * A member's options after validation, with the defaults applied.
  *
  * @module
  */

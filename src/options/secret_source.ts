@@ -1,5 +1,5 @@
 /**
- * Lets options carry the source of their `secret`, so that the member follows its changes.
+ * Lets options say where their `secret` came from, such as a file, so that the member can pick up later changes.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Log } from "../base/log/events.ts";
 
 /** A member that follows changing secrets. */
 export interface SecretFollower {
-  /** Stops following. */
+  /** Aborts when the member no longer wants changes. */
   readonly signal?: AbortSignal;
   update(options: { readonly secret: readonly (string | null)[] }): Promise<void>;
   readonly log: Log;

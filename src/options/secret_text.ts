@@ -11,12 +11,12 @@ import { UNSEALED } from "./advice.ts";
 import { textOfFile } from "./text_file.ts";
 import { isEmptyValue, type Variables } from "./variables.ts";
 
-/** Begins a line whose rest is a secret, whatever it looks like. */
+/** A prefix that marks the rest of its line as a secret, even if that looks like a comment or a heading. */
 const LITERAL = "(secret) ";
 
-/** Whether a line is a comment, provided that it stands beside another. */
+/** Whether a line looks like a comment. If it is the only line of a text, `secretsIn` still takes it for the secret. */
 export function isComment(line: string): boolean {
-  // A single word with unusual signs is more likely the rest of a generated password.
+  // "# " followed by a single word with unusual punctuation does not match, because it may be a generated password.
   return /^\s*#+($|\s+([\p{L}\p{N}+/=_.:-]+$|\S+\s))/u.test(line);
 }
 
@@ -57,7 +57,7 @@ export function secretLinesIn(text: string, origin: string): string[] {
   });
 }
 
-/** Says why a line that stands beside others may not be a secret. */
+/** Returns why a line of a text with several lines may not be meant as a secret, or undefined if there is no doubt. */
 function doubtAbout(line: string): string | undefined {
   if (line === UNSEALED || line.startsWith(LITERAL)) return undefined;
   const text = line.trimStart();

@@ -9,7 +9,10 @@ import type { Secrets } from "../wire/wire.ts";
 
 /** What the worker needs to know about the witness. */
 export interface WitnessSettings extends WitnessConfig {
-  /** Whether the members find each other only through the record, and so must show that they use the same store. */
+  /**
+   * Whether there is no `peers` option, so that members find each other only through the witness's record. A new member
+   * must then prove that it uses the same store before the others admit it.
+   */
   readonly isOnlyDiscovery: boolean;
   /** Whether the member chooses its own address, and so takes a free port if the usual one is in use. */
   readonly choosesSource: boolean;
@@ -31,7 +34,7 @@ export interface Settings {
   readonly quorum: "majority" | "none" | number;
   /** The number of voters according to the options. A discovery update can override it. */
   readonly clusterSize: number;
-  /** Whether the options name every voter by its IP address, and a bare majority of them elects. */
+  /** Whether the options list every voter by its IP address, and the quorum is a simple majority of that list. */
   readonly fixedVoters: boolean;
   readonly cluster: string;
   /** The first secret encrypts, and all can decrypt. Empty if encryption is off. */

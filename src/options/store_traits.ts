@@ -1,9 +1,10 @@
 /**
- * What this package's stores say of themselves, beyond the public `Witness`.
+ * Traits are the private capabilities and limits that this package's stores declare, beyond the public interface
+ * `Witness`.
  *
- * An application may wrap a store. The traits are one enumerable property, so a spread or a Proxy keeps them, and a
- * class around the store has none. Two traits describe the store's own `read` and `swap`, and are lost as soon as the
- * application replaces either call: `thread` and `hasOwnDeadline`.
+ * An application may wrap a store. All traits are kept in one enumerable property, so a spread or a Proxy of the store
+ * keeps them, and a class that delegates to the store has none. `thread` and `hasOwnDeadline` hold only for the store's
+ * own `read` and `swap`, so these two traits are dropped if the application replaces either method.
  *
  * @module
  */
@@ -11,61 +12,82 @@
 import type { Attach, ThreadOffer } from "../host/seams.ts";
 import type { Witness } from "../host/witness.ts";
 
-/** An application's own store has none of these. */
+/** The traits of a store. A store that the application has written has none. */
 export interface StoreTraits {
   /** Called for each member that uses the store, before that member's first call. */
   readonly attach?: Attach;
-  /** Makes the same calls on another thread while the application blocks its own. Lost if a call is replaced. */
+  /**
+   * Can start a thread that calls the same store, so that leases are renewed while the application's thread is blocked.
+   */
   readonly thread?: ThreadOffer;
-  /** Set if the store queues its calls, and ends each one itself. Lost if a call is replaced. */
+  /** Set if the store queues its calls and enforces a deadline on each, so that callers need no timer of their own. */
   readonly hasOwnDeadline?: true;
-  /** Set if the calls also hold the lock of the pods that the members replace. That lock limits a member's options. */
+  /**
+   * Set if each call also renews a former lock: the Kubernetes lock by which the old pods of a rollout elect their
+   * leader. Holding it keeps the members from leading beside an old pod.
+   */
   readonly formerLock?: FormerLockTraits;
-  /** The most jobs that the store has room for, which is no more than one list of names holds. */
+  /** The most jobs that the store has room for. It must not exceed `LIMITS.jobs`, the size of one list of job names. */
   readonly maxJobs?: number;
-  /** The most firings of one job that its record has room to offer for a retry. */
+  /** How many firings of one job can be retried. Each of them takes room in the job's record. */
   readonly maxRetriable?: number;
-  /** Set if all keys share one object. Calls at one time then share a request, and two members' writes conflict. */
+  /**
+   * Set if all keys are stored in one object. Concurrent calls are then batched into one request, and the writes of two
+   * members conflict even if their keys differ.
+   */
   readonly writesConflict?: true;
-  /** Set if no other service can use the same keys, whatever the name of the cluster. */
+  /**
+   * Set if the store belongs to one application, so that no other can share its keys by using the same cluster name.
+   */
   readonly isOfOneService?: true;
 }
 
-/** What a former lock demands of a member. */
+/** What a member needs to know about its former lock. See kubernetes/former_lock/former_lock.ts. */
 export interface FormerLockTraits {
-  /** No lease may outlast a call to the witness by more than this many ms. */
+  /**
+   * How long the old pods wait for a lock that is not renewed, in ms. A member's lease must end within this time of the
+   * call to the witness that last renewed the lock.
+   */
   readonly duration: number;
-  /** Why this lock may not keep the old pods out. A member logs that and starts, because its fleet may already run. */
+  /**
+   * A warning, if the configuration could let an old pod lead despite the lock. The member logs it and starts anyway,
+   * because a running deployment may already have this configuration.
+   */
   readonly danger?: string;
   /**
-   * Returns when the members took the lock from the old pods, in Unix ms, or 0 if they created it. Returns undefined
-   * unless they held it at this member's last look.
+   * Returns when the members took the lock from the old pods, in Unix ms, or 0 if they created it. Returns undefined if
+   * this member has not yet renewed the lock, or its latest renewal failed.
    */
   heldSince(): number | undefined;
-  /** Returns when the old holder last renewed the lock before that takeover, in Unix ms, if that is known. */
+  /** Returns when an old pod last renewed the lock before the members took it over, in Unix ms, if that is known. */
   gapStart(): number | undefined;
   /** Throws if the option `fencing` would write to the lock. */
   checkFencing(fencing: unknown): void;
 }
 
-/** Both answers of {@linkcode traitsOf} are made in advance, because jobs ask for each call. */
+/**
+ * What {@linkcode withTraits} puts on a store. It holds both possible results of {@linkcode traitsOf}, so that this
+ * function allocates nothing: jobs use it for every call to the store.
+ */
 interface Marking extends Pick<Witness, "read" | "swap"> {
-  /** The traits while the store has the calls above. */
+  /** The traits that apply as long as the store's `read` and `swap` are the ones saved in this marking. */
   readonly traits: StoreTraits;
+  /** The traits that remain if the application has replaced `read` or `swap`. */
   readonly withOtherCalls: StoreTraits;
 }
 
 // The symbols come from the global registry, because the npm package has a copy of this module in each entry point.
 const TRAITS = Symbol.for("@polis/democracy/store-traits");
 
-// A store and its member may come from copies of different releases, and 0.5.0 knows only these symbols. A member that
-// missed a former lock could lead beside an old pod, and one that missed `attach` would not close its connections.
+// A store and its member may come from different releases of this package, and release 0.5.0 sets and reads only these
+// two symbols. A member that overlooked a former lock could lead beside an old pod, and a member that overlooked
+// `attach` would not close the store's connections.
 const OLD_ATTACH = Symbol.for("@polis/democracy/attach");
 const OLD_FORMER_LOCK = Symbol.for("@polis/democracy/former-lock");
 
 const NO_TRAITS: StoreTraits = {};
 
-/** Adds traits to those that a store has with its present calls, and returns that store. */
+/** Adds traits to a store, keeping those that it already has, and returns the same store. */
 export function withTraits<Store extends Witness>(store: Store, added: StoreTraits): Store {
   const traits = { ...traitsOf(store), ...added };
   const withOtherCalls = { ...traits, thread: undefined, hasOwnDeadline: undefined };

@@ -15,9 +15,15 @@ const UPDATE = new Checks("update");
 
 /** The options that `update()` can change. An omitted option keeps its value. */
 export interface UpdateOptions {
-  /** Any finite number. A leader stays in office unless `preempt`, or `rebalance` of a named election, moves the lead. */
+  /**
+   * The new weight, which can be any finite number. A change of weight replaces a leader only with `preempt`, or with
+   * `rebalance` in a named election.
+   */
   readonly weight?: number;
-  /** `false` hands all leads over and stays out of all elections until `true`. The member goes on voting. */
+  /**
+   * With `false`, the member hands over every leadership and stands in no election until this is `true` again. It still
+   * votes.
+   */
   readonly eligible?: boolean;
   /** Replaces the metadata as a whole; `null` removes it. */
   readonly metadata?: Metadata | null;

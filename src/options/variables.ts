@@ -19,18 +19,23 @@ export function isServiceLink(name: string, value: string): boolean {
     (name.endsWith("_PORT") && /^(tcp|udp|sctp):\/\//u.test(value));
 }
 
-/** Whether a variable's value is empty, also as an env file writes that. */
+/**
+ * Whether a variable's value is empty. A pair of quotes counts as empty, because some readers of env files keep them.
+ */
 export function isEmptyValue(value: string): boolean {
   return ["", '""', "''"].includes(withoutLineEnd(value));
 }
 
-/** Returns a variable as it was typed, or undefined if it is unset or empty, or was set for a Service. */
+/** Returns a variable as it was typed. Returns undefined if it is unset or empty, or if the kubelet set it. */
 export function settingIn(variables: Variables, name: string): string | undefined {
   const value = variables[name];
   return value === undefined || isEmptyValue(value) || isServiceLink(name, value) ? undefined : value;
 }
 
-/** Returns a name or secret from a variable, without its line end. Quotes count, so `""` is not empty here. */
+/**
+ * Returns a name or secret from a variable, or undefined if it is empty. Only a trailing line end is removed. Quotes
+ * stay part of the value, so `""` is a value of two characters.
+ */
 export function verbatimIn(variables: Variables, name: string): string | undefined {
   return withoutLineEnd(variables[name] ?? "") || undefined;
 }

@@ -1,5 +1,7 @@
 /**
- * Validates the option `witness` and those that go with it.
+ * Validates the option `witness` and those that go with it. A witness is a store that holds the record of the cluster's
+ * voters. The outage is how long leases stay valid without an answer from the witness. The members choose between a
+ * long and a short outage, unless a setting fixes it.
  *
  * @module
  */
@@ -21,11 +23,11 @@ const NEEDLESS = {
   state: "a restarted process is a new voter, which has promised nothing",
   quorum: "a leader always needs a majority of the recorded voters",
 };
-/** The least default outages in timeouts, for a long `timeout`. */
+/** The default long and short outages span at least this many times `timeout`. This matters if `timeout` is long. */
 const OUTAGE_TIMEOUTS = 12;
 const SHORT_OUTAGE_TIMEOUTS = 6;
 
-/** Returns the witness, if there is one. Throws if an option does not go with that. */
+/** Returns the witness, if there is one. Throws if another option conflicts with having, or not having, a witness. */
 export function readWitness(given: Given): Witness | undefined {
   const { witness } = given;
   checkFormerLock(given);
@@ -35,7 +37,7 @@ export function readWitness(given: Given): Witness | undefined {
     throw JOIN.wrongType(stray, 'left out unless "witness" is set', given[stray]);
   }
   if (!isWitness(witness)) {
-    // A connection string may hold a password.
+    // Do not quote the value, because it may be a connection string with a password.
     const got = typeof witness === "string" ? ", got a string" : "";
     const hint = witness === true ? "; for a Lease, pass kubernetes({ witness: true }) as the options" : "";
     throw new TypeError(`Cannot join: "witness" must be an object with the methods read and swap${got}${hint}`);
@@ -66,7 +68,9 @@ export function readWitnessSettings(
   const cap = outageCapOf(given.witness, timeout);
   const named = isAdaptive ? machine : undefined;
   return {
-    // The option `patient` has no say in the outages, because the members that run before it is set may hold the long one.
+    // Only the store's own `patient` property shortens the outage, and the option `patient` does not. The option may be
+    // added in a rollout, while the running members still hold leases under the long outage. A new member that waited
+    // only for the short outage could found a second cluster beside them.
     ...outagesOf(outage, { timeout, cap, losesRecords: isAdaptive && patient === true }),
     isAdaptive,
     founding: foundingOf(given, patient === true),
@@ -86,7 +90,8 @@ function outagesOf(
   const fixed = (outage: number, outageFixedBy: OutageFixedBy) => ({ outage, shortOutage: outage, outageFixedBy });
   if (cap <= short) return fixed(cap, "former-lock");
   if (given !== undefined) return fixed(given, "option");
-  // Each lost record costs the longest outage that a member may grant.
+  // After the store loses the record, a new cluster must wait for the longest outage that any member may use. A store
+  // that can lose records therefore gets only the short outage.
   if (losesRecords) return fixed(short, "store");
   return { outage: Math.min(cap, Math.max(DEFAULTS.outage, OUTAGE_TIMEOUTS * timeout)), shortOutage: short };
 }
@@ -96,10 +101,14 @@ export function choosesSource({ witness, peers, source, advertise }: Given): boo
   return witness !== undefined && peers === undefined && source === undefined && advertise === undefined;
 }
 
+/**
+ * Decides when a member that finds no record may found a cluster: at once ("quick"), or after one outage ("patient").
+ * "when-heard" also waits for one outage, but only while discovery lists a member that this one cannot hear.
+ */
 function foundingOf({ patient, peers = [] }: Given, losesRecords: boolean): WitnessConfig["founding"] {
   if (patient !== undefined) return JOIN.boolean("patient", patient) ? "patient" : "quick";
   if (losesRecords) return "patient";
-  // A fixed list also names members that do not run.
+  // A fixed list may name members that are not running, so it is no use waiting to hear from all of them.
   return Array.isArray(peers) || peers instanceof StaticPeers ? "quick" : "when-heard";
 }
 
