@@ -1,5 +1,6 @@
 /**
- * A Lease whose annotations hold texts by key. Nobody holds or renews it for them.
+ * Uses a Kubernetes Lease as a key-value store, with one annotation for each key. The Lease does not serve as a lock
+ * here: this module sets no holder and renews nothing.
  *
  * @module
  */
@@ -14,7 +15,7 @@ import { at, isObject, type JsonObject, textAt } from "./json.ts";
 import { FORMER, RECORD, TOKEN } from "./labels.ts";
 import { type LeaseChange, LeaseObject } from "./lease_object.ts";
 
-/** Which Lease it is. */
+/** Identifies the Lease. */
 export interface AnnotatedLeaseOptions {
   readonly name: string;
   readonly namespace: string;
@@ -22,7 +23,10 @@ export interface AnnotatedLeaseOptions {
   readonly setting: string;
 }
 
-/** Reads and writes the texts of one Lease, and explains a missing right or a Lease that is in other use. */
+/**
+ * Reads and writes the texts of one Lease. Its errors say what to do if a permission is missing, or if another program
+ * uses the Lease as a lock.
+ */
 export class AnnotatedLease {
   /** Names the Lease in messages. */
   readonly title: string;
@@ -73,8 +77,9 @@ export class AnnotatedLease {
   }
 
   /**
-   * Throws a PermissionError if the API server would forbid creating the Lease. Otherwise returns false if the server
-   * is too busy to tell. Any other failure may concern only dry runs, as with some webhooks, so asking again is no use.
+   * Checks with a dry run that this pod may create the Lease, and throws a PermissionError if it may not. Returns false
+   * if the server is too busy to tell, so that the caller asks again later. Any other failure counts as a pass, because
+   * some admission webhooks reject every dry run.
    */
   async checkCreation(signal: AbortSignal): Promise<boolean> {
     try {
@@ -87,15 +92,19 @@ export class AnnotatedLease {
   }
 
   #forbidden(tried: string, cause: ApiError): PermissionError {
-    // A PUT that creates needs "update" too, and a read that is held back gets the error of the write before it.
+    // Prefer the verb that the server names, because it can differ from `tried`. A PUT that creates the Lease also
+    // needs "update". And during a backoff, a read is not sent and gets the error of the write that failed before it.
     const verb = /cannot (create|update)/u.exec(cause.message)?.[1] ?? tried;
-    // The server's words come last, because a warning may show only the start.
+    // The remedy comes before the server's message, because a log line may cut off the end.
     const what = `The API server forbids "${verb}" on the ${this.title}`;
     return new PermissionError(`${what}; ${remedyFor(this.#lease.name)} (${cause.message.trim()})`, { cause });
   }
 }
 
-/** Returns the annotation for a key. Its name cannot hold every key, so it has a hash. */
+/**
+ * Returns the name of the annotation for a key. The key is hashed, because Kubernetes restricts the length and the
+ * characters of such names.
+ */
 export function annotationOf(key: string): string {
   return `${RECORD}${createHash("sha256").update(key).digest("hex").slice(0, 16)}`;
 }
@@ -116,7 +125,10 @@ export function annotationsOf(lease: JsonObject | undefined): JsonObject {
   return isObject(annotations) ? annotations : {};
 }
 
-/** Whether a Lease is a lock without a record or token. When client-go releases a lock, the duration stays. */
+/**
+ * Whether another program uses the Lease as a lock: it has a holder or a duration, and none of this library's records
+ * or tokens. The duration counts because client-go clears only the holder when it releases a lock.
+ */
 function isForeign(lease: JsonObject | undefined): boolean {
   const names = Object.keys(annotationsOf(lease));
   if (names.some((name) => name.startsWith(RECORD) || name === TOKEN || name === FORMER.token)) return false;

@@ -65,14 +65,16 @@ export class ApiClient {
     this.#namespace = variables["POD_NAMESPACE"] || undefined;
     this.#calls = new PooledCalls<ApiLink>({
       load: () => ({ open: ({ closed }) => new ApiLink(this.#server, this.#folder, closed), retryAfter: retryAfterOf }),
-      // A starting server answers 403 until it has loaded its roles.
+      // Only 401 counts as rejected credentials. A 403 may pass, because a starting API server answers 403 until it has
+      // loaded its RBAC roles.
       isDenial: (error) => hasStatus(error, 401),
-      // A new leader waits for its token.
+      // The priority of a request that brings none. It is high, because a new leader cannot work until its request for
+      // a fencing token is answered.
       priority: "lease",
     }, connections);
   }
 
-  /** Keeps an idle connection open until the user's signal aborts. */
+  /** Registers a member as a user of this client. An idle connection is kept open until that member's signal aborts. */
   join(user: StoreUser): Promise<void> {
     return this.#calls.join(user);
   }
@@ -83,8 +85,8 @@ export class ApiClient {
   }
 
   /**
-   * Sends a request under the terms of its signal. Throws an ApiError if the server rejects it and a DiscoveryError if
-   * this pod has no token. Network errors propagate.
+   * Sends a request, with the priority and other options that its signal carries (see base/store_calls.ts). Throws an
+   * ApiError if the server rejects it and a DiscoveryError if this pod has no token. Network errors propagate.
    */
   async request(request: ApiRequest): Promise<JsonObject> {
     const { method = "GET", path, signal } = request;
@@ -102,8 +104,9 @@ export class ApiClient {
     const silence = seconds * 1000 + API_LIMITS.watchGrace;
     const query = { ...request.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds: String(seconds) };
     const limit = new LinkedController(request.signal);
-    // The wait for the response leaves out the blocks of this thread, because a new connection takes many turns of the
-    // event loop. Each later wait is one plain timer, so that an idle watch does not wake the process.
+    // The time limit for the response headers does not count time in which this thread is blocked, because connecting
+    // takes many turns of the event loop and each may be delayed. Such a limit ticks often. Later limits are plain
+    // timers, so that an idle watch does not wake the process.
     limit.abortAfter(API_LIMITS.request, silentFor(API_LIMITS.request), runningTime(SYSTEM_CLOCK));
     const extend = (): void => limit.abortAfter(silence, silentFor(silence));
     try {
@@ -133,14 +136,17 @@ function silentFor(ms: number): string {
   return `The API server was silent for ${ms} ms`;
 }
 
-/** Returns a verdict instead of throwing it, because the pool replaces a connection on which a call fails. */
+/**
+ * Sends a request and parses the answer. An error with one of the `VERDICTS` is returned and not thrown: the connection
+ * is healthy, and the pool would replace it after a call that throws.
+ */
 async function answerTo(request: ApiRequest, link: ApiLink): Promise<JsonObject | ApiError> {
   const response = await link.send(request);
   const text = await textOf(response, API_LIMITS.bodyBytes);
   const { statusCode: status = 0 } = response;
   if (status < 200 || status > 299) {
     const error = errorOfAnswer(status, text, response.headers["retry-after"]);
-    // A proxy gives no reason.
+    // Only the API server's own errors have a `reason`. The same status from a proxy says nothing about the object.
     if (VERDICTS.includes(status) && error.reason !== "") return error;
     throw error;
   }

@@ -34,12 +34,16 @@ export interface ApiRequest {
 /** TCP keep-alive delay in ms. If the runtime sends the probes, they detect a dead connection much sooner. */
 const KEEP_ALIVE = 30_000;
 /**
- * A kept socket counts as silent after `least` ms plus twice the slowest recent answer, so that a slow server does not
- * get each read twice. Each answer leaves `decay` of that memory.
+ * When to give up on a reused socket that gives no answer, and send the GET again on a new one: after `least` ms plus
+ * twice the slowest recent response time. The second part keeps a slow server from getting every read twice. Each
+ * answer multiplies the remembered slowest time by `decay`.
  */
 const SILENCE = { least: 1000, decay: 0.9 } as const;
 
-/** Connects with its first request, and again after a hangup or silence. While idle, it keeps no process alive. */
+/**
+ * A connection that opens with its first request, and opens again if the server hangs up or stops answering. While it
+ * is idle, it does not keep the process alive.
+ */
 export class ApiLink implements PoolLink {
   readonly batchSize = 1;
   readonly #hostname: string;
@@ -47,8 +51,9 @@ export class ApiLink implements PoolLink {
   readonly #folder: string;
   readonly #agent = new Agent({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE, maxSockets: 1 });
   readonly #closed: AbortSignal;
-  /** The authorities that the open socket was verified with. */
+  /** The contents of `ca.crt` with which the open socket was verified. If the file changes, the socket is closed. */
   #ca: string | undefined;
+  /** The slowest recent response time, in ms. See `SILENCE`. */
   #slowest = 0;
 
   constructor(server: URL, folder: string, closed: AbortSignal) {
@@ -59,7 +64,10 @@ export class ApiLink implements PoolLink {
     onAbort(closed, () => this.#agent.destroy());
   }
 
-  /** Resolves with the start of the answer. An abort before its end closes the socket, which stops the server's work. */
+  /**
+   * Sends a request, and resolves when the response headers arrive. An abort before the end of the body closes the
+   * socket, which makes the server stop working on the request.
+   */
   async send(call: ApiRequest): Promise<IncomingMessage> {
     const { method = "GET", path, query = {}, body, signal } = call;
     const [token, ca] = await Promise.all([readAccount(this.#folder, "token"), readAccount(this.#folder, "ca.crt")]);
@@ -81,7 +89,8 @@ export class ApiLink implements PoolLink {
         rejectUnauthorized: true,
         ...(isIPv6(this.#hostname) ? { checkServerIdentity: (_, peer) => checkAddress(this.#hostname, peer) } : {}),
         agent: this.#agent,
-        // The lookup of a name must not block a thread or delay process exit. Deno 2.6 refuses the option.
+        // Use a DNS lookup that neither blocks a thread nor delays the exit of the process. An IP address needs no
+        // lookup, and Deno 2.6 rejects the `lookup` option, so it is passed only for a host name.
         ...(isIP(this.#hostname) ? {} : { lookup: lookupBy(signal) }),
         headers: headersOf(token, method, payload),
       }, (response) => {
@@ -98,7 +107,8 @@ export class ApiLink implements PoolLink {
         })
       );
       const release = (): void => callOffs.forEach((callOff) => callOff());
-      // A proxy may have dropped the idle socket. A write is not repeated, because it may have taken effect.
+      // A proxy may have dropped the socket while it was idle. So a GET on a reused socket is sent again if the socket
+      // is reset or stays silent. A write is never sent again, because it may have taken effect.
       let mayRepeat = false;
       const repeat = (): void => {
         if (!mayRepeat || answer !== undefined || signals.some(({ aborted }) => aborted)) return;
@@ -110,7 +120,7 @@ export class ApiLink implements PoolLink {
       request.once("socket", () => {
         mayRepeat = request.reusedSocket && method === "GET";
         if (mayRepeat) callOffs.push(runningTime(UNHELD_CLOCK).after(SILENCE.least + 2 * this.#slowest, repeat));
-        // Otherwise Deno repeats the request by itself, even a write.
+        // Hide the reuse from Deno, which would send a failed request again by itself, even a write.
         Reflect.set(request, "reusedSocket", false);
       });
       request.on("error", (error) => {
@@ -119,7 +129,7 @@ export class ApiLink implements PoolLink {
         release();
         reject(error);
       });
-      // Deno 2.6 lacks this.
+      // Deno 2.6 lacks `setSocketKeepAlive`.
       request.setSocketKeepAlive?.(true, KEEP_ALIVE);
       request.end(payload);
     });

@@ -1,5 +1,6 @@
 /**
- * Reads and writes one named object on the API server, with rights on its name only.
+ * Reads and writes one named object on the API server. Every request names the object in its path, so a Role that is
+ * restricted to that name suffices.
  *
  * @module
  */
@@ -51,15 +52,16 @@ export class ApiObject {
     return this.#client.request({ method: "PUT", path: this.#path, body, signal });
   }
 
-  /** Throws the error that writing `body` would meet, if any. The server stores nothing. */
+  /** Makes a dry run of writing `body`: throws the error that the write would get, if any, and stores nothing. */
   async rehearse(body: JsonObject, signal: AbortSignal): Promise<void> {
     await this.#client.request({ method: "PUT", path: this.#path, query: { dryRun: "All" }, body, signal });
   }
 }
 
 /**
- * Whether the object changed between the read and the write. If a Lease was created meanwhile, the server takes the
- * write for an update that lacks its resource version.
+ * Whether a write failed because the object has changed since it was read. That is usually a 409. But if the read found
+ * no Lease and somebody has created it since, the server answers 422, because it takes the write for an update without
+ * a resource version.
  */
 export function isConflict(error: unknown): boolean {
   return hasStatus(error, 409) || (hasStatus(error, 422) && error.message.includes("metadata.resourceVersion"));

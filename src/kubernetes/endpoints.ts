@@ -24,11 +24,14 @@ export interface Found {
   readonly ipv6: ReadonlySet<string>;
   /** The pods' names by address. */
   readonly names: ReadonlyMap<string, string>;
-  /** The addresses of the pods that are being deleted. Only EndpointSlices tell. */
+  /** The addresses of the pods that are being deleted. Empty for Endpoints, which lack this information. */
   readonly terminating: ReadonlySet<string>;
-  /** The zones of the pods' nodes by address. Only EndpointSlices tell. */
+  /** The zones of the pods' nodes by address. Empty for Endpoints, which lack this information. */
   readonly zones: ReadonlyMap<string, string>;
-  /** The addresses of the pods that have the election's port. A pod lacks a `targetPort` whose name it does not declare. */
+  /**
+   * The addresses of the pods that are listed with the election's port. If the Service's `targetPort` is a name, a pod
+   * that declares no port of that name is listed without it.
+   */
   readonly withPort: ReadonlySet<string>;
   /** The desired replica count, if the Service has the cluster-size label. */
   readonly size: number | undefined;
@@ -56,7 +59,7 @@ function collector(): Collector {
   };
 }
 
-/** What an object tells of one pod. */
+/** One pod, as an EndpointSlice or an Endpoints object lists it. */
 interface Endpoint {
   readonly ip: unknown;
   readonly name: string | undefined;

@@ -1,6 +1,7 @@
 /**
- * The tokens of jobs, minted on the jobs' Lease. A Role cannot name a Lease for each job, because only the application
- * knows its jobs.
+ * Stores the fencing tokens of jobs. Each job has an election, and an election normally mints its tokens on a Lease of
+ * its own. But a Role must list the Leases that it allows by name, and only the application's code knows the jobs'
+ * names. So the tokens of all jobs can be kept in one shared Lease, the "jobs' Lease".
  *
  * @module
  */
@@ -14,7 +15,7 @@ import { FORMER, TOKEN } from "./labels.ts";
 import type { LeaseObject } from "./lease_object.ts";
 import { LeaseStore } from "./lease_store.ts";
 
-/** The last leadership of a job's election. Both are 0 before the first. */
+/** The token and the term of the latest leader of a job's election. Both are 0 before the first leader. */
 export interface JobToken {
   readonly token: number;
   readonly term: number;
@@ -22,7 +23,9 @@ export interface JobToken {
 
 /** What the jobs' Lease held for one election. */
 export interface JobEntry extends JobToken {
-  /** Returns false if another member has minted since the read. */
+  /**
+   * Stores the next token. Returns false, and stores nothing, if another member has minted since the entry was read.
+   */
   replace(next: JobToken): Promise<boolean>;
 }
 
@@ -31,7 +34,10 @@ export function isJobElection(election: string | undefined): boolean {
   return election?.startsWith(JOB_PREFIX) ?? false;
 }
 
-/** One annotation for each job, so that each has its own sequence. Concurrent mints share their requests. */
+/**
+ * The tokens in the jobs' Lease. Each job has its own annotation, and so its own sequence of tokens. Concurrent calls
+ * are batched into shared requests.
+ */
 export class JobTokens {
   readonly #store: LeaseStore;
 
@@ -40,14 +46,18 @@ export class JobTokens {
   }
 
   /**
-   * Reads the entry under `key`. Returns undefined if there is none and the Role allows the election's `own` Lease, which
-   * may hold earlier tokens. So a job stays with the sequence that it has when the Role grows. The entry's token is at
-   * least that of `own`, on which a member of an earlier release, or with another Role, may have minted since.
+   * Reads a job's entry, which is stored under `key`. `own` is the election's own Lease.
+   *
+   * Returns undefined if the caller should mint on `own` instead. That is the case if the Role allows `own`, and the
+   * jobs' Lease is unusable or has no entry yet. Once a job has an entry it keeps using it, even if the Role later
+   * allows `own`. The entry's token is raised to that of `own`, because a member of an earlier release, or with another
+   * Role, may have minted there.
    */
   async read(key: string, own: LeaseObject, signal: AbortSignal): Promise<JobEntry | undefined> {
     let text: string | undefined;
     try {
-      // This read comes first: once it succeeds, a refusal of `own` is not that of a server that is loading its roles.
+      // Read the jobs' Lease before `own`. A starting API server forbids everything until it has loaded its roles.
+      // After a read that succeeds, a 403 for `own` therefore really means that the Role forbids it.
       text = await this.#store.read(key, signal);
     } catch (error) {
       const isUnusable = error instanceof PermissionError || error instanceof WitnessError;

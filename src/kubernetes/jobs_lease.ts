@@ -8,7 +8,10 @@ import { createHash } from "node:crypto";
 import { checkName, type Environment, textOf } from "./environment.ts";
 import { LONGEST_NAME } from "./limits.ts";
 
-/** A Service's name has no dot, so no other application's default Lease ends like this. */
+/**
+ * Default Leases are named after Services. A Service's name has no dot, so a name with this suffix cannot collide with
+ * the default Lease of another application.
+ */
 const JOBS_SUFFIX = ".jobs";
 
 /** Returns the default name of the jobs' Lease, given that of the voters' Lease or the Service. */

@@ -69,10 +69,12 @@ export interface KubernetesOptions extends ApiOptions {
    */
   readonly witness?: boolean | { readonly name: string };
   /**
-   * The lock of the pods that a rollout replaces: `lease/NAME` for client-go, or `endpoints/NAME` for leader-elector. The
-   * members hold it together, so that none leads beside an old pod. It needs `witness`, and `get`, `create` and `update` on
-   * the lock. If the old pods wait for another time than 15 s for a Lease or 10 s for Endpoints, add that, as in
-   * `lease/NAME:30s`. That time limits `outage`. For a lock in another namespace, write `KIND/NAMESPACE/NAME`.
+   * The lock by which the old pods of a rollout elect their leader: `lease/NAME` for client-go, or `endpoints/NAME` for
+   * leader-elector. The members hold this lock together, so that no member leads beside an old pod. It needs `witness`,
+   * and `get`, `create` and `update` on the lock. For a lock in another namespace, write `KIND/NAMESPACE/NAME`.
+   *
+   * The old pods' lease duration is assumed to be 15 s for a Lease and 10 s for Endpoints. If it differs, append it, as
+   * in `lease/NAME:30s`. That duration is also the upper limit of `outage`.
    *
    * @default `DEMOCRACY_FORMER_LOCK`, or none
    */
@@ -86,8 +88,9 @@ export interface KubernetesOptions extends ApiOptions {
    */
   readonly leaderService?: string | false;
   /**
-   * The number of replicas, for fixed voters. With `"api"` or `"endpoints"` discovery, the Service's `democracy.polis/cluster-size` label
-   * takes precedence. Without a size, no leader is elected unless `quorum` is `"none"`.
+   * The number of replicas, for fixed voters. With `"api"` or `"endpoints"` discovery, the Service's
+   * `democracy.polis/cluster-size` label takes precedence. Without a size, no leader is elected unless `quorum` is
+   * `"none"`.
    *
    * @default `CLUSTER_SIZE`
    */
@@ -175,9 +178,9 @@ const KUBERNETES_OPTIONS = [
   ...API_OPTIONS,
 ];
 const PORT = 12345;
-/** Makes the quorum unreachable until the Service reports the replica count. */
+/** The cluster size to assume until the Service reports the replica count. It is so large that no quorum is reached. */
 const UNTOLD = BOUNDS.maxClusterSize;
-/** With a witness or quorum "none" the size is irrelevant. */
+/** A placeholder for the cluster size, which is irrelevant with a witness or with quorum "none". */
 const ANY = 1;
 
 /**
@@ -292,7 +295,7 @@ function readSecret(variables: Environment): Pick<KubernetesMember, "secret"> {
   return path ? secretFrom({ secret, follow: (follower) => followSecretFile(path, secrets, follower) }) : { secret };
 }
 
-/** Each name has at most 63 characters, so the result fits the cluster name limit. */
+/** Returns the default cluster name. Both parts have at most 63 characters, so it fits the limit of 128 bytes. */
 function clusterOf(namespace: string, service: string): string {
   return `${namespace}/${service}`;
 }

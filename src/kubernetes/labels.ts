@@ -13,11 +13,11 @@ export const MANAGER: string = PREFIX;
 export const TOKEN: string = `${PREFIX}/token`;
 /** Lease annotation: the term of that token. */
 export const TERM: string = `${PREFIX}/term`;
-/** @deprecated The names of both annotations on Leases from before version 0.1.0. */
+/** @deprecated The names of `TOKEN` and `TERM` on Leases that were written before version 0.1.0. */
 export const FORMER = { token: "democracy/token", term: "democracy/term" } as const;
 /** Lease annotation: the name of a named election. */
 export const ELECTION: string = `${PREFIX}/election`;
-/** Lease annotation, followed by a hash of a key: the record of a cluster's voters, or of a job. */
+/** The prefix of the Lease annotations that hold a record of voters or of a job. A hash of the record's key follows. */
 export const RECORD: string = `${PREFIX}/record-`;
 /**
  * Service label: the desired replica count. Kubernetes copies it to the EndpointSlices, so all running members see a

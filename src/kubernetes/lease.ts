@@ -58,7 +58,8 @@ const MOST_TRANSITIONS = 2 ** 31 - 1;
  * `name` followed by `.jobs`.
  *
  * A token is the previous token plus one, or the term if that is greater. If the Lease was deleted, the previous token
- * is the highest that this member has seen. Terms follow the wall clock, so tokens keep increasing unless that is behind.
+ * is the highest that this member has seen. Terms follow the wall clock, so tokens keep increasing even then, unless
+ * the new leader's clock is behind.
  *
  * These tokens are safe even with `quorum: "none"`. Each side of a partition may then have a leader, but only one holds
  * the highest token.
@@ -84,7 +85,7 @@ export function kubernetesLease(options: KubernetesLeaseOptions): Fencing {
   return new LeaseFencing(options);
 }
 
-/** Returns the name of the default election's Lease, if {@linkcode kubernetesLease} has made this value. */
+/** If `fencing` came from {@linkcode kubernetesLease}, returns the name of its Lease for the default election. */
 export function tokensLeaseOf(fencing: unknown): string | undefined {
   return fencing instanceof LeaseFencing ? fencing.name : undefined;
 }
@@ -117,7 +118,8 @@ class LeaseFencing implements Fencing {
       throw new RangeError(`"patience" must be from 100 to 3600000 ms, got ${describe(patience)}`);
     }
     this.#patience = patience;
-    // The error that ends the patience names the cause, so it has to come first.
+    // The member's time limit for `mint` is longer than `patience`, so that `mint` fails first, with an error that
+    // names the cause.
     this.mintTimeout = patience + 1000;
     this.#client = new ApiClient(options);
     this.#variables = options.environment ?? environment();
@@ -127,8 +129,8 @@ class LeaseFencing implements Fencing {
     const { signal } = request;
     const started = performance.now();
     const backoff = new Backoff(100, 2000);
-    // After a conflict, only the latest term may proceed. An earlier one may belong to a process that resumed from a
-    // pause.
+    // Set once a write has met a conflict. From then on, this mint gives up if the Lease shows a later term, because
+    // this process may be a deposed leader that has just resumed from a pause.
     let contested = false;
     while (true) {
       signal.throwIfAborted();
@@ -183,7 +185,10 @@ class LeaseFencing implements Fencing {
     return token;
   }
 
-  /** Mints on the jobs' Lease. Returns undefined if the job's `own` Lease serves instead. */
+  /**
+   * Mints a job's token on the Lease that all jobs share. Returns undefined if the caller should use `own`, the Lease
+   * of this job's election, instead. See job_tokens.ts.
+   */
   async #mintForJob(
     jobs: JobTokens,
     own: LeaseObject,
@@ -243,7 +248,8 @@ function tokenAfter(highest: number, term: number): number {
 /** Whether the error is retryable: a conflict, overload, or a network or credential failure. */
 function mayPass(error: unknown, elapsed: number): boolean {
   if (error instanceof DiscoveryError || error instanceof SupersededError) return false;
-  // The jobs' Lease wraps a refusal in its explanation.
+  // A 403 is retried only briefly, in case the server is still starting. For the jobs' Lease, the 403 arrives as the
+  // cause of a PermissionError.
   if (hasStatus(error, 403) || hasStatus(Object(error).cause, 403)) return elapsed < START_UP;
   return isConflict(error) || !hasStatus(error, 400, 405, 415, 422);
 }
@@ -258,7 +264,8 @@ function explain(error: unknown, name: string): unknown {
 
 function recordOf(lease: JsonObject): Record {
   const read = (name: string): number => wholeNumber(textAt(lease, "metadata", "annotations", name));
-  // A release that knows only one pair of annotations leaves the other behind.
+  // Releases before 0.1.0 write the token and term under the `FORMER` names. A release that updates only one pair of
+  // names leaves the other pair outdated, so use the pair with the higher token.
   const latest = read(FORMER.token) > read(TOKEN) ? FORMER : { token: TOKEN, term: TERM };
   return {
     holder: textAt(lease, "spec", "holderIdentity"),
@@ -290,7 +297,8 @@ function changeOf({ lease, election, id, term, token, before }: NextLease): Leas
     annotations: {
       [TOKEN]: String(token),
       [TERM]: String(term),
-      // Otherwise the token would fall in a rollback to the release that wrote them.
+      // Keep the `FORMER` annotations up to date if the Lease has them. After a rollback to the release that reads only
+      // those, tokens would otherwise go backwards.
       ...(hasFormer ? { [FORMER.token]: String(token), [FORMER.term]: String(term) } : {}),
       ...(election === undefined ? {} : { [ELECTION]: election }),
     },

@@ -1,6 +1,7 @@
 /**
- * Divides the room in the jobs' Lease. Histories give way to every other text, because a job runs without its history.
- * So does what a removed job leaves behind.
+ * Keeps the Lease that stores the jobs within Kubernetes' size limit for annotations. When room runs short, expendable
+ * texts are deleted to make room for the others. Those are the histories of past runs, which a job can run without, and
+ * the leftovers of removed jobs.
  *
  * @module
  */
@@ -14,12 +15,12 @@ import { RECORD } from "./labels.ts";
 import { STORE_LIMITS } from "./limits.ts";
 import { annotationBytesOf, annotationOf, annotationsOf } from "./annotated_lease.ts";
 
-/** The size of all annotations beyond which histories give way. */
+/** Beyond this total size in bytes, no history may grow, and expendable texts are deleted when another text grows. */
 const ROOM_WITH_HISTORIES = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes;
 
 /** The annotations of the next write to a Lease. */
 export class LeaseDraft {
-  /** The new texts by annotation, and `undefined` for each one that has given way. */
+  /** The new texts by annotation name. `undefined` deletes an annotation. */
   readonly changes: Record<string, string | undefined> = {};
   readonly #texts: Map<string, string>;
   #bytes: number;
@@ -50,7 +51,7 @@ export class LeaseDraft {
     return true;
   }
 
-  /** Returns the annotations that may give way, with their sizes, the largest first. */
+  /** Returns the annotations that may be deleted to make room, with their sizes, the largest first. */
   #expendable(): [name: string, bytes: number][] {
     return [...this.#texts]
       .filter(([name, text]) => name.startsWith(RECORD) && isExpendable(text))
@@ -66,7 +67,10 @@ export class LeaseDraft {
   }
 }
 
-/** An annotation's name has only a hash of its key, so the text has to tell. */
+/**
+ * Whether a text may be deleted. This is judged by its content, because an annotation's name has only a hash of its
+ * key.
+ */
 function isExpendable(text: string): boolean {
   return isHistory(text) || isRemovedJob(text) || isEmptyCommands(text);
 }

@@ -22,14 +22,17 @@ export class LeaseObject extends ApiObject {
   }
 
   /**
-   * Changes and returns the Lease if it is still `before`. Otherwise throws an error for which `isConflict` holds. The
-   * uid in `before` makes the write fail if the Lease was deleted, which the server would otherwise create again.
+   * Applies `change` and returns the Lease, if the Lease is still `before`. Otherwise throws an error for which
+   * `isConflict` holds. The write includes the uid of `before`, so it also fails if the Lease was deleted. Without the
+   * uid, the server would create the Lease again.
    */
   replace(before: JsonObject | undefined, change: LeaseChange, signal: AbortSignal): Promise<JsonObject> {
     return this.write(this.#changed(before, change), signal);
   }
 
-  /** Throws the error that creating the Lease would meet, if any. The server stores nothing. */
+  /**
+   * Makes a dry run of creating the Lease: throws the error that the creation would get, if any, and stores nothing.
+   */
   rehearseCreation(signal: AbortSignal): Promise<void> {
     return this.rehearse(this.#changed(undefined, { annotations: {} }), signal);
   }

@@ -23,7 +23,7 @@ import { LeaseDraft } from "./lease_draft.ts";
 import { STORE_LIMITS } from "./limits.ts";
 import { AnnotatedLease, textIn } from "./annotated_lease.ts";
 
-/** All records share the annotations of one Lease, which belongs to one Service. */
+/** The limits of this store. All its records share the annotations of one Lease, which only one application uses. */
 export const LEASE_TRAITS: StoreTraits = {
   maxJobs: LIMITS.jobs,
   maxRetriable: 4,
@@ -37,13 +37,16 @@ interface Call {
   readonly expected?: string;
   readonly next?: string;
   readonly signal: AbortSignal;
+  /** How many writes that included this swap have met a conflict. */
   conflicts: number;
   /** Ends the call with the text that the key had when the call took effect. */
   readonly resolve: (found: string | undefined) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** The record of the jobs. It sends no request before its first call, and creates the Lease with its first swap. */
+/**
+ * The store for the records of jobs. It sends no request before its first call, and its first swap creates the Lease.
+ */
 export class LeaseStore implements Witness {
   readonly #lease: AnnotatedLease;
   readonly #clock: Clock;
@@ -51,7 +54,8 @@ export class LeaseStore implements Witness {
   readonly #calls = new Set<Call>();
   #isServing = false;
 
-  // The traits lie on the prototype with the calls. A spread copies neither, and its own calls may lead anywhere.
+  // Put the traits on the prototype, where `read` and `swap` are. An application that spreads this store into a new
+  // object then copies neither. That is intended, because the methods that it adds may use a different store.
   static {
     withTraits(this.prototype, LEASE_TRAITS);
   }
@@ -104,7 +108,9 @@ export class LeaseStore implements Witness {
       shareCallOptions(unneeded.signal, [...batch].map(({ signal }) => signal));
       try {
         const lease = await this.#lease.read(unneeded.signal);
-        // That read may have missed a write that a later call has to see. A swap can join, since it would then conflict.
+        // Calls that arrived during the read must not be answered from it, because it may predate a write that they
+        // have to see. A swap that expects the text just read can still join this batch: if the read is outdated, the
+        // write conflicts.
         for (const call of this.#calls) {
           if (!batch.has(call) && call.next !== undefined && textIn(lease, call.key) === call.expected) admit(call);
         }
@@ -135,7 +141,10 @@ export class LeaseStore implements Witness {
     return isWritten;
   }
 
-  /** Ends the calls that need no write. Returns the swaps that `draft` has taken: the first one for each key. */
+  /**
+   * Answers the reads, and the swaps whose expected text does not match. Puts the other swaps into `draft` and returns
+   * them. Only the first swap of each key is taken, and later ones wait for the next batch.
+   */
   #answer(batch: readonly Call[], lease: JsonObject | undefined, draft: LeaseDraft): Call[] {
     const swaps = new Map<string, Call>();
     for (const call of batch) {
@@ -144,7 +153,7 @@ export class LeaseStore implements Witness {
       if (next === undefined || found !== expected) call.resolve(found);
       else if (swaps.has(key)) continue;
       else if (draft.put(key, next)) swaps.set(key, call);
-      // The server would refuse the whole batch.
+      // Reject only this swap. If it were written, the server would refuse the whole batch as too large.
       else call.reject(this.#full());
     }
     return [...swaps.values()];

@@ -17,14 +17,15 @@ export interface LeaseWitnessOptions extends ApiOptions {
   /** The name of the jobs' Lease. */
   readonly jobs: string;
   readonly namespace: string;
-  /** The pod's UID. */
+  /** The pod's UID. It lets a restarted container prove that the earlier member in the same pod has ended. */
   readonly place?: string;
   /** The name of the pod's node. */
   readonly machine?: string;
 }
 
-/** How often a swap is tried while other fields of the Lease keep changing, and the longest pause between, in ms. */
+/** How often a swap is tried while other fields of the Lease keep changing. */
 const SWAP_ATTEMPTS = 8;
+/** The longest pause between two attempts of a swap, in ms. */
 const SWAP_PAUSE = 20;
 
 /** The witness behind `kubernetes({ witness: true })`. It can share its Lease with `kubernetesLease`. */
@@ -32,10 +33,16 @@ export class LeaseWitness implements Witness {
   readonly adaptiveOutage = true;
   readonly place: string | undefined;
   readonly machine: string | undefined;
-  /** On another Lease, so that no job's write conflicts with one that a leader's lease depends on. */
+  /**
+   * The store for jobs. It uses a second Lease, so that a job's write never conflicts with a write of the voters'
+   * record, which a leader may need in order to keep leading.
+   */
   readonly jobs: Witness;
   readonly #lease: AnnotatedLease;
-  /** The Lease as last seen. It saves a swap its read, which matters to a leader whose lease is running out. */
+  /**
+   * The Lease as last read or written. With it, a swap can skip its read, which matters to a leader that is running out
+   * of time.
+   */
   #seen: JsonObject | undefined;
   /** Whether the Lease has existed, or the right to create it has been checked. */
   #isVetted = false;
@@ -50,14 +57,16 @@ export class LeaseWitness implements Witness {
 
   async read(key: string, signal: AbortSignal): Promise<string | undefined> {
     const lease = await this.#read(signal);
-    // A new pod may be ready long before its first write. A missing right must show first, and so stop the rollout.
+    // If the Lease is missing, check now that this pod may create it. A pod can become ready long before its first
+    // write. A missing permission must fail the pod before that, so that the rollout stops.
     this.#isVetted ||= lease !== undefined || await this.#lease.checkCreation(signal);
     return textIn(lease, key);
   }
 
   async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
     for (let attempt = 0; attempt < SWAP_ATTEMPTS; attempt++) {
-      // An outdated Lease only makes the write conflict. That the text differs takes a fresh read to tell.
+      // The first attempt may use the cached Lease: if that is outdated, the write just conflicts. But the swap may
+      // return false only after a fresh read, so the cache is used only if it has the expected text.
       const isKnown = attempt === 0 && expected !== undefined && textIn(this.#seen, key) === expected;
       const lease = isKnown ? this.#seen : await this.#read(signal);
       if (textIn(lease, key) !== expected) return false;
@@ -66,7 +75,7 @@ export class LeaseWitness implements Witness {
         this.#seen = written;
         return true;
       }
-      // A new label or token is a conflict too, although the text is unchanged.
+      // Try again, because the conflict may come from a change to another field, such as a label or a fencing token.
       await sleep(SWAP_PAUSE * Math.random(), signal);
     }
     const { title } = this.#lease;

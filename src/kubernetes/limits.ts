@@ -24,7 +24,7 @@ export const API_LIMITS = {
   messageText: 500,
 } as const;
 
-/** The bounds of the leader's Service. */
+/** Limits for keeping a Service pointed at the leader's pod (see leader_service/route.ts). */
 export const ROUTE_LIMITS = {
   /** The time between a leader's checks of the Service and its slice. */
   check: 10_000,
@@ -39,7 +39,10 @@ export const LONGEST_NAME = 253;
 export const STORE_LIMITS = {
   /** What Kubernetes allows for the names and values of all annotations of one object. */
   annotationBytes: 262_144,
-  /** The room that histories leave free, for members of an earlier release, which delete none. */
+  /**
+   * The room that the histories of jobs must leave free. Members of earlier releases need it for their records, because
+   * they cannot delete histories to make room.
+   */
   spareBytes: 16_384,
   /** Delay after a write that conflicts with another member's. */
   retry: 20,

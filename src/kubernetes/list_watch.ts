@@ -132,7 +132,7 @@ function put(objects: Map<string, JsonObject>, item: unknown): void {
   if (name !== undefined && isObject(item)) objects.set(name, item);
 }
 
-/** Yields for each event whether it changed an object. */
+/** Applies each watch event to `state`. Yields true if the event changed an object, and false for a bookmark. */
 async function* watch(options: ListWatchOptions, state: State): AsyncGenerator<boolean, void, void> {
   const { client, path, query, signal } = options;
   const objects = state.objects ?? new Map<string, JsonObject>();

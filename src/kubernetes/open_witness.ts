@@ -1,5 +1,6 @@
 /**
- * Builds a pod's witness, in the same way for the application's thread and for the witness's own.
+ * Builds a pod's witness from plain data. It runs on the application's thread, and also on the helper thread that calls
+ * the witness while the application's thread is blocked (thread_main.ts).
  *
  * @module
  */
@@ -16,7 +17,7 @@ export interface PodWitnessOptions extends LeaseWitnessOptions, Pick<FormerLockO
   readonly formerLock?: LockChoice;
 }
 
-/** Returns the Lease, behind the former lock if there is one. */
+/** Returns a witness on a Lease. With `formerLock`, each of its calls first renews that lock (see former_lock/). */
 export function openWitness(
   { formerLock, ...options }: PodWitnessOptions,
   connections: ConnectionOptions,

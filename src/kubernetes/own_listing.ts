@@ -1,16 +1,20 @@
 /**
- * Tells whether a Service leaves this pod out by mistake, as it does a debugging copy.
+ * Decides whether this pod is "unlisted": the members' Service lists other pods but not this one, as happens to a copy
+ * made for debugging. An unlisted member leaves leadership to the listed ones.
  *
- * Flagger runs an application in a second Deployment, which the members' Service does not select. That Service is empty,
- * except while a canary runs. Such pods must not yield to the canary, so a Deployment's pod that has run under an empty
- * Service never counts as unlisted.
+ * There is one exception. The canary tool Flagger runs the real application in a second Deployment, which the Service
+ * does not select. The Service is then empty, except while a canary runs, and the real pods must not give up leadership
+ * to the canary. So a Deployment's pod that has seen the Service stay empty never counts as unlisted.
  *
  * @module
  */
 
 import { isOfDeployment } from "./job_pods.ts";
 
-/** How long a Service must stay empty to count as that, in ms. `Recreate` empties it for a moment. */
+/**
+ * How long a Service must stay empty for the exception to apply, in ms. A rollout with the strategy `Recreate` also
+ * empties the Service, but only briefly.
+ */
 const EMPTY_FOR = 60_000;
 
 /** Follows the lists of one Service. Times are monotonic ms. */
@@ -18,7 +22,9 @@ export class OwnListing {
   readonly #host: string;
   readonly #isReplica: boolean;
   #emptySince: number | undefined;
-  /** A Service that is empty in the first list counts at once. */
+  /**
+   * True until the first list arrives. If that list is empty, the exception applies without waiting for `EMPTY_FOR`.
+   */
   #isFirst = true;
   #hasRunUnderEmpty = false;
 

@@ -46,7 +46,7 @@ export function podWitness(
     throw new TypeError('Cannot join: a former lock needs "witness": true, --witness or DEMOCRACY_WITNESS=kubernetes');
   }
   if (choice !== true && !(isObject(choice) && Object.keys(choice).join() === "name")) {
-    // The value may be a connection string with a password.
+    // Do not quote the value, because it may be a connection string with a password.
     throw new TypeError('"witness" must be true, false, or the name of a Lease as in { name: "app-voters" }');
   }
   refuseSize(given, variables);
@@ -60,10 +60,12 @@ export function podWitness(
   const patient = booleanOf(variables, "DEMOCRACY_PATIENT");
   const machine = textOf(variables, "NODE_NAME");
   const options = { ...lease, name, jobs, formerLock, place: uidOf(variables), machine };
-  // The environment cannot always be copied to a thread.
+  // The options for the helper thread, which calls the witness while the application's thread is blocked. The
+  // environment object cannot always be copied to a thread, so the server's URL is resolved here.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
-  // Both threads accept only a server that the service account's authority has signed. Only the application's thread
-  // takes a former lock, so it must also fetch the first record.
+  // `isSameStore` lets the helper thread fetch the first record. That is safe, because both threads accept only a
+  // server certified by the service account's CA, and so reach the same store. With a former lock, the first call has
+  // to take the lock, which only the application's thread may do.
   const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain, { isSameStore: formerLock === undefined });
   const witness = openWitness(options, shareBeside(thread));
   const member = {
@@ -118,7 +120,11 @@ function booleanOf(variables: Environment, name: string): boolean | undefined {
   return value;
 }
 
-/** A value that several pods share, such as a name or an unexpanded `$(POD_UID)`, would be a false proof of an end. */
+/**
+ * Reads `POD_UID`. A member takes an earlier member with the same UID for its predecessor in the pod, and so for ended.
+ * A value that several pods share, such as a name or an unexpanded `$(POD_UID)`, would make running members count as
+ * ended, so anything but a UID is rejected.
+ */
 function uidOf(variables: Environment): string | undefined {
   const uid = textOf(variables, "POD_UID");
   if (uid === undefined || UID.test(uid)) return uid;

@@ -166,7 +166,8 @@ class ServicePeers implements Discovery {
       if (signal.aborted) return;
       const found = this.#kind.read(objects.values(), this.#rules);
       const peers = choose(found, context, what);
-      // A list that is filtered by health says nothing about a pod that it lacks.
+      // Whether the Service does not select this pod. That can be told only if the list includes unready pods:
+      // otherwise this pod may be missing just because it is not ready.
       const unlisted = this.#rules.including === "running" && listing.isUnlistedIn(peers, performance.now());
       if (peers.length === 0 && before !== undefined && before !== "") {
         if (!isEmptied) {

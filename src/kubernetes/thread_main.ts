@@ -1,5 +1,5 @@
 /**
- * The entry point of the thread for a Lease.
+ * The entry point of the helper thread that calls the witness's Lease while the application's thread is blocked.
  *
  * @module
  */

@@ -31,7 +31,10 @@ function lacksPartialChains(): boolean {
   return major === 20 ? minor < 18 : major === 21 || (major === 22 && minor < 9);
 }
 
-/** OpenSSL ends a chain at a certificate with trust settings. Only Node reads this format. */
+/**
+ * Rewrites a certificate as a PEM "TRUSTED CERTIFICATE". OpenSSL accepts a chain that ends at such a certificate even
+ * if it is not a root. Node reads this format, but Deno and Bun do not.
+ */
 function markTrusted(_pem: string, base64: string): string {
   const marked = Buffer.concat([Buffer.from(base64, "base64"), TRUSTED_FOR_SERVERS]).toString("base64");
   return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replace(/.{1,64}/gu, "$&\n")}-----END TRUSTED CERTIFICATE-----`;

@@ -11,7 +11,7 @@ import { isName } from "./environment.ts";
 /** No witness, a Lease with the Service's name, or a Lease with this name. */
 export type LeaseChoice = boolean | { readonly name: string };
 
-/** Parses the choice. Returns undefined if the text is none. */
+/** Parses a boolean, `kubernetes` or `kubernetes:NAME`. Returns undefined for any other text. */
 export function leaseChoiceIn(text: string): LeaseChoice | undefined {
   const word = cleaned(text);
   const isOn = word.toLowerCase() === "kubernetes" || booleanIn(word);
@@ -20,7 +20,10 @@ export function leaseChoiceIn(text: string): LeaseChoice | undefined {
   return isName(name) ? { name } : undefined;
 }
 
-/** Returns the end of an error message. Anything but a plain word may be a connection string with a password. */
+/**
+ * Returns `, got "TEXT"` for an error message if the text is a plain word. Otherwise returns "", because the text may
+ * be a connection string with a password.
+ */
 export function plainWordOf(text: string): string {
   return /^[a-z]{0,16}$/iu.test(text) ? `, got ${describe(text)}` : "";
 }
@@ -35,7 +38,7 @@ const OTHER_WITNESSES = [
   { adapter: "denoKv", prefix: /^denokv:/iu },
 ];
 
-/** Parses the choice for `kubernetes()`. Throws a TypeError that begins with `label` if the text is none. */
+/** Like {@linkcode leaseChoiceIn}, but for any other text it throws a TypeError that begins with `label`. */
 export function witnessIn(text: string, label: string): LeaseChoice {
   const choice = leaseChoiceIn(text);
   if (choice !== undefined) return choice;

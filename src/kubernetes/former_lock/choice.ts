@@ -9,20 +9,20 @@ import { describe } from "../../base/errors.ts";
 import { cleaned } from "../../base/typed_text.ts";
 import { isName } from "../environment.ts";
 
-/** The lock by which the pods of an earlier release elect. */
+/** A former lock: the object by which the old pods of a rollout elect their leader. See former_lock.ts. */
 export interface LockChoice {
   readonly kind: "lease" | "endpoints";
   readonly name: string;
-  /** Absent for the pods' own. */
+  /** Absent if the lock is in the same namespace as the members' pods. */
   readonly namespace?: string;
-  /** How long those pods wait before they take a lock that is not renewed, in ms. */
+  /** How long the old pods wait before they take a lock that is not renewed, in ms. */
   readonly duration: number;
 }
 
-/** The defaults of client-go's users and of leader-elector, in ms. */
+/** The usual lease durations in ms: of programs that use client-go on a Lease, and of leader-elector on Endpoints. */
 const LOCK_DURATIONS = { lease: 15_000, endpoints: 10_000 };
 const LOCK_BOUNDS = { min: 1000, max: 3_600_000 };
-/** The kinds also have the other spellings that kubectl takes and prints. */
+/** Matches `KIND/[NAMESPACE/]NAME[:DURATION]`. KIND may have any of kubectl's spellings, such as `leases` or `ep`. */
 const LOCK_TEXT = /^(?:(leases?(?:\.coordination\.k8s\.io)?)|endpoints|ep)\/(?:([^:/]*)\/)?([^:]*)(?::(.*))?$/iu;
 
 /** Parses `KIND/[NAMESPACE/]NAME[:DURATION]`. Throws a TypeError or RangeError that begins with `label`. */
@@ -47,7 +47,10 @@ export function formatFormerLock({ kind, namespace, name, duration }: LockChoice
   return `${kind}/${namespace === undefined ? "" : `${namespace}/`}${name}:${duration / 1000}s`;
 }
 
-/** Returns the danger and its cure if the lock is the Endpoints of the members' Service, which is in `namespace`. */
+/**
+ * Returns a warning if the lock is the Endpoints object of the members' own Service, and otherwise undefined. `service`
+ * and `namespace` identify that Service.
+ */
 export function dangerOfService(lock: LockChoice, service: string, namespace: string): string | undefined {
   if (lock.kind !== "endpoints" || lock.name !== service || (lock.namespace ?? namespace) !== namespace) return;
   return `The former lock endpoints/${service} has the name of the members' Service, and Kubernetes deletes it with that ` +
@@ -63,7 +66,7 @@ export interface OwnLeases {
   readonly tokens?: string;
 }
 
-/** Throws a TypeError if the lock is one of those Leases. The old pods would overwrite it. */
+/** Throws a TypeError if the lock is a Lease that the members also use for data, which the old pods would overwrite. */
 export function refuseOwnLease({ kind, name }: LockChoice, { witness, jobs, tokens }: OwnLeases): void {
   const uses = [
     [witness, "records the voters", "--witness kubernetes:NAME or DEMOCRACY_WITNESS=kubernetes:NAME"],

@@ -1,9 +1,12 @@
 /**
- * Holds the lock of the pods that a rollout replaces, in the name of all members.
+ * Keeps members from leading beside the "old pods" during a rollout that migrates an application to this library. The
+ * old pods elect their leader by a client-go lock, the "former lock". The members take that lock once it is free, and
+ * hold it together under one holder name.
  *
- * A lease ends within one `outage` of the sending of a call that the witness has answered. Here, each such call first
- * renews the lock, and `outage` is at most the time that an old pod waits after it sees a renewal. So every lease lies
- * within the members' hold. Nobody releases the lock, because a member cannot know that it is the last.
+ * A member's lease ends at most one `outage` after the sending of the last call that the witness answered. This wrapper
+ * renews the lock before each call to the witness, and `outage` is limited to the time that an old pod waits after it
+ * sees a renewal. So every member's lease ends before an old pod can take the lock. The lock is never released, because
+ * a member cannot know that it is the last one.
  *
  * @module
  */
@@ -24,29 +27,35 @@ export interface FormerLockOptions {
   readonly namespace: string;
   readonly formerLock: LockChoice;
   /**
-   * Set on the witness's thread, which must never take the lock. It knows neither whether its member is eligible, nor which
-   * pods are silent, nor which old pod the application's thread has seen in the lock.
+   * Set on the helper thread that calls the witness while the application's thread is blocked. That thread may renew
+   * the lock but must never take it, because it lacks the facts for that decision: whether its member is eligible,
+   * which pods are silent, and which old pod the application's thread has seen holding the lock.
    */
   readonly onlyRenews?: boolean;
 }
 
-/** What a member has seen of an old pod's hold. */
+/** What this member last saw of an old pod that held the lock. */
 interface OldHold {
   readonly holder: string;
   readonly seconds: number;
-  /** The lock's latest fields, and when they were first seen, in monotonic ms. */
+  /** The lock's fields as JSON, to detect a renewal. */
   readonly text: string;
+  /** When this member first saw `text`, in monotonic ms. */
   readonly since: number;
-  /** Its latest `renewTime`, in Unix ms by the old pod's clock. */
+  /** The lock's latest `renewTime`, in Unix ms by the old pod's clock. */
   readonly renewedAt: number | undefined;
 }
 
 const RENEWAL_ATTEMPTS = 4;
-/** The part of the duration after which a renewal counts as hung, and the next one begins beside it. */
+/**
+ * The fraction of the lock's duration after which a renewal counts as hung, so that the next one no longer waits for
+ * it.
+ */
 const HUNG_RENEWAL = 1 / 4;
 /**
- * The durations for which a lock must stand unchanged. With `ReleaseOnCancel`, a client-go that is cut off tries to release
- * before it stops its work. At its usual settings, that takes up to 22 s of a duration of 15.
+ * How long an old pod's lock must stay unchanged before the members take it, as a multiple of the lock's duration. One
+ * duration is not enough: with `ReleaseOnCancel`, a client-go leader that is cut off from the API server tries to
+ * release the lock before it stops its work. With the usual duration of 15 s, it can work for up to 22 s.
  */
 const TAKEOVER_WAIT = 1.5;
 
@@ -58,13 +67,15 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   readonly #witnessLease: LockObject;
   readonly #duration: number;
   readonly #onlyRenews: boolean;
-  /** The holder that stands for all members. */
+  /** The `holderIdentity` that all members write into the lock. */
   readonly #members: string;
-  /** The result of the latest renewal, unless that has failed. It saves the next one a read. */
+  /** The lock as of the latest renewal, or undefined if that failed. With it, the next renewal can skip its read. */
   #held: Lock | undefined;
   #old: OldHold | undefined;
   #hasRights = false;
-  /** The number of renewals begun, and that of the latest which has succeeded. */
+  /**
+   * Renewals are numbered from 1. These are the numbers of the latest that has begun and the latest that has succeeded.
+   */
   readonly #renewals = { begun: 0, succeeded: 0 };
   /** Resolves when the renewal in progress has ended or hangs. */
   #renewing: Promise<unknown> | undefined;
@@ -104,7 +115,10 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     return this.#held && gapStartIn(this.#held);
   }
 
-  /** Renewals would conflict with each other, so the calls that come during one share the next. */
+  /**
+   * Resolves after a successful renewal that began during this call. Concurrent renewals would conflict, so calls that
+   * arrive during a renewal wait for it to end, and then share the next one.
+   */
   async #hold(key: string, signal: AbortSignal): Promise<void> {
     const renewals = this.#renewals;
     const earlier = renewals.begun;
@@ -132,7 +146,7 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     for (let attempt = 0; attempt < RENEWAL_ATTEMPTS; attempt++) {
       const held = this.#held;
       const lock = await this.#lock.read(signal);
-      // A later renewal has overtaken this answer.
+      // Another renewal of this member ended during the read, so the holder that was read may be outdated. Read again.
       if (this.#held !== held && lock.holder !== this.#members) continue;
       first ??= lock;
       if (lock.holder !== this.#members) await this.#checkFree(lock, key, signal);
@@ -143,7 +157,8 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   }
 
   async #renew(before: Lock, signal: AbortSignal): Promise<boolean> {
-    // Another member may count on a longer duration.
+    // Never shorten the duration that the members have written. Another member may be configured with a longer one, and
+    // its lease relies on that.
     const shown = before.holder === this.#members ? before.seconds ?? 0 : 0;
     const seconds = Math.max(shown, Math.ceil(this.#duration / 1000));
     const isTakeover = before.holder !== this.#members && (before.record ?? this.#old) !== undefined;
@@ -168,11 +183,13 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     if (this.#onlyRenews) throw new Error(`the main thread is blocked, and only it may take the former lock ${title}`);
     const isNew = old === undefined && lock.record === undefined && this.#held === undefined;
     if (isNew) this.#checkUnused(user?.silentPeers?.());
-    // A release whose check fails must leave the lock to the old pods.
+    // A new version of the application that is not eligible, for instance because its health check fails, could not
+    // lead. It must leave the lock to the old pods.
     if (user?.mayLead?.() === false) {
       throw lockedOut(`${title}, which only an eligible member takes`);
     }
-    // This comes before the write, which may be stored without an answer.
+    // Warn before the write that creates the lock. If that write is stored but its answer is lost, the next attempt
+    // finds an existing lock and would never warn.
     if (isNew) {
       user?.warn(
         `There is no former lock at ${title}, so the members create it. If old pods run, they hold another lock and have ` +
@@ -182,7 +199,10 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     }
   }
 
-  /** Throws if a lock may be missing only because its name is wrong. */
+  /**
+   * Called when the lock does not exist. Throws if old pods may be running all the same, since the lock's name could be
+   * wrong. `silent` has the listed pods at which no member answers, and is `null` while no pod is listed.
+   */
   #checkUnused(silent: readonly string[] | null = []): void {
     if (silent?.length === 0) return;
     const pod = silent === null
@@ -204,12 +224,16 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
           `Write ":${old.seconds}s" after its name`,
       );
     }
-    // The holder of a deleted lock does not know of that yet.
+    // A lock that exists without a holder was released, and is free. A deleted lock is not free: its holder may not
+    // have noticed the deletion, and may still lead.
     if (lock.holder === "" && lock.record !== undefined) return;
     throw lockedOut(`${title}, which the old pod ${describe(old.holder)} holds`);
   }
 
-  /** Returns the latest hold of an old pod, unless the members have held the lock since. */
+  /**
+   * Notes what the lock shows of an old pod, and returns the latest such observation. It is kept if the lock is
+   * released or deleted. Returns undefined if no old pod has been seen since the members last held the lock.
+   */
   #observe(lock: Lock): OldHold | undefined {
     const { holder, seconds = this.#duration / 1000 } = lock.holder === "" ? this.#old ?? lock : lock;
     if (holder === "") return undefined;
@@ -219,7 +243,10 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     return this.#old;
   }
 
-  /** A member that could never lead must neither be ready, nor take the lock from the old pods. */
+  /**
+   * Throws unless this pod may read and write both the witness's Lease and the lock. Without those permissions it could
+   * never lead, so it must neither become ready nor take the lock from the old pods.
+   */
   async #checkRights(key: string, signal: AbortSignal): Promise<void> {
     if (this.#hasRights) return;
     await this.#witness.read(key, signal);
@@ -229,12 +256,15 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   }
 }
 
-/** Unlike the resource version, this stays the same when a label or an address changes. */
+/**
+ * Returns the lock's fields as text, to detect a renewal. The resource version would not do, because it also changes
+ * with the object's labels or addresses.
+ */
 function fieldsOf({ record }: Lock): string {
   return JSON.stringify(record ?? null);
 }
 
-/** Returns the error of a member that is healthy, and only has to wait. `lock` names the lock and the reason. */
+/** Returns the error for a healthy member that only has to wait for the lock. `lock` names the lock and the reason. */
 function lockedOut(lock: string): Error {
   return withKind(new Error(`This member waits for the former lock ${lock}`), "former-lock");
 }

@@ -13,13 +13,13 @@ import type { LockChoice } from "./choice.ts";
 
 /** One version of a lock. */
 export interface Lock {
-  /** Undefined if it does not exist. */
+  /** The whole Lease or Endpoints object, or undefined if it does not exist. */
   readonly object: JsonObject | undefined;
-  /** The lock's fields, if it has any. */
+  /** The fields of client-go's lock, such as `holderIdentity` and `renewTime`, if the object has them. */
   readonly record: JsonObject | undefined;
   /** Empty if nobody holds it. */
   readonly holder: string;
-  /** The duration that its holder shows, in whole seconds. */
+  /** The `leaseDurationSeconds` that the holder has written. */
   readonly seconds: number | undefined;
 }
 
@@ -28,16 +28,25 @@ export interface Renewal {
   readonly holder: string;
   readonly seconds: number;
   readonly at: number;
-  /** Whether it follows an old pod, so that `at` is also the `acquireTime`. */
+  /**
+   * Whether this write takes the lock over from an old pod of the rollout. `at` then also becomes the `acquireTime`.
+   */
   readonly isTakeover: boolean;
   /** In a takeover, when the old pod last renewed the lock, if that is known. */
   readonly oldRenewal?: number;
 }
 
 const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
-/** Holds the last takeover's gap as `START/END`. The member that takes the lock need not be the one that runs a job. */
+/**
+ * Records the latest takeover as `START/END`: the old holder's last renewal, and the time at which the members took the
+ * lock. Scheduled jobs may have been missed in that gap. It is stored on the lock, because the member that runs a job
+ * need not be the one that took the lock.
+ */
 const GAP_ANNOTATION = "democracy.polis/takeover-gap";
-/** No object has this resource version. Without one, a PUT would overwrite Endpoints that were created meanwhile. */
+/**
+ * The resource version for a write that should only create the object. No existing object has it, so the write
+ * conflicts if somebody has created the object meanwhile. A PUT without a version would overwrite such Endpoints.
+ */
 const NO_VERSION = "1";
 
 /** Returns one of a lock's times in Unix ms, if it has a valid one. */
@@ -48,7 +57,8 @@ export function timeIn({ record }: Lock, field: "acquireTime" | "renewTime"): nu
 /** Returns the old holder's last renewal before the lock's `acquireTime`, in Unix ms, if the takeover has noted it. */
 export function gapStartIn(lock: Lock): number | undefined {
   const [start, end] = textAt(lock.object, "metadata", "annotations", GAP_ANNOTATION)?.split("/").map(Date.parse) ?? [];
-  // Old pods and members of 0.5.0 leave the note of an earlier takeover in place.
+  // The annotation counts only if its end is the current `acquireTime`. Old pods and members of release 0.5.0 take the
+  // lock without updating the annotation, so it may describe an earlier takeover.
   return end === timeIn(lock, "acquireTime") ? start || undefined : undefined;
 }
 
@@ -77,7 +87,8 @@ export class LockObject {
   ): Promise<Lock | undefined> {
     const isLease = this.#kind === "lease";
     const renewTime = new Date(at).toISOString().replace("Z", "000Z");
-    // client-go compares times in whole seconds, so each renewal also changes this 32-bit counter.
+    // client-go compares times in whole seconds, and would overlook a second renewal within one second. So each renewal
+    // also increments the count of transitions, which is a 32-bit integer.
     const counter = isLease ? "leaseTransitions" : "leaderTransitions";
     const record = {
       ...before.record,
@@ -100,7 +111,10 @@ export class LockObject {
     return written && this.#lockIn(written);
   }
 
-  /** Throws unless this pod may read and write the object. The server checks the rights before it finds a conflict. */
+  /**
+   * Throws unless this pod may read and write the object, which a dry run tests. A conflict counts as a pass, because
+   * the server checks permissions first.
+   */
   async checkRights(signal: AbortSignal): Promise<void> {
     const { object: body = this.#newObject() } = await this.read(signal);
     await this.#unlessConflict(this.#object.rehearse(body, signal));

@@ -17,8 +17,8 @@ type Given = ApiOptions & { readonly leaderService?: unknown; readonly formerLoc
 const LONGEST_SERVICE_NAME = 63;
 
 /**
- * Returns the options of a member that points the leader's Service at its pod, if one is chosen. `service` is that of
- * the members. Throws a TypeError if the choice is invalid.
+ * If `leaderService` is set, returns the options that make a member point that Service at its pod while it leads.
+ * `service` is the name of the members' headless Service. Throws a TypeError if the setting is invalid.
  */
 export function podLeaderService(given: Given, variables: Environment, pod: PodIdentity, service: string): object {
   const name = given.leaderService ?? textOf(variables, "DEMOCRACY_LEADER_SERVICE") ?? false;

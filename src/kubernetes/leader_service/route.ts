@@ -1,8 +1,8 @@
 /**
  * Points a Service without a selector at this pod while its member leads, by writing the Service's EndpointSlice.
  *
- * A leader reads the slice, checks that it still leads, and writes on the condition that the slice is unchanged. So what
- * it replaces never comes from a later leader, however long its write is on the way.
+ * A leader reads the slice, checks that it still leads, and writes on the condition that the slice is unchanged. So a
+ * write never replaces that of a later leader, however long it is delayed on its way to the server.
  *
  * @module
  */
@@ -21,12 +21,12 @@ import { MANAGER } from "../labels.ts";
 import { API_LIMITS, ROUTE_LIMITS } from "../limits.ts";
 import { emptySlice, type LeaderPod, obstacleIn, offerTo, sliceWith } from "./slice.ts";
 
-/** A Service in the pod's namespace, and the way to it. */
+/** The client for the API server, the name of a Service in the pod's namespace, and this pod. */
 export interface RouteOptions {
   readonly client: ApiClient;
   readonly name: string;
   readonly pod: LeaderPod;
-  /** Its timers must not keep the process alive. */
+  /** The clock. Its timers must not keep the process alive. */
   readonly clock?: Clock;
 }
 
@@ -34,11 +34,14 @@ export interface RouteOptions {
 interface Lead {
   readonly token: number;
   readonly ended: AbortController;
-  /** Whether the slice has named this pod during it. */
+  /** Whether the latest check in this leadership left the slice pointing at this pod. */
   hasRouted: boolean;
 }
 
-/** Keeps one Service on one member's pod. It makes no request unless that member leads, or was the last to lead. */
+/**
+ * Keeps a Service pointed at this pod while its member leads. It makes requests only while the member leads, and one
+ * more afterwards if no successor appears.
+ */
 export class LeaderRoute implements LeadObserver {
   readonly #client: ApiClient;
   readonly #name: string;
@@ -49,7 +52,7 @@ export class LeaderRoute implements LeadObserver {
   readonly #trouble: TroubleLog;
   readonly #stopped = new AbortController();
   #lead: Lead | undefined;
-  /** The slice as last seen, while it names this pod and no successor is known. */
+  /** The slice as last read or written, if it points at this pod. `#vacate` needs it for its conditional write. */
   #held: JsonObject | undefined;
   #cancelWait: () => void = ignore;
   #hasWarnedOfRival = false;
@@ -65,7 +68,7 @@ export class LeaderRoute implements LeadObserver {
       slice: `/apis/discovery.k8s.io/v1/namespaces/${pod.namespace}/endpointslices/${name}`,
     };
     this.#trouble = new TroubleLog(member.log, "leader-service", { service: name });
-    // A leader keeps its connection between two checks, and for its last write.
+    // Keep the connection open between a leader's checks, and for the write in `#vacate`.
     client.join({ signal: this.#stopped.signal, timeout: member.timeout, warn: ignore }).catch(ignore);
   }
 
@@ -92,8 +95,9 @@ export class LeaderRoute implements LeadObserver {
   }
 
   /**
-   * Takes this pod out of the slice unless a successor will, because another pod may get its address. It tries once.
-   * Doing so at every hand-over would have kube-proxy refuse connections until its next sync.
+   * Removes this pod from the slice after its leadership has ended, because another pod may later get its IP address.
+   * The write is tried once. It is skipped if a new leader is known, which will overwrite the slice: emptying the slice
+   * at every hand-over would make kube-proxy refuse connections until its next sync.
    */
   #vacate(): void {
     const slice = this.#held;
@@ -121,7 +125,10 @@ export class LeaderRoute implements LeadObserver {
     }
   }
 
-  /** A former leader's last write can come between a read and a write. That is no failure, and needs no pause. */
+  /**
+   * Calls `#mend`, and repeats it at once after a conflict. A conflict is normal, because the previous leader's last
+   * write can land between this member's read and its write.
+   */
   async #mendDespiteConflicts(lead: Lead): Promise<string | undefined> {
     for (let attempt = 1;; attempt++) {
       try {
@@ -143,7 +150,8 @@ export class LeaderRoute implements LeadObserver {
     if (slice === undefined) {
       if (!isServed) return offer.obstacle;
       this.#confirm(lead);
-      // A PUT cannot create a slice, and a Role cannot limit a POST to one name.
+      // Create the slice with a server-side apply. A PUT cannot create a slice, and a Role cannot limit a POST to one
+      // name.
       const [body, query] = [emptySlice(name, service, pod), { fieldManager: MANAGER }];
       slice = await this.#client.request({ method: "PATCH", path: this.#paths.slice, query, body, signal });
     }
@@ -161,7 +169,10 @@ export class LeaderRoute implements LeadObserver {
     return offer.obstacle;
   }
 
-  /** Throws unless the lead holds at this moment. A lease ends before the member hears of it. */
+  /**
+   * Throws unless this leadership still holds. It asks the member afresh, because a lease can expire before the member
+   * calls `review`.
+   */
   #confirm({ ended }: Lead): void {
     this.review();
     ended.signal.throwIfAborted();

@@ -1,5 +1,5 @@
 /**
- * What the EndpointSlice of the leader's Service should hold. The slice has the Service's name.
+ * Computes the EndpointSlice that points a Service at the leader's pod. The slice has the same name as the Service.
  *
  * @module
  */
@@ -10,18 +10,18 @@ import type { PodIdentity } from "../environment.ts";
 import { at, isObject, type JsonObject, listAt, objectAt, textAt } from "../json.ts";
 import { MANAGER, TOKEN } from "../labels.ts";
 
-/** The pod to which the Service should lead. */
+/** The pod that should receive the Service's traffic. */
 export interface LeaderPod extends PodIdentity {
   readonly uid?: string;
   readonly node?: string;
 }
 
-/** What a Service gets from this pod. */
+/** The endpoints and ports that this pod can put into a Service's slice. */
 export interface Offer {
-  /** Empty if the pod cannot serve it. */
+  /** This pod, or nothing if the pod cannot serve the Service. */
   readonly endpoints: readonly JsonObject[];
   readonly ports: readonly JsonObject[];
-  /** Why it gets less than it asks for. */
+  /** Why the pod cannot serve the Service, or one of its ports. It is worded for the log. */
   readonly obstacle?: string;
 }
 
@@ -33,7 +33,7 @@ function familyOf({ ip }: LeaderPod): string {
   return ip.includes(":") ? "IPv6" : "IPv4";
 }
 
-/** Reads a Service. */
+/** Returns what this pod can put into the slice, given the Service's ports, type and IP families. */
 export function offerTo(service: JsonObject, pod: LeaderPod): Offer {
   const refusal = refusalOf(service, pod);
   if (refusal !== undefined) return { endpoints: [], ports: [], obstacle: refusal };
@@ -51,7 +51,8 @@ export function offerTo(service: JsonObject, pod: LeaderPod): Offer {
       const { name = "", protocol = "TCP", port, targetPort = port, appProtocol } = each;
       return { name, protocol, port: targetPort, ...appProtocol !== undefined && { appProtocol } };
     }),
-    // Only the pod's own object has the numbers, and members have no right to read it.
+    // A named `targetPort` cannot be served. Its number is only in the Pod object, which members have no permission to
+    // read.
     obstacle: named[0] &&
       `its port ${named[0].port} has the name ${describe(named[0].targetPort)} as its targetPort; write the number`,
   };
@@ -74,14 +75,14 @@ export function obstacleIn(slice: JsonObject, name: string, pod: LeaderPod): str
     return `the EndpointSlice "${name}" is managed by ${manager === undefined ? "someone else" : describe(manager)}; ` +
       "delete it, or choose another name";
   }
-  // Kubernetes does not let this field change.
+  // A slice's `addressType` cannot be changed, so a slice of the wrong IP family has to be deleted.
   if (slice.addressType === familyOf(pod)) return undefined;
   return `the EndpointSlice "${name}" is not for ${familyOf(pod)}, as POD_IP is; delete it`;
 }
 
 /**
- * Returns what server-side apply needs to create the slice. Such a request cannot be conditional, so it mentions no
- * endpoints: if it arrives late, it then leaves the next leader's alone.
+ * Returns the body of the server-side apply that creates the slice. That request cannot be made conditional, so the
+ * body has no `endpoints` field. If the request arrives late, it then leaves the endpoints of a later leader alone.
  */
 export function emptySlice(name: string, service: JsonObject, pod: LeaderPod): JsonObject {
   return {
@@ -97,14 +98,17 @@ export function emptySlice(name: string, service: JsonObject, pod: LeaderPod): J
 }
 
 /**
- * Returns the slice with the offer, or undefined if it has it. The result keeps the resource version.
+ * Returns the slice updated with the offer and the fencing token, or undefined if it needs no change. The result keeps
+ * the resource version, so writing it is conditional.
  *
- * The token makes each lead write, even if the slice still names its pod. That write changes the version, and so voids
- * any that an earlier leader has on the way. Tokens are never compared by size, because they can begin anew.
+ * Because the token is stored, every new leadership writes once, even if the slice already points at its pod. That
+ * write changes the resource version, so any delayed write of an earlier leader fails. Tokens are only compared for
+ * equality, because their sequence can start again from a lower number.
  */
 export function sliceWith(slice: JsonObject, service: JsonObject, offer: Offer, token: number): JsonObject | undefined {
   const [name, uid] = ["name", "uid"].map((field) => textAt(service, "metadata", field));
-  // Kubernetes is about to delete a slice whose owner is an earlier Service of this name.
+  // If the Service was deleted and created again, the slice still has the old uid as its owner, and Kubernetes would
+  // garbage-collect it. Make the current Service the owner.
   const owners = listAt(slice, "metadata", "ownerReferences").filter(isObject)
     .map((owner) => owner.kind === "Service" && owner.name === name ? { ...owner, uid } : owner);
   const metadata = {
@@ -117,7 +121,10 @@ export function sliceWith(slice: JsonObject, service: JsonObject, offer: Offer, 
   return isDeepStrictEqual(routingOf(next), routingOf(slice)) ? undefined : next;
 }
 
-/** Leaves out the fields that a server or a webhook may add or drop, so that those cause no writes. */
+/**
+ * Returns the parts of a slice that are compared to decide on a write. Fields that the server or a webhook may add or
+ * drop are left out, or every check would find a difference and write again.
+ */
 function routingOf(slice: JsonObject): unknown {
   return {
     metadata: slice.metadata,

@@ -1,9 +1,11 @@
 /**
- * A base for kustomize, in which the pods' variables and grants follow the objects that an overlay renames.
+ * Generates a base for kustomize. If an overlay renames the Services or Leases, as with `namePrefix`, their names also
+ * change in the pods' environment variables and in the Roles.
  *
- * kustomize finds a reference by the kind of its object and the path of its field, in the whole build. A rule for the
- * `env` of Deployments, or for the `resourceNames` of Roles, would also rename the user's values. So our references
- * stand where nothing else does: under keys of a ConfigMap, and in Roles that begin with a kind of their own.
+ * kustomize updates a name wherever a rule matches an object's kind and a field's path, across the whole build. A rule
+ * for the `env` of Deployments or the `resourceNames` of Roles would therefore also change the user's own values. So
+ * the names are put where only our rules match: variables get them from special keys of a ConfigMap, and our Roles have
+ * a made-up kind, which a patch turns into `Role`.
  *
  * @module
  */
@@ -11,9 +13,12 @@
 import { at, listAt } from "../json.ts";
 import { formerLockRoleOf, kindOf, labelsOf, type ManifestOptions } from "./manifest_options.ts";
 
-/** The original kind of the Roles whose grants follow an overlay. */
+/** The made-up kind of the Roles whose `resourceNames` kustomize should rename. */
 const OWN_ROLE = "DemocracyRole";
-/** The original kind of the former lock's Role. No rule matches it, because the old pods decide the lock's name. */
+/**
+ * The made-up kind of the Role for the former lock, by which the old pods of a rollout elect. No rule matches this
+ * kind, because the lock must keep the name that the old pods use.
+ */
 const LOCK_ROLE = "DemocracyFormerLockRole";
 
 const SERVICE = { version: "v1", kind: "Service" };
@@ -65,12 +70,14 @@ function configMapOf({ name }: ManifestOptions): string {
 }
 
 function referencesOf({ name, service, leaderService, lease, jobsLease, witness }: ManifestOptions): Reference[] {
-  // If the Service has another name, the cluster and the witness follow the account, which always has the application's.
+  // If the Service is not named after the application, the names of the cluster and of the witness's Lease cannot be
+  // derived from it. They are then renamed with the ServiceAccount, which always has the application's name.
   const cluster = service === name ? undefined : name;
   const names = [
     ["SERVICE", service, SERVICE],
     ["LEADER_SERVICE", leaderService?.name, SERVICE],
-    // In the Role, kustomize takes such a name for the Service's.
+    // If the Lease has the Service's name, kustomize renames it in the Role as if it were the Service. The variable
+    // must get the same new name.
     ["LEASE", lease, lease === service ? SERVICE : LEASE],
     ["JOBS_LEASE", jobsLease, LEASE],
     ["CLUSTER", cluster, ACCOUNT],
@@ -91,7 +98,8 @@ function localLease(name: string, namespace: string | undefined): object {
 }
 
 function nameReferences(references: readonly Reference[]): object {
-  // kustomize has these two rules for any Role. An overlay needs them if it adds such grants to ours.
+  // kustomize renames ConfigMaps and Secrets in the `resourceNames` of any Role, but not for our made-up kind. Repeat
+  // those two rules, in case an overlay adds such a permission to one of our Roles.
   const usual = ["ConfigMap", "Secret"].map((kind) => ({ version: "v1", kind }));
   const targets = new Set([...references.map(({ target }) => target), ...usual]);
   return {
@@ -121,8 +129,9 @@ function forBase(object: unknown, options: ManifestOptions, references: readonly
 }
 
 /**
- * The variable keeps a `value`, which Kubernetes expands from a second variable. With `valueFrom` it would become
- * invalid once an overlay's patch sets its value.
+ * If a variable holds an object's name, replaces it with two: a helper that reads the name from the ConfigMap, and the
+ * variable itself, whose `value` refers to the helper. The variable does not use `valueFrom` itself, because an overlay
+ * that patches its `value` would then leave it with both fields, which is invalid.
  */
 function throughConfigMap(variable: unknown, options: ManifestOptions, references: readonly Reference[]): unknown[] {
   const reference = references.find((each) => each.variable === at(variable, "name"));

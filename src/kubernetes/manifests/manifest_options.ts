@@ -32,13 +32,15 @@ export interface ManifestOptions {
   readonly witness: string | undefined;
   /** The name of the Lease that records the jobs and mints their tokens. It is always set beside a witness. */
   readonly jobsLease: string | undefined;
-  /** The lock of the pods that these replace. */
+  /** The lock by which the old pods of a rollout elect their leader, if the new pods must take it over. */
   readonly formerLock: LockChoice | undefined;
   /** The Service that reaches only the leader, and the pods' TCP port behind it. */
   readonly leaderService: { readonly name: string; readonly port: number } | undefined;
-  /** The witness's outage in ms. Undefined uses the library default. */
+  /** The option `outage` in ms: how long leases stay valid without the witness. Undefined uses the library default. */
   readonly outage: number | undefined;
-  /** Whether the pods wait one outage whenever they find no record. */
+  /**
+   * The option `patient`: whether a pod that finds no record of the voters waits one outage before it founds a cluster.
+   */
   readonly patient: boolean;
   readonly replicas: number;
   /** The most pods that an autoscaler may run. Undefined means no autoscaler. */
@@ -64,7 +66,9 @@ export interface ManifestOptions {
    * line.
    */
   readonly secretName: string | undefined;
-  /** Whether the pods name no user and group, because the cluster assigns them. */
+  /**
+   * Whether the manifests are for OpenShift. The pods then set no user or group id, because OpenShift assigns those.
+   */
   readonly openshift: boolean;
   /** The TCP port for probes, which succeed regardless of leadership. */
   readonly probePort: number;

@@ -46,7 +46,10 @@ const API_RESOURCES = {
 };
 const READ_AND_WRITE = ["get", "create", "update"];
 
-/** With a witness, the pods that a rollout adds or a drain evicts at once. It is rounded up, so it is at least one. */
+/**
+ * With a witness, the share of the pods that a rollout adds or a drain evicts at once. Kubernetes rounds it up, so it
+ * is at least one pod.
+ */
 const AT_ONCE = "25%";
 /** The autoscaler's target, in percent of the requested CPU. */
 const CPU_TARGET = 80;
@@ -103,7 +106,9 @@ function rulesFor({ discovery, lease, witness, jobsLease, service }: ManifestOpt
   return rules;
 }
 
-/** The lock has a Role of its own, because it can be in another namespace. */
+/**
+ * Grants access to the lock of the old pods in a rollout. It gets its own Role, because it can be in another namespace.
+ */
 function formerLockRights(options: ManifestOptions): readonly Manifest[] {
   const { formerLock: lock } = options;
   if (lock === undefined) return [];
@@ -155,8 +160,9 @@ function headlessService(options: ManifestOptions): Manifest {
 }
 
 /**
- * The Service has no selector, because the leader writes its EndpointSlice. That slice is left out, because each apply
- * would overwrite it. The Role is separate, because a namespace's administrator may lack the right to grant it.
+ * Returns the Service that reaches only the leader, with its Role and RoleBinding. The Service has no selector, because
+ * the leader writes its EndpointSlice. The slice is not among the manifests, because each apply would overwrite it. The
+ * Role is separate from the main one, because a namespace's administrator may not be allowed to grant it.
  */
 function leaderServiceAndRights(options: ManifestOptions): readonly Manifest[] {
   if (options.leaderService === undefined) return [];
@@ -185,7 +191,7 @@ function settlingOf({ discovery }: ManifestOptions): number {
 
 function workload(options: ManifestOptions): Manifest {
   const template = podTemplate(options, labelsOf(options));
-  // Otherwise each apply would undo the autoscaler's choice.
+  // With an autoscaler, leave out `replicas`, or each apply would reset the number that the autoscaler has chosen.
   const size = options.maxReplicas === undefined ? { replicas: options.replicas } : {};
   const maxSurge = options.witness === undefined ? 1 : AT_ONCE;
   if (options.workload === "deployment") {
@@ -229,8 +235,9 @@ function autoscaler(options: ManifestOptions, maxReplicas: number): Manifest {
 }
 
 /**
- * Fixed voters are evicted one at a time to preserve the majority, and that includes unready ones, which may still vote.
- * With a witness an evicted voter is replaced before it ends, so the budget only keeps a successor at hand.
+ * Limits evictions. Fixed voters are evicted one at a time to preserve the majority, and that includes unready pods,
+ * which may still vote. With a witness, the members replace an evicted voter before it ends, so the budget only has to
+ * leave some pods running that can take over.
  */
 function disruptionBudget(options: ManifestOptions): Manifest {
   const limit = options.witness === undefined
@@ -240,8 +247,9 @@ function disruptionBudget(options: ManifestOptions): Manifest {
 }
 
 /**
- * Admits election traffic among the application's pods. A policy closes all else in the directions that it names, and
- * what it opens no other policy can close. So an open namespace needs a rule for TCP that a locked one must not get.
+ * Admits election traffic among the application's pods. Once a policy selects a pod, all traffic in that direction is
+ * denied unless some policy allows it. So in a namespace without other policies, this one must also allow TCP, or it
+ * would cut off the application. In a default-deny namespace it must not, because no other policy could take that back.
  */
 function networkPolicy(options: ManifestOptions): Manifest {
   const members = [{ podSelector: selectorOf(options) }];

@@ -13,21 +13,24 @@ import { ALL_VOTE } from "../../options/chosen_voters.ts";
 import { formatFormerLock } from "../former_lock/choice.ts";
 import { type ManifestOptions, usesApi } from "./manifest_options.ts";
 
-/** The seconds of the grace period that a running job may take by default, and five to spare. */
+/**
+ * The first part of the termination grace period, in seconds: the default wait for a running job, and five to spare.
+ */
 const JOB_GRACE = DEFAULTS.jobPatience / 1000 + 5;
 /**
- * The timeouts that closing takes after that: one of patience with the leader's work, three while peers need the
- * member's vote, and two to record its end.
+ * The second part of the grace period, in multiples of the option `timeout`. A closing member waits up to one for the
+ * leader's work to end, stays up to three while peers need its vote, and takes up to two to tell the witness that it
+ * has ended.
  */
 const GRACE_TIMEOUTS = 6;
 /** A UID that is unlikely to exist on the host. */
 const USER = 10_001;
 /**
- * The seconds that an application may take to answer its first probe. Frameworks open their port only after a
- * migration in `runOnce`, and one that is killed starts again from the beginning.
+ * The seconds that an application may take to answer its first probe. It is long because an application may run a
+ * migration in `runOnce` before it opens its port, and a migration that is killed starts again from the beginning.
  */
 const APPLICATION_START = 3600;
-/** The same for the sidecar, which waits for nothing before it opens its port. */
+/** The seconds that the sidecar may take to answer its first probe. It opens its port without waiting for anything. */
 const SIDECAR_START = 60;
 
 const SECRET_FOLDER = "/etc/democracy";
@@ -75,7 +78,8 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
       },
       affinity: spreadOf(labels),
       ...(options.workload === "deployment" && options.witness === undefined ? { tolerations: STAY_ON_LOST_NODE } : {}),
-      // The pod's own first process then reaps the orphans of the command.
+      // With a shared process namespace, the pod's pause container is PID 1. It reaps the orphaned processes of the
+      // command that `democracy exec` runs.
       ...(options.exec ? { shareProcessNamespace: true } : {}),
       ...containersOf(options),
       ...(options.secretName === undefined ? {} : { volumes: [secretVolume(options)] }),
@@ -84,9 +88,10 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
 }
 
 /**
- * Keeps the pods apart, so that the loss of one node or zone leaves a majority. `topologySpreadConstraints` cannot do
- * that: the scheduler ignores a node that lacks one of their keys, and any of them replaces its default constraints,
- * which spread the new pods of a rollout among themselves.
+ * Spreads the pods with anti-affinity, so that the loss of one node or zone leaves a majority.
+ * `topologySpreadConstraints` would have two drawbacks. The scheduler ignores a node that lacks one of the topology
+ * labels. And setting any constraint turns off the default ones, which keep the new pods of a rollout apart from each
+ * other.
  */
 function spreadOf(matchLabels: Record<string, string>): PodSpec["affinity"] {
   const terms = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"].map((topologyKey) => ({
@@ -102,7 +107,8 @@ function graceOf({ timeout = DEFAULTS.timeout }: ManifestOptions): number {
 
 /** Mounts the secret as a file, because environment variables are more widely exposed. */
 function secretVolume({ secretName, openshift }: ManifestOptions): NonNullable<PodSpec["volumes"]>[number] {
-  // The file belongs to root's group, unless the pod has an `fsGroup`.
+  // Without an `fsGroup`, the file belongs to root's group. The OpenShift manifests set no `fsGroup`, so there the file
+  // must be readable by everyone.
   const defaultMode = openshift ? 0o444 : 0o440;
   return { name: "secret", secret: { secretName, defaultMode, items: [{ key: "secret", path: "secret" }] } };
 }
@@ -176,7 +182,8 @@ function variables(options: ManifestOptions): Variable[] {
   });
   const given: readonly [string, string | number | undefined][] = [
     ["CLUSTER_SIZE", witness !== undefined || isToldByService(options) ? undefined : replicas],
-    // Without a name, the Lease follows the Service when kustomize renames that.
+    // Plain "kubernetes" names the Lease after the Service at run time, so it still matches if kustomize renames the
+    // Service.
     ["DEMOCRACY_WITNESS", witness && (witness === service ? "kubernetes" : `kubernetes:${witness}`)],
     ["DEMOCRACY_JOBS_LEASE", options.jobsLease],
     ["DEMOCRACY_FORMER_LOCK", options.formerLock && formatFormerLock(options.formerLock)],
@@ -185,7 +192,8 @@ function variables(options: ManifestOptions): Variable[] {
     ["DEMOCRACY_PATIENT", options.patient ? "true" : undefined],
     ["DEMOCRACY_VOTERS", voters],
     ["DEMOCRACY_SERVICE", service],
-    // By default the cluster has the Service's name, so a rollout that renames the Service would form a second cluster.
+    // The cluster name defaults to the Service's. If the Service has a name of its own, pin the cluster name to the
+    // application's, or a rollout that renames the Service would form a second cluster.
     ["DEMOCRACY_CLUSTER", service === name ? undefined : `$(POD_NAMESPACE)/${name}`],
     ["DEMOCRACY_LEADER_SERVICE", options.leaderService?.name],
     ["DEMOCRACY_PORT", port],
