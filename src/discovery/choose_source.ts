@@ -28,7 +28,9 @@ const UNLISTED = "Cannot list this machine's addresses, so members on other mach
 
 type Interfaces = Readonly<Record<string, readonly Pick<NetworkInterfaceInfo, "address">[] | undefined>>;
 
-/** Returns the `ip:port` at which other machines most likely reach this one, or a loopback address if it has no other. */
+/**
+ * Returns the `ip:port` at which other machines most likely reach this one, or a loopback address if it has no other.
+ */
 export function chooseSource(warn: (text: string) => void, interfaces: Interfaces = namedInterfaces()): string {
   if (Object.keys(interfaces).length === 0) warn(UNLISTED);
   const found = Object.entries(interfaces).flatMap(([name, addresses = []]) =>

@@ -10,8 +10,8 @@ import type { Logger } from "../base/logger.ts";
 export interface DiscoveryUpdate {
   /**
    * The complete list of members as `ip:port` (`[ip]:port` for IPv6). It may include this member. A member that is no
-   * longer listed hands over and stays out, and its vote no longer counts towards a quorum of this list. Until it stops,
-   * a leader also needs a majority of all voters, including that member.
+   * longer listed hands over and stays out, and its vote no longer counts towards a quorum of this list. Until it
+   * stops, a leader also needs a majority of all voters, including that member.
    */
   readonly peers: readonly string[];
   /**

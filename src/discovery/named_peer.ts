@@ -100,8 +100,8 @@ export class NamedPeer {
   }
 
   /**
-   * Selects an address. Prefers this member's own, then a live one. Otherwise keeps the current address for `responseTime`
-   * ms and then tries the next.
+   * Selects an address. Prefers this member's own, then a live one. Otherwise keeps the current address for
+   * `responseTime` ms and then tries the next.
    */
   review(now: number, { source, isAlive, responseTime, logger }: PeerContext): void {
     const answers = this.#answers;

@@ -1,6 +1,6 @@
 /**
- * Assembles the list of members from DNS replies that may each hold only a part of it. Route 53 and Cloud Map answer with
- * at most 8 records, chosen at random.
+ * Assembles the list of members from DNS replies that may each hold only a part of it. Route 53 and Cloud Map answer
+ * with at most 8 records, chosen at random.
  *
  * @module
  */

@@ -109,7 +109,9 @@ class UdpDatagram implements Datagram {
   #allowance: number = BROKEN.failures;
   /** Whether nothing has arrived since a socket broke. */
   #isDeaf = false;
-  /** The bulk datagrams whose callbacks are outstanding. Each socket has its own count, as a broken one may never call. */
+  /**
+   * The bulk datagrams whose callbacks are outstanding. Each socket has its own count, as a broken one may never call.
+   */
   #bulk = { queued: 0 };
   #replaced: Promise<void> | undefined;
   #closed: Promise<void> | undefined;

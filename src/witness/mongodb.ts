@@ -33,14 +33,17 @@ export interface MongodbOptions extends StoreOptions {
  * the primary with the concern `linearizable`, and writes to a majority's journals, whatever the URL or the client say.
  * Each such read adds a small entry to the oplog. A standalone server works too.
  *
- * With a URL, a call waits 5 s for a primary, unless the URL has `serverSelectionTimeoutMS`. Its `timeoutMS` is ignored.
+ * With a URL, a call waits 5 s for a primary, unless the URL has `serverSelectionTimeoutMS`. Its `timeoutMS` is
+ * ignored.
  *
  * With a URL, it loads the package `mongodb`. If that is not installed, `ready` rejects with a `WitnessError`. With a
- * client, it copies the client's settings. Either way it opens one connection of its own, and up to four under load, beside
- * the driver's monitors. They close after the last member, or without a member half a second after the last call.
+ * client, it copies the client's settings. Either way it opens one connection of its own, and up to four under load,
+ * beside the driver's monitors. They close after the last member, or without a member half a second after the last
+ * call.
  *
- * @param client A `mongodb://` or `mongodb+srv://` URL, or a `MongoClient` or `Db` of the package `mongodb` from version 6
- * on, or an open connection of Mongoose. The type allows `undefined` so that a variable of the environment fits.
+ * @param client A `mongodb://` or `mongodb+srv://` URL, or a `MongoClient` or `Db` of the package `mongodb` from
+ * version 6 on, or an open connection of Mongoose. The type allows `undefined` so that a variable of the environment
+ * fits.
  * @param options Where the records are, the driver, and whether and where the members of one machine prove each other's
  * ends.
  * @returns The value for the option `witness`.

@@ -31,18 +31,19 @@ export interface MysqlTableOptions {
 
 /**
  * Returns a witness that keeps each cluster's record in a row of the table `democracy_witness` in MySQL or MariaDB. It
- * creates the table if it may. Otherwise its calls fail with the statements to run. They also fail on a read-only server.
+ * creates the table if it may. Otherwise its calls fail with the statements to run. They also fail on a read-only
+ * server.
  *
- * The witness opens one connection of its own, and up to four while calls overlap. They close after the last member, and
- * keep no idle process alive. With a URL, it loads the package `mysql2`. If that is not installed, `ready` rejects with a
- * `WitnessError`.
+ * The witness opens one connection of its own, and up to four while calls overlap. They close after the last member,
+ * and keep no idle process alive. With a URL, it loads the package `mysql2`. If that is not installed, `ready` rejects
+ * with a `WitnessError`.
  *
- * In a URL, `ssl=true` means `ssl-mode=VERIFY_IDENTITY`, and `PREFERRED` means `REQUIRED`. An unknown parameter is ignored,
- * unless its name suggests TLS, a password or another database, as `useSSL` does. Such a URL is refused.
+ * In a URL, `ssl=true` means `ssl-mode=VERIFY_IDENTITY`, and `PREFERRED` means `REQUIRED`. An unknown parameter is
+ * ignored, unless its name suggests TLS, a password or another database, as `useSSL` does. Such a URL is refused.
  *
- * @param client A `mysql://` or `mariadb://` URL, or a pool or connection of `mysql2` or `mysql2/promise`. A client only
- * lends its settings, so its transactions and its queue do not affect the witness. The type allows `undefined` so that a
- * variable of the environment fits.
+ * @param client A `mysql://` or `mariadb://` URL, or a pool or connection of `mysql2` or `mysql2/promise`. A client
+ * only lends its settings, so its transactions and its queue do not affect the witness. The type allows `undefined` so
+ * that a variable of the environment fits.
  * @param options The table, the driver, and whether and where the members of one machine prove each other's ends.
  * @returns The value for the option `witness`.
  * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.

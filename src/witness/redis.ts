@@ -20,14 +20,14 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client
  * first leader. The member warns if the server may evict the key, or has no append-only file.
  *
  * With a URL, it loads the package `ioredis` or else `redis`. If neither is installed, `ready` rejects with a
- * `WitnessError`. With a client, it copies the client's settings. Either way it opens one connection of its own, and up to
- * four under load. They close after the last member. Await the member's `close()` before you close a client.
+ * `WitnessError`. With a client, it copies the client's settings. Either way it opens one connection of its own, and up
+ * to four under load. They close after the last member. Await the member's `close()` before you close a client.
  *
- * A URL takes the parameters `user`, `password`, `db`, `family`, `sslmode` and `sslrootcert`. Others that may concern TLS,
- * a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored.
+ * A URL takes the parameters `user`, `password`, `db`, `family`, `sslmode` and `sslrootcert`. Others that may concern
+ * TLS, a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored.
  *
- * @param client A `redis://` or `rediss://` URL, or a client of the package `ioredis`, or of `redis` from version 4 on. A
- * client may still be connecting. The type allows `undefined` so that a variable of the environment fits.
+ * @param client A `redis://` or `rediss://` URL, or a client of the package `ioredis`, or of `redis` from version 4 on.
+ * A client may still be connecting. The type allows `undefined` so that a variable of the environment fits.
  * @param options The driver, and whether and where the members of one machine prove each other's ends.
  * @returns The value for the option `witness`.
  * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.

@@ -38,7 +38,8 @@ export interface S3Options extends StoreOptions {
  * `WitnessError`. With a URL it has a client of its own, which closes after the last member and keeps no idle process
  * alive. With your client, await the member's `close()` before you destroy the client.
  *
- * A URL without `region` uses the SDK's. If it has an `endpoint`, it uses `AWS_REGION` or else `us-east-1`, and `auto` for R2.
+ * A URL without `region` uses the SDK's. If it has an `endpoint`, it uses `AWS_REGION` or else `us-east-1`, and `auto`
+ * for R2.
  *
  * @param client A URL such as `s3://BUCKET/PREFIX?region=eu-west-1`, or an `S3Client` from version 3.700 on. The type
  * allows `undefined` so that a variable of the environment fits.

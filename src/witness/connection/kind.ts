@@ -1,5 +1,6 @@
 /**
- * What a store must say about itself. Connecting, deadlines, loading a driver and hiding passwords are the same for all.
+ * What a store must say about itself. Connecting, deadlines, loading a driver and hiding passwords are the same for
+ * all.
  *
  * @module
  */

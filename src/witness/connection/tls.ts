@@ -20,11 +20,11 @@ const PLAIN_MODES = ["disable", "false", "0"];
 const UNCHECKED_MODES = ["allow", "prefer", "require", "no-verify"];
 
 /**
- * Returns the TLS of a Postgres URL: false for none, "prefer" for TLS if the server has it, and undefined if the driver's
- * variables decide.
+ * Returns the TLS of a Postgres URL: false for none, "prefer" for TLS if the server has it, and undefined if the
+ * driver's variables decide.
  *
- * @param isStrict Whether every mode but `no-verify` checks the certificate and the host, as in `pg` 8. Each driver keeps
- * its own meaning, so that a URL neither loses a check nor stops working here.
+ * @param isStrict Whether every mode but `no-verify` checks the certificate and the host, as in `pg` 8. Each driver
+ * keeps its own meaning, so that a URL neither loses a check nor stops working here.
  */
 export function postgresTls(url: StoreUrl, isStrict: boolean): ConnectionOptions | "prefer" | false | undefined {
   const { parameters } = url;

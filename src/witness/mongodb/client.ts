@@ -32,7 +32,10 @@ export function withoutMongoose<Other>(given: Other | { getClient(): MongodbClie
   throw new TypeError("mongodb() takes Mongoose's connection only once it is open; await mongoose.connect() first");
 }
 
-/** Returns the way to load the connector of a client or a database. Throws a TypeError or RangeError if that cannot hold the records. */
+/**
+ * Returns the way to load the connector of a client or a database. Throws a TypeError or RangeError if that cannot hold
+ * the records.
+ */
 export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: string, table?: string): () => Connector {
   const isClient = hasMethods(given, "db");
   if (!isClient && !(hasMethods(given, "command") && "databaseName" in given)) {

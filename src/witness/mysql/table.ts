@@ -1,6 +1,6 @@
 /**
- * The table of a witness in MySQL, and the statements that use it. Each commits by itself, so a member that freezes holds
- * no lock.
+ * The table of a witness in MySQL, and the statements that use it. Each commits by itself, so a member that freezes
+ * holds no lock.
  *
  * @module
  */

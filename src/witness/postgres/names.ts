@@ -66,7 +66,9 @@ export function schemaOid({ schema }: TableName): string {
   return `(SELECT oid FROM pg_catalog.pg_namespace WHERE nspname = ${literal(schema)})`;
 }
 
-/** Returns a subquery for a table's oid, or for another `column` of its row. Unlike `to_regclass`, it needs no rights. */
+/**
+ * Returns a subquery for a table's oid, or for another `column` of its row. Unlike `to_regclass`, it needs no rights.
+ */
 export function ofTable(name: TableName, column = "oid"): string {
   return `(SELECT ${column} FROM pg_catalog.pg_class AS class ` +
     `WHERE relname = ${literal(name.table)} AND relnamespace = ${schemaOid(name)})`;

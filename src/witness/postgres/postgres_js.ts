@@ -29,7 +29,10 @@ export function isPostgresJs(driver: unknown): driver is PostgresJsDriver {
   return typeof driver === "function" && "PostgresError" in driver && "toCamel" in driver;
 }
 
-/** Connects an instance that `create` makes with the given options. It holds no socket or timer that keeps the process alive. */
+/**
+ * Connects an instance that `create` makes with the given options. It holds no socket or timer that keeps the process
+ * alive.
+ */
 export async function openPostgresJs(
   create: (options: object) => Instance,
   { closed, onLost, connectingTime }: Owner,

@@ -42,8 +42,8 @@ export interface NodeRedisClient {
 export type RedisClient = IoredisClient | NodeRedisClient;
 
 /**
- * Runs a script that returns a list of texts. Clients send EVAL to the key's primary and never cache its reply, whatever
- * they do with reads.
+ * Runs a script that returns a list of texts. Clients send EVAL to the key's primary and never cache its reply,
+ * whatever they do with reads.
  */
 export type Evaluate = (script: string, key: string, values: string[], signal: AbortSignal) => Promise<string[]>;
 
