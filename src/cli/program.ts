@@ -200,7 +200,7 @@ function addJobs(program: Command, environment: Environment, start: Start): void
     "lists, triggers, pauses, resumes, cancels, retries or removes the jobs in a store, without joining",
   )
     .addArgument(
-      new Argument("[action]", "what to do; trigger and retry need a schedule").choices(JOB_ACTIONS).default(
+      new Argument("[action]", "what to do; trigger, retry and dismiss need a schedule").choices(JOB_ACTIONS).default(
         "list",
       ).argParser(parseAction),
     )
