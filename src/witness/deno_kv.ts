@@ -28,8 +28,9 @@ export type { DenoKvAtomic, DenoKvClient } from "./deno_kv/client.ts";
  *
  * @param client An open `Deno.Kv`, that of `@deno/kv`, the path of a file, or the `https://` URL of a KV Connect
  * server, whose token is in the variable `DENO_KV_ACCESS_TOKEN`. A path or URL may follow `denokv:`. The type allows
- * `undefined` so that a variable of the environment fits.
- * @param options The driver, and whether and where the members of one machine prove each other's ends.
+ * `undefined` so that you can pass an environment variable.
+ * @param options The `driver`, and `proofs` and `directory`, by which members on one machine detect each other's
+ * crashes.
  * @returns The value for the option `witness`.
  * @throws {TypeError | RangeError} If `client` is none of these or is `:memory:`, or the URL or an option is invalid.
  *

@@ -42,10 +42,10 @@ export interface MongodbOptions extends StoreOptions {
  * call.
  *
  * @param client A `mongodb://` or `mongodb+srv://` URL, or a `MongoClient` or `Db` of the package `mongodb` from
- * version 6 on, or an open connection of Mongoose. The type allows `undefined` so that a variable of the environment
- * fits.
- * @param options Where the records are, the driver, and whether and where the members of one machine prove each other's
- * ends.
+ * version 6 on, or an open connection of Mongoose. The type allows `undefined` so that you can pass an environment
+ * variable.
+ * @param options Where the records are, the `driver`, and `proofs` and `directory`, by which members on one machine
+ * detect each other's crashes.
  * @returns The value for the option `witness`.
  * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.
  *

@@ -43,8 +43,9 @@ export interface MysqlTableOptions {
  *
  * @param client A `mysql://` or `mariadb://` URL, or a pool or connection of `mysql2` or `mysql2/promise`. A client
  * only lends its settings, so its transactions and its queue do not affect the witness. The type allows `undefined` so
- * that a variable of the environment fits.
- * @param options The table, the driver, and whether and where the members of one machine prove each other's ends.
+ * that you can pass an environment variable.
+ * @param options The table, the `driver`, and `proofs` and `directory`, by which members on one machine detect each
+ * other's crashes.
  * @returns The value for the option `witness`.
  * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.
  *

@@ -27,8 +27,9 @@ export type { IoredisClient, NodeRedisClient, RedisClient } from "./redis/client
  * TLS, a secret or the place of the records are refused, such as `tls` and `keyPrefix`. The rest are ignored.
  *
  * @param client A `redis://` or `rediss://` URL, or a client of the package `ioredis`, or of `redis` from version 4 on.
- * A client may still be connecting. The type allows `undefined` so that a variable of the environment fits.
- * @param options The driver, and whether and where the members of one machine prove each other's ends.
+ * A client may still be connecting. The type allows `undefined` so that you can pass an environment variable.
+ * @param options The `driver`, and `proofs` and `directory`, by which members on one machine detect each other's
+ * crashes.
  * @returns The value for the option `witness`.
  * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.
  *

@@ -42,9 +42,9 @@ export interface S3Options extends StoreOptions {
  * for R2.
  *
  * @param client A URL such as `s3://BUCKET/PREFIX?region=eu-west-1`, or an `S3Client` from version 3.700 on. The type
- * allows `undefined` so that a variable of the environment fits.
- * @param options A client's bucket and prefix, the driver, and whether and where the members of one machine prove each
- * other's ends.
+ * allows `undefined` so that you can pass an environment variable.
+ * @param options A client's bucket and prefix, the `driver`, and `proofs` and `directory`, by which members on one
+ * machine detect each other's crashes.
  * @returns The value for the option `witness`.
  * @throws {TypeError | RangeError} If `client` is none of these, or the URL or an option is invalid.
  *

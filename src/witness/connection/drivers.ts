@@ -16,7 +16,7 @@ import type { StoreUrl } from "./store_url.ts";
 export type Load = (name: string) => Promise<unknown>;
 
 /**
- * Returns the way to connect with the runtime's own driver, or else the first installed one, if any. Throws a
+ * Returns a function to connect with the runtime's own driver, or else the first installed one, if any. Throws a
  * WitnessError if that one is switched off or broken.
  */
 export async function findDriver(
@@ -54,7 +54,7 @@ export function lackOfDriver(kind: StoreUrl["kind"]): string {
   return `Cannot use ${prefix} URLs without the npm package ${packages.map((name) => `"${name}"`).join(" or ")}.`;
 }
 
-/** Returns the way to connect with an imported package, or throws a TypeError if it is no driver of this store. */
+/** Returns a function to connect with an imported package, or throws a TypeError if it is no driver of this store. */
 export function throughDriver(kind: StoreUrl["kind"], module: unknown): Connect {
   const connect = STORE_KINDS[kind].through(exportsOf(module));
   if (connect !== undefined) return withEitherPassword(connect);

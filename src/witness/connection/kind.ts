@@ -39,7 +39,7 @@ export interface StoreKind {
    * Validates the options `schema` and `table`, or throws a TypeError or RangeError. Absent if the store takes neither.
    */
   readTable?(options: TableOptions): TableOptions;
-  /** Returns the way to connect with the exports of a package, or undefined if they are no driver of this store. */
+  /** Returns a function to connect with the exports of a package, or undefined if they are no driver of this store. */
   through(driver: unknown): Connect | undefined;
   /**
    * Whether a driver's error is one that retrying cannot cure: a refused login, a missing right or an unknown database.

@@ -62,7 +62,7 @@ export interface Connector<Opened = Link> {
  */
 export type OnDestination = (destination: string | undefined) => void;
 
-/** Returns the connector for a URL. The options are validated. */
+/** Returns the connector for a URL. The options must be validated. */
 export type Connect = (url: StoreUrl, options: TableOptions, onDestination?: OnDestination) => Connector;
 
 /** A client that reports its failures as events. */

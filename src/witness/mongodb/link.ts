@@ -48,7 +48,7 @@ export function throughMongodb({ MongoClient }: MongodbDriver): Connect {
     );
 }
 
-/** Returns the connector whose clients come from `create`. The options are validated. */
+/** Returns the connector whose clients come from `create`. The options must be validated. */
 export function mongodbConnector(
   create: (connectingTime: number) => OwnMongoClient,
   { schema, table }: TableOptions,

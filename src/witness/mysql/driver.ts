@@ -62,7 +62,7 @@ const SESSION_SETTINGS = {
   typeCast: true,
 } as const;
 
-/** Returns the way to connect to the server of a URL. */
+/** Returns a function to connect to the server of a URL. */
 export function mysqlUrlSource(driver: MysqlDriver, url: StoreUrl): OpenSession {
   const { host = bareHost(url.host) || "localhost", allowPublicKeyRetrieval, enableCleartextPlugin } = url.parameters;
   const port = url.port ?? 3306;

@@ -66,7 +66,7 @@ const UNPARSED = { getTypeParser: () => (value: unknown): unknown => value };
 
 const transactionStatus = new WeakMap<Connection, string>();
 
-/** Returns the way to run statements through the application's client, or throws a TypeError. */
+/** Returns a function to run statements through the application's client, or throws a TypeError. */
 export function sharedQueries(client: PostgresClient): OpenQuery {
   const flaw = flawOf(client);
   if (flaw !== undefined) {

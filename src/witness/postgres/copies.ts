@@ -88,7 +88,7 @@ async function answering(open: OpenQuery, owner: Owner): Promise<Query> {
   return query;
 }
 
-/** Returns the way to open a connection like the client's, or the reason why there is none. */
+/** Returns a function to open a connection like the client's, or the reason why there is none. */
 async function copierOf(client: PostgresClient, driver: unknown): Promise<OpenQuery | string> {
   if (isPgPool(client)) return (owner) => copyPgPool(client, owner);
   const { options } = Object(client);

@@ -56,7 +56,7 @@ const CONNECTING = { maxWait: 5000, interval: 20 };
  */
 const SENDING_STATES = ["wait", "end"];
 
-/** Returns the way to run scripts through `client`, or throws a TypeError. */
+/** Returns a function to run scripts through `client`, or throws a TypeError. */
 export function evaluateThrough(client: RedisClient): Evaluate {
   if (hasMethods(client, "eval", "defineCommand") && "status" in client) {
     return async (script, key, values, signal) => {
