@@ -75,8 +75,9 @@ const SEARCH_TIME = 40_000;
 const SEARCH_PAUSE = { first: 100, longest: 1000 } as const;
 
 /**
- * The `ip:port` to bind. Rejects with a SourceError that lists what was compared, unless exactly one candidate is this
- * machine. If that may only be a matter of time, it warns and searches again first.
+ * Returns the `ip:port` to bind. Unless exactly one candidate is this machine, it rejects with a SourceError that lists
+ * what was compared. If a late DNS record or interface could be the cause, it first warns and keeps searching for
+ * `searchTime`.
  */
 export async function findSource(search: SourceSearch, options: FindOptions): Promise<string> {
   const { signal, log, searchTime = SEARCH_TIME, network = THIS_MACHINE } = options;
@@ -124,7 +125,7 @@ async function searchOnce(
   if (matches.length !== 1) {
     const count = matches.length === 0 ? 'none of "peers" is' : `${matches.length} of "peers" are`;
     const text = missText(`${name === undefined ? count : '"source" is not'} this machine`, candidates, hosts);
-    // A name that resolves may still have the address of the container that this one replaces.
+    // Retry even if every name resolves, since DNS may still give the address of the container that this one replaces.
     const hasNames = candidates.some(({ entry }) => entry.kind === "name");
     return { text, mayPass: matches.length === 0 && (hasNames || isOffline(hosts)) };
   }

@@ -32,7 +32,7 @@ export class NamedPeer {
   failures = 0;
   /** The canonical `ip:port` selected from `#answers`. */
   #found: string | undefined;
-  /** When the address was selected. */
+  /** When the address was selected, in monotonic ms. */
   #since = 0;
   #answers: readonly string[] = [];
   #warnedOfMany = false;
@@ -83,7 +83,8 @@ export class NamedPeer {
     const found = addressesOf(answers, this.address.port, source);
     if (found.length === 0) throw new Error(`No IP address among ${answers.length} answers`);
     const isReachable = (address: string): boolean => address.startsWith("[") === source.startsWith("[");
-    // A and AAAA records are separate queries, and one may fail alone.
+    // Keep the old addresses if the new answer has none in this member's IP family. A and AAAA records are separate
+    // queries, and one of them may have failed.
     if (this.#answers.some(isReachable) && !found.some(isReachable)) {
       throw new Error("It has no address of this member's IP family any more");
     }

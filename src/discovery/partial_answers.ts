@@ -25,7 +25,7 @@ export class PartialAnswers {
   /** For each known address, how many counted replies have lacked it since the last one that had it. */
   readonly #misses = new Map<string, number>();
   #last: ReadonlySet<string> = new Set();
-  /** How many more repeats of the last reply are put down to a cache. */
+  /** How many more repeats of the last reply are taken to come from a cache, and so are not counted. */
   #excused = 0;
 
   constructor(isAlive: (address: string) => boolean, clusterSize = Infinity) {

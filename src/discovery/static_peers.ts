@@ -30,7 +30,7 @@ export interface StaticPeersOptions {
 
 /** Default time that an address has to respond, in ms. */
 const FIRST_SIGN = 2000;
-/** Number of liveness checks within that time. */
+/** How often the addresses are checked for a live member during the time that they have to respond. */
 const LOOKS = 4;
 
 /**

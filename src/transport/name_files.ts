@@ -14,7 +14,7 @@ export interface SearchRules {
   readonly ndots: number;
 }
 
-/** A generous cap. Each search domain costs a DNS query. */
+/** The most search domains that are used, because each costs a DNS query. */
 const MOST_DOMAINS = 16;
 const MOST_DOTS = 15;
 

@@ -201,7 +201,7 @@ class UdpDatagram implements Datagram {
         if (attempts > 1 && UNDELIVERED.has(error?.code ?? "")) this.#send(datagram, target, attempts - 1);
       });
     } catch {
-      // The protocol treats it like any other lost datagram.
+      // A failed send counts as a lost datagram, which the protocol tolerates.
     }
   }
 

@@ -15,7 +15,8 @@ export type { MongodbClient, MongodbDatabase } from "./mongodb/client.ts";
 /** Options for {@linkcode mongodb}. All members of a cluster need the same database and collection. */
 export interface MongodbOptions extends StoreOptions {
   /**
-   * The database of the records. It does not change where the login is checked. A `Db` takes no other name.
+   * The database of the records. It does not change the database against which the login is checked. With a `Db`, it
+   * must be left out or be that database's name.
    *
    * @default The one in the URL, or else the driver's default, "test"
    */

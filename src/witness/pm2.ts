@@ -9,7 +9,7 @@ import { DEFAULTS } from "../base/limits.ts";
 import { isGranted } from "../base/permission.ts";
 import type { Attachment } from "../host/seams.ts";
 
-/** https://pm2.keymetrics.io/docs/usage/signals-clean-restart/ */
+/** PM2's default `kill_timeout` in ms. See https://pm2.keymetrics.io/docs/usage/signals-clean-restart/ */
 const PM2_KILL_TIMEOUT = 1600;
 /**
  * How many times its `timeout` a member may need to close: one to wait for its work (the default `patience`), three for
@@ -34,7 +34,10 @@ export function killTimeoutToWarnOf(settings: object, needed: number): number | 
   return allowed;
 }
 
-/** Warns if this process runs under PM2 with too short a `kill_timeout`. Jobs that come later add no warning. */
+/**
+ * Warns if this process runs under PM2 with too short a `kill_timeout`. The warning covers jobs too, so a member that
+ * starts jobs later is not warned again.
+ */
 export function warnOfKillTimeout({ settings = {}, timeout, warn }: Attachment): void {
   const needed = Math.ceil(TIMEOUTS_TO_CLOSE * timeout);
   const allowed = killTimeoutToWarnOf(settings, needed);

@@ -40,7 +40,7 @@ export function storeWitness<Client extends object>(
   onClient: (client: Client) => () => Connector | Promise<Connector>,
   urlOf?: (client: Client) => StoreUrl,
 ): Witness {
-  // An unset variable gives undefined.
+  // Treat undefined as a missing URL, because it usually comes from an environment variable that is not set.
   const isUrl = given === undefined || typeof given === "string" || given instanceof URL;
   if (isUrl) return urlWitness(kind, given, options);
   return withProofs(clientWitness(given, urlOf?.(given) ?? { kind }, options, onClient(given)), options, false);

@@ -10,5 +10,7 @@ export function threadEntry(): string {
   return new URL(`./thread_main${url.slice(url.lastIndexOf("."))}`, url).href;
 }
 
-/** Never called. It adds the thread's module to the module graph. */
+/**
+ * Never called. The import makes Deno and bundlers include the thread's module, which is otherwise only named by a URL.
+ */
 export const threadModule = (): Promise<unknown> => import("./thread_main.ts");

@@ -48,7 +48,7 @@ export async function loadDriver(kind: StoreUrl["kind"], load: Load = importDesp
   );
 }
 
-/** Says that no driver is installed. */
+/** Returns the message that no driver for this store is installed. */
 export function lackOfDriver(kind: StoreUrl["kind"]): string {
   const { prefixes: [prefix], packages } = STORE_KINDS[kind];
   return `Cannot use ${prefix} URLs without the npm package ${packages.map((name) => `"${name}"`).join(" or ")}.`;
@@ -81,7 +81,7 @@ function withEitherPassword(connect: Connect): Connect {
   };
 }
 
-/** A CommonJS package's exports are the default export. */
+/** Returns a module's exports. Those of an imported CommonJS package are under `default`. */
 export function exportsOf(module: unknown): unknown {
   return Object(module).default ?? module;
 }

@@ -10,12 +10,15 @@ import { STORE_KINDS, titleOf } from "./kinds.ts";
 import { reasonOf } from "./reason.ts";
 import type { StoreUrl } from "./store_url.ts";
 
-/** Redis quotes the arguments of a command that it does not know, which may be AUTH or HELLO. */
+/** The part of a Redis error that quotes an unknown command's arguments. With AUTH or HELLO, they hold the password. */
 const QUOTED_ARGUMENTS = /, with args beginning with:.*/su;
 /** Where a driver's error keeps the command, the client or the URL that has the password. */
 const LOGIN_FIELDS = ["command", "client", "input"];
 
-/** Returns the error for a failed call. Its cause is the driver's error, which loses whatever may hold the password. */
+/**
+ * Returns the error for a failed call. Its cause is the driver's error, stripped of anything that may hold the
+ * password.
+ */
 export function storeFailure(url: StoreUrl, cause: unknown): Error {
   const reason = masked(reasonOf(cause));
   const remedy = STORE_KINDS[url.kind].remedy?.(url, reason);

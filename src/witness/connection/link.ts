@@ -51,7 +51,7 @@ export interface Connector<Opened = Link> {
   open(owner: Owner): Opened | Promise<Opened>;
   /** If this error carries the server's request for a pause, such as `Retry-After`, returns its ms. Otherwise 0. */
   retryAfter?(error: unknown): number;
-  /** Returns a warning for the start of a member, if there is one. */
+  /** Returns a warning about the setup, if there is one. It is logged when a member starts. */
   advice?(): string | undefined | Promise<string | undefined>;
 }
 
@@ -85,7 +85,7 @@ export const CONNECTING_TIME = 5000;
  * has stopped by the time that the pool drops the connection.
  */
 export const STATEMENT_TIME = 5000;
-/** How long a driver has to say goodbye to its server, in ms. */
+/** How long a driver gets to close a connection cleanly, in ms. */
 export const CLOSING_TIME = 25;
 
 /**

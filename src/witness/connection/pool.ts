@@ -83,7 +83,10 @@ export class Pool {
   readonly #backoff: Backoff;
   readonly #queue = new CallQueue();
   readonly #pauses = new ServerPauses();
-  /** Bounds the pool's own retries after a lock. The caller of any other failure decides whether to try again. */
+  /**
+   * Limits the pool's own retries of calls that failed on a lock. It retries no other failure: that is up to the
+   * caller.
+   */
   readonly #lockRetries = new SharedBackoff();
   /**
    * The keys whose calls go to the lane "blocked", because a call for them was overdue and then failed. A key is

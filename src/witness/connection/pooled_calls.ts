@@ -32,7 +32,7 @@ export interface PooledStore<Opened> {
   load(): Connector<Opened> | Promise<Connector<Opened>>;
   /** Whether an error is a refusal that retrying cannot cure, such as a wrong password. */
   isDenial(error: unknown): boolean;
-  /** Returns the error that the caller gets. */
+  /** Turns a driver's error into the error that the caller gets. */
   explain?(error: unknown): unknown;
   /** The priority of a call that does not specify one. */
   readonly priority: Priority;
@@ -76,7 +76,7 @@ export class PooledCalls<Opened extends PoolLink> {
     this.#loaded?.pool.close();
   }
 
-  /** Counts a member as a user until it closes. */
+  /** Registers a member until it closes, loads the driver, and gives the member the warnings so far. */
   async join(member: StoreUser): Promise<void> {
     const known = this.#members.get(member.signal);
     this.#members.set(member.signal, { denials: new WarningLimiter(EVERY_TEN_MINUTES), ...known, ...member });

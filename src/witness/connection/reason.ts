@@ -6,7 +6,7 @@
 
 import { codeOf } from "../../base/error_code.ts";
 
-/** OpenSSL puts its reason between codes and a place in its source, and ends with a line break. */
+/** Matches an OpenSSL error, and captures the readable reason between its codes and its source location. */
 const OPENSSL_ERROR = /\b[\dA-F]+:error:[\dA-F]+:SSL routines:\w*:([^:\n]+):.*\n?/gu;
 
 /**

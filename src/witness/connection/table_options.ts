@@ -31,7 +31,7 @@ export interface TableOptions {
 /** The names of the {@linkcode TableOptions}. */
 export const TABLE_OPTIONS: readonly string[] = ["schema", "table"];
 
-/** Postgres would cut a longer name short. */
+/** The longest name in bytes. Postgres would silently truncate a longer one. */
 const NAME_BYTES = 63;
 
 /** Returns the two validated options and ignores all others, or throws a TypeError or RangeError. */

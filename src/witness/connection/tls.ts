@@ -16,7 +16,7 @@ type UrlParameters = StoreUrl["parameters"];
 export const TLS_PARAMETER = /^(?:ssl\w*|uselibpqcompat)$/u;
 
 const PLAIN_MODES = ["disable", "false", "0"];
-/** With these, libpq checks a certificate only against the file in `sslrootcert`. */
+/** The modes in which libpq checks the server's certificate only if `sslrootcert` gives an authority. */
 const UNCHECKED_MODES = ["allow", "prefer", "require", "no-verify"];
 
 /**

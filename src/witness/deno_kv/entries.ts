@@ -63,7 +63,7 @@ async function readEntry(kv: DenoKvClient, key: string): Promise<TextEntry> {
   try {
     if (ArrayBuffer.isView(value)) return { text: KV_DECODER.decode(value as Uint8Array), versionstamp };
   } catch {
-    // These bytes are no text.
+    // The bytes are not UTF-8, so fall through to the error below.
   }
   throw new TypeError(`the key ["${KV_NAMESPACE}", ${describe(key)}] holds something else, which is left as it is`);
 }
@@ -80,7 +80,8 @@ async function swapEntry(
   signal: AbortSignal,
 ): Promise<boolean> {
   const path = [KV_NAMESPACE, key];
-  // A string would be stored in V8's format, which an older V8 cannot read: Node 20 fails on what Deno has written.
+  // Store bytes. A string would be stored in V8's format, which an older V8 cannot read: Node 20 fails on what Deno
+  // wrote.
   const bytes = utf8Of(next, "text");
   for (let mayBeStored = false;;) {
     const { text, versionstamp } = await readEntry(kv, key);

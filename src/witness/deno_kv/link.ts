@@ -16,7 +16,7 @@ import { fileRisk, nameRisk } from "./sharing.ts";
 
 type OpenKv = DenoKvClient & { close(): void };
 
-/** The namespace `Deno`, which ignores the options, or the package `@deno/kv`. */
+/** What opens a database: the global `Deno`, whose `openKv` ignores `options`, or the package `@deno/kv`. */
 export interface KvDriver {
   openKv(location: string, options: object): Promise<OpenKv>;
 }
@@ -47,7 +47,7 @@ export function kvConnector(driver: KvDriver, url: StoreUrl): Connector {
 
 async function openDatabase(driver: KvDriver, { database }: StoreUrl, signal: AbortSignal): Promise<OpenKv> {
   const fetcher: typeof fetch = (input, init) => fetch(input, { ...init, signal });
-  // In Bun, the package demands a serializer. The records are plain bytes, which never pass through it.
+  // In Bun, `@deno/kv` demands `encodeV8` and `decodeV8`. They are never called, because the records are plain bytes.
   const options = { maxRetries: 0, fetcher, encodeV8: ignore, decodeV8: ignore };
   try {
     return await whenUnlocked(signal, () => driver.openKv(database, options));

@@ -12,7 +12,7 @@ import { serverUrlIn, type StoreUrl } from "../connection/store_url.ts";
 
 /** How the URLs of Deno KV begin. */
 export const KV_SCHEME = "denokv:";
-/** Where both clients look for the token of a server. */
+/** The environment variable from which Deno and `@deno/kv` read a server's access token. */
 export const KV_TOKEN_VARIABLE = "DENO_KV_ACCESS_TOKEN";
 
 /** Turns what `Deno.openKv` takes into a URL of this store. An empty text stays empty. */

@@ -19,7 +19,7 @@ import { sharingWarning } from "../connection/link.ts";
 const NETWORK_TYPES = [0x6969, 0xff534d42, 0xfe534d42, 0x00c36400];
 /** Where `Deno.openKv()` puts a database without a path. */
 const DEFAULT_KV_FILE = /\/location_data\/[\da-f]+\/kv\.sqlite3$/u;
-/** One word, or a name with dots that a path may follow. */
+/** Matches a path that looks like a host: a single word, or a name with dots that a path may follow. */
 const LIKE_HOST = /^(?:[\w-]+$|(?:localhost|\[[\da-f:.]+\]|[\w-]+(?:\.[\w-]+)+\.?)(?:\/|$))/iu;
 const LIKE_KV_FILE = /\.(?:db|kv|sqlite)3?$/iu;
 const SHARED_KV = "Use a KV Connect server, or a file on a volume that all containers of one machine share";

@@ -17,7 +17,10 @@ import { Registration, thisMember } from "../proofs/registration.ts";
 import { localEvidence } from "./evidence.ts";
 import { localUpkeep, sweepAtStart } from "./upkeep.ts";
 
-/** Resolves once the member is registered and has been told of the ends so far. Later ends follow until it closes. */
+/**
+ * Registers the member, and tells it through `attachment.onEnds` which other members have ended. After this resolves,
+ * further ends are reported until the member closes. `isOutlived` says that its lease may be in use after its own end.
+ */
 export async function attach(folder: Folder, attachment: Attachment, isOutlived: boolean): ReturnType<Attach> {
   const { id, signal } = attachment;
   if (signal.aborted) return;
@@ -32,7 +35,7 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
     );
   }
 
-  // Of two members that register and then list, at least one sees the other.
+  // List only after registering. Of two members that start together, at least one then sees the other.
   const listOthers = async (): Promise<Entry[]> => (await listEntries(folder.path)).filter((e) => e.place !== id);
   const others = await listOthers();
   const evidence = localEvidence(folder.path, self);

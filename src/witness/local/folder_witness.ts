@@ -14,9 +14,9 @@ import { readText, swapText } from "./versions.ts";
 
 /** Returns the witness for a validated directory. */
 export function folderWitness(directory: string | undefined): Witness {
-  // A member repeats a write that is slow. On a disk the copy cannot overtake the original, and its fsync would delay
-  // all other writes. So a copy waits until the earlier copies have ended or were aborted. If one of them has
-  // succeeded, the copy finds another text than it expects, and writes nothing.
+  // A member repeats a write that is slow. On a disk the repetition cannot finish before the original, and its fsync
+  // would delay all other writes. So writes of the same text run one at a time. If an earlier one has succeeded, the
+  // next does not find the text that it expects, and writes nothing.
   const copies = new Semaphore(1);
   return {
     adaptiveOutage: true,

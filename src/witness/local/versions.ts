@@ -59,7 +59,7 @@ export async function swapText(
   next: string,
   signal: AbortSignal,
 ): Promise<boolean> {
-  // Each further round means that another writer has succeeded.
+  // The loop repeats only if another writer has succeeded meanwhile, so some writer always makes progress.
   while (await readText(folder, signal) === expected) {
     const draft = join(folder, DRAFT_PREFIX + randomUUID());
     try {

@@ -56,7 +56,7 @@ export const MONGODB_KIND: StoreKind = {
   isDenial(error) {
     const { code, name, message } = Object(error);
     if (name !== "MongoServerError") return false;
-    // Atlas has one code for all errors of its own.
+    // Atlas uses one code for all errors of its own, so only the message shows whether it refused a login or a right.
     if (code === MONGODB_CODES.atlasRefusal) return /bad auth|not allowed/iu.test(message);
     return code === MONGODB_CODES.unauthorized || code === MONGODB_CODES.authenticationFailed;
   },

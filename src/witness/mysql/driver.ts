@@ -31,7 +31,7 @@ export interface MysqlSession {
   query(sql: string): Promise<unknown>;
 }
 
-/** Connects. */
+/** Opens a session. */
 export type OpenSession = (owner: Owner) => Promise<MysqlSession>;
 
 interface DriverConnection {

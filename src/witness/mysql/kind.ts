@@ -30,7 +30,8 @@ export const MYSQL_KIND: StoreKind = {
   readUrl: mysqlUrlIn,
   readTable: readMysqlTable,
   through(driver) {
-    // The packages `mysql` and `mariadb` have a createPool too.
+    // Test for `clearParserCache` to recognize mysql2, because the packages `mysql` and `mariadb` have `createPool`
+    // too.
     if (!hasMethods(driver, "createPool", "clearParserCache")) return undefined;
     return (url, options) => mysqlConnector(mysqlUrlSource(driver as MysqlDriver, url), url.database, options);
   },

@@ -14,7 +14,7 @@ import type { MysqlSession, OpenSession } from "./driver.ts";
 import { statementTag } from "../connection/hung_writes.ts";
 import { guardWrites, prepareSession } from "./server.ts";
 
-/** Binary columns have no collation, which could ignore case or trailing blanks. */
+/** The table's definition. The columns are binary, because a collation could ignore case or trailing blanks. */
 const MYSQL_COLUMNS = "(`key` VARBINARY(767) NOT NULL PRIMARY KEY, `value` BLOB NOT NULL) ENGINE=InnoDB";
 /** What SHOW CREATE TABLE must show of a table that someone else has made. */
 const MYSQL_LAYOUT = [

@@ -13,7 +13,7 @@ import { type Link, LockedError } from "../connection/link.ts";
 import { SQLSTATE } from "./errors.ts";
 import type { Action, Wanted } from "./statements.ts";
 
-/** The most calls in one statement, and about the most characters. */
+/** The limits of one statement. The call that crosses the limit on characters is still included. */
 const BATCH_SIZE = { calls: 500, characters: 1_000_000 } as const;
 /**
  * The SQLSTATEs after which a batch is split in halves and sent again. Each proves that the statement had no effect,

@@ -92,7 +92,8 @@ async function answering(open: OpenQuery, owner: Owner): Promise<Query> {
 async function copierOf(client: PostgresClient, driver: unknown): Promise<OpenQuery | string> {
   if (isPgPool(client)) return (owner) => copyPgPool(client, owner);
   const { options } = Object(client);
-  // The package `postgres` takes options that have `shared` as they are, without parsing them again.
+  // Only an instance of the package `postgres` is left to copy. Its parsed options have the field `shared`, and the
+  // package accepts such options as they are, without parsing them again.
   if (typeof client !== "function" || options?.shared === undefined) {
     return hasMethods(client, "escapeLiteral") ? "it was given a single Client" : "it cannot copy this kind of pool";
   }

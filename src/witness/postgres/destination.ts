@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import type { Socket } from "node:net";
 
-/** What a client of `pg` shows of its way to the server. A mock may lack any of it. */
+/** The fields of a `pg` client that show where it connects. A mock may lack any of them. */
 export interface ClientInternals {
   readonly host?: string;
   readonly ssl?: unknown;
@@ -30,7 +30,7 @@ export function destinationOf(
   if (socket.remoteAddress === undefined || login === undefined) return undefined;
   // A proxy may choose the server by the host name in the TLS handshake.
   const server = [socket.remoteAddress, socket.remotePort, client.host, client.ssl];
-  // A patch of these methods can change the session after the login, as with SET ROLE.
+  // Include the source of these methods, because an application's patch can change the session, as with SET ROLE.
   const code = [pool.connect, client.connect, client.query].map(String);
   try {
     const text = JSON.stringify([server, login.user, login.database, login.options, code]);

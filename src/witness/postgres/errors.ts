@@ -25,7 +25,7 @@ export const SQLSTATE = {
 
 const NEEDS_PRIMARY = "connect the witness to the primary, because a replica's answers can be out of date";
 
-/** Says that the table was created where migration tools look. */
+/** The warning that the table was created in the schema `public`, where migration tools will notice it. */
 export const FALLBACK_WARNING: string =
   `The witness's table was created as ${nameOf(RELEASED)}, because this Postgres role ` +
   "may not create a schema. Migration tools may then refuse a first migration, skip it, or drop the table. Move it " +

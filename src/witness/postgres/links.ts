@@ -16,7 +16,7 @@ export interface PgDriver {
   readonly Pool: new (options: object) => PgPool;
 }
 
-/** The modes to which `uselibpqcompat` gives the weaker meaning of libpq. */
+/** The values of `sslmode` that check less if the URL has `uselibpqcompat=true`, which gives them libpq's meaning. */
 const LIBPQ_MODES = ["prefer", "require", "verify-ca"];
 
 /** Connects with the package `pg`. */
@@ -84,7 +84,7 @@ function connectionStringOf({ user, password, host, port, database, parameters }
   const encode = encodeURIComponent;
   const login = user === "" && password === "" ? "" : `${encode(user)}:${encode(password)}@`;
   const server = `${host.startsWith("[") ? host : encode(host)}${port === undefined ? "" : `:${port}`}`;
-  // The server would refuse Prisma's `schema`.
+  // Leave out Prisma's `schema`, which the server would refuse, and the TLS parameters, which are passed as options.
   const query = Object.entries(parameters).filter(([name]) => name !== "schema" && !TLS_PARAMETER.test(name))
     .map(([name, value]) => `${name}=${encode(value)}`).join("&");
   return `postgres://${login}${server}/${encodeURI(database)}${query === "" ? "" : `?${query}`}`;

@@ -41,7 +41,7 @@ export function isPgPool(client: unknown): client is PgPool {
     typeof Client?.prototype?.unref === "function";
 }
 
-/** How the server lists a connection that the application has given no name. */
+/** The `application_name` of the witness's connection, unless the application has set one. */
 export const APPLICATION_NAME = "democracy";
 
 /** The options of a pool that keeps one connection, and lets the process end. */

@@ -24,7 +24,7 @@ export interface Wanted {
 /** Limits the waits for a lock until the transaction ends. */
 const LOCK_LIMIT = "set_config('lock_timeout', '500ms', true)";
 
-/** Makes this one commit wait for the disk, even where the default is not to. */
+/** Turns `synchronous_commit` on for this transaction if it is off, so that a crash cannot undo a confirmed write. */
 const DURABLY = "CASE current_setting('synchronous_commit') " +
   "WHEN 'off' THEN set_config('synchronous_commit', 'on', true) ELSE 'on' END";
 

@@ -51,7 +51,8 @@ export function tableConnector(
         (await query(limited(sql), [], owner.closed))?.[0];
       const table = new Table(query, plan, check, async (name) => {
         if (name === plan.fallback) owner.warn(FALLBACK_WARNING);
-        // A server that only speaks the protocol of Postgres may lack these catalogs.
+        // Ignore a failure, because a server that is only compatible with Postgres may lack the catalogs that this
+        // reads.
         const warnings = await warningsAbout(definitionsFor(name), ask).catch(ignore);
         for (const each of warnings?.always ?? []) owner.warn(each);
         keyWarning = warnings?.withKey;

@@ -78,7 +78,7 @@ function listMounts(): Mount[] {
   return mountsIn(optional({ name: "read", path: MOUNTS }, () => readFileSync(MOUNTS, "utf8")) ?? "");
 }
 
-/** As makedev(3), for the 12 and 20 bits that Linux uses. */
+/** Builds a device number as makedev(3) does, for Linux's 12 bits of major and 20 bits of minor number. */
 function deviceOf(major: bigint, minor: bigint): bigint {
   return (minor & 0xffn) | (major << 8n) | ((minor >> 8n) << 20n);
 }

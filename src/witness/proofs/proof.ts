@@ -37,7 +37,7 @@ export type Finding = Socket | "ended" | "unknown" | "unwatchable";
 export interface Survey {
   /** Those whose members have certainly ended. */
   readonly proved: readonly Entry[];
-  /** Those whose end can never be proved here. */
+  /** Those whose end this member can never prove, because it cannot trust their sockets. */
   readonly unprovable: readonly Entry[];
 }
 
@@ -50,7 +50,7 @@ export async function knock(evidence: Evidence, entry: Entry): Promise<Finding> 
   return isRefusalProof(evidence.folder, entry) && await evidence.isWatchable(entry) ? "ended" : "unknown";
 }
 
-/** Looks once at each entry. */
+/** Checks each entry once for a proof of its end. */
 export async function survey(evidence: Evidence, entries: readonly Entry[]): Promise<Survey> {
   const look = async (entry: Entry): Promise<Finding> => {
     const finding = await evidence.isListedAsEnded(entry) ? "ended" : await knock(evidence, entry);

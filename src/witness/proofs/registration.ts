@@ -24,7 +24,7 @@ import { listenAt, probe } from "./sockets.ts";
 /** The most connections that are accepted at once. A member beyond this limit is disconnected, and retries later. */
 const MOST_INCOMING = 256;
 
-/** Describes the member of an attachment. `isOutlived` says that its lease may be in use after its end. */
+/** Returns the facts for this member's entry. `isOutlived` says that its lease may be in use after it has ended. */
 export function thisMember({ id, timeout }: Attachment, isOutlived: boolean): Member {
   // A member in a worker thread counts as outlived, because other threads may still act on its lease after it ends.
   return { place: id, timeout, pid: process.pid, isOutlived: isOutlived || !isOnMainThread(), ...thisMachine() };

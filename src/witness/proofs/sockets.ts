@@ -42,7 +42,8 @@ export async function listenAt(folder: string, name: string, accept: (socket: So
   const bound = `${randomBytes(8).toString("hex")}.new`;
   const server = createServer((socket) => accept(inBackground(socket))).on("error", () => {});
   try {
-    // Without `exclusive`, the primary of node:cluster would hold the socket.
+    // Without `exclusive`, the primary process of node:cluster would own the socket, and keep it open after this one
+    // ends.
     await withAddress(folder, bound, (path) => once(server.listen({ path, exclusive: true }), "listening"));
     await chmod(join(folder, bound), PRIVATE_FILE);
     await rename(join(folder, bound), join(folder, name));

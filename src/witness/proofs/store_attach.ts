@@ -35,7 +35,7 @@ export const STORES_SECTION = "stores";
 export interface ProofSettings {
   /** The option `directory`, already validated. */
   readonly directory: string | undefined;
-  /** Whether a member's lease may be in use after its end. */
+  /** Whether a member's lease may still be in use after the member has ended, as by a child process. */
   readonly isOutlived: boolean;
 }
 
@@ -46,8 +46,9 @@ export interface Presence {
 }
 
 /**
- * Resolves once the member has been told of the ends so far. Later ends follow until it closes. Resolves with undefined
- * or rejects if there can be no proofs here.
+ * Registers the member, and tells it through `attachment.onEnds` which other members have ended. After this resolves,
+ * further ends are reported until the member closes. Resolves with undefined, or rejects, if this machine or directory
+ * cannot give proofs.
  */
 export async function attachNearby(
   attachment: Attachment,

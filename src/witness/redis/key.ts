@@ -69,7 +69,7 @@ function risksIn(info: string): string[] {
   const field = (name: string): string | undefined => new RegExp(`^${name}:([\\w-]+)`, "mu").exec(info)?.[1];
   const policy = field("maxmemory_policy");
   const risks: string[] = [];
-  // The volatile policies evict only keys that expire.
+  // Only the allkeys policies matter. The volatile ones evict only keys that expire, and the record never does.
   if (policy?.startsWith("allkeys-") && field("maxmemory") !== "0") {
     risks.push(
       `Redis may evict the witness's record, because its maxmemory-policy is ${policy}, and so leave the cluster ` +

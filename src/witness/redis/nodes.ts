@@ -23,7 +23,7 @@ interface OwnIoredis extends IoredisClient, Emitter {
 
 interface OwnNodeRedis extends NodeRedisClient, Emitter {
   connect(): Promise<unknown>;
-  /** Since version 4.2. */
+  /** Missing before version 4.2 of the package. */
   unref?(): void;
   /** Replaces `disconnect` from version 5 on. */
   destroy?(): unknown;

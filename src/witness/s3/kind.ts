@@ -109,7 +109,8 @@ function s3Config({ user, password, parameters }: StoreUrl, connectionTimeout: n
   };
   const config: Record<string, unknown> = {
     requestHandler: { connectionTimeout, httpsAgent },
-    // Some compatible stores refuse the default checksums. The signature covers the body.
+    // Some compatible stores refuse the SDK's default checksums. They are not needed, since the signature covers the
+    // body.
     requestChecksumCalculation: "WHEN_REQUIRED",
     responseChecksumValidation: "WHEN_REQUIRED",
   };
@@ -117,7 +118,7 @@ function s3Config({ user, password, parameters }: StoreUrl, connectionTimeout: n
     config.endpoint = withScheme(endpoint);
     // Most stores with a custom endpoint have no regions, and no DNS name for each bucket.
     config.region = optionalVariable("AWS_REGION") || "us-east-1";
-    // R2 refuses Amazon's regions, which the variable may hold for other services.
+    // Cloudflare R2 refuses Amazon's regions, and AWS_REGION may be set to one for the application's other services.
     if (/\.r2\.cloudflarestorage\.com\b/iu.test(endpoint)) config.region = "auto";
     config.forcePathStyle = true;
   }

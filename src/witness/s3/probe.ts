@@ -10,12 +10,15 @@ import { sleep } from "../../base/waits.ts";
 import { ignore } from "../connection/link.ts";
 import type { Bucket, S3Object, WriteCondition } from "./bucket.ts";
 
-/** No record has this name, because theirs end in a hash. */
+/** The object that the test writes. It cannot collide with a record, because their names end in a hash. */
 const PROBE_OBJECT = "probe";
 const PROBE_TEXT = "@polis/democracy checks conditional writes on this object.\n";
 const WRONG_ETAG = `"${"0".repeat(32)}"`;
 
-/** Ceph's gateway is reported to send an ETag in quotes, and to match it only without them. */
+/**
+ * The forms of an ETag that the test tries. Ceph's gateway is reported to send it in quotes, but to match it only
+ * without.
+ */
 const ETAG_FORMS = ["unchanged", "unquoted"] as const;
 
 /** How a store wants an ETag in `If-Match`. */
