@@ -18,7 +18,8 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 export const DURATION = "a duration like 500ms, 10s or 1m30s, or a number of ms";
 
 /**
- * Parses a duration (`500`, `500ms`, `1m30s`, `1.5h`, `5 s` or `10 seconds`) into ms. Returns undefined if it is invalid.
+ * Parses a duration (`500`, `500ms`, `1m30s`, `1.5h`, `5 s` or `10 seconds`) into ms. Returns undefined if the text is
+ * invalid.
  *
  * @example
  * ```ts

@@ -63,7 +63,7 @@ export const BOUNDS = {
   maxPacketSize: 65_507,
   /** `outage` must span at least this many timeouts. Otherwise leases would run out between two reads of the record. */
   minTimeoutsPerOutage: 3,
-  /** The name of a machine, which may be that of a node in Kubernetes. */
+  /** Maximum size of a machine's name. It fits the name of a Kubernetes node. */
   maxMachineBytes: 253,
   /** A day. */
   maxOutage: 86_400_000,
@@ -210,13 +210,13 @@ export const LIMITS = {
   endedProcesses: 1024,
   /** How long a call to the witness or a store of jobs may take, unless `timeout` is longer. */
   storeCallTimeout: 10_000,
-  /** The connections of one witness object, on all threads together. */
+  /** The most connections that one witness object opens to its store, on all threads together. */
   storeConnections: 4,
   /** How often a cluster reads its record within one outage. */
   readsPerOutage: 6,
   /** Problems remembered to avoid repeating their warnings. */
   recentProblems: 256,
-  /** Senders whose sequence numbers are remembered against replay. */
+  /** Senders whose sequence numbers are remembered in order to detect replayed datagrams. */
   replayWindows: 2048,
   /** How far a datagram may lag behind its sender's newest: ten seconds at 100 datagrams per second. */
   replaySpan: 1024,
@@ -229,7 +229,7 @@ export const LIMITS = {
   cachedAddresses: 4096,
   /** Cached address encodings. */
   encodedAddresses: 2048,
-  /** Cached boot encodings. The same limit applies to short strings. */
+  /** Boots whose wire encoding is cached. The cache of encoded short strings has the same limit. */
   encodedTexts: 4096,
   /** Interned strings decoded from datagrams. */
   internedTexts: 4096,

@@ -40,7 +40,7 @@ export interface KeyFailure {
 
 interface Fault {
   readonly keys: Map<string, KeyFailure>;
-  /** When each budget has room for the next repeat. */
+  /** The earliest time at which each budget allows another repeat. Reads and swaps are counted separately. */
   readonly repeatsAt: Record<"earlier" | "latest", Record<Action, number>>;
   /** The time at which the newest failing key first failed. */
   latestSince: number;

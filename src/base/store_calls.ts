@@ -36,7 +36,7 @@ export interface StoreUser {
   readonly key?: string;
   /** The longest lease that this member can have, in ms. */
   readonly timeout: number;
-  /** Aborts once the member has closed or failed. It will never vote again by then, and has no lease. */
+  /** Aborts once the member has closed or failed. By then the member holds no lease, and will never vote again. */
   readonly signal: AbortSignal;
   warn(message: string): void;
   /** Called with the reason if the store rejects the credentials or denies a permission. The calls are rate-limited. */

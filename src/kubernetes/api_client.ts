@@ -1,5 +1,6 @@
 /**
- * A minimal Kubernetes API client for discovery, leases and the leader's Service. It supports JSON requests and watches.
+ * A minimal Kubernetes API client for discovery, Leases and the Service that points at the leader. It supports JSON
+ * requests and watches.
  *
  * The official `@kubernetes/client-node` would add 68 packages and 71 MB for these few operations, and the HTTP library
  * of its version 2.0 does not load in Node 20.
@@ -50,7 +51,10 @@ const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 /** The statuses with which a working server says that an object is missing or has changed. */
 const VERDICTS: readonly number[] = [404, 409, 422];
 
-/** Talks to one API server, as one service account. Requests share a pool, and each watch has a connection of its own. */
+/**
+ * Talks to one API server, as one service account. Requests share a pool of connections, and each watch has a
+ * connection of its own.
+ */
 export class ApiClient {
   readonly #server: URL;
   readonly #calls: PooledCalls<ApiLink>;

@@ -89,8 +89,8 @@ export class ApiLink implements PoolLink {
         rejectUnauthorized: true,
         ...(isIPv6(this.#hostname) ? { checkServerIdentity: (_, peer) => checkAddress(this.#hostname, peer) } : {}),
         agent: this.#agent,
-        // Use a DNS lookup that neither blocks a thread nor delays the exit of the process. An IP address needs no
-        // lookup, and Deno 2.6 rejects the `lookup` option, so it is passed only for a host name.
+        // For a host name, use a DNS lookup that neither blocks a thread nor delays the exit of the process. For an IP
+        // address, leave the `lookup` option out: it is not needed, and Deno 2.6 rejects it.
         ...(isIP(this.#hostname) ? {} : { lookup: lookupBy(signal) }),
         headers: headersOf(token, method, payload),
       }, (response) => {

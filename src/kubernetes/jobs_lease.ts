@@ -14,7 +14,10 @@ import { LONGEST_NAME } from "./limits.ts";
  */
 const JOBS_SUFFIX = ".jobs";
 
-/** Returns the default name of the jobs' Lease, given that of the voters' Lease or the Service. */
+/**
+ * Returns the default name of the jobs' Lease: `name` followed by `.jobs`. `name` is that of the members' main Lease or
+ * of their Service. If the result would be too long, the end of `name` is replaced with a hash.
+ */
 export function jobsLeaseOf(name: string): string {
   if (name.length + JOBS_SUFFIX.length <= LONGEST_NAME) return `${name}${JOBS_SUFFIX}`;
   const end = `${createHash("sha256").update(name).digest("hex").slice(0, 16)}${JOBS_SUFFIX}`;

@@ -7,7 +7,7 @@
 
 const PREFIX = "democracy.polis";
 
-/** Names this package as the manager of the leader's EndpointSlice. */
+/** The name by which this package identifies itself as the manager of the EndpointSlice that points at the leader. */
 export const MANAGER: string = PREFIX;
 /** Lease annotation: the last minted token. On the leader's EndpointSlice, the token of the leader that wrote it. */
 export const TOKEN: string = `${PREFIX}/token`;

@@ -100,7 +100,8 @@ function waitAfter(error: unknown, options: ListWatchOptions, state: State, back
     state.version = undefined;
     return backoff.failures === 0 ? backoff.next() / 10 : backoff.next();
   }
-  // 504 says that the version is ahead of the server's, as after a restore of etcd.
+  // List again if the server cannot resume from our resource version. A 504 means that the version is ahead of the
+  // server's, as after a restore of etcd.
   if (hasStatus(error, 400, 504)) state.version = undefined;
   if (!state.hasWarned) {
     state.hasWarned = true;

@@ -31,8 +31,9 @@ type Given = {
 const UID = /^[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/u;
 
 /**
- * Returns the options of a member with a witness, or undefined if none is chosen. `lease` is the default Lease, which has
- * the Service's name. Throws a TypeError or RangeError if a setting is invalid or conflicts with the witness.
+ * Returns the options of a member with a witness, or undefined if none is chosen. `lease` describes the Lease to use
+ * unless the settings name another. Throws a TypeError or RangeError if a setting is invalid or conflicts with the
+ * witness.
  */
 export function podWitness(
   given: Given,

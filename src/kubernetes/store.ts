@@ -30,9 +30,9 @@ export interface KubernetesStoreOptions extends ApiOptions {
 const KUBERNETES_STORE_OPTIONS = ["name", "namespace", ...API_OPTIONS];
 
 /**
- * Records jobs in a Lease, for a cluster with fixed voters. A member with `kubernetes({ witness: true })` needs no store.
- * The first job creates the Lease. The pods need `get`, `create` and `update` on its name, which
- * `democracy manifests --jobs-lease` grants. Create one store for all jobs of a process, so that their writes are batched.
+ * Records jobs in a Lease, for a cluster with fixed voters. A member with `kubernetes({ witness: true })` needs no
+ * store. The first job creates the Lease. The pods need `get`, `create` and `update` on its name, which `democracy
+ * manifests --jobs-lease` grants. Create one store for all jobs of a process, so that their writes are batched.
  *
  * @param options The Lease and how to reach the API server.
  * @returns A value for the option `store` of `runOnce` and `schedule`.

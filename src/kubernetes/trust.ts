@@ -1,6 +1,6 @@
 /**
- * Trusts each authority in a pod's `ca.crt`, as client-go does. By default, Node and Bun trust only a chain that ends in
- * a root, and a cluster's authority may be an intermediate one.
+ * Trusts each certificate authority in a pod's `ca.crt`, as client-go does. By default, Node and Bun trust only a chain
+ * that ends in a root, but a cluster's authority may be an intermediate one.
  *
  * @module
  */
@@ -15,7 +15,10 @@ export interface Trust {
 }
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/gu;
-/** OpenSSL's trust settings for "may identify servers", in DER. `openssl x509 -addtrust serverAuth` appends the same. */
+/**
+ * OpenSSL's trust settings for "may identify servers", in DER. These are the bytes that `openssl x509 -addtrust
+ * serverAuth` appends to a certificate.
+ */
 const TRUSTED_FOR_SERVERS = Buffer.from("300c300a06082b06010505070301", "hex");
 
 /** Returns the options that accept a server only if one of the authorities in this PEM text has signed it. */

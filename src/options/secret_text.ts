@@ -24,7 +24,7 @@ export function isComment(line: string): boolean {
  * Parses one secret per line, ignoring a byte order mark, trailing whitespace, empty lines and comments. The first
  * secret encrypts, and all can decrypt. `origin` names the text in errors.
  *
- * @throws {TypeError} If a line may or may not be a secret. The message gives its number, never its contents.
+ * @throws {TypeError} If it is unclear whether a line is a secret. The message gives its number, never its contents.
  *
  * @example
  * ```ts

@@ -81,7 +81,10 @@ export function readWitnessSettings(
   };
 }
 
-/** Returns the long and the short outage. `given` is the option and `cap` the former lock's duration, in ms. */
+/**
+ * Returns the long and the short outage, in ms. `given` is the option `outage`. `cap` is the upper limit that the lock
+ * of a rollout's old pods imposes (see former_lock.ts), or Infinity.
+ */
 function outagesOf(
   given: number | undefined,
   { timeout, cap, losesRecords }: { readonly timeout: number; readonly cap: number; readonly losesRecords: boolean },

@@ -1,5 +1,6 @@
 /**
- * Reads `formerLock`, as people type it in the option, in `DEMOCRACY_FORMER_LOCK` or after `--former-lock`.
+ * Parses and checks the setting `formerLock`, which comes from the option, `DEMOCRACY_FORMER_LOCK` or `--former-lock`.
+ * It names the lock by which the old pods of a rollout elect their leader.
  *
  * @module
  */
@@ -9,7 +10,7 @@ import { describe } from "../../base/errors.ts";
 import { cleaned } from "../../base/typed_text.ts";
 import { isName } from "../environment.ts";
 
-/** A former lock: the object by which the old pods of a rollout elect their leader. See former_lock.ts. */
+/** The parsed setting. former_lock.ts explains how the members use the lock. */
 export interface LockChoice {
   readonly kind: "lease" | "endpoints";
   readonly name: string;

@@ -42,7 +42,9 @@ export function podLeaderService(given: Given, variables: Environment, pod: PodI
   return observedBy((member) => new LeaderRoute({ client, name, pod: endpoint }, member));
 }
 
-/** Returns the name of the former lock, if it is Endpoints in the pod's namespace. */
+/**
+ * Returns the name of the old pods' lock (`formerLock`), if that lock is an Endpoints object in this pod's namespace.
+ */
 function lockedEndpoints({ formerLock }: Given, variables: Environment, pod: PodIdentity): string | undefined {
   const text = formerLock ?? textOf(variables, "DEMOCRACY_FORMER_LOCK");
   if (text === undefined) return undefined;

@@ -6,10 +6,10 @@
 
 import type { LockChoice } from "../former_lock/choice.ts";
 
-/** The kinds of NetworkPolicy, named after the policies that the namespace already has. */
+/** Which NetworkPolicy to generate, if any. Each choice describes the policies that the namespace already has. */
 export const NETWORK_POLICIES = ["none", "open-namespace", "default-deny-ingress", "default-deny-all"] as const;
 
-/** Who replaces the pods after a change: the workload's controller, or whoever evicts them. */
+/** How pods get a changed template: the controller replaces them ("rolling"), or each waits until it is deleted. */
 export const UPDATE_STRATEGIES = ["rolling", "on-delete"] as const;
 
 /** Application-specific manifest settings. */

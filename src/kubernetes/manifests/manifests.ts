@@ -1,7 +1,7 @@
 /**
- * The objects that an application with an election needs in a cluster, built from the classes of `kubernetes-models` and
- * validated by them. Only `democracy manifests` loads this module. That package is optional, because it is larger than
- * all other dependencies together.
+ * Generates the Kubernetes objects that an application with an election needs. The classes of `kubernetes-models` build
+ * and validate them. That package is an optional dependency, because it is larger than all others together, and only
+ * `democracy manifests` loads this module.
  *
  * @module
  */
@@ -138,7 +138,10 @@ function roleAndBinding(
   ];
 }
 
-/** Returns an empty Lease. Pods could create it, but this way kustomize renames it and `kubectl delete -f` removes it. */
+/**
+ * Returns an empty Lease for the fencing tokens. The pods could create it themselves, but as a manifest it is renamed
+ * by kustomize and removed by `kubectl delete -f`.
+ */
 function lease(options: ManifestOptions, name: string): Manifest {
   return new Lease({ metadata: metadataOf(options, name) });
 }
