@@ -1,7 +1,7 @@
 /**
  * `deno task build:npm`: packs the npm package into `./npm`: one module for each thread, types, and a manifest.
  *
- * `--dnt` generates the types with dnt, as a release does. That needs JSR.
+ * With `--dnt`, as in a release, dnt first transforms the sources into the modules and types. That needs JSR.
  *
  * `--in-place` also copies the generated files into the root, where the root's `package.json` expects them. npm runs
  * that when it installs from git.
@@ -13,23 +13,15 @@ import { cpSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { lockFolder } from "../tests/support/harness/cache.ts";
 import { mustRun, ROOT } from "../tests/support/harness/process.ts";
 import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
-import { NPM } from "./npm/runtimes.ts";
+import { NESTED, NPM } from "./npm/runtimes.ts";
 import { bundle } from "./npm/bundle.ts";
-import { buildDeclarations, copyDeclarations, type TypesTool } from "./npm/declarations.ts";
+import { copyDeclarations } from "./npm/declarations.ts";
+import { withDnt } from "./npm/dnt.ts";
 import { copyDocuments } from "./npm/documents.ts";
 import { writeForwarders } from "./npm/forwarders.ts";
+import { type Transform, withDenoPack } from "./npm/modules.ts";
 import { writePolyfill } from "./npm/old_node.ts";
-import {
-  BUILT,
-  CODE,
-  type Config,
-  findRepository,
-  INLINED,
-  LICENSES,
-  manifestOf,
-  rangesOf,
-  readConfig,
-} from "./npm/manifest.ts";
+import { BUILT, CODE, findRepository, INLINED, LICENSES, manifestOf, readConfig } from "./npm/manifest.ts";
 
 /** Where packages are built; not in version control. */
 export const OUTPUT: string = `${ROOT}/npm`;
@@ -39,9 +31,6 @@ const BUILDER = `${OUTPUT}/builder`;
 /** The files and folders that determine the package's code. */
 const SOURCES = ["deno.json", "mod.ts", "src", "scripts/build_npm.ts", "scripts/npm"];
 
-/** An npm that runs this build passes its own flags down, in the environment. */
-const NESTED = ["--global=false", "--location=project", "--dry-run=false", "--package-lock-only=false"];
-
 async function emptied(path: string): Promise<void> {
   try {
     await Deno.remove(path, { recursive: true });
@@ -49,15 +38,6 @@ async function emptied(path: string): Promise<void> {
     if (!(error instanceof Deno.errors.NotFound)) throw error;
   }
   await Deno.mkdir(path, { recursive: true });
-}
-
-/** Installs the packages to inline and returns their directory. */
-async function fetchInlined(config: Config): Promise<string> {
-  const packages = Object.entries(rangesOf(config, INLINED)).map(([name, range]) => `${name}@${range}`);
-  const flags = ["--prefix", BUILDER, "--no-save", "--no-fund", "--no-audit", "--no-package-lock", "--ignore-scripts"];
-  const pin = config.minimumDependencyAge === undefined ? [] : [`--before=${config.minimumDependencyAge}`];
-  await mustRun(NPM, ["install", ...flags, ...pin, ...NESTED, ...packages], { cwd: BUILDER });
-  return `${BUILDER}/node_modules`;
 }
 
 /** Collects the required attributions and licenses of inlined packages. */
@@ -79,21 +59,21 @@ async function tarballPath(): Promise<string> {
 }
 
 /** Builds the package; resolves to the path of its tarball. */
-export async function buildNpm(types: TypesTool = "deno pack"): Promise<string> {
+export async function buildNpm(transform: Transform = withDenoPack): Promise<string> {
   const [config, repository] = await Promise.all([readConfig(), findRepository()]);
   const tarball = await tarballPath();
   await Promise.all([PACKAGE, BUILDER].map(emptied));
   // An interrupted build must not look current, and `npm/*.tgz` must name one version.
   for (const name of readdirSync(OUTPUT)) if (name.endsWith(".tgz")) rmSync(`${OUTPUT}/${name}`);
-  await copyDeclarations(await buildDeclarations(types, config, BUILDER), config, PACKAGE);
-  const packages = await fetchInlined(config);
-  await bundle(config.exports, packages, `${PACKAGE}/${CODE}`);
+  const modules = await transform(config, BUILDER);
+  await copyDeclarations(modules.declarations, config, PACKAGE);
+  await bundle(config.exports, modules, `${PACKAGE}/${CODE}`);
   await writePolyfill(config, `${PACKAGE}/${CODE}`);
   await writeForwarders(config, PACKAGE);
-  await Deno.writeTextFile(`${PACKAGE}/${LICENSES}`, await licensesIn(packages));
+  await Deno.writeTextFile(`${PACKAGE}/${LICENSES}`, await licensesIn(modules.packages));
   const manifest = manifestOf(config, repository);
   await Deno.writeTextFile(`${PACKAGE}/package.json`, JSON.stringify(manifest, null, 2) + "\n");
-  await copyDocuments(PACKAGE);
+  await copyDocuments(PACKAGE, repository);
   await mustRun(NPM, ["pack", ...NESTED, "--pack-destination", OUTPUT], { cwd: PACKAGE });
   const { size } = await Deno.stat(tarball);
   console.log(`build:npm: ${tarball} (${(size / 1024).toFixed(1)} KiB)`);
@@ -135,5 +115,5 @@ function parse(args: readonly string[]): { help: boolean; dnt: boolean; inPlace:
 if (import.meta.main) {
   const wanted = readWanted(parse, Deno.args, "Usage: deno task build:npm [--dnt | --in-place]");
   if (typeof wanted === "number") Deno.exit(wanted);
-  await (wanted.inPlace ? buildInPlace() : buildNpm(wanted.dnt ? "dnt" : "deno pack"));
+  await (wanted.inPlace ? buildInPlace() : buildNpm(wanted.dnt ? withDnt : withDenoPack));
 }

@@ -1,34 +1,41 @@
 /**
  * `deno task release`: validates a release and builds the npm package with dnt. `--publish` then sends it to npm and JSR.
  * `--dry-run` runs only the offline checks and builds nothing. `--tag v1.2.3` gives the tag that triggered the release.
+ * `--tarball FILE` takes a package that dnt has already built, so that the workflow publishes the file that it tested.
  *
  * @module
  */
 
+import { resolve } from "node:path";
 import { outdatedFiles } from "./build_manifest.ts";
 import { buildNpm } from "./build_npm.ts";
 import { capture, ROOT } from "../tests/support/harness/process.ts";
+import { withDnt } from "./npm/dnt.ts";
 import { findRepository, readConfig } from "./npm/manifest.ts";
 import { NPM } from "./npm/runtimes.ts";
-import { type Candidate, obstaclesOf } from "./release/checks.ts";
+import { type Candidate, obstaclesOf, whyNotPackage } from "./release/checks.ts";
 import { stageJsr } from "./release/jsr.ts";
 import { publish, type Run } from "./release/publish.ts";
 import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
 
-const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3]";
+const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3] [--tarball FILE]";
 
 interface Wanted {
   readonly help: boolean;
   readonly dryRun: boolean;
   readonly publishes: boolean;
   readonly tag: string | undefined;
+  readonly tarball: string | undefined;
 }
 
 function parse(args: readonly string[]): Wanted {
-  const given = new Arguments("release", args, ["--dry-run", "--publish"], ["--tag"]);
+  const given = new Arguments("release", args, ["--dry-run", "--publish"], ["--tag", "--tarball"]);
   const [dryRun, publishes] = [given.has("--dry-run"), given.has("--publish")];
   if (dryRun && publishes) throw given.error("--dry-run and --publish exclude each other");
-  return { help: given.help, dryRun, publishes, tag: given.text("--tag") };
+  const file = given.text("--tarball");
+  // npm would take a relative path such as `npm/a.tgz` for a repository on GitHub.
+  const tarball = file === undefined ? undefined : resolve(file);
+  return { help: given.help, dryRun, publishes, tag: given.text("--tag"), tarball };
 }
 
 async function candidate(tag: string | undefined): Promise<Candidate> {
@@ -44,9 +51,12 @@ async function candidate(tag: string | undefined): Promise<Candidate> {
   };
 }
 
-async function release({ dryRun, publishes, tag }: Wanted): Promise<number> {
+async function release({ dryRun, publishes, tag, tarball: built }: Wanted): Promise<number> {
   const wanted = await candidate(tag);
   const obstacles = [...obstaclesOf(wanted)];
+  const config = await readConfig();
+  const wrong = built === undefined ? undefined : await whyNotPackage(built, config);
+  if (wrong !== undefined) obstacles.push(wrong);
   const published = await capture(Deno.execPath(), ["publish", "--dry-run", "--allow-dirty"]);
   if (!published.ok) obstacles.push(`"deno publish --dry-run" failed:\n${published.stderr}`);
   for (const obstacle of obstacles) console.error(`release: ${obstacle}`);
@@ -56,15 +66,14 @@ async function release({ dryRun, publishes, tag }: Wanted): Promise<number> {
   }
   console.log(`release: ${wanted.version} from ${wanted.repository} is ready`);
   if (dryRun) return 0;
-  const tarball = await buildNpm("dnt");
+  const tarball = built ?? await buildNpm(withDnt);
   if (!publishes) return 0;
-  const hasToken = Boolean(Deno.env.get("NODE_AUTH_TOKEN"));
   using jsr = await stageJsr();
   // CI hides newer versions from npm, but this must see the one that it has just published.
   const env = { npm_config_before: "" };
   const run: Run = (program, args) =>
     program === "npm" ? capture(NPM, args, { env }) : capture(Deno.execPath(), args, { cwd: jsr.cwd });
-  await publish({ ...await readConfig(), tarball, hasToken }, run);
+  await publish({ ...config, tarball }, run);
   console.log(`release: ${wanted.version} is on npm and JSR`);
   return 0;
 }

@@ -28,6 +28,7 @@ jobs:
           - { job: quick, node: "24" }
           - { job: slow, node: "24" }
           - { job: npm, node: "20" }
+          - { job: dnt, node: "24" }
           - { job: runtimes, node: "24" }
     uses: ./.github/workflows/job.yml
     with:

@@ -39,3 +39,12 @@ jobs:
         run: sudo env "PATH=$PATH" STD_LOG=jsr:@std/log@0.224.14 bash .ci/run "$JOB"
       - if: runner.os != 'Linux'
         run: bash .ci/run "$JOB"
+      - name: Keep the tested package for a release
+        if: inputs.job == 'dnt'
+        uses: actions/upload-artifact@v4
+        with:
+          name: npm-package
+          path: npm/*.tgz
+          if-no-files-found: error
+          # A second run of the job replaces the file of the first.
+          overwrite: true

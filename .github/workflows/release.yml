@@ -1,7 +1,7 @@
 name: Release
 
 # A tag `v1.2.3` publishes version 1.2.3 to npm and then to JSR. If the job fails between the two, run it again.
-# The API reference then goes to GitHub Pages.
+# The API reference then goes to GitHub Pages. npm trusts this file by its name: see CONTRIBUTING.md.
 on:
   push:
     tags: ["v*"]
@@ -31,10 +31,12 @@ jobs:
           registry-url: https://registry.npmjs.org
       # Trusted publishing needs npm 11.5.1 or newer.
       - run: npm install --global npm@11.19.1
-      - run: bash .ci/deno task release --publish --tag "$GITHUB_REF_NAME"
-        env:
-          # Only the first version needs it.
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+      # The job `dnt` of ci.yml has built and tested this file.
+      - uses: actions/download-artifact@v4
+        with:
+          name: npm-package
+          path: npm
+      - run: bash .ci/deno task release --publish --tag "$GITHUB_REF_NAME" --tarball npm/*.tgz
 
   reference:
     needs: publish

@@ -12,6 +12,8 @@
  * - The companion entry points. They import the library's exports from it and share some chunks with each other.
  * - A CommonJS form of the library and of each companion.
  *
+ * The build names each module by its source, such as `src/worker/entry.ts`, also when it bundles dnt's output.
+ *
  * @module
  */
 
@@ -22,13 +24,13 @@ import { BUILTINS } from "./builtins.ts";
 import { IN_EMBEDDED_THREAD, loadersOf, LOOP, LOOP_FOOTER, WITNESS_THREADS } from "./loaders.ts";
 import { commonJsForm } from "./commonjs.ts";
 import { DEPENDENCIES, fileOf, INLINED, OPTIONAL_PEERS, POLYFILL } from "./manifest.ts";
+import type { Modules } from "./modules.ts";
 import { POLYFILL_TEXT } from "./old_node.ts";
 
 const GUARD = { file: "guard.mjs", source: "src/cli/exec/guard.ts" };
 const UNMAPPED = fileOf("./testing");
 
 const COMMON = {
-  absWorkingDir: ROOT,
   bundle: true,
   platform: "node",
   format: "esm",
@@ -49,7 +51,6 @@ const THREAD = { ...LIBRARY, minifyIdentifiers: true, plugins: [BUILTINS] } sati
 const WITNESS_THREAD = { ...LIBRARY, sourcemap: false, banner: { js: `import "./${POLYFILL}.js";` } };
 const SCRIPT = {
   ...THREAD,
-  entryPoints: { [LOOP.name]: LOOP.source },
   format: "cjs",
   outExtension: { ".js": ".cjs" },
   banner: { js: `"use strict";${POLYFILL_TEXT}` },
@@ -63,25 +64,36 @@ const GUARD_ENTRY_TEXT = `
 /** With a literal name, which an application's bundler can follow. */
 const NEST_LOADER_TEXT = 'export const loadCore = () => import("@nestjs/core");';
 
-/** Replaces the contents of modules, given by root-relative path. */
-function replacing(texts: Readonly<Record<string, string>>): Plugin {
+/** Returns the path that a source, or a relative import of one, has among the modules. */
+function moduleOf({ extension }: Modules, source: string): string {
+  return source.replace(/\.ts$/, extension);
+}
+
+/** Returns the options that every bundle of these modules has. */
+function optionsOf({ code, packages }: Modules) {
+  return { ...COMMON, absWorkingDir: code, nodePaths: [packages] } satisfies BuildOptions;
+}
+
+/** Replaces the contents of modules. The keys, and the imports in the texts, are paths from the root. */
+function replacing(modules: Modules, texts: Readonly<Record<string, string>>): Plugin {
   return {
     name: "replacing",
     setup({ onLoad }) {
-      for (const [path, contents] of Object.entries(texts)) {
-        const filter = new RegExp(`/${path}$`.replaceAll(".", "\\.").replaceAll("/", "[\\\\/]"));
-        onLoad({ filter, namespace: "file" }, () => ({ contents, loader: "js", resolveDir: ROOT }));
+      for (const [source, text] of Object.entries(texts)) {
+        const contents = text.replaceAll(/(?<= from ")\.[^"]*/g, (imported) => moduleOf(modules, imported));
+        const filter = new RegExp(`/${moduleOf(modules, source)}$`.replaceAll(".", "\\.").replaceAll("/", "[\\\\/]"));
+        onLoad({ filter, namespace: "file" }, () => ({ contents, loader: "js", resolveDir: modules.code }));
       }
     },
   };
 }
 
-/** Returns the values that a module re-exports, by source path. */
-export function sharedNames(text: string): Map<string, string[]> {
+/** Returns the values that a module re-exports, by the path of their own module. `folder` is where it lies. */
+export function sharedNames(text: string, folder: string): Map<string, string[]> {
   const shared = new Map<string, string[]>();
   for (const [, names = "", path = ""] of text.matchAll(/^export \{([^}]*)\} from "(\.[^"]*)"/gm)) {
     const values = names.split(",").map((name) => name.trim()).filter((name) => /^[A-Z]\w*$/i.test(name));
-    if (values.length > 0) shared.set(resolve(ROOT, path), values);
+    if (values.length > 0) shared.set(resolve(folder, path), values);
   }
   return shared;
 }
@@ -90,7 +102,7 @@ export function sharedNames(text: string): Map<string, string[]> {
  * Imports the library's exports from its bundle, so that each class exists once and `instanceof` works across entry
  * points.
  */
-function sharing(shared: ReadonlyMap<string, readonly string[]>): Plugin {
+function sharing({ code }: Modules, shared: ReadonlyMap<string, readonly string[]>): Plugin {
   const library = `./${fileOf(".")}`;
   return {
     name: "sharing",
@@ -101,15 +113,15 @@ function sharing(shared: ReadonlyMap<string, readonly string[]>): Plugin {
         if (namespace === "shared") return { path, external: true, sideEffects };
         const target = resolve(dirname(importer), path);
         // esbuild writes this path into the package.
-        const portable = relative(ROOT, target).replaceAll(sep, "/");
+        const portable = relative(code, target).replaceAll(sep, "/");
         return shared.has(target) ? { path: portable, namespace: "shared", sideEffects } : undefined;
       });
       onResolve({ filter: /\?own$/ }, ({ path }) => ({ path: path.slice(0, -"?own".length), sideEffects }));
       onLoad({ filter: /./, namespace: "shared" }, ({ path }) => ({
         // An explicit export takes precedence over `export *`.
-        contents: `export * from ${JSON.stringify(`${resolve(ROOT, path)}?own`)};
-          export { ${shared.get(resolve(ROOT, path))?.join(", ")} } from "${library}";`,
-        resolveDir: ROOT,
+        contents: `export * from ${JSON.stringify(`${resolve(code, path)}?own`)};
+          export { ${shared.get(resolve(code, path))?.join(", ")} } from "${library}";`,
+        resolveDir: code,
       }));
     },
   };
@@ -134,59 +146,77 @@ const INLINING: Plugin = {
   },
 };
 
-async function loopText(): Promise<string> {
-  const { outputFiles } = await build({ ...COMMON, ...SCRIPT, sourcemap: false });
+function loopOptionsOf(modules: Modules) {
+  const entryPoints = { [LOOP.name]: moduleOf(modules, LOOP.source) };
+  return { ...optionsOf(modules), ...SCRIPT, entryPoints } satisfies BuildOptions;
+}
+
+async function loopText(modules: Modules): Promise<string> {
+  const { outputFiles } = await build({ ...loopOptionsOf(modules), sourcemap: false });
   return outputFiles[0]?.text ?? "";
 }
 
 /** Returns the texts of the witnesses' threads as scripts that import nothing, by name. */
-async function witnessScripts(): Promise<Record<string, string>> {
-  const plugins = [replacing(IN_EMBEDDED_THREAD), BUILTINS];
-  const options = { ...COMMON, ...THREAD, plugins, format: "iife", sourcemap: false } satisfies BuildOptions;
+async function witnessScripts(modules: Modules): Promise<Record<string, string>> {
+  const plugins = [replacing(modules, IN_EMBEDDED_THREAD), BUILTINS];
+  const options = {
+    ...optionsOf(modules),
+    ...THREAD,
+    plugins,
+    format: "iife",
+    sourcemap: false,
+  } satisfies BuildOptions;
   const texts = Object.entries(WITNESS_THREADS).map(async ([name, at]) => {
-    const entryPoints = [`${at}/thread_main.ts`];
+    const entryPoints = [moduleOf(modules, `${at}/thread_main.ts`)];
     const { outputFiles } = await build({ ...options, entryPoints, define: { "import.meta.url": "undefined" } });
     return [name, `"use strict";${outputFiles[0]!.text}`];
   });
   return Object.fromEntries(await Promise.all(texts));
 }
 
-/** Writes a bundle or its source map. `up` leads from the bundles' folder to the root. */
-async function writeOutput(file: OutputFile, up: string): Promise<void> {
+/** Writes a bundle or its source map. */
+async function writeOutput(file: OutputFile, modules: Modules): Promise<void> {
   const name = basename(file.path);
   if (name === `${UNMAPPED}.map`) return;
-  const text = name === UNMAPPED ? file.text.replace(/^\/\/# sourceMappingURL=.*\n/m, "") : withNearSources(file, up);
+  const text = name === UNMAPPED
+    ? file.text.replace(/^\/\/# sourceMappingURL=.*\n/m, "")
+    : withNearSources(file, modules);
   await Deno.writeTextFile(file.path, text);
 }
 
 /** Rewrites source map paths as if `src` were next to the code, regardless of the package's location. */
-function withNearSources({ path, text }: OutputFile, up: string): string {
+function withNearSources({ path, text }: OutputFile, { sources, code }: Modules): string {
   if (!path.endsWith(".map")) return text;
   const map: { sources: string[] } = JSON.parse(text);
-  return JSON.stringify({ ...map, sources: map.sources.map((each) => each.replace(up, "../")) });
+  // A replaced module has no source map of its own, so its path is in `code`. Inlined packages are below the root.
+  const starts = [sources, code, ROOT].map((folder) => `${relative(dirname(path), folder).replaceAll(sep, "/")}/`);
+  const near = (source: string): string => {
+    const start = starts.find((each) => source.startsWith(each));
+    return start === undefined ? source : `../${source.slice(start.length)}`;
+  };
+  return JSON.stringify({ ...map, sources: map.sources.map(near) });
 }
 
-/**
- * Bundles the entry points into a folder under the root.
- *
- * @param packages The directory in which {@linkcode INLINED} are installed.
- */
+/** Bundles the entry points, which are given by their sources, into a folder under the root. */
 export async function bundle(
   entries: Readonly<Record<string, string>>,
-  packages: string,
+  modules: Modules,
   folder: string,
 ): Promise<void> {
-  const { ".": library = "", "./worker": worker = "", ...companions } = entries;
-  const output = { ...COMMON, nodePaths: [packages], outdir: folder };
-  const entriesOfThreads = replacing({
-    ...loadersOf(await loopText(), await witnessScripts()),
+  const pathOf = (source: string): string => moduleOf(modules, source);
+  const { ".": library = "", "./worker": worker = "", ...companions } = Object.fromEntries(
+    Object.entries(entries).map(([entry, source]) => [entry, pathOf(source)]),
+  );
+  const output = { ...optionsOf(modules), outdir: folder };
+  const entriesOfThreads = replacing(modules, {
+    ...loadersOf(await loopText(modules), await witnessScripts(modules)),
     "src/cli/exec/guard_entry.ts": GUARD_ENTRY_TEXT,
     "src/nestjs/load.ts": NEST_LOADER_TEXT,
   });
   const outExtension = { ".js": ".mjs" };
-  const shared = sharedNames(await Deno.readTextFile(resolve(ROOT, library)));
+  const shared = sharedNames(await Deno.readTextFile(resolve(modules.code, library)), modules.code);
   const named = Object.entries(companions).map(([entry, source]) => [fileOf(entry).replace(/\.js$/, ""), source]);
-  const threads = Object.entries(WITNESS_THREADS).map(([out, at]) => ({ in: `${at}/thread_main.ts`, out }));
+  const threads = Object.entries(WITNESS_THREADS).map(([out, at]) => ({ in: pathOf(`${at}/thread_main.ts`), out }));
   try {
     const built = await Promise.all([
       build({
@@ -196,20 +226,19 @@ export async function bundle(
         plugins: [entriesOfThreads, BUILTINS, INLINING],
       }),
       build({ ...output, entryPoints: { [parse(fileOf("./worker")).name]: worker }, outExtension, ...THREAD }),
-      build({ ...output, ...SCRIPT, footer: { js: LOOP_FOOTER } }),
+      build({ ...output, ...loopOptionsOf(modules), footer: { js: LOOP_FOOTER } }),
       build({ ...output, entryPoints: threads, outExtension, ...WITNESS_THREAD }),
-      build({ ...output, entryPoints: { guard: GUARD.source }, outExtension }),
+      build({ ...output, entryPoints: { guard: pathOf(GUARD.source) }, outExtension }),
       build({
         ...output,
         entryPoints: Object.fromEntries(named),
         splitting: true,
-        plugins: [sharing(shared), entriesOfThreads, INLINING],
+        plugins: [sharing(modules, shared), entriesOfThreads, INLINING],
       }),
     ]);
     await Deno.mkdir(folder, { recursive: true });
-    const up = "../".repeat(folder.slice(ROOT.length).split("/").length - 1);
     const files = built.flatMap(({ outputFiles }) => outputFiles);
-    for (const file of files) await writeOutput(file, up);
+    for (const file of files) await writeOutput(file, modules);
     const entryPoints = files.map(({ path }) => path).filter((path) => path.endsWith(".js"));
     await build({ ...output, ...commonJsForm(), entryPoints, sourcemap: false, write: true });
   } finally {

@@ -1,86 +1,11 @@
 /**
- * Generates the npm package's type declarations. A release uses dnt, which also checks the sources against Node's types.
- * Other builds use `deno pack`, so that they need no registry but npm.
+ * Lays out the npm package's type declarations, which dnt or `deno pack` has generated.
  *
  * @module
  */
 
 import { dirname, posix } from "node:path";
-import { mustRun, ROOT } from "../../tests/support/harness/process.ts";
-import { type Config, manifestOf, TYPES, typesOf } from "./manifest.ts";
-
-/** The tool that generates the declarations. */
-export type TypesTool = "dnt" | "deno pack";
-
-/** dnt's build options, declared here because `@deno/dnt` cannot be resolved everywhere. */
-export interface DntOptions {
-  readonly entryPoints: { name: string; path: string }[];
-  readonly outDir: string;
-  readonly shims: Record<string, boolean>;
-  readonly polyfills: false;
-  readonly importMap: string;
-  readonly scriptModule: false;
-  readonly test: false;
-  readonly skipSourceOutput: true;
-  readonly declaration: "inline";
-  readonly declarationMap: false;
-  readonly typeCheck: "single";
-  readonly compilerOptions: { target: "ES2022"; lib: string[]; noUncheckedIndexedAccess: boolean };
-  readonly package: Pick<ReturnType<typeof manifestOf>, "name" | "version" | "devDependencies">;
-}
-
-interface Dnt {
-  emptyDir(path: string): Promise<void>;
-  build(options: DntOptions): Promise<void>;
-}
-
-/**
- * Returns the dnt options. Polyfills are off: Node needs none, and they would be inserted before the CLI's `#!` line.
- */
-export function dntOptions(config: Config, outDir: string): DntOptions {
-  // dnt uses its own layout. Only its declarations are kept.
-  const { name, version, devDependencies } = manifestOf(config, undefined);
-  return {
-    entryPoints: Object.entries(config.exports).map(([name, path]) => ({ name, path: posix.join(ROOT, path) })),
-    outDir,
-    shims: {},
-    polyfills: false,
-    importMap: `${ROOT}/deno.json`,
-    scriptModule: false,
-    test: false,
-    skipSourceOutput: true,
-    declaration: "inline",
-    declarationMap: false,
-    typeCheck: "single",
-    compilerOptions: { target: "ES2022", lib: ["ESNext", "DOM", "DOM.Iterable"], noUncheckedIndexedAccess: true },
-    package: { name, version, devDependencies },
-  };
-}
-
-async function buildWithDnt(config: Config, folder: string): Promise<string> {
-  const specifier = "@deno/dnt";
-  const dnt: Dnt = await import(specifier).catch((cause) => {
-    throw new Error("Cannot load dnt from JSR. A release needs it; any other build works without --dnt", { cause });
-  });
-  await dnt.emptyDir(folder);
-  await dnt.build(dntOptions(config, folder));
-  return `${folder}/esm`;
-}
-
-async function buildWithDenoPack(folder: string): Promise<string> {
-  await Deno.mkdir(folder, { recursive: true });
-  const packed = `${folder}/packed.tgz`;
-  await mustRun(Deno.execPath(), ["pack", "--allow-dirty", "--no-source-maps", "--output", packed]);
-  // Git for Windows has GNU tar, which takes a drive letter for a host.
-  await mustRun("tar", ["-xzf", "packed.tgz"], { cwd: folder });
-  return `${folder}/package`;
-}
-
-/** Builds the declarations in a folder under the root. Resolves to their directory, which mirrors the source layout. */
-export function buildDeclarations(tool: TypesTool, config: Config, folder: string): Promise<string> {
-  console.log(`build:npm: generating types with ${tool}`);
-  return tool === "dnt" ? buildWithDnt(config, folder) : buildWithDenoPack(folder);
-}
+import { type Config, TYPES, typesOf } from "./manifest.ts";
 
 /**
  * dnt marks a class that has private fields with `#private`, and `deno pack` does not. With the mark, no object of another

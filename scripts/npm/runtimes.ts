@@ -15,6 +15,11 @@ export const INSTALL: readonly string[] = [
   ...["install", "--no-fund", "--no-audit", "--no-package-lock", "--loglevel=error"],
 ];
 
+/** Arguments that undo the flags of an outer npm, which passes them down to a build in the environment. */
+export const NESTED: readonly string[] = [
+  ...["--global=false", "--location=project", "--dry-run=false", "--package-lock-only=false"],
+];
+
 /** A program that runs JavaScript. */
 export interface Runtime {
   readonly name: "Node" | "Bun" | "Deno";

@@ -4,8 +4,10 @@
  * @module
  */
 
+import { basename, dirname } from "node:path";
 import { RELEASES } from "../../tests/releases/releases.ts";
-import { REPOSITORY_VARIABLE } from "../npm/manifest.ts";
+import { capture } from "../../tests/support/harness/process.ts";
+import { type Config, REPOSITORY_VARIABLE } from "../npm/manifest.ts";
 
 /** A release candidate, as read from the files and git. */
 export interface Candidate {
@@ -28,6 +30,18 @@ const VERSION = /^\d+\.\d+\.\d+(-[\da-z.-]+)?$/i;
 export function whyTaken(version: string): string | undefined {
   const release = RELEASES.find((each) => each.version === version);
   return release && `the release ${release.commit} already has the version ${version}: raise "version" in deno.json`;
+}
+
+/** Returns why a tarball is not the npm package of this version, if so. */
+export async function whyNotPackage(
+  tarball: string,
+  config: Pick<Config, "name" | "version">,
+): Promise<string | undefined> {
+  const args = ["-xzOf", basename(tarball), "package/package.json"];
+  const { ok, stdout, stderr } = await capture("tar", args, { cwd: dirname(tarball) });
+  if (!ok) return `cannot read the package ${tarball}: ${stderr.trim()}`;
+  const [found, wanted] = [JSON.parse(stdout), config].map(({ name, version }) => `${name}@${version}`);
+  return found === wanted ? undefined : `${tarball} must hold ${wanted}, got ${found}`;
 }
 
 /** Returns the problems that block the release. */

@@ -1,6 +1,7 @@
 /**
  * Publishes a release to both registries. They cannot change in one step, so everything is rehearsed first, npm goes
- * before JSR, and a second run finishes what a failed one left.
+ * before JSR, and a second run finishes what a failed one left. Neither needs a token: both trust the workflow's identity
+ * on GitHub.
  *
  * @module
  */
@@ -13,8 +14,6 @@ export interface Publication {
   readonly version: string;
   /** The path of the npm package's tarball. */
   readonly tarball: string;
-  /** Whether npm has a token. Without one it relies on trusted publishing. */
-  readonly hasToken: boolean;
 }
 
 /** Runs npm in the root, or Deno in the package for JSR. */
@@ -33,17 +32,18 @@ async function versionsOnNpm(name: string, run: Run): Promise<readonly string[] 
  *
  * @throws {Error} If a step fails. No later step has run then.
  */
-export async function publish({ name, version, tarball, hasToken }: Publication, run: Run): Promise<void> {
+export async function publish({ name, version, tarball }: Publication, run: Run): Promise<void> {
   const versions = await versionsOnNpm(name, run);
-  if (versions === undefined && !hasToken) {
+  if (versions === undefined) {
     throw new Error(
-      `npm does not have ${name} yet, and trusted publishing needs an existing package: set the secret NPM_TOKEN`,
+      `npm does not have ${name} yet, and trusts a workflow only for a package that exists. ` +
+        'Follow "Before the first release" in .github/CONTRIBUTING.md, and run the release again',
     );
   }
   // npm refuses a prerelease without a tag, and "latest" would install it for everybody.
   const toNpm = ["npm", ["publish", tarball, "--tag", version.includes("-") ? "next" : "latest"]] as const;
   const toJsr = ["deno", ["publish"]] as const;
-  const steps = versions?.includes(version) ? [toJsr] : [toNpm, toJsr];
+  const steps = versions.includes(version) ? [toJsr] : [toNpm, toJsr];
   for (const flags of [["--dry-run"], []]) {
     for (const [program, args] of steps) {
       const { ok, stdout, stderr } = await run(program, [...args, ...flags]);

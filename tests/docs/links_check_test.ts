@@ -4,6 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { dirname, relative } from "node:path/posix";
 import { capture, ROOT } from "../support/harness/process.ts";
 import { documentPaths, pagePaths } from "../../scripts/npm/documents.ts";
+import { jsrFiles } from "../../scripts/release/jsr.ts";
 import { examplePaths } from "../examples.ts";
 import { brokenLinks } from "../npm/suite/links.mjs";
 
@@ -39,5 +40,6 @@ Deno.test("the JSR package has every document, and its links resolve", async () 
   const missing = (await documentPaths()).filter((path) => !paths.includes(path));
   assertEquals(missing, [], "add these to publish.include in deno.json");
   assertEquals(paths.filter((path) => path.startsWith("examples/")), []);
-  assertEquals(brokenLinks(paths, read), [], "these links are broken on JSR");
+  const changed = await jsrFiles();
+  assertEquals(brokenLinks(paths, (path) => changed.get(path) ?? read(path)), [], "these links are broken on JSR");
 });

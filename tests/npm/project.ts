@@ -14,8 +14,8 @@ import { installWith } from "../support/harness/packages.ts";
 import { LOOPBACK_ONLY, mustRun, ROOT } from "../support/harness/process.ts";
 import { missingServer, startPostgres, startRedis } from "../support/harness/servers.ts";
 
-/** The packed package. */
-export const TARBALL: string = await currentNpm();
+/** The packed package. `DEMOCRACY_TARBALL` gives the absolute path of one that is already built, such as dnt's. */
+export const TARBALL: string = Deno.env.get("DEMOCRACY_TARBALL") ?? await currentNpm();
 
 /** The files for every runtime. */
 const SUITE = [

@@ -53,7 +53,8 @@ async function checksum(text: string): Promise<string> {
   return `sha256-${new Uint8Array(digest).toHex()}`;
 }
 
-async function published(manifest: Manifest): Promise<Map<string, string>> {
+/** Returns the package's modules and its rewritten pages as JSR stores them, by path with a leading slash. */
+export async function published(manifest: Manifest): Promise<Map<string, string>> {
   const files = new Map<string, string>();
   for (const path of ["mod.ts", ...await Array.fromAsync(sources("src/"))]) {
     files.set(`/${path}`, unfurl(await Deno.readTextFile(new URL(path, ROOT)), manifest.imports));

@@ -1,10 +1,13 @@
-// dnt needs JSR, so only a release runs it. These tests check its options and guard against code that it cannot handle.
+// dnt needs JSR, so only the job `dnt` on GitHub runs it. These tests check its options and guard against code that
+// it cannot handle.
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { outdatedFiles } from "../../scripts/build_manifest.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { ROOT } from "../support/harness/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";
-import { copyDeclarations, dntOptions } from "../../scripts/npm/declarations.ts";
+import { copyDeclarations } from "../../scripts/npm/declarations.ts";
+import { dntOptions } from "../../scripts/npm/dnt.ts";
+import { withExampleLinks } from "../../scripts/npm/documents.ts";
 import { type Config, manifestOf, rangesOf, repositoryPage, TYPES } from "../../scripts/npm/manifest.ts";
 
 const CONFIG: Config & {
@@ -29,15 +32,10 @@ Deno.test("build:npm: polyfills are disabled if the dnt version supports it", ()
   assertEquals(options.importMap, `${ROOT}/deno.json`);
 });
 
-Deno.test("build:npm: dnt is given every entry that is published, and the types of Node", async () => {
-  const { entryPoints, package: described } = dntOptions(CONFIG, "/tmp/out");
+Deno.test("build:npm: dnt is given every entry that is published", async () => {
+  const { entryPoints } = dntOptions(CONFIG, "/tmp/out");
   assertEquals(entryPoints.map(({ name }) => name), Object.keys(CONFIG.exports));
   for (const { path } of entryPoints) assert((await Deno.stat(path)).isFile, path);
-  assertEquals<object>(described, {
-    name: CONFIG.name,
-    version: CONFIG.version,
-    devDependencies: { "@types/node": "^20.19.0" },
-  });
 });
 
 Deno.test("build:npm: no published source asks for import.meta.main, which dnt does not type-check", async () => {
@@ -113,6 +111,19 @@ Deno.test("build:npm: the repository URL is derived from any form of git remote"
   assertEquals<unknown>([homepage, repository, bugs], ["", {}, {}], "the manifest should omit an unknown repository");
 });
 
+Deno.test("build:npm: a link to an example leads to the repository, or else names the file", () => {
+  const others = " [b](b.md#x) [c](https://forge.example/examples/c)";
+  const page = `[an\nexample](../examples/a/b.ts)${others}`;
+  assertEquals(
+    withExampleLinks("docs/a.md", page, REPOSITORY),
+    `[an\nexample](${REPOSITORY}/examples/a/b.ts)${others}`,
+  );
+  assertEquals(
+    withExampleLinks("docs/a.md", page, undefined),
+    `an\nexample (\`examples/a/b.ts\` in the repository)${others}`,
+  );
+});
+
 Deno.test("build:npm: the versions of dependencies come from deno.json", () => {
   const config = { ...CONFIG, imports: { a: "npm:a@^1.2", "@b/c": "npm:@b/c@2", "@d/e/": "npm:/@d/e@^0.0.3/" } };
   assertEquals(rangesOf(config, ["a", "@b/c", "@d/e"]), { a: "^1.2", "@b/c": "2", "@d/e": "^0.0.3" });
@@ -127,7 +138,7 @@ export {
   type Code,
 } from "./src/base/errors.ts";
 `;
-  assertEquals([...sharedNames(text)], [
+  assertEquals([...sharedNames(text, ROOT)], [
     [`${ROOT}/src/api/democracy.ts`, ["Democracy"]],
     [`${ROOT}/src/base/errors.ts`, ["BError"]],
   ]);

@@ -1,8 +1,9 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { capture, ROOT } from "../support/harness/process.ts";
-import { type Candidate, obstaclesOf } from "../../scripts/release/checks.ts";
+import { capture, mustRun, ROOT } from "../support/harness/process.ts";
+import { type Candidate, obstaclesOf, whyNotPackage } from "../../scripts/release/checks.ts";
 import { type Publication, publish } from "../../scripts/release/publish.ts";
 import { filesIn } from "../../scripts/test/groups.ts";
+import { temporaryFolder } from "../repository_copy.ts";
 import { toolTest } from "../tools.ts";
 
 const READY: Candidate = {
@@ -42,15 +43,29 @@ Deno.test("release: each problem is reported with its value", () => {
 Deno.test("release: the task reports what is missing, and exits with 1", async () => {
   const env = { DEMOCRACY_REPOSITORY: "/srv/nowhere" };
   const args = ["run", "--quiet", "-A", "--no-check", `${ROOT}/scripts/release.ts`, "--dry-run", "--tag", "v0.0.0"];
+  args.push("--tarball", "no_such.tgz");
   const { code, stderr } = await capture(Deno.execPath(), args, { env });
   assertEquals(code, 1, stderr);
   assertMatch(stderr, /^release: the tag must be "v\d+\.\d+\.\d+", got "v0\.0\.0"$/m);
   assertMatch(stderr, /^release: the repository URL is unknown/m);
+  assertMatch(stderr, /^release: cannot read the package .*no_such\.tgz/m);
+});
+
+Deno.test("release: a tarball that is already built must have this name and version", async () => {
+  using folder = temporaryFolder();
+  const manifest = { name: "@a/b", version: "1.2.3" };
+  await Deno.mkdir(`${folder.cwd}/package`);
+  await Deno.writeTextFile(`${folder.cwd}/package/package.json`, JSON.stringify(manifest));
+  await mustRun("tar", ["-czf", "b.tgz", "package"], folder);
+  const tarball = `${folder.cwd}/b.tgz`;
+  assertEquals(await whyNotPackage(tarball, manifest), undefined);
+  const wrong = await whyNotPackage(tarball, { ...manifest, version: "1.2.4" });
+  assertEquals(wrong, `${tarball} must hold @a/b@1.2.4, got @a/b@1.2.3`);
 });
 
 /** Publishes with stand-ins for both programs, and appends their commands to `ran`. `failing` is one of them. */
 function rehearse(changes: Partial<Publication>, onNpm: unknown, ran: string[], failing = ""): Promise<void> {
-  const publication = { name: "@a/b", version: "1.2.3", tarball: "b.tgz", hasToken: false, ...changes };
+  const publication = { name: "@a/b", version: "1.2.3", tarball: "b.tgz", ...changes };
   return publish(publication, (program, args) => {
     const command = [program, ...args].join(" ");
     const isView = args[0] === "view";
@@ -75,12 +90,12 @@ Deno.test("publish: both registries are rehearsed, npm goes first, and a second 
   }
 });
 
-Deno.test("publish: a first version needs a token, and a prerelease gets the tag next", async () => {
+Deno.test("publish: nothing is sent until npm has the package, and a prerelease gets the tag next", async () => {
   const ran: string[] = [];
-  await assertRejects(() => rehearse({}, 404, ran), Error, "set the secret NPM_TOKEN");
-  await assertRejects(() => rehearse({ hasToken: true }, 503, ran), Error, "Cannot ask npm");
+  await assertRejects(() => rehearse({}, 404, ran), Error, "Before the first release");
+  await assertRejects(() => rehearse({}, 503, ran), Error, "Cannot ask npm");
   assertEquals(ran, []);
-  await rehearse({ hasToken: true, version: "1.2.3-rc.1" }, 404, ran);
+  await rehearse({ version: "1.2.3-rc.1" }, "0.0.0", ran);
   assertEquals(ran.slice(2), ["npm publish b.tgz --tag next", TO_JSR]);
 });
 

@@ -10,8 +10,7 @@ function anchorsOf(text) {
 }
 
 /**
- * Finds the relative links whose file or heading is missing. No package ships `examples/`, so links into it count only
- * where that folder is present.
+ * Finds the relative links whose file or heading is missing.
  *
  * @param {readonly string[]} paths Every file that a reader has.
  * @param {(path: string) => string} read Returns a file's text.
@@ -21,7 +20,6 @@ export function brokenLinks(paths, read) {
   const resolves = (path, link) => {
     const [file, anchor] = link.split("#");
     const target = file === "" ? path : posix.join(posix.dirname(path), file);
-    if (target.startsWith("examples/") && !paths.includes("examples/README.md")) return true;
     return paths.includes(target) && (anchor === undefined || anchorsOf(read(target)).includes(anchor));
   };
   return paths.filter((path) => path.endsWith(".md")).flatMap((path) =>
