@@ -97,7 +97,7 @@ export const LIMITS = {
   exitAnswerWait: 50,
   /** Unconfigured members that are tracked, including recently dead ones. */
   strangers: 1024,
-  /** Rate limit for challenges to unverified processes. */
+  /** Rate limit for the challenges with which a member checks that an unverified process receives at its address. */
   greetings: { atOnce: 1024, perSecond: 200 },
   /** Processes to which a voter remembers having promised a lease. */
   supports: 4096,
@@ -132,13 +132,16 @@ export const LIMITS = {
    * only as "many".
    */
   toldVoters: 9,
-  /** Rate limit for admitting unlisted processes. Each causes an application event when it joins and when it leaves. */
+  /**
+   * Rate limit for admitting unlisted processes. Each causes an application event when it joins and when it leaves. The
+   * same rate limits their changes of weight, eligibility and metadata, which cause events too.
+   */
   entries: { atOnce: 1024, perSecond: 10 },
   /** Indirect probes in progress on behalf of peers. */
   pendingProbes: 64,
   /** Unanswered pings remembered for each member. */
   outstandingPings: 16,
-  /** Ids and addresses remembered for members that led too briefly. */
+  /** Members that are remembered, by id or address, because they led only briefly or have recently left. */
   flapRecords: 64,
   /** How far a term or a gossiped incarnation may be ahead of the local wall clock: one day. */
   clockLead: 86_400_000,
@@ -182,17 +185,17 @@ export const LIMITS = {
   notices: { atOnce: 8, perSecond: 1 },
   /** Rate limit for warnings about peers. */
   warnings: { atOnce: 16, perSecond: 0.1 },
-  /** How long a closing member stays because its peers need its vote, in timeouts. */
+  /** The longest that a member stays in a graceful close because its peers need its vote, in timeouts. */
   stay: 2,
   /** Replaces `stay` for a member with a witness, in timeouts. */
   recordedStay: 3,
-  /** How long a closing member then tries to write to the record that it has ended, in timeouts. */
+  /** How long a closing member tries to note its own end in the witness's record, after `recordedStay`, in timeouts. */
   recordingEnd: 2,
-  /** The size of a record's text in the store. */
+  /** The size of one text in the store: the record of the voters, or any of the texts that are kept for jobs. */
   recordBytes: 8192,
   /** Jobs in one stored list of job names. It is also the most jobs whose records fit into one Kubernetes Lease. */
   jobs: 200,
-  /** The most missed firings of a schedule that are run afterwards. */
+  /** The most scheduled runs of a job that are made up after they were missed. */
   missedFirings: 1000,
   /** Sets of voters in the record. It has more than one while the voters change. */
   recordedSets: 3,
@@ -202,7 +205,7 @@ export const LIMITS = {
   fewVoters: 3,
   /** Processes that a member remembers as admitted, which means that they have proved to use the same witness. */
   admittedProcesses: 4096,
-  /** Processes that may wait for that admission at one time. */
+  /** Processes that may wait at one time to prove that they use the same witness. */
   waitingProcesses: 1024,
   /** Earlier boots by which a member can still be recognized. A member takes a new boot after its clock jumps. */
   formerBoots: 8,

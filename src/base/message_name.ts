@@ -21,7 +21,10 @@ export const EVENT_NAMES = {
 
 const encoder = new TextEncoder();
 
-/** Whether a name is closed to custom messages, so that peers cannot forge a lifecycle event. */
+/**
+ * Whether a name is closed to custom messages, so that peers cannot forge a lifecycle event. The exception is
+ * "updated", which programs written for earlier releases may use for their own messages.
+ */
 function isReserved(name: string): boolean {
   return Object.hasOwn(EVENT_NAMES, name) && name !== "updated";
 }

@@ -1,5 +1,5 @@
 /**
- * Describes jobs for the terminal.
+ * Describes jobs for the terminal. A _firing_ is a time at which a job was due to run.
  *
  * @module
  */
@@ -65,7 +65,7 @@ function namedFirings(label: string, firings: NonNullable<JobStatus["givenUp"]>)
   return named.length === 0 ? [] : [`${label}: ${named.join(", ")}${more}`];
 }
 
-/** Returns the words in capitals that begin a job's state. */
+/** Returns the labels, such as "PAUSED", that are printed at the start of a job's state. */
 export function marksOf({ isPaused, isTriggered, isCancelling, overdueSince }: JobStatus, now: number): string[] {
   return [
     ...(isPaused ? ["PAUSED"] : []),

@@ -69,11 +69,11 @@ export class ApiClient {
     this.#namespace = variables["POD_NAMESPACE"] || undefined;
     this.#calls = new PooledCalls<ApiLink>({
       load: () => ({ open: ({ closed }) => new ApiLink(this.#server, this.#folder, closed), retryAfter: retryAfterOf }),
-      // Only 401 counts as rejected credentials. A 403 may pass, because a starting API server answers 403 until it has
-      // loaded its RBAC roles.
+      // Only 401 counts as rejected credentials. A 403 may be temporary, because a starting API server answers 403
+      // until it has loaded its RBAC roles.
       isDenial: (error) => hasStatus(error, 401),
-      // The priority of a request that brings none. It is high, because a new leader cannot work until its request for
-      // a fencing token is answered.
+      // The priority of a request whose signal carries none. It is high, because a new leader cannot work until its
+      // request for a fencing token is answered.
       priority: "lease",
     }, connections);
   }
@@ -109,8 +109,8 @@ export class ApiClient {
     const query = { ...request.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds: String(seconds) };
     const limit = new LinkedController(request.signal);
     // The time limit for the response headers does not count time in which this thread is blocked, because connecting
-    // takes many turns of the event loop and each may be delayed. Such a limit ticks often. Later limits are plain
-    // timers, so that an idle watch does not wake the process.
+    // takes many turns of the event loop and each may be delayed. Measuring that takes a timer that fires often. The
+    // later limits on silence are plain timers, so that an idle watch does not wake the process.
     limit.abortAfter(API_LIMITS.request, silentFor(API_LIMITS.request), runningTime(SYSTEM_CLOCK));
     const extend = (): void => limit.abortAfter(silence, silentFor(silence));
     try {

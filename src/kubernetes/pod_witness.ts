@@ -65,8 +65,8 @@ export function podWitness(
   // environment object cannot always be copied to a thread, so the server's URL is resolved here.
   const plain = { ...options, server: serverOf(lease.server, variables).href, environment: {} };
   // `isSameStore` lets the helper thread fetch the first record. That is safe, because both threads accept only a
-  // server certified by the service account's CA, and so reach the same store. With a former lock, the first call has
-  // to take the lock, which only the application's thread may do.
+  // server certified by the service account's CA, and so reach the same store. With a former lock, the first call may
+  // have to take the lock, which only the application's thread may do.
   const thread = new WitnessThread<PodWitnessOptions>(threadEntry, plain, { isSameStore: formerLock === undefined });
   const witness = openWitness(options, shareBeside(thread));
   const member = {
@@ -122,9 +122,9 @@ function booleanOf(variables: Environment, name: string): boolean | undefined {
 }
 
 /**
- * Reads `POD_UID`. A member takes an earlier member with the same UID for its predecessor in the pod, and so for ended.
- * A value that several pods share, such as a name or an unexpanded `$(POD_UID)`, would make running members count as
- * ended, so anything but a UID is rejected.
+ * Reads `POD_UID`. A member assumes that an earlier member with the same UID ran in its own pod, and therefore has
+ * ended. A value that several pods share, such as a name or an unexpanded `$(POD_UID)`, would make running members
+ * count as ended, so anything but a UID is rejected.
  */
 function uidOf(variables: Environment): string | undefined {
   const uid = textOf(variables, "POD_UID");

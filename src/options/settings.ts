@@ -37,7 +37,10 @@ export interface Settings {
   /** Whether the options list every voter by its IP address, and the quorum is a simple majority of that list. */
   readonly fixedVoters: boolean;
   readonly cluster: string;
-  /** The first secret encrypts, and all can decrypt. Empty if encryption is off. */
+  /**
+   * The first secret encrypts, and all can decrypt. Empty if the option `secret` is not set. Datagrams are then
+   * unencrypted, unless `witness.isOnlyDiscovery` makes the member use the key in the witness's record.
+   */
   readonly secrets: Secrets;
   /** The metadata as JSON text. */
   readonly metadata: string | undefined;

@@ -18,6 +18,7 @@ export interface StoreTraits {
   readonly attach?: Attach;
   /**
    * Can start a thread that calls the same store, so that leases are renewed while the application's thread is blocked.
+   * It is `"needless"` if no application code runs on the main thread, as in the `democracy` command.
    */
   readonly thread?: ThreadOffer;
   /** Set if the store queues its calls and enforces a deadline on each, so that callers need no timer of their own. */
@@ -29,7 +30,10 @@ export interface StoreTraits {
   readonly formerLock?: FormerLockTraits;
   /** The most jobs that the store has room for. It must not exceed `LIMITS.jobs`, the size of one list of job names. */
   readonly maxJobs?: number;
-  /** How many firings of one job can be retried. Each of them takes room in the job's record. */
+  /**
+   * How many scheduled runs of one job are kept after they were given up or cancelled, so that an operator can retry
+   * them. Each takes room in the job's record.
+   */
   readonly maxRetriable?: number;
   /**
    * Set if all keys are stored in one object. Concurrent calls are then batched into one request, and the writes of two

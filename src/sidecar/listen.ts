@@ -39,7 +39,6 @@ export type Answer = (request: Request, client: string) => Response | Promise<Re
 
 /** Starts the server. Rejects with an actionable error if the address cannot be bound. */
 export async function listen(answer: Answer, address: HttpAddress): Promise<Listening> {
-  // `hostname` below is the fallback for HTTP/1.0 requests without a Host header.
   const { connections, connectionsPerClient, ...serverOptions } = CONNECTION_LIMITS;
   const fetch = async (request: Request, { incoming }: HttpBindings | Http2Bindings): Promise<Response> => {
     const response = await answer(request, clientOf(incoming.socket.remoteAddress));
@@ -47,6 +46,7 @@ export async function listen(answer: Answer, address: HttpAddress): Promise<List
     response.headers.set("x-content-type-options", "nosniff");
     return response;
   };
+  // `hostname` is the fallback for HTTP/1.0 requests without a Host header.
   const server = createAdaptorServer({ fetch, hostname: "localhost", overrideGlobalObjects: false, serverOptions });
   server.maxConnections = connections;
   const perClient = new PerClient(connectionsPerClient);

@@ -36,7 +36,7 @@ export interface SidecarOptions {
 /** One named election, as `GET /elections` lists it. */
 export interface SidecarElection {
   readonly name: string;
-  /** Whether the member leads it at this instant. */
+  /** Whether the member leads this election at this instant. */
   readonly leading: boolean;
   /** The member's fencing token while it leads this election. */
   readonly token: number | null;
@@ -64,13 +64,13 @@ export interface SidecarState {
   readonly cluster: string;
   /** `ip:port` of the member. */
   readonly source: string;
-  /** Whether its socket is bound. */
+  /** Whether the member's socket is bound. */
   readonly joined: boolean;
-  /** Whether it has joined, may vote (if it is a voter) and is not closing. */
+  /** Whether the member has joined, may vote (if it is a voter) and is not closing. */
   readonly ready: boolean;
-  /** Whether it leads at this instant. */
+  /** Whether the member leads at this instant. */
   readonly leading: boolean;
-  /** Its fencing token while it leads. */
+  /** The member's fencing token while it leads. */
   readonly token: number | null;
   /** The remaining lease time in ms. */
   readonly remaining: number;
@@ -82,9 +82,9 @@ export interface SidecarState {
     /** Present if the member has a witness. */
     readonly witness?: SidecarWitness;
   };
-  /** The named elections that it knows of. */
+  /** The named elections that the member knows of. */
   readonly elections: readonly SidecarElection[];
-  /** The jobs that it has declared. Absent if there are none. */
+  /** The jobs that the member has declared. Absent if there are none. */
   readonly jobs?: readonly SidecarJob[];
   /** The members that are alive, self included. */
   readonly members: readonly NodeInfo[];

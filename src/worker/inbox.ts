@@ -103,12 +103,15 @@ export class Inbox {
     if (this.#isMismatch && heedsMismatch(this.#parts.member, source)) this.#parts.run({ kind: "mismatched" });
   }
 
-  /** Takes the store's answer about a nonce. */
+  /**
+   * Takes the store's answer to a write of, or a search for, a nonce. With such a random value, a new peer proves that
+   * it uses the same store (see `admission/gate.ts`).
+   */
   takeNonce(result: NonceResult): void {
     (result.action === "store" ? this.#prover : this.#gate)?.takeResult(result);
   }
 
-  /** Notes this member's new boot. */
+  /** Notes this member's new boot, the random process id that it replaces after a clock jump. */
   reboot(boot: Boot): void {
     this.#prover?.reboot(boot);
   }

@@ -20,7 +20,7 @@ export class Keyring {
   #given: Secrets;
   #stored: string | undefined;
 
-  /** `drawn` is a random key, for a record that needs a new one. */
+  /** `drawn` is a random key. This member stores it in the record if it has to supply a new key (see `keyFor`). */
   constructor({ secrets, witness }: Settings, drawn: string, onChange: (secrets: Secrets) => void) {
     this.#isOnlyDiscovery = witness?.isOnlyDiscovery === true;
     this.#given = secrets;

@@ -21,7 +21,7 @@ interface Entry {
   lease?: Published;
 }
 
-/** The last deadline of one lease, on the loop's clock. */
+/** The latest published deadline of one lease, on the loop's clock. */
 interface Published {
   readonly generation: number;
   deadline: number;

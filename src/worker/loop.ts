@@ -470,8 +470,9 @@ export class Loop {
 }
 
 /**
- * Seals the member's `leave` in advance, so that it can be sent when the loop no longer runs. The message never has
- * `idle` set, because the member may still vote between now and its death.
+ * Seals the member's `leave` in advance, so that it can be sent when the loop no longer runs. The flag `idle` would
+ * tell the peers that none of this member's votes is in force. It is never set, because the member may still vote
+ * between now and its death.
  */
 function prepareLeave(member: MemberState, wire: Wire): PreparedLeave {
   return leaveAddressees(member).map(({ address, cookie }) => ({

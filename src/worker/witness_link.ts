@@ -22,9 +22,9 @@ export class WitnessLink {
   /** The last record that was read, with its exact text. */
   #last: { readonly record: WitnessRecord; readonly text: string } | undefined;
   /**
-   * The text that the latest writes expect to replace, and when the first of them was sent, in monotonic ms. If one of
-   * these writes finds that text and yet leaves it in place, the witness's `swap` is broken. An earlier write may
-   * rightly answer with that text.
+   * The text that the latest writes expect to replace, and when the first of them was sent, in monotonic ms. If the
+   * witness still holds `expected` after one of these writes, its `swap` is broken. A write that was sent before
+   * `firstAt` proves nothing, because it expected another text.
    */
   #write: { readonly firstAt: number; readonly expected: string | undefined } | undefined;
   #hasAnswered = false;
@@ -69,7 +69,7 @@ export class WitnessLink {
     }
   }
 
-  /** Forgets the error of a write that is no longer due. */
+  /** Forgets why the last write failed. Call it once the core has no failed write to repeat. */
   forgetWrite(): void {
     this.#writeFailure = undefined;
   }

@@ -26,7 +26,10 @@ const VOTERLESS = 3;
 interface ShownVoter {
   readonly source: string;
   readonly boot: string;
-  /** The voter's pid, or null unless it runs on this host and has registered in the witness directory. */
+  /**
+   * The voter's pid, or null unless it runs on this host and has registered in the local directory of
+   * `--witness-directory`.
+   */
   readonly pid: number | null;
   readonly ended: boolean;
 }

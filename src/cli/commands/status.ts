@@ -17,8 +17,8 @@ const LISTED_ELECTIONS = 20;
 
 /**
  * Queries the sidecar at `address`, or at the default address, and resolves with the exit code. If no sidecar answers,
- * `fallback` prints what else is known. The fallback never changes the exit code, and is skipped for JSON output,
- * because health checks rely on both.
+ * `fallback` prints what else is known. Health checks rely on the exit code and the JSON output, so the fallback never
+ * changes the code, and is skipped with `asJson`.
  */
 export async function status(address: unknown, asJson: boolean, fallback?: () => Promise<void>): Promise<number> {
   const state = await askSidecar(address, "/state", isState);

@@ -31,8 +31,8 @@ export type JobCommandOptions = Pick<Execution, "command" | "environment" | "tim
 type Ending = Outcome & { readonly wasSwept?: boolean };
 
 /**
- * Formats the time of a firing for DEMOCRACY_DUE_AT and the log. It has whole seconds, because some date parsers refuse
- * a fraction.
+ * Formats the time at which a run was due, for DEMOCRACY_DUE_AT and the log. It has whole seconds, because some date
+ * parsers refuse a fraction.
  */
 export function timeOf(at: Date): string {
   return at.toISOString().replace(/\.\d+Z$/u, "Z");
@@ -51,7 +51,7 @@ export class JobCommand {
   #isStopped = false;
   #token: number | undefined;
 
-  /** `patience` is the job's, in ms. */
+  /** `patience` is how long the job waits for a run that it has asked to stop, in ms. */
   constructor(options: JobCommandOptions, patience: number) {
     this.#options = options;
     this.#overtime = Math.floor(OVERTIME_SHARE * patience);

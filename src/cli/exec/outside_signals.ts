@@ -22,7 +22,7 @@ const SWEEP_LIFE = 2000;
 
 /** Detects the sweeps during one run of the command. Times are from `performance.now()`. */
 export class OutsideSignals {
-  /** When the guard last got each signal, and when a sentinel did. */
+  /** When each signal last reached the guard (`#atGuard`) and a sentinel (`#atSentinel`). */
   readonly #atGuard = new Map<NodeJS.Signals, number>();
   readonly #atSentinel = new Map<NodeJS.Signals, number>();
   /** When each signal last came as a sweep. An entry is removed once `takeSweep` has reported it. */

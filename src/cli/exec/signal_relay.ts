@@ -35,7 +35,7 @@ export class SignalRelay {
   /** The requests to stop, oldest first, each with the time at which it expires, on the clock `#now`. */
   readonly #requests = new Map<NodeJS.Signals, number>();
 
-  /** `timeout` is the member's, in ms. */
+  /** `timeout` is the member's option of that name, in ms. */
   constructor(timeout: number, now: () => number = () => performance.now()) {
     this.#timeout = timeout;
     this.#now = now;

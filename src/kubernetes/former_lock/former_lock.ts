@@ -105,12 +105,15 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
     return await this.#witness.swap(key, expected, next, signal);
   }
 
-  /** See `FormerLockTraits`. */
+  /**
+   * Returns when the members took the lock from the old pods, in Unix ms, or 0 if they created it. Returns undefined
+   * unless this member's latest renewal has succeeded.
+   */
   heldSince(): number | undefined {
     return this.#held && (timeIn(this.#held, "acquireTime") ?? 0);
   }
 
-  /** See `FormerLockTraits`. */
+  /** Returns when an old pod last renewed the lock before the members took it, in Unix ms, if that is known. */
   gapStart(): number | undefined {
     return this.#held && gapStartIn(this.#held);
   }

@@ -17,7 +17,7 @@ export interface Lock {
   readonly object: JsonObject | undefined;
   /** The fields of client-go's lock, such as `holderIdentity` and `renewTime`, if the object has them. */
   readonly record: JsonObject | undefined;
-  /** Empty if nobody holds it. */
+  /** The `holderIdentity`. Empty if nobody holds the lock. */
   readonly holder: string;
   /** The `leaseDurationSeconds` that the holder has written. */
   readonly seconds: number | undefined;

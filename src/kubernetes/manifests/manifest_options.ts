@@ -16,7 +16,7 @@ export const UPDATE_STRATEGIES = ["rolling", "on-delete"] as const;
 export interface ManifestOptions {
   /** The default name of every object, at most 52 characters. */
   readonly name: string;
-  /** The name of the members' headless Service. No other name depends on it. */
+  /** The name of the members' headless Service. The other objects are named after `name`, even if this differs. */
   readonly service: string;
   /** If undefined, the namespace is chosen when the manifests are applied. */
   readonly namespace: string | undefined;

@@ -40,7 +40,7 @@ export class Prover {
   #failures = 0;
   /** The latest nonce that a peer has refused, because it did not find the nonce in its store. */
   #refused: string | undefined;
-  /** Whether the nonce before the current one was refused. */
+  /** Whether a peer refused the nonce that was stored before `#nonce`. */
   #wasRefusedBefore = false;
 
   constructor(link: AdmissionLink) {

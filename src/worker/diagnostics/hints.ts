@@ -16,15 +16,15 @@ export function hasHint(reason: DropReason): boolean {
 
 /** The context of a dropped datagram. */
 export interface DropContext {
-  /** The `ip:port` that it came from. */
+  /** The `ip:port` that the datagram came from. */
   readonly source: string | undefined;
-  /** Its message, if it could be decoded. */
+  /** The datagram's message, if it could be decoded. */
   readonly message: Message | undefined;
   /** This member. */
   readonly self: Named;
   /** The live peers. */
   readonly members: readonly MemberInfo[];
-  /** The cluster that it comes from, if that could be read. */
+  /** The name of the sender's cluster, if it could be read from the datagram. */
   readonly cluster: string | undefined;
 }
 

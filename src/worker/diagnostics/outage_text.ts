@@ -8,7 +8,7 @@ import { secondsOf } from "../../base/log/events.ts";
 import type { OutageCause } from "../../core/witness/choice.ts";
 import type { OutageStatus } from "../../core/witness/status.ts";
 
-/** Returns two sentences, without the last full stop. */
+/** Returns two sentences: how long a leader can stay without the witness, and why. The last has no full stop. */
 export function outageText({ length, outlasts, settlesAfter, cause }: OutageStatus): string {
   const effect = `Whenever the witness goes away, a leader can stay for at least ${secondsOf(outlasts)}`;
   const setting = `"outage" is ${secondsOf(length)}`;

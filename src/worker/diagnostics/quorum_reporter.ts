@@ -35,7 +35,7 @@ export class QuorumReporter {
     for (const entry of entries) if (!this.#unresolved.has(entry)) this.#unresolved.set(entry, now);
   }
 
-  /** Sets what the platform calls the listed members, by address. */
+  /** Sets the names that discovery reports for members, such as pod names, by address. */
   noteNames(names: Readonly<Record<string, string>>): void {
     this.#names = names;
   }

@@ -13,7 +13,10 @@ import { listsTooFew, type QuorumReport, reasonOf } from "../../ipc/quorum.ts";
  * times, so a short lack is normal.
  */
 const QUIET_TIMEOUTS = 2;
-/** Trouble that late answers have caused is over only after this many quiet times without late answers. */
+/**
+ * If late answers have blocked the election, the recovery is logged only after answers have been on time for this many
+ * multiples of the quiet time (`QUIET_TIMEOUTS`).
+ */
 const LASTING_LEAD = 5;
 
 /** Watches a member's default election. Times are monotonic ms. */
@@ -40,8 +43,8 @@ export class QuorumWatch {
 
   /** Logs what is due. `wall` is in ms since 1970. `isStarting` holds a warning back. Call it on every tick. */
   look(report: QuorumReport, hasLeader: boolean, now: number, wall: number, isStarting: boolean = false): void {
-    // The members do not hold the application's former lock yet, so a pod of the old version still leads. That is no
-    // trouble.
+    // During a migration, the members wait for the Kubernetes lock by which the old version's pods elect their leader.
+    // That wait is expected, so it is not logged as a blocked election.
     if (report.errorKind === "former-lock") return this.#blockedSince = this.#vacantSince = undefined;
     const { isQuorum, isLate, wait, reachable, needed } = report;
     const isBlocked = !isQuorum || isLate || wait !== undefined;
@@ -57,7 +60,8 @@ export class QuorumWatch {
     if (hasLeader && !isBlocked) return this.#trouble.recover(now, "This member has a quorum and knows the leader");
     const [blockedSince, vacantSince] = [this.#blockedSince ?? now, this.#vacantSince ?? now];
     const isError = now - vacantSince >= Math.max(LASTING, 2 * this.#quietTime);
-    // The warning that the witness cannot be used says the same.
+    // If an error keeps this member from reading the record, `warnings.ts` warns of that error. A warning about the
+    // election would only repeat it.
     const isSaid = wait?.reason === "unread" && Boolean(report.witness?.error);
     if (!isError && (isSaid || isStarting || now - blockedSince < this.#quietTime)) return;
     // Once the block is gone, the election still takes a moment. Keep the previous cause, so that this moment is not

@@ -111,7 +111,7 @@ export class Exchange {
     for (const piece of pieces) yield this.#carrier.send(addressee.address, addressee.cookie, piece);
   }
 
-  /** Whether messages wait for their turn. */
+  /** Whether any message is still queued in the pacer. */
   get isBusy(): boolean {
     return this.#pacer.size > 0;
   }
@@ -128,7 +128,7 @@ export class Exchange {
     this.stop();
   }
 
-  /** Drops the messages that wait for their turn. */
+  /** Drops the messages that are queued in the pacer. */
   stop(): void {
     this.#countUnsent(this.#pacer.clear());
     for (const message of this.#unsent) this.#free(message);

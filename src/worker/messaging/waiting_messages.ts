@@ -1,6 +1,6 @@
 /**
- * Queues messages for peers that have not issued a cookie yet. Such peers are known only from gossip, and reject
- * messages without a cookie.
+ * Queues messages for peers that have not issued a cookie yet. A _cookie_ is a value that a receiver gives to a sender,
+ * and requires in each of its messages. This member has none from a peer that it knows only from gossip.
  *
  * @module
  */
@@ -15,8 +15,8 @@ interface Waiting {
 }
 
 /**
- * Queued messages, by recipient boot. Like all custom messages they are best effort, and are lost if the queue is full
- * or they wait too long.
+ * Queued messages, by the recipient's boot, its random process id. Like all custom messages they are best effort, and
+ * are lost if the queue is full or they wait too long.
  */
 export class WaitingMessages {
   readonly #byBoot = new Map<Boot, Waiting>();

@@ -11,7 +11,10 @@ import type { MemberState } from "../../core/step.ts";
 import { isGoing } from "../../core/witness/choice.ts";
 import type { RelayCall } from "../../ipc/protocol.ts";
 
-/** The least lag that starts the thread, in ms. The thread itself takes about that long to start. */
+/**
+ * Even an urgent call waits this many ms for the application's thread, because the witness's thread takes about that
+ * long to start.
+ */
 const LEAST_LAG = 300;
 /** The ms after a member's start in which its application may still be loading. */
 const LOADING_TIME = 15_000;
@@ -31,7 +34,8 @@ export function bearableLag(member: MemberState, call: RelayCall): number {
   // An application blocks once while it loads its modules. That block alone should not start the thread, so allow more
   // lag.
   if (now - lease.startedAt < loadingTime) return 2 * loadingTime / LIMITS.readsPerOutage;
-  // A call about a nonce admits a new peer. That may be the beginning of a deploy, so the call is urgent.
+  // A call about a nonce serves to admit a new peer (see `admission/gate.ts`). A new peer may be the beginning of a
+  // deploy, so the call is urgent.
   return call.type === "nonce" ? urgent : period;
 }
 
