@@ -191,8 +191,9 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
     isOpen,
     lacksGuard,
     sessionEnd: dialect === "mysql" ? "unknown" : sessionEnd ?? sessionEndOf(connection),
-    // A function, or a method whose `this` is a proxy, looks up the current transaction for each statement. It must
-    // find this one, also when `save` is called from a callback that has another async context.
+    // A function, or a method whose `this` is a proxy, looks up the current transaction for each statement. `run` is
+    // bound to the present async context, so that the lookup finds this transaction even if `save` is called from
+    // another context.
     run: AsyncResource.bind(async (sql: string, values: readonly string[] = []): Promise<string[]> => {
       let count = 0;
       const text = dialect === "mysql" || numbersValues ? sql : sql.replaceAll("?", () => `$${++count}`);

@@ -27,7 +27,10 @@ interface GateOptions {
    * released savepoint has shown that a transaction is open.
    */
   readonly startsOpen?: boolean;
-  /** Called once the transaction has committed or rolled back. A gate that has this then lets statements pass again. */
+  /**
+   * Called once the transaction has committed or rolled back. With this option, the gate lets statements pass again
+   * after the rollback, because its connection outlives the transaction.
+   */
   readonly onEnd?: () => void;
 }
 

@@ -38,8 +38,8 @@ export const MYSQL_FENCE: FenceTable = {
       throw new TypeError(FENCE.message(`only Postgres has "idleTimeout". ${IDLE_ADVICE}`));
     }
     try {
-      // Releasing a savepoint fails outside a transaction, which detects a pool. The second one stays for
-      // `makeReadOnly`.
+      // Releasing a savepoint fails outside a transaction, which detects a pool. The savepoint is then set again, so
+      // that `makeReadOnly` can tell whether this transaction is still open.
       if (!tx.isOpen) {
         for (const verb of ["SAVEPOINT", "RELEASE SAVEPOINT", "SAVEPOINT"]) await tx.run(`${verb} democracy_fence`);
       }
@@ -113,8 +113,8 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
       `WHERE ${OF_KEY} AND (token < ? OR token = ? AND \`member\` = ? AND claim <= ?)`,
     [token, member, claim, count, ...key, token, token, member, claim],
   );
-  // The column `tx` is compared too. A deadlock rolls the transaction back without any statement that
-  // `transactionCount` would count, but it also undoes the write to that column.
+  // `transactionCount` does not change when a deadlock rolls the transaction back. That rollback does undo the write to
+  // the column `tx`, so comparing the column detects it.
   const isOurs = `${OF_KEY} AND token = ? AND \`member\` = ? AND claim = ? AND tx = ${TRANSACTION_ID}`;
   const ours = [...key, token, member, claim, count];
   const read = (): Promise<string[]> =>

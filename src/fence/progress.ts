@@ -24,7 +24,8 @@ type ProgressEntry = readonly [at: number, value?: unknown];
 
 /**
  * The progress of the firings of one kind. A firing that has saved a value either has its entry, or is no later than
- * `evicted`. Every release relies on that, so that no firing takes its committed work for undone.
+ * `evicted`. Every release relies on that rule. Without it, a firing could find no progress although it has committed
+ * work, and would repeat that work.
  */
 interface ProgressByFiring {
   readonly kept: readonly ProgressEntry[];
@@ -72,7 +73,7 @@ export function progressIn(
   return found === undefined && firing.at <= evicted ? undefined : { value: found?.[1] };
 }
 
-/** Returns those of a holder's own and resumable firings that the row refuses. */
+/** Returns the firings whose progress may have been evicted, among the holder's own and those that may run again. */
 export function evictedIn(saved: Saved, { firing, resumable = [] }: FenceHolder): FiringId[] {
   if (firing === undefined) return [];
   return [firing, ...resumable].filter((each) => progressIn(saved, { firing: each }) === undefined);
@@ -89,8 +90,8 @@ export function withProgress(saved: Saved, { firing, resumable = [] }: FenceHold
 }
 
 /**
- * Drops the entries that are neither among the latest nor of the `needed` times. A needed firing that the row has
- * accepted so far is still accepted afterwards.
+ * Drops the entries that are neither among the latest nor of the `needed` times. If `progressIn` accepts a needed
+ * firing before this call, it also accepts that firing afterwards.
  */
 function evictOld(firings: ProgressByFiring, needed: ReadonlySet<number>): ProgressByFiring {
   const { kept, evicted: before = -Infinity } = firings;

@@ -79,7 +79,8 @@ export class Waiter {
     const [holder, triedAt, now] = [this.#holder, this.#triedAt, SYSTEM_CLOCK.now()];
     this.#triedAt = now;
     this.hasMetRival = true;
-    // If this holder has had the row before, an unknown session is probably one of its own, so nothing is logged.
+    // If this holder has had the row before, a rival whose session is unknown is probably another transaction of the
+    // same holder, so nothing is logged.
     if (pid === undefined && ADMITTED.has(holder)) return;
     const blockage = this.#blockageBy(pid, now);
     const subject = `The fence of ${describeHolder(holder)}`;

@@ -10,7 +10,8 @@ import { endsWithin } from "../base/waits.ts";
 import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
 
 /**
- * The ms after which the wait is logged. The line suggests a second Ctrl-C, which only works a second after the first.
+ * The ms after which the wait is logged. The line suggests a second Ctrl-C, which counts only if it comes at least 1 s
+ * after the first, so this must be longer than 1 s.
  */
 const UNEXPLAINED_WAIT = 1500;
 /** The most jobs and elections that the line names. */

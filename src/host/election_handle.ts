@@ -240,7 +240,8 @@ export class ElectionHandle {
   }
 
   /**
-   * Explains why nobody leads. `general` is the explanation from the voters' state, for when this handle has no better.
+   * Explains why nobody leads. `general` is the explanation from the voters' state. It is used unless this member is
+   * handing over or waiting for its token.
    */
   whyNobody(general: string): string {
     const { term, failure } = this.#minting ?? {};
@@ -298,7 +299,8 @@ export class ElectionHandle {
     const { clock } = this.#owner;
     const refused = this.#refused ??= StandAside.exact(DEFAULTS.firstBackoff, DEFAULTS.longestBackoff, clock);
     const now = clock.now();
-    // A job can run without the lead, and be refused again while its member stands aside. That is no new failure.
+    // A job can run without the lead, and be refused again while its member still stays out of the election for the
+    // last refusal. That is neither logged nor counted as a new failure.
     if (this.token === null && now < refused.endsAt) return;
     this.#owner.log("error", "fence-refused", `${message}. ${remedy}`);
     if (now >= refused.endsAt + refused.longest) refused.reset();
@@ -418,7 +420,8 @@ export class ElectionHandle {
     const office = this.#office;
     if (office === undefined) return;
     this.#office = undefined;
-    // Reports arrive later than the shared view changes, so work may already run under a newer token. That is spared.
+    // Reports arrive later than the shared view changes, so work may already run under a newer token. Such work is not
+    // aborted.
     this.work.end(reason, this.view.term());
     this.#tell("resigned", { ...office, reason });
   }

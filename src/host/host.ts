@@ -137,7 +137,8 @@ export class Host {
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
     this.#createdAt = this.clock.wall();
     this.view = new LeaseView(this.leases, undefined, new LeaseClock(this.clock));
-    // Simulated members all run on one kernel, so only the hosts in their addresses tell their machines apart.
+    // Simulated members do not use Linux's boot id as their machine's name, because all would get the same. The hosts
+    // in their addresses tell their machines apart.
     this.#settings = platform === undefined ? withMachine(settings) : settings;
     this.#handlers = handlers;
     const log = retraced(start.log);
@@ -284,7 +285,8 @@ export class Host {
       this.#lastRun.write(this.clock.now());
       return this.#relay?.serve(report, (answer) => this.post(answer));
     }
-    // On `ready`, the loop gets a second reading of this thread's clock, because the worker's start delayed the first.
+    // On `ready`, the loop gets a second reading of this thread's clock, to estimate the offset to its own. The first
+    // reading came with `start`, and was delayed by the worker's startup.
     if (report.type === "ready") {
       this.#bound = true;
       this.#unshareThread = this.#threadPlan?.share(this);

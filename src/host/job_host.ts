@@ -46,7 +46,8 @@ export interface JobHost {
   readonly isFake: boolean;
   /**
    * Whether a run may be protected by a lease in the job's record, and so outlast the lead. It is false with a former
-   * lock, which keeps the old pods out only for as long as the elections' leases last.
+   * lock. That lock keeps the old pods out only for as long as the elections' leases last, so a run that outlasted the
+   * lead could overlap with theirs.
    */
   readonly hasRecordLeases: boolean;
   readonly clock: Clock;

@@ -405,8 +405,8 @@ export class LocalMember {
       case "quorum":
         return void (this.#quorumReport = news.quorum);
       case "log":
-        // A closing member is no candidate, so a failed election is not its concern, however long it waits for its
-        // jobs.
+        // A closing member is no candidate, so it does not log failed elections. It can stay for long while its jobs
+        // finish.
         return this.isLeaving() && news.line[1] === "election-failed" ? undefined : this.log(...news.line);
       default:
         // Only `done` remains. Any other unhandled report would fail to compile here.

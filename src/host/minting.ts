@@ -71,7 +71,7 @@ export class Minter {
   async mint(request: MintRequest, doublings: number): Promise<number> {
     const { clock } = this;
     const deadline = Math.max(this.#deadline, doubled(this.#deadline, doublings, DEADLINE.most));
-    // The link needs no release, because each request has a signal of its own.
+    // `call.release()` is not needed, because `request.signal` serves only this request and is collected with it.
     const call = new LinkedController(request.signal);
     const { signal } = call;
     let startedAt = Infinity;
@@ -149,7 +149,8 @@ export class Minting {
     if (term === null) return;
     const { signal } = this.#current = new AbortController();
     try {
-      // A last resort is elected only if no other member can lead, so a longer deadline keeps nobody waiting.
+      // The deadline is doubled only while this member is a last resort. It is then elected only if no other member can
+      // lead, so the longer wait keeps no other member from leading.
       const token = await this.#minter.mint({ ...this.#for, term, signal }, this.#failure ? this.#aside.failures : 0);
       if (signal.aborted) return;
       this.#term = undefined;

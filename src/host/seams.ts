@@ -18,7 +18,7 @@ export interface Attachment extends StoreUser {
   readonly key: string;
   /** 16 random hex digits that identify this member in `Ends`, and in the cluster's record while it is a voter. */
   readonly id: string;
-  /** The member's settings. They serve as a key for the member, because its jobs get the same object. */
+  /** The member's settings. Its jobs get the same object, on which the warning about PM2 notes that it was given. */
   readonly settings?: object;
   /** Takes proofs, found on this machine, that other members have ended. A false proof can cause two leaders. */
   onEnds(ends: Ends): void;

@@ -19,7 +19,7 @@ export class StandAside {
   #failedAt = -Infinity;
   #endsAt = -Infinity;
 
-  /** The first time is at most `first`. The clock's jitter shortens each time by up to a half. */
+  /** The time starts at `first` and doubles up to `longest`. The clock's jitter shortens each time by up to a half. */
   constructor(first: number, longest: number, clock: Pick<Clock, "now" | "jitter">) {
     this.longest = longest;
     this.#backoff = new Backoff(first, longest, clock);

@@ -8,9 +8,10 @@
  * A store of short texts with compare-and-swap. It knows nothing of elections.
  *
  * Both calls must be linearizable: a read returns the text of the latest swap that succeeded before it began. A cache,
- * a lagging replica or a store that loses writes can cause two leaders. The calls run on the application's thread, so a
- * blocked thread counts as an outage of the witness. A call's signal aborts when the member has closed, or after 10 s
- * or one `timeout`, whichever is longer.
+ * a lagging replica or a store that loses writes can cause two leaders. The calls of a witness that you write or wrap
+ * run on the application's thread, so a blocked thread counts as an outage of the witness. `local()`, the witness of
+ * Kubernetes and the built-in stores that are given a URL and no `driver` are called from a separate thread during such
+ * a block. A call's signal aborts when the member has closed, or after 10 s or one `timeout`, whichever is longer.
  *
  * @example A witness for members in one process
  * ```ts

@@ -29,9 +29,9 @@ export class WitnessRelay {
   readonly #limits: Omit<CallLimits, "priority">;
   readonly #runningTime: CallLimits["clock"];
   /**
-   * The kinds of call that have an open call whose deadline stands still while this thread is blocked. Without such a
-   * call, every call of an often blocked thread could time out, and the member might never get its first record. Each
-   * kind has only one at a time, because such calls can last long and would pile up.
+   * For one open call of each kind, the deadline stands still while this thread is blocked. This set has the kinds for
+   * which such a call is open. Without these calls, every call of an often blocked thread could time out, and the
+   * member might never get its first record. Further calls get the usual deadline, because long calls would pile up.
    */
   readonly #ignoresBlocks = new Set<Kind>();
 

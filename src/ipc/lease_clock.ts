@@ -24,7 +24,7 @@ export class LeaseClock {
   /**
    * Whether neither deadline has passed. `deadline` is in monotonic microseconds and `wallDeadline` in Unix ms. The
    * monotonic clock is reread only when the wall clock changes, which halves the cost in a busy loop. The cached
-   * reading can so be a millisecond old, and the comparison assumes that it is.
+   * reading can therefore be a millisecond old, so `CHECK_AGE` is added to it.
    */
   isBefore(deadline: number, wallDeadline: number): boolean {
     const wall = this.clock.wall();

@@ -61,8 +61,8 @@ export interface NonceResult extends NonceCall, Partial<Failure> {
 }
 
 /**
- * A call to the witness, which the loop sends to the application thread or to the witness's thread. `isCopy` is set for
- * the witness's thread if the application thread was sent the same call and has not answered.
+ * A call to the witness, which the loop sends to the application thread or to the witness's thread. `isCopy` marks a
+ * call to the witness's thread that was first sent to the application thread, which has not answered it.
  */
 export type RelayCall =
   & { readonly id?: number; readonly isCopy?: boolean }

@@ -20,8 +20,9 @@ export interface ThreadRecipe<Store = unknown> {
    */
   readonly running: Int32Array;
   /**
-   * A shared cell that counts the open connections of the application's thread. If it had reached the limit before the
-   * witness's thread started, the witness's thread opens none until one has closed.
+   * A shared cell that counts the open connections of the application's thread. Both threads share one limit on
+   * connections. If the application's thread has reached that limit, the witness's thread cannot connect until one of
+   * those connections has closed.
    */
   readonly taken: Int32Array;
 }

@@ -180,14 +180,15 @@ class Admin {
       }, OPERATOR);
       const { run } = firing!;
       if (run.outcome !== "running") {
-        // This only logs the command, and makes the members read the record sooner.
+        // The swap above has cancelled the firing. Storing the command only adds it to the log of commands and makes
+        // the members read the record sooner, so a failure is ignored.
         await this.#change(client, "cancel", name, (control) => control).catch(() => {});
         return asCancelled(firing!).run;
       }
       const cancelled = runIdOf(run);
       await this.#change(client, "cancel", name, async (control) => {
         if (control.cancelled === cancelled) return undefined;
-        // A slow command must not replace the one that cancels a later run.
+        // The commands name only one cancelled run. If a later run has begun, this call must not overwrite its cancel.
         if (!isSameRun(run, (await readRecord(client, this.#cluster, name, OPERATOR))?.last ?? null)) {
           throw replacedRun();
         }
@@ -370,7 +371,8 @@ class Admin {
 }
 
 /**
- * Returns the record of a removed job. A schedule keeps its plan, or version 0.2.0 would take the job for a `runOnce`.
+ * Returns the record that marks a job as removed, since a store cannot delete a key. A schedule keeps its `plan`,
+ * because version 0.2.0 would take a record without a plan for that of a `runOnce`.
  */
 function tombstoneOf({ plan, last, floor, reported, isRemoved, removedAt = 0 }: JobRecord, now: number): JobRecord {
   return {

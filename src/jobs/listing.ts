@@ -49,7 +49,7 @@ export function statusFrom(name: string, record: JobRecord | undefined, control:
 interface ListedSchedule {
   readonly starts: Starts;
   readonly catchUp: Timetable["catchUp"] | undefined;
-  /** The firings after this time have not begun. */
+  /** The firings after this time, in ms since the Unix epoch, have neither begun nor been skipped. */
   readonly since: number;
   /** How many given-up firings can be retried in the job's store. */
   readonly room: number;

@@ -56,7 +56,8 @@ export interface ScheduleOptions extends JobOptions {
   readonly jitter?: number;
   /**
    * How often the cluster reads the store for commands that did not come through a member, in ms. The shortest among a
-   * store's schedules holds. Raise it for a store that should sleep. A pause still holds after 35 s at most.
+   * store's schedules holds. Raise it for a store that suspends itself while idle. A pause still takes effect after no
+   * more than 35 s, because a member reads the commands before a run if its copy is older than that.
    *
    * @default 24_000
    */

@@ -70,7 +70,8 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
 function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOptions): Watch {
   const isRecorded = witness !== undefined;
   const watch = closeOn(signals, {
-    // Programs without a witness rely on being killed by the signal, and an exit code would change that.
+    // Existing programs without a witness rely on being killed by the signal itself. So they do not exit with the code
+    // 128 + the signal's number instead, as long as raising the signal can work.
     mayExit: isRecorded,
     close(name, isInsistent): void {
       if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }

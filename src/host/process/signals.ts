@@ -143,8 +143,9 @@ class SignalWatch {
    * listener is removed, as happens to a `once` listener.
    */
   noteRaise(): void {
-    // The kernel drops a signal for which pid 1 has no listener. So without this library, pid 1 would survive the raise
-    // by one of its listeners, and the application's other listeners could finish their clean-up.
+    // The kernel drops a signal for which pid 1 has no listener. So without this library, pid 1 would survive when one
+    // of the application's listeners raises the signal, and its other listeners could finish their clean-up. Such a
+    // raise is not fatal here either.
     const isSurvived = this.#countListeners() > 0 || (this.#isShared && isProcessOne());
     const shutdown = this.#begin(isSurvived ? "taken" : "fatal");
     if (shutdown.state === "fatal") this.#listeners.add();

@@ -17,7 +17,7 @@ export class WitnessThread<Store> {
   readonly #entry: () => string;
   readonly #store: Store;
   readonly #isSameStore: boolean;
-  /** The workers by their guest numbers, oldest first. The first is the keeper. */
+  /** All workers by their numbers, oldest first. The first is the keeper, which has a guest's number too. */
   readonly #users = new Map<number, ThreadUser>();
   /** Shared with the witness's thread: the number of connections that the application's thread has open. */
   readonly #taken = sharedCell();

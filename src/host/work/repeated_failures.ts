@@ -9,8 +9,9 @@ import type { Log } from "../../base/log/events.ts";
 import { WarningLimiter, type WarningRules } from "../../base/log/warning_limiter.ts";
 
 /**
- * Each cause gets one warning in two minutes. With the default options, a leader whose witness is unreachable loses its
- * lead within that time. So if one database is both the witness and what the work needs, its outage is reported once.
+ * Each cause gets one warning in two minutes. That period suits a database that is both the witness and what the work
+ * needs. With the default options, the leader loses its lead within two minutes of that database's failure. The work
+ * then stops, so the outage gets one such warning.
  */
 const FAILURE_WARNINGS: WarningRules = { quietPeriod: 120_000, mostAtOnce: 5 };
 

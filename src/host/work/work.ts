@@ -154,7 +154,8 @@ export class Work {
     try {
       for (;;) {
         const token = await this.#elected(signal);
-        // Check again after the `await`: a hand-over that has begun meanwhile would not wait for work that starts now.
+        // Check again after the `await`: a hand-over may have begun meanwhile, and it would not wait for work that
+        // starts now.
         if (this.#openToken() === token) await this.#serve(work, token, standAside, signal);
       }
     } catch {
@@ -172,7 +173,8 @@ export class Work {
 
   /**
    * Wraps the work of `whileLeading` to notice when it is stuck, which means that it goes on long after its signal has
-   * aborted. The loop cannot start the work for a new lead until then, so meanwhile it does not count in `#calls`.
+   * aborted. `whileLeading` cannot start the work for a new lead until the stuck work has ended, so meanwhile that call
+   * does not count in `#calls`.
    */
   #watchingEnd(work: LeadWork<unknown>, stop: AbortSignal | undefined): LeadWork<unknown> {
     const { clock, over, running, period, patience = 0 } = this.#context;

@@ -1,7 +1,7 @@
 /**
- * Follows the commands in one store, for all jobs that a member has there: schedules, and calls of `runOnce` that have
- * not ended. One member of the cluster polls, and tells the others which version it found. A message never gives a
- * command. It only makes a member read, or spares it a read.
+ * Follows the operators' commands in one store, such as pause and trigger, for all jobs that a member has there:
+ * schedules, and calls of `runOnce` that have not ended. One member of the cluster polls, and tells the others which
+ * version it found. A message never gives a command. It only makes a member read, or spares it a read.
  *
  * | The commands are | When                                                                | A job that must decide    |
  * | ---------------- | ------------------------------------------------------------------- | ------------------------- |
@@ -11,9 +11,10 @@
  * | Stale            | Nothing has confirmed them for `COMMANDS_STALE`                     | Waits for a read          |
  * | Damaged          | The stored text cannot be parsed, but an earlier one could          | Uses the earlier commands |
  *
- * A job can also ask for a read that was sent after a given moment. A job whose entry may have moved out of the shared
- * text reads its own key as well. All jobs share the reads of the shared text. One is in progress at a time, except
- * that a `runOnce` overtakes a read that has been open for half a `timeout`.
+ * A job can also ask for a read that was sent after a given moment. The commands of all jobs are entries of one shared
+ * text. When that text is full, old entries move to a key for each job, so a job that finds no entry may have to read
+ * its own key as well. All jobs share the reads of the shared text. One is in progress at a time, except that a
+ * `runOnce` overtakes a read that has been open for half a `timeout`.
  *
  * One timer plans the next read. That is a poll, whose result the peers are told, or an earlier read that a message or
  * a failure has asked for. A watch without jobs has no timer.
@@ -53,7 +54,7 @@ const POLL_LAG = 800;
  * enough for a poll that is slow.
  */
 const COMMANDS_STALE = 35_000;
-/** The least time between two reads that messages cause, in ms. */
+/** Limits the reads that peers' messages cause: such a read follows the previous read by at least this many ms. */
 const HEARD_GAP = 250;
 
 /** What a member tells its peers of commands. */
@@ -273,7 +274,8 @@ export class CommandWatch {
   #needsRead({ job, control }: Watched, readSince: number, { notices, freshSince }: Demand): boolean {
     const { record, seenAt } = job.store.known!;
     // A trigger or retry may have run although the record does not show it: a retry can replace the record's `trigger`,
-    // and a member of an older release drops that field. Commands that were read after the record settle the question.
+    // and a member of an older release drops that field. So before such a run begins, the commands must have been read
+    // after this version of the record was seen.
     const isAsked = pendingTrigger(control, record) !== undefined || pendingRetries(control, record).length > 0;
     const last = this.#lastRead;
     return this.#latest === undefined || last.sentAt < Math.max(readSince, isAsked ? seenAt : -Infinity) ||
@@ -331,7 +333,7 @@ export class CommandWatch {
     const without = (control: Control): Control | undefined =>
       control.trigger === trigger ? { ...control, trigger: undefined } : undefined;
     this.change(name, without, { signal: this.#host.over })
-      // The job's leader tries again as long as the trigger is there.
+      // A failure is ignored, because the job's leader calls `confirm` again while the commands hold the trigger.
       .catch(() => {})
       .finally(() => this.#confirming.delete(name));
   }

@@ -12,13 +12,16 @@ import type { Declared, JobList } from "../status.ts";
 import { JobNews } from "./news.ts";
 import { SkipLog } from "./skip_log.ts";
 
-/** It is stored on the host and not in this module, of which the npm package has a copy in several entry points. */
+/**
+ * The state that the jobs of one member share. The instance is kept on the member's `JobHost` and not in a variable of
+ * this module, because the npm package has a copy of this module in several entry points.
+ */
 export class MemberJobs implements JobList {
   readonly host: JobHost;
   readonly declared = new Map<string, Declared>();
   /**
-   * Limits how many jobs use the store at once. A schedule holds a place from waking until it sleeps or begins its
-   * work.
+   * Limits how many jobs use the store at once. A schedule counts against the limit from the moment it wakes until it
+   * sleeps again or begins its work.
    */
   readonly throttle: Throttle;
   readonly skipLog: SkipLog;

@@ -19,7 +19,10 @@ import { sleep } from "../../base/waits.ts";
  * message. Further messages follow `between` apart.
  */
 const NEWS_PACE = { first: 300, between: 25 } as const;
-/** A message is closed once its records exceed this many characters, because it is lost if any of its datagrams is. */
+/**
+ * A message takes no more records once they exceed this many characters. A long message is split into many datagrams,
+ * and is lost if any one of them is.
+ */
 const NEWS_SIZE = 4000;
 /** A new command is announced three times, since messages can be lost. These are the pauses before each time, in ms. */
 const COMMAND_REPEATS = [0, 200, 300] as const;

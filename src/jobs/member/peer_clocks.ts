@@ -12,8 +12,8 @@ import { isTime } from "../records/format.ts";
 /** In ms: the least time between two questions to one peer, and for how long its answer holds. */
 const CLOCK_QUESTION = { gap: 1000, holds: 60_000 } as const;
 /**
- * This member's clock agrees with a peer's if it is at most this many ms ahead. A follower waits at least as long for
- * its leader to claim a run, so such a difference does no harm.
+ * This member's clock agrees with a peer's if it is at most this many ms ahead. A follower gives its leader at least
+ * this long to begin a run, so a clock that is ahead by less cannot make the follower begin it before it is due.
  */
 export const MOST_AHEAD = 4000;
 

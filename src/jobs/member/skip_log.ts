@@ -8,7 +8,10 @@ import { onAbort } from "../../base/abort.ts";
 import { describe } from "../../base/errors.ts";
 import type { JobHost } from "../../host/job_host.ts";
 
-/** The line names only this many jobs. It takes the last ones, because those are the newest migrations. */
+/**
+ * The line names only this many jobs. It names those that were added last, because in a series of migrations those are
+ * the newest.
+ */
 const LOGGED_NAMES = 10;
 /** The line is written once no job has been added for `QUIET` ms plus `QUIET_READS` times the latency of a read. */
 const QUIET = 1000;

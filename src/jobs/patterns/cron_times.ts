@@ -19,7 +19,8 @@ const CLOCK_CHANGE = 1_800_000;
 const KEPT_GAPS = 8;
 
 /**
- * Only few parsed patterns are cached, because each holds a table of 10 000 years, which is large but quick to build.
+ * This cache is small, because each of croner's parsed patterns holds a table of 10 000 years. The table takes much
+ * memory, but is quick to build again.
  */
 const parsedCrons = new Recent<Cron>(64);
 const sharedTimes = new Recent<CronTimes>(2048);
@@ -87,7 +88,8 @@ function parseCron(body: string, timezone: string): Cron {
 
 /**
  * Rewrites stepped ranges in the time fields as lists. When the clocks change, croner treats a field with a step like
- * `*`, but `2-14/12` names fixed times of day just as `2,14` does. `0/5` means the same as a step of `*`, and stays.
+ * `*`, but `2-14/12` names fixed times of day just as `2,14` does. A step from 0 without an end, such as `0/5`, means
+ * the same as a step over `*`, and is not rewritten.
  */
 function withListedTimes(body: string): string {
   const fields = cronFieldsOf(body);

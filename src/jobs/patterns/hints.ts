@@ -1,5 +1,5 @@
 /**
- * Tells the author of a line what is wrong with it, and what to write.
+ * Tells the author of a cron line what is wrong with it, and what to write.
  *
  * @module
  */
@@ -38,8 +38,8 @@ export function hintFor(pattern: string, timezone: string): string | undefined {
 }
 
 /**
- * Returns sentences for a valid line that fires on fewer days in node-cron. They favor no meaning, and are no reason to
- * refuse the line, because most other schedulers read it as it is read here.
+ * Returns sentences for a valid line that fires on fewer days in node-cron. The sentences offer both meanings and
+ * recommend neither. The line is not refused, because most other schedulers read it as this library does.
  */
 export function daysHintFor(pattern: string, timezone: string): string | undefined {
   const spellings = daySpellings(lineOf(pattern).body);

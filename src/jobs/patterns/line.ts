@@ -4,10 +4,10 @@
  * @module
  */
 
-/** The months, from 1. */
+/** The names of the months. In a pattern January is 1, so a month's number is its index plus 1. */
 export const MONTH_NAMES: readonly string[] =
   "January February March April May June July August September October November December".split(" ");
-/** The days of the week, from 0. */
+/** The names of the weekdays. A day's index is its number in a pattern, where Sunday is 0. */
 export const WEEKDAY_NAMES: readonly string[] = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
 
 const LONG_NAME = new RegExp(`\\b(${[...MONTH_NAMES, ...WEEKDAY_NAMES].join("|")}|Sept|Tues|Thurs?)\\b`, "giu");
@@ -48,7 +48,7 @@ export function withShortNames(body: string): string {
   return body.replaceAll(LONG_NAME, (name) => name.slice(0, 3));
 }
 
-/** Names five, six or seven fields. Returns undefined for any other number. */
+/** Splits a pattern into its named fields. Returns undefined unless it has five, six or seven fields. */
 export function cronFieldsOf(body: string): CronFields | undefined {
   const parts = body.split(" ");
   if (parts.length < 5 || parts.length > 7) return undefined;
@@ -58,7 +58,8 @@ export function cronFieldsOf(body: string): CronFields | undefined {
 }
 
 /**
- * Whether the day or weekday field is a wildcard, so that the other one decides. Unlike in a crontab, a step is none.
+ * Whether the day or the weekday field is a wildcard, so that only the other of the two fields chooses the days. A `*`
+ * with a step does not count as a wildcard, although it does in a crontab.
  */
 export function isAnyDay(field: string): boolean {
   return /^[*?](,|$)/u.test(field);

@@ -1,5 +1,5 @@
 /**
- * Recognizes common slips in a line that is refused, and mends them.
+ * Recognizes common mistakes in an invalid cron line, and suggests the corrected line.
  *
  * @module
  */

@@ -76,7 +76,8 @@ export class StoreClient {
   readonly #host: CallHost;
   /**
    * Calls that meet a locked row, and writes of a history, can fail for a long time in a store that otherwise works.
-   * Each kind has a backoff of its own, so that its failures do not hold back the other calls.
+   * Each of these two kinds has a backoff of its own, so that its repeats do not use up those that the other failing
+   * calls are allowed.
    */
   readonly #backoffs = { locked: new SharedBackoff(), history: new SharedBackoff(), other: new SharedBackoff() };
   readonly #allBackoffs = Object.values(this.#backoffs);

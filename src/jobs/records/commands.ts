@@ -25,7 +25,10 @@ export type Span = readonly [from: number, to: number];
 /** The effect of all commands to one job. Times are in ms since the Unix epoch. */
 export interface Control {
   readonly isPaused?: true;
-  /** When the last pause began. Version 0.3.0 drops this, and the pause then covers all earlier firings. */
+  /**
+   * When the last pause began. Version 0.3.0 drops this field when it writes. Without the field, all firings before the
+   * pause count as paused too.
+   */
   readonly pausedAt?: number;
   /** Earlier pauses whose firings the job had not yet passed over when the last pause began. */
   readonly earlierPauses?: readonly Span[];
@@ -80,7 +83,10 @@ export interface ControlEntry extends Control {
 
 /** One text of commands. */
 export interface Commands {
-  /** The oldest first. Serials rise, and follow the clock so that they still do after the store has lost the text. */
+  /**
+   * Sorted by `serial`, the oldest first. A serial is at least the time of its change, so that serials keep rising even
+   * after the store has lost this text.
+   */
   readonly entries: readonly ControlEntry[];
   /** The serial of the last entry that has moved to its job's own key, or 0. */
   readonly moved: number;

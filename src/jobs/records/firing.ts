@@ -29,7 +29,7 @@ export const MOST_LOSSES = 3;
  * "another transaction was in the way".
  */
 const SHORT_ERROR_BYTES = { postponed: 60, last: 114, blocked: 36 } as const;
-/** The last element of a {@linkcode StoredEnd}. */
+/** The values of `mark` in a {@linkcode StoredEnd}: an operator has cancelled the firing, or the fence refuses it. */
 const MARK = { cancelled: 1, refused: 2 } as const;
 
 /** Where a firing stands. */
@@ -84,7 +84,8 @@ export interface Firing {
 /** A firing that was given up or cancelled. */
 export interface Retriable {
   /**
-   * Names the firing in a retry command. The id changes if the firing is given up again, so the command acts only once.
+   * Names the firing in a retry command. If the retried firing is given up again, it gets a new id, so a command that
+   * is still stored cannot retry it a second time.
    */
   readonly id: string;
   readonly at: number;

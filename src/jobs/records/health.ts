@@ -106,7 +106,8 @@ export class StoreHealth {
   noteTimes(action: Action, calledAt: number, sentAt: number): void {
     const { clock, settings: { timeout } } = this.#waiting.host;
     const at = clock.now();
-    // `latency` sizes leases, so it includes the time in the queue. `trouble` blames the store, so it does not.
+    // `latency` sets the length of leases, so it includes the wait for a free connection. `trouble` is used in messages
+    // that blame the store, so it counts only the time since the call was sent.
     this.latency[action] = Math.round(at - calledAt);
     const took = Math.round(at - sentAt);
     if (took > timeout) this.trouble = { at, what: `took ${took} ms to answer` };
@@ -119,7 +120,10 @@ export class StoreHealth {
     this.#waiting.delete(this.#job, "swap");
   }
 
-  /** Notes an answer, however slow. Another member would wait just as long, so moving the job would only delay it. */
+  /**
+   * Notes that a call was answered, which ends the failures of its kind. A slow answer counts too: the store would be
+   * just as slow for another member, so giving the job away would only delay it.
+   */
   noteAnswer(access: Access): void {
     this.#failing?.delete(access);
     this.#waiting.delete(this.#job, access);
@@ -150,8 +154,8 @@ export class StoreHealth {
     const failing = this.#failing;
     if (failing === undefined) return [];
     const { clock, settings: { timeout } } = this.#waiting.host;
-    // Old write failures expire. A member that does not lead the job writes nothing, so no success would ever clear
-    // them.
+    // Old write failures expire. They make this member leave the job to others, after which it may never write again,
+    // so no successful write would clear them.
     if (clock.now() - (failing.get("swap")?.last ?? Infinity) >= WRITES_AGAIN) failing.delete("swap");
     const away = [...failing].filter(([, { since, last }]) => last - since >= STORE_AWAY * timeout);
     this.#job.setObstacle(this, away.length > 0);

@@ -19,8 +19,8 @@ const NAMES_FIELD = "democracy-jobs";
 const NAMES_FORMAT = 1;
 
 /**
- * The calls of `addName` that wait. Each has its own object, because a call takes its removal from the set for success,
- * and a failed call with the same name must not remove it.
+ * The calls of `addName` whose names are not stored yet. A call has succeeded once its entry is gone from the set. The
+ * entries are objects and not names, so that a failed call cannot remove the entry of another call with the same name.
  */
 type Additions = Set<{ readonly name: string }>;
 
@@ -70,8 +70,9 @@ export function addName(
       await fill(client, listKey(cluster, list), waiting, caller);
     }
   };
-  // An error goes to the caller and not to the queue, which would fail the other jobs' calls although only this job may
-  // have ended. A failed call leaves `waiting`, so that its name takes no room from other names.
+  // An error goes only to the caller. The queue fails all its writes after a few errors in a row, but this error may
+  // only mean that the calling job has ended. A failed call leaves `waiting`, so that its name takes no room from other
+  // names.
   const added = new Promise<void>((resolve, reject) => {
     void queue.run(() => add().finally(() => waiting.delete(call)).then(resolve, reject));
   });
@@ -120,7 +121,10 @@ async function* lists(
   }
 }
 
-/** Returns the number of the last list. It bisects, because finished migrations may have filled thousands. */
+/**
+ * Returns the number of the last list. It bisects, because the names of finished jobs may have filled thousands of
+ * lists.
+ */
 async function lastList(client: StoreClient, cluster: string, caller: Caller): Promise<number> {
   let [present, missing] = [1, Infinity];
   while (missing - present > 1) {

@@ -126,7 +126,8 @@ export interface JobRecord extends StoredFiring {
    */
   readonly renewals?: number;
   /**
-   * The skipped firings up to this time have been logged. In the record of a removed job, the last `since` of its plan.
+   * The skipped firings up to this time have been logged. In the record of a removed job, the field instead keeps the
+   * value that `plan.since` had before the removal.
    */
   readonly reported?: number;
   /**
@@ -142,7 +143,10 @@ export interface JobRecord extends StoredFiring {
   readonly givenUp?: readonly StoredEnd[];
   /** Set while missed firings are being made up, so that only the first of those runs logs a warning. */
   readonly isCatchingUp?: true;
-  /** How many runs of a `runOnce` were cut off because their member closed. It only serves a warning. */
+  /**
+   * How many runs of a `runOnce` were cut off because their member closed. It is used only to warn of a job that never
+   * gets to finish.
+   */
   readonly shutdowns?: number;
   /** When an operator last removed the job. Members do not restore a record from before that time. */
   readonly removedAt?: number;

@@ -116,14 +116,15 @@ export class RecordStore {
     const [known, heard] = [this.known!.record, parseJob(text, this.#key)];
     const [before, run] = [known?.last, heard.last];
     const latest = this.#host.clock.wall() + MISSED_AFTER;
-    // This member may later restore the record from this text, so a wrong message must not be able to stop the job, as
-    // a time in the future, a huge token or a lease could. Such a text is ignored, and a read shows whether it is
-    // stored.
+    // If the store later loses the record, this member may write this text back. A text with a time in the future, a
+    // huge token or a lease could then stop the job. So a message with such a text is ignored, and only a read of the
+    // store can supply it.
     const isPlausible = heard.plan !== null && heard.plan.since <= latest && heard.removedAt === known?.removedAt &&
       (run?.token ?? 0) <= Math.max(token, latest, (before?.token ?? 0) + 1) && heard.floor === undefined &&
       heard.lease === undefined;
     if (!isPlausible) return false;
-    // A retry or a triggered run can have the token and the plan of the run before.
+    // A further attempt or a triggered run can have the same token and plan as the run before it, so `isBehind` may not
+    // see that it is later. Its start time shows that.
     const isNext = before && run && run.token === before.token && run.startedAt > before.startedAt;
     if (!isNext && !isBehind(known, heard)) return false;
     return this.#note(text).isHeard = true;
@@ -139,8 +140,9 @@ export class RecordStore {
 
   /**
    * Tries once to write a later state of this member's run. Returns false if another member has taken the job over, and
-   * rejects if the outcome is unknown. The backoff holds back neither a renewal nor an outcome, because another member
-   * repeats the work if either comes late. Their number is bounded by the runs in progress.
+   * rejects if the outcome is unknown. The write renews the run's lease or records its outcome, and another member
+   * repeats the work if it comes late. So it is sent even while the client backs off from a failing store. The load
+   * stays bounded, because only runs in progress make such writes.
    */
   async amend(record: JobRecord, signal: AbortSignal, priority?: Priority): Promise<boolean> {
     let next = formatJob(record);

@@ -7,7 +7,10 @@
 
 import type { Clock } from "../../base/clock.ts";
 
-/** How many jobs may use the store at once. With fewer, a burst of jobs needs more statements and saves no memory. */
+/**
+ * How many jobs may use the store at once. A lower limit would save no more memory, and a burst of jobs would then need
+ * more database statements.
+ */
 export const THROTTLE_PLACES = 128;
 /**
  * While jobs wait for a place, all places are freed this often, in ms, so that slow calls cannot hold up other jobs.

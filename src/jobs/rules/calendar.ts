@@ -124,8 +124,9 @@ export function overdueFor({ timetable: { starts }, control, now }: Calendar, si
 }
 
 /**
- * Returns the time up to which the firings count as begun. After a change of the pattern, the new pattern's firings
- * from before its declaration are owed only from the first firing that the old pattern missed.
+ * Returns the time up to which the firings count as begun. If the record has another pattern, the new pattern applies
+ * from the time at which this member declared it. If the old pattern has missed a firing before that time, the new
+ * pattern applies from that firing on.
  */
 function begunUntil({ starts, declaredAt }: Timetable, plan: Plan | null | undefined): number {
   if (!plan) return declaredAt;

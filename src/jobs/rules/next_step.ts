@@ -161,8 +161,8 @@ function begin(next: Due, draft: Draft, situation: Situation): RunStep {
   }
   const { record, reports } = makeRoom(next, draft, situation);
   const isFiring = cause === "firing";
-  // A triggered or retried run also records the firings skipped so far. It replaces the last run in the record, and the
-  // warning needs that last run, whose length may be why they were skipped.
+  // The claim of a triggered or retried run also passes over the firings that were skipped so far, and reports them.
+  // Their warning may name the last run as the cause, and after this claim the record no longer shows that run.
   const since = isFiring ? at! : cause === "earlier attempt" ? calendar.since : skippedUntil(calendar);
   const reported = Math.max(calendar.since, record.reported ?? 0);
   const passed: Report[] = [{ kind: "skipped", span: [reported, isFiring ? since - 1 : since] }];
@@ -189,14 +189,15 @@ function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, n
   const reported = Math.max(since, record.reported ?? 0);
   const skips = timetable.catchUp === "none" && !control.isPaused;
   const tooLate = skips ? lastOwed(calendar, reported, now - MISSED_AFTER) : undefined;
-  // A listing needs `catchUp` to count the firings that were given up, and earlier releases do not record it.
+  // A listing of the jobs needs the plan's `catchUp` to count the firings that are undone. Releases up to 0.5.0 drop
+  // that field, so it is written back if the record lists a firing as given up or cancelled.
   const lacksCatchUp = record.givenUp !== undefined && timetable.catchUp === "all" && record.plan!.catchUp !== "all";
   // Only the leader updates an outdated plan. Otherwise members with different patterns would keep overwriting each
   // other.
   const isOutdated = isLeader &&
     (lacksCatchUp || record.plan!.since < inChargeSince! || !isPlanOf(timetable, record.plan!) ||
-      // The firings of a pause are reported as it ends. The next firing, whose write would do that too, may be months
-      // away.
+      // The firings that a pause has dropped are reported by the next write. That write is made as soon as the pause
+      // ends, because the next firing may be months away.
       (since > record.plan!.since && droppedBy(calendar, stored, since).length > 0));
   if (record === stored && tooLate === undefined && !isOutdated) return draft;
   return {

@@ -28,8 +28,8 @@ const TIME_TO_CLAIM = 4000;
  */
 const LISTED_GO_FIRST = 3000;
 /**
- * The ms that a live runner gets to withdraw a claim or record an outcome. It exceeds the longest pause between
- * retries.
+ * The ms that a live runner gets to withdraw a claim or record an outcome. It exceeds the longest pause between two
+ * tries of a call to the store.
  */
 const TIME_TO_RECORD = 5000;
 
@@ -148,8 +148,8 @@ function untilLeaderHadTime({ base: { record, seenAt, readAt }, now, role }: Tur
   if (role === "leader") return 0;
   if (role === "needs lead") return Infinity;
   const { dueFor, vacantFor = -Infinity, settle, leaderGrace } = role;
-  // The run counts as unclaimed only up to this member's last read. A missing or restored record proves nothing,
-  // because the store may have lost the leader's claim.
+  // The run is known to be unclaimed only up to this member's last read. A missing or restored record does not show
+  // that the run is unclaimed, because the store may have lost the leader's claim.
   const isUnclear = dueFor === undefined || record === undefined || record.isRestored;
   const unclaimedFor = isUnclear ? 0 : readAt - Math.max(seenAt, now - dueFor);
   return unclaimedFor >= TIME_TO_CLAIM + settle + leaderGrace ? 0 : TIME_TO_ELECT + leaderGrace - vacantFor;

@@ -25,8 +25,8 @@ export function withPause(control: Control, now: number, since: number): Control
 /** Returns a job's pauses, sorted by their start. A pause that still lasts ends at Infinity. */
 export function pausesIn({ isPaused, pausedAt = 0, resumedAt = 0, earlierPauses = [] }: Control): Span[] {
   if (!isPaused && resumedAt === 0) return [];
-  // An operator's clock may be ahead. Members correct `resumedAt` for that but not the earlier pauses, so it limits
-  // them.
+  // An operator's clock may be ahead. Members correct `resumedAt` for that, but not the times of the earlier pauses. So
+  // no earlier pause is allowed to end after `resumedAt`.
   const pauses = earlierPauses.map(([from, to]): Span => [from, Math.min(to, resumedAt)]);
   pauses.push([pausedAt, isPaused ? Infinity : resumedAt]);
   return pauses.filter(([from, to]) => from < to).sort(([one], [other]) => one - other);

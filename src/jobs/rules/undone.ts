@@ -42,8 +42,8 @@ export function countUndone(
   const trigger = succeededTrigger(record) ?? -Infinity;
   const isReplaced = ({ at, isTriggered }: Retriable): boolean => {
     if (needsEachFiring) return false;
-    // `failures` is 0 only if a run has succeeded since. Unlike the last outcome, it stays when the next run is
-    // claimed.
+    // `failures` is 0 only if a run has succeeded since the firing was given up. The last run's outcome would not do,
+    // because the next claim replaces it with "running".
     return trigger > at || (record.failures === 0 && (isTriggered || !isDailyOrRarer(firings, at)));
   };
   // Asking the pattern is slow. The list is sorted latest first, so the search can stop at the first expired firing.
@@ -64,7 +64,8 @@ function succeededTrigger(record: JobRecord): number | undefined {
 }
 
 /**
- * Checks the next two gaps between firings, because a frequent job with office hours also has one long gap each night.
+ * Whether the job fires at most once a day. It checks the two gaps after the firing `at`, because a frequent job with
+ * office hours also has one long gap each night.
  */
 function isDailyOrRarer(firings: Firings, at: number): boolean {
   const next = firings.after(at);

@@ -55,11 +55,13 @@ export class Once implements Agenda {
   readonly #job: Job;
   readonly #work: (context: JobContext) => unknown;
   /**
-   * If the job had used up its attempts before this call, its last run. This call then tries anew instead of rejecting.
+   * The job's last run, if the job had used up its attempts before this call began. This call then starts afresh,
+   * instead of rejecting with that run's error.
    */
   #earlier: RunInfo | null = null;
   /**
-   * The start of the wait that `LONG_WAIT` limits, in monotonic ms. A pause or a wait for a former lock restarts it.
+   * Since when this call has waited, in monotonic ms, for the warning after `LONG_WAIT`. A pause, or the wait that
+   * `#reviewLock` describes, has its own warning and restarts this time.
    */
   #waitsSince: number;
   /** What the work threw in its latest run on this member. It becomes the `cause` of the call's JobError. */
@@ -177,8 +179,8 @@ export class Once implements Agenda {
 
   review(step: Step): void {
     this.#reviewPause(step.kind === "wait" && step.reason === "pause");
-    // After a failure here, this member lets others go first. If the next attempt is overdue, the member that has the
-    // lead may be unable to run the job at all, so this member competes again.
+    // After a failure here, this member lets others go first. If the next attempt is overdue all the same, the member
+    // that has the lead may be unable to run the job at all, so this member competes again.
     if (step.kind === "run" && step.lateBy > MISSED_AFTER) this.#job.setObstacle(this, false);
   }
 

@@ -100,7 +100,7 @@ class Run {
   readonly #handle: ElectionHandle;
   readonly #task: Task;
   #interruption: Interruption | undefined;
-  /** Ends the wait for the work at a cancel. */
+  /** Called at a cancel, so that `#limit` stops waiting for the work and aborts it. */
   #stopWaiting: (() => void) | undefined;
   /** The record that claims the run. Set before the write, because a cancel can arrive before the store's answer. */
   #claim: JobRecord | undefined;
@@ -176,8 +176,8 @@ class Run {
     const { before, cause, attempt, rules } = this.#task;
     const claim = this.#claim = this.#claimAfter(before);
     // A store whose writes all conflict, such as a Kubernetes Lease, sends concurrent writes in one request. So the
-    // previous run is added to the history only now, together with the claim. Until now, readers found it in the
-    // record.
+    // previous run is added to the job's history here, where it shares a request with the claim. Before this claim,
+    // readers of the history find that run in the record.
     if (this.#job.client.traits.writesConflict && !isRunning(base.record)) this.#job.history.add(before.last);
     if (!await runLease.claim(base, claim)) return undefined;
     this.#holder = new RunHolder(this.#handle, runLease, claim, ++this.#job.shared.claims);

@@ -7,8 +7,8 @@
  * | A lease with `leaderWaits`   | The election's winner, after that time     | The longer of the two   |
  * | Any other lease              | Any member, after its `duration`           | The record's lease      |
  *
- * A write may be stored without an answer. So the runner gives up what a write takes away when it sends it, and counts
- * on what it adds only after the answer.
+ * A write may be stored without an answer. So if a write removes a protection, the runner stops counting on that
+ * protection when it sends the write. If a write adds one, the runner counts on it only after the answer.
  *
  * The lead is this member's leadership in the job's election. It is healthy while its lease is renewed on time, and the
  * record then needs no lease. When the election's lease runs low, the runner writes a lease into the record and renews
@@ -34,13 +34,17 @@ const RENEWALS_PER_LEASE = 5;
 /** A healthy lead's lease is up to this many intervals old, because a voter answers with its next heartbeat. */
 const RENEWAL_LAG = 2;
 /**
- * The election's lease counts as low below this fraction of the least that a healthy lead has left. By default, the
- * guard process of `democracy exec` stops its command only later, which leaves time to write a lease into the record.
+ * A healthy lead always has a certain time left on its lease. Below this fraction of that time, the lease counts as
+ * low. By default, `democracy exec` stops its command only when even less is left, so there is time to write a lease
+ * into the record first.
  */
 const LOW_PART = 0.8;
 /** A lease in the record lasts at least this many times the store's latest latency. */
 const ANSWERS_PER_LEASE = 4;
-/** The `duration` of a lease with `leaderWaits`. Version 0.2.0 reads only this, and must not take such a run over. */
+/**
+ * The `duration` of a lease with `leaderWaits`. Version 0.2.0 does not know `leaderWaits`, and would take the run over
+ * after `duration` although the runner may still lead. So this duration never ends.
+ */
 const NO_END = Number.MAX_SAFE_INTEGER;
 
 /** What a run's lease needs of its job. */
@@ -75,7 +79,8 @@ export class RunLease {
   /** The lease that is known to be in the record. Its `ms` count from when the write was sent, not from the answer. */
   #lease: { readonly sentAt: Instant; readonly ms: number } | undefined;
   /**
-   * Until when `remainingForWork` has promised the record's lease to the work, in monotonic ms. It is kept until then.
+   * Until when the work may count on the record's lease, because `remainingForWork` has reported that lease, in
+   * monotonic ms. No write removes the lease from the record before this time.
    */
   #promisedUntil = -Infinity;
   #record: JobRecord | undefined;
@@ -294,7 +299,8 @@ export class RunLease {
   #duration(): number {
     const { health: { latency: { read, swap } }, host: { settings: { timeout } } } = this.#job;
     const needed = Math.max(DEFAULTS.shortOutage, 2 * timeout, ANSWERS_PER_LEASE * Math.max(read, swap));
-    // A write without an answer must not shorten the lease that the runner counts on.
+    // A lease is never shorter than the one before. Its write may be stored without an answer, and the runner would
+    // then still count on the longer lease.
     return Math.ceil(Math.max(needed, this.#lease?.ms ?? 0));
   }
 

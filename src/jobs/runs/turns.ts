@@ -57,7 +57,8 @@ export interface Agenda {
    */
   dueFor(step: RunStep | WriteStep, situation: Situation): number | undefined;
   /**
-   * Returns the ms from a read or write of this record to the next read. This member's last run ended `ranAgo` ms ago.
+   * Returns the ms until the next read, now that this member has read, written or heard of `record`. `ranAgo` is the ms
+   * since this member's last run ended.
    */
   readsIn(record: JobRecord | undefined, ranAgo: number): number;
   report?(report: Report, situation: Situation): void;

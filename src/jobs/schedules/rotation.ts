@@ -11,8 +11,8 @@ import { type JobRecord, MISSED_AFTER } from "../records/record.ts";
 /** After its run has failed, a member lets at most this many other members try before it runs the job again. */
 const MOST_TURNS = 8;
 /**
- * A member whose run has failed waits this many ms for each turn that the others still have. So the member whose
- * failure is the oldest goes first.
+ * A member whose run has failed lets the others go first for this many ms, times the number of members that have yet to
+ * try. So the member whose failure is the oldest goes first.
  */
 const TURN_WAIT = 50;
 
@@ -35,7 +35,8 @@ export class Rotation {
 
   /** Stands aside after a run that has failed on this member, and stops doing so after any other outcome. */
   afterRun({ last, failures }: JobRecord): void {
-    // A member that knows no peers assumes the most, because members that it cannot reach may share the store.
+    // A member that knows no peers assumes `MOST_TURNS` others, because members that it cannot reach may share the
+    // store.
     const others = Math.min(this.#job.host.roster.size - 1 || Infinity, MOST_TURNS);
     this.#standAside(last!.outcome === "failed" ? failures + others : undefined);
   }

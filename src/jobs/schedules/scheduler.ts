@@ -148,12 +148,13 @@ export class Scheduler implements Agenda {
     // no write in a failover, and if it is deleted, the peers that have heard of the run restore the record.
     if (own !== undefined && !(job.client.traits.writesConflict && job.host.roster.size > 1)) return own - ranAgo;
     if (isRunning(record)) return job.store.known!.isHeard ? RECORD_LOOK.heard : RECORD_LOOK.others;
-    // Read again soon. A member that has never seen the record would mistake a lost record for the job's first start.
+    // There is no record yet, so read again soon. If the store loses a record that this member has never seen, the
+    // member cannot restore it, and would take the loss for the job's first start.
     if (record === undefined) return RECORD_LOOK.others;
     if (this.#control.isPaused) return LONGEST_SLEEP;
     const untilNext = starts.of(starts.firings.after(this.#sinceIn(record))) - job.host.clock.wall();
     if (untilNext < 0) return RECORD_LOOK.others + Math.min(-untilNext / 10, RECORD_LOOK.overdue);
-    // One member is enough to notice that the store has lost the record of an idle job.
+    // Between firings, a follower does not read. One member is enough to notice that the store has lost the record.
     return Math.min(RECORD_LOOK.others + untilNext, this.#job.isFollower() ? Infinity : LONGEST_SLEEP);
   }
 
@@ -188,8 +189,8 @@ export class Scheduler implements Agenda {
   }
 
   /**
-   * Returns undefined if the leader has another pattern or its clock may be behind, since the run may not be due for
-   * it.
+   * Returns the ms for which a run has been due for the job's leader. Returns undefined if the leader has another
+   * pattern or its clock may be behind, because the leader may then not see the run as due yet.
    */
   dueFor(step: RunStep | WriteStep, { record }: Situation): number | undefined {
     if (step.kind !== "run" || !isPlanOf(this.#settings, record!.plan!)) return undefined;

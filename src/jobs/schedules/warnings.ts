@@ -20,7 +20,8 @@ export function warnOfPattern(job: Job, firings: Firings, timezone: string | und
   const { zone, body } = lineOf(firings.pattern);
   const outlook = (): string => `has the pattern ${describe(firings.pattern)}, which ${nextFirings(job, firings)}.`;
   if (isInterval(body)) {
-    // Only with whole days does the author expect a time of day.
+    // An interval ignores the time zone. That gets a warning only if the interval is of whole days, because only then
+    // does its author expect a local time of day.
     if (firings.timezone === "UTC" || intervalIn(body)! % 86_400_000 !== 0) return;
     return job.warn(
       "configuration",
