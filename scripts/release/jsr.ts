@@ -22,10 +22,11 @@ const ONE_FOLDER: Plugin = {
   setup: ({ onResolve }) => onResolve({ filter: /^\.\.\// }, ({ path }) => ({ path, external: true })),
 };
 
-async function bundled(source: string, options: BuildOptions): Promise<string> {
+/** Bundles `name.ts`. Resolves to the path of `name.bundle.js` beside it, and to its text. */
+async function bundled(source: string, options: BuildOptions): Promise<[string, string]> {
   const common = { absWorkingDir: ROOT, bundle: true, platform: "node", format: "esm" } as const;
   const { outputFiles } = await build({ ...common, ...options, entryPoints: [source], write: false }).finally(stop);
-  return outputFiles![0]!.text;
+  return [source.replace(/\.ts$/u, ".bundle.js"), outputFiles![0]!.text];
 }
 
 /** Returns a source in which the import of `name.ts` leads to `name.bundle.js`. */
@@ -37,7 +38,7 @@ function importingBundle(source: string, name: string): [string, string] {
 
 /** Bundles the loop. Deno pays for every module that a thread loads, and the loop has more than 150. */
 async function loopFiles(): Promise<[string, string][]> {
-  const text = await bundled("src/worker/start.ts", {
+  const loop = await bundled("src/worker/start.ts", {
     // Names stay, for stack traces.
     minifyWhitespace: true,
     minifySyntax: true,
@@ -45,7 +46,7 @@ async function loopFiles(): Promise<[string, string][]> {
     banner: { js: '// @ts-self-types="./start.ts"' },
   });
   const importers = ["src/worker/entry.ts", "src/worker/main.ts"].map((path) => importingBundle(path, "start"));
-  return [["src/worker/start.bundle.js", text], ...importers];
+  return [loop, ...importers];
 }
 
 /**
@@ -55,7 +56,7 @@ async function loopFiles(): Promise<[string, string][]> {
  */
 async function manifestsFiles(): Promise<[string, string][]> {
   const range = rangesOf(await readConfig(), [MODELS])[MODELS];
-  const text = await bundled("src/kubernetes/manifests/manifests.ts", {
+  const [path, text] = await bundled("src/kubernetes/manifests/manifests.ts", {
     external: [MODELS],
     plugins: [ONE_FOLDER],
     banner: {
@@ -64,10 +65,10 @@ async function manifestsFiles(): Promise<[string, string][]> {
   });
   const computed = text.replaceAll(
     new RegExp(`^import (\\{[^}]*\\}) from "${MODELS}(.*)";$`, "gm"),
-    (_whole, names, path) => `const ${names.replaceAll(" as ", ": ")} = await import(MODELS + "${path}");`,
+    (_whole, names, subpath) => `const ${names.replaceAll(" as ", ": ")} = await import(MODELS + "${subpath}");`,
   );
   const importer = importingBundle("src/cli/commands/manifests.ts", "manifests");
-  return [["src/kubernetes/manifests/manifests.bundle.js", computed], importer];
+  return [[path, computed], importer];
 }
 
 /** Returns the files that JSR gets besides or in place of the repository's, by path. */
