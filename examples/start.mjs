@@ -26,7 +26,8 @@ if (!names.includes(name)) {
   process.exit(2);
 }
 
-const installed = `${name}/node_modules/.installed`; // written last, so an install that was cut off is repeated
+// This file is written last, so an install that was cut off is repeated. It also goes if npm prunes the package.
+const installed = `${name}/node_modules/@polis/democracy/.installed`;
 if (!existsSync(installed)) {
   const unlock = await lock();
   process.on("exit", unlock);

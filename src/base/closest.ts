@@ -17,7 +17,7 @@ export function closestTo(name: string, known: readonly string[]): string | unde
 }
 
 /** Returns the edit distance between two words. A swap of two adjacent letters counts as one edit. */
-function editDistance(from: string, to: string): number {
+export function editDistance(from: string, to: string): number {
   if (from.length > LONGEST) return from.length;
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   let before = row;

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { closestTo } from "../base/closest.ts";
+import { editDistance } from "../base/closest.ts";
 import { withoutPasswords } from "../base/passwords.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -40,14 +40,21 @@ export function withoutValues(message: string, args: readonly string[]): string 
   }, message);
 }
 
-/** Whether the word is a flag, variable or key that holds a secret, even if it is slightly misspelt. */
+/** Whether the word is a flag, variable or key that holds a secret, even with one typing mistake. */
 function namesSecret(word: string): boolean {
-  return closestTo(word.replace(/^.*democracy_|[-_]/giu, ""), ["secret", "resignToken"]) !== undefined;
+  const name = word.replace(/^.*democracy_|[-_]/giu, "").toLowerCase();
+  return ["secret", "resigntoken"].some((each) => editDistance(name, each) <= 1);
 }
+
+/**
+ * A word before `=` or `:`. A colon counts only if white space stands before the word or after the colon. That spares
+ * a job's name such as `secrets:rotate`, and the host of a URL.
+ */
+const NAME_AND_SEPARATOR = /(?<![\w-])([\w-]+) ?(?:=|:(?=\s)|(?<=\s[\w-]+ ?):)/gu;
 
 /** Replaces everything after the name of a secret and its `=` or `:`. Where the secret ends cannot be known. */
 function cutAtSecret(text: string): string {
-  const found = [...text.matchAll(/(?<![\w-])([\w-]+) ?[=:]/gu)].find(([, word = ""]) => namesSecret(word));
+  const found = [...text.matchAll(NAME_AND_SEPARATOR)].find(([, word = ""]) => namesSecret(word));
   return found === undefined ? text : `${text.slice(0, found.index + found[0].length)}***`;
 }
 

@@ -197,7 +197,7 @@ function addJobs(program: Command, environment: Environment, start: Start): void
   const command = add(
     program,
     "jobs",
-    "lists, triggers, pauses, resumes, cancels, retries or removes the jobs in a store, without joining",
+    "lists, triggers, pauses, resumes, cancels, retries, dismisses or removes the jobs in a store, without joining",
   )
     .addArgument(
       new Argument("[action]", "what to do; trigger, retry and dismiss need a schedule").choices(JOB_ACTIONS).default(

@@ -107,6 +107,10 @@ export interface JobHost {
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const JOB_HOST = Symbol.for("@polis/democracy/job-host");
 
+const unchanged = (ms: number): number => ms;
+/** A program may take its jobs from a second copy of the package. Those of 0.5.0 ask for `respite` and `upkeep`. */
+const USUAL_WAITS = { failureDelay: unchanged, pollDelay: unchanged, respite: unchanged, upkeep: unchanged };
+
 /** The channel on which jobs publish. Members that have not subscribed, such as those of 0.2.0, ignore its messages. */
 const JOB_CHANNEL = "@polis/democracy/jobs";
 
@@ -124,7 +128,7 @@ export function hostJobs(
     settings,
     settle: waits.settle,
     patience: waits.patience,
-    waits: { failureDelay: (ms) => ms, pollDelay: (ms) => ms },
+    waits: USUAL_WAITS,
     roster,
     isFake: false,
     hasRecordLeases,

@@ -35,6 +35,7 @@ for (const isolation of ["worker", "none"] as const) {
     await democracy.ready;
     const token = await democracy.lead((lead) => lead.token);
     assertEquals(democracy.token, token);
+    assertEquals(await democracy.lead((lead) => lead.token, { signal: null }), token);
     assertEquals(democracy.leader(), { id: "a", source: democracy.source, token });
     const nodes = democracy.nodes();
     assertEquals({ ...nodes["a"] }, {

@@ -76,6 +76,8 @@ Deno.test("a mistyped or misplaced secret is refused without its value", async (
 Deno.test("the masks leave other values, and the rest of a message, as they are", () => {
   assertEquals(commandLineOf(["secrte=HUSH", "--", "app", "--mode=fast"]), "secrte=*** -- app --mode=fast");
   const plain = 'Cannot read the secret: "source: 10.0.0.7:12345" is no "secret": try "a=b"';
-  assertEquals(withoutQuotedSecrets(plain), plain);
+  for (const text of [plain, 'The job "secrets:rotate" at "redis://secrets:6379"', 'Running "db --socket=/run/db"']) {
+    assertEquals(withoutQuotedSecrets(text), text);
+  }
   assertEquals(withoutQuotedSecrets('got "secret=x"; try "1s"'), 'got "secret=***"; try "1s"');
 });

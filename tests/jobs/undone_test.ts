@@ -39,7 +39,11 @@ async function minutely(options) {
 
 Deno.test("all: the gauge and the page count firings that were given up, until a retry succeeds", async () => {
   await using job = await minutely({ catchUp: "all" });
-  assertEquals(await job.page(), ["2 firings are undone", "Given up, and neither retried nor dismissed: a", "undone"]);
+  assertEquals(await job.page(), [
+    "2 firings are undone",
+    'Given up: a. Retry, or run "democracy jobs dismiss NAME"',
+    "undone",
+  ]);
   await job.handle.stop();
   // No member declares the job now, so the listing has only the record.
   const [summary] = jobLines(await job.list(), jobHostOf(job.fake).clock.wall());

@@ -60,6 +60,18 @@ Deno.test(skipIf(await whyNoHistory(), "0becef5 begins no run beside a lease in 
   }
 });
 
+Deno.test(skipIf(await whyNoHistory(), "the jobs of a copy of 0.5.0 run on today's member"), async () => {
+  const release = await loadRelease("2ec2b144", ...MODULES);
+  for (const [kind, declare] of Object.entries(DECLARE)) {
+    await using network = memoryNetwork();
+    const [member] = network.cluster(1, { logger: quiet });
+    let runs = 0;
+    declare(release, member, () => runs++, network.witness());
+    await network.advance(30 * SECOND);
+    assertEquals(runs, 1, kind);
+  }
+});
+
 Deno.test(skipIf(await whyNoHistory(), "0.3.0 retries no cancelled run, and still takes commands"), async () => {
   const release = await loadRelease("608ed1cf", ...MODULES);
   for (const [patience, outcome] of [[0, "failed"], [60 * SECOND, "lost"]]) {

@@ -41,7 +41,7 @@ export class LeadTasks {
     options: { readonly signal: AbortSignal | undefined; readonly holds: () => boolean; readonly wait: () => number },
   ): Promise<Result> {
     const { signal, holds, wait } = options;
-    const controller = signal === undefined ? new LinkedController() : new LinkedController(signal);
+    const controller = signal ? new LinkedController(signal) : new LinkedController();
     const task = { token, controller };
     this.#running.add(task);
     const watch = (): void => {

@@ -70,7 +70,7 @@ function overviewProblems({ error, faults, undone, absent }: Overview): Problem[
   if (undone.firings > 0) {
     problems.push({
       brief: `${are(undone.firings, "firing")} undone`,
-      detail: `Given up, and neither retried nor dismissed: ${namesOf(undone)}`,
+      detail: `Given up: ${namesOf(undone)}. Retry, or run "democracy jobs dismiss NAME"`,
     });
   }
   return problems;
