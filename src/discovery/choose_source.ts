@@ -1,6 +1,6 @@
 /**
- * Chooses the address of a member that has neither `source` nor `peers`. A wrong choice is safe, because members that
- * cannot reach each other elect one through the witness.
+ * Chooses the address of a member that has neither `source` nor `peers`. A wrong choice cannot give two leaders,
+ * because members that cannot reach each other still agree on one through the witness.
  *
  * @module
  */

@@ -9,9 +9,10 @@ import type { Logger } from "../base/logger.ts";
 /** A snapshot of the cluster's members. */
 export interface DiscoveryUpdate {
   /**
-   * The complete list of members as `ip:port` (`[ip]:port` for IPv6). It may include this member. A member that is no
-   * longer listed hands over and stays out, and its vote no longer counts towards a quorum of this list. Until it
-   * stops, a leader also needs a majority of all voters, including that member.
+   * The complete list of members as `ip:port` (`[ip]:port` for IPv6). It may include this member. A member that is
+   * removed from the list gives up any lead and stays out of elections, and its vote does not count towards a quorum of
+   * this list. Until that member stops, a leader needs both that quorum and a majority of all voters, including the
+   * removed member.
    */
   readonly peers: readonly string[];
   /**

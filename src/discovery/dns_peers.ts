@@ -74,9 +74,9 @@ const FIRST_RETRY = 200;
  * Discovers peers by polling DNS. Uses all addresses that have the same IP family as this member. Known peers are kept
  * while the name does not resolve.
  *
- * A reply may hold only a part of the list. An address that still answers is therefore dropped only after 20 replies in
- * a row without it, times the number of known addresses, divided by the number in the reply. It is dropped at once
- * if `clusterSize` shows that the reply is the whole list.
+ * A reply may hold only a part of the list. So the address of a live member is dropped only after many replies in a row
+ * have lacked it: 20 times the number of known addresses, divided by the number of addresses in the reply. It is
+ * dropped at once if `clusterSize` shows that the reply is the whole list.
  *
  * In Kubernetes, point it at a headless Service with `publishNotReadyAddresses`. This needs no permissions. Because of
  * DNS caching, new pods are found within 5 to 30 s.
@@ -183,7 +183,7 @@ function addressesOf(answers: readonly string[], port: number): ReadonlySet<stri
   return new Set(hosts.map((host) => formatAddress({ ...host, port })));
 }
 
-/** Maps local addresses with this member's port to `source`, unless `source` is already listed. */
+/** Replaces each peer that is only another address of this member by `source`, unless `source` is already listed. */
 function withSelf(peers: readonly string[], source: string): string[] {
   if (peers.includes(source)) return [...peers];
   const local = localHosts();

@@ -57,7 +57,7 @@ export class Following {
     return this.#peers && this.#peers.filter((peer) => !this.#followers.isAlive?.(peer));
   }
 
-  /** Whether the platform does not list this member, and a member that it lists is alive. */
+  /** Whether the discovery reports that this member is not listed, and at least one listed member is alive. */
   isBesideListed(): boolean {
     return this.#isUnlisted && this.#peers?.some((peer) => this.#followers.isAlive?.(peer)) === true;
   }

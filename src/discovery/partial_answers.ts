@@ -6,8 +6,9 @@
  */
 
 /**
- * A live address is dropped after so many replies without it that random draws should have included it this many times.
- * The chance of that happening to a listed address is below e^-20, or one in 485 million.
+ * Decides when the address of a live member is dropped. That happens once it has been missing from so many replies
+ * that, if it were still listed, random selection would on average have included it this many times. The chance of
+ * wrongly dropping a listed address is below e^-20, or one in 485 million.
  */
 const EXPECTED_DRAWS = 20;
 /**

@@ -28,9 +28,11 @@ export interface StaticPeersOptions {
   readonly retry?: number;
 }
 
-/** Default time that an address has to respond, in ms. */
+/**
+ * How long one of a name's addresses has to respond before the next is tried, in ms, unless the context has `patience`.
+ */
 const FIRST_SIGN = 2000;
-/** How often the addresses are checked for a live member during the time that they have to respond. */
+/** How many times a name's addresses are checked for a live member within the time that one address has to respond. */
 const LOOKS = 4;
 
 /**

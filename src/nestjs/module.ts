@@ -37,7 +37,10 @@ export interface DynamicDemocracyModule {
 
 const MODULE_OPTIONS = Symbol("DemocracyModuleOptions");
 
-/** A second module, whose hooks start and end the jobs. It is separate so that its hooks can run last at the start. */
+/**
+ * A second module, whose hooks start and end the jobs. It is separate from `DemocracyModule`, whose start hooks run
+ * before those of all other modules, so that its own can run after them (see `orderHooks`).
+ */
 class DemocracyJobsModule {}
 
 function checkOptions(options: DemocracyModuleOptions): DemocracyModuleOptions {

@@ -94,7 +94,8 @@ export class FakeDemocracy extends Democracy {
   readonly #loop: () => FakeLoop;
   readonly #clock: VirtualClock;
   /**
-   * The names of the elections in which this member's jobs have waited to lead. `advance` lets it win the vacant ones.
+   * The names of the elections that this member's jobs have waited to win. `advance` elects this member in each of them
+   * that has no leader.
    */
   readonly #jobs: ReadonlySet<string>;
   #added = 0;

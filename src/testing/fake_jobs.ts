@@ -14,8 +14,9 @@ export function fakeJobs({ enter, log, patience }: JobHost, clock: Clock): Parti
     isFake: true,
     clock,
     store: new MemoryWitness(clock),
-    // No polling: a test may advance the clock by years, which would take very many polls. None is needed, because a
-    // fake's leases last until the test ends them, and each `advance` makes the jobs read their stored commands.
+    // The jobs do not poll the store: a test may advance the clock by years, which would take very many polls. No poll
+    // is needed, because a fake's leases last until the test ends them, and each `advance` makes the jobs read their
+    // stored commands.
     waits: { failureDelay: () => 0, pollDelay: () => Infinity },
     // A real member warns if nobody has named the cluster. A fake needs no name, because it stands in for a member
     // that the application configures elsewhere.

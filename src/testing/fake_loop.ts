@@ -81,7 +81,7 @@ export class FakeLoop {
     this.#reportQuorum();
   }
 
-  /** Executes a command from the application. Network commands are ignored. */
+  /** Executes a command from the application. Commands that make no sense without a real cluster are ignored. */
   obey(command: LoopCommand): void {
     switch (command.type) {
       case "resign":
@@ -204,7 +204,7 @@ export class FakeLoop {
     return peer;
   }
 
-  /** Returns the member with the changes, and reports it if it differs. */
+  /** Returns the member with the changes applied, and reports `updated` if anything has changed. */
   #updated(before: MemberInfo, changes: SettingsUpdate): MemberInfo {
     const { metadata: old, ...rest } = before;
     const { weight = before.weight, eligible = before.eligible, metadata = JSON.stringify(old) } = changes;

@@ -15,7 +15,7 @@ export interface DatagramHandlers {
   onDatagram(bytes: Uint8Array, from: string): void;
   /** Called if the socket is lost for good. A failed send or receive is only a lost datagram. */
   onError(error: Error): void;
-  /** Logs problems that the socket is still retrying. */
+  /** Logs failures that the socket is still retrying, and the recovery from them. */
   readonly log?: Log;
 }
 
@@ -27,7 +27,10 @@ export interface Datagram {
   readonly sendLimit?: number;
   /** How many datagrams wait for the operating system to take them. It may count only those sent with `isBulk`. */
   readonly queued?: number;
-  /** Sends one datagram, or drops it if it cannot be sent. Never throws. `bytes` may be changed afterwards. */
+  /**
+   * Sends one datagram, or drops it if it cannot be sent. Never throws. `bytes` may be changed afterwards. `isBulk`
+   * marks a fragment of an application's message, whose sending is paced by `queued`.
+   */
   send(bytes: Uint8Array, to: string, isBulk?: boolean): void;
   /** Closes the socket. No handler is called after the promise resolves. Safe to call more than once. */
   close(): Promise<void>;

@@ -6,7 +6,7 @@
  *
  * This module reads the system's `hosts` file and then sends cancellable queries directly to the name servers. It falls
  * back to getaddrinfo only after a prompt negative answer, to cover mDNS, NSS modules and the per-domain servers of
- * macOS and Windows. At most one lookup is in flight per process.
+ * macOS and Windows. Each thread runs one lookup at a time.
  *
  * Deno with `--allow-net=<list>` may not query name servers, so it uses getaddrinfo for everything.
  *
@@ -150,8 +150,8 @@ async function both(...questions: readonly Promise<string[]>[]): Promise<string[
 }
 
 /**
- * Called after the name servers have found no address. If they answered quickly, it tries getaddrinfo, which they will
- * then not stall either. Otherwise it throws.
+ * Called after the name servers have found no address. If they answered quickly, this tries getaddrinfo, which is then
+ * unlikely to hang on them. Otherwise it throws.
  */
 async function afterNo(host: string, started: number, fallback: (host: string) => Promise<readonly string[]>) {
   if (performance.now() - started < PROMPT) return await fallback(host);

@@ -75,10 +75,10 @@ const BLAMES_NEXT_SEND = "bun" in process.versions;
 const SEND_ATTEMPTS = 12;
 
 /**
- * When a socket counts as broken, and is replaced after `pause` ms. The runtimes receive again right after an error, so
- * a socket that always fails would use a whole core. It is broken after `failures` errors with no datagram received.
- * Each datagram sent excuses one error, because Windows reports one for a closed port. A replacement that has received
- * nothing yet is allowed only `failuresAgain`.
+ * The limits after which a socket counts as broken. The runtimes receive again right after an error, so a socket that
+ * always fails would use a whole core. A socket is broken after `failures` errors with no datagram received, and is
+ * replaced `pause` ms later. Each datagram sent excuses one error, because Windows reports an error for a datagram to a
+ * closed port. A replacement that has received nothing yet is allowed only `failuresAgain` errors.
  */
 const BROKEN = { failures: 2048, failuresAgain: 16, pause: 200 } as const;
 
@@ -94,7 +94,7 @@ const MACOS_SEND_LIMIT = 9216;
 class UdpDatagram implements Datagram {
   readonly address: string;
   readonly sendLimit: number | undefined = process.platform === "darwin" ? MACOS_SEND_LIMIT : undefined;
-  /** Undefined while it is being replaced. */
+  /** The bound socket. Undefined while a broken socket is being replaced. */
   #socket: Socket | undefined;
   readonly #handlers: DatagramHandlers;
   readonly #longest: number;
@@ -110,7 +110,8 @@ class UdpDatagram implements Datagram {
   /** Whether nothing has arrived since a socket broke. */
   #isDeaf = false;
   /**
-   * The bulk datagrams whose callbacks are outstanding. Each socket has its own count, as a broken one may never call.
+   * Counts the datagrams that were sent with `isBulk` and whose callbacks have not run yet. Each socket gets a new
+   * counter, because a broken socket may never run its callbacks.
    */
   #bulk = { queued: 0 };
   #replaced: Promise<void> | undefined;

@@ -25,7 +25,8 @@ export const BOARD_LIMITS = {
   /** The shortest time for which the list of jobs is cached. */
   list: 2000,
   /**
-   * The list is cached for at least this long per job in it, which limits the page to 100 reads of the store a second.
+   * The list is cached for at least this long for each job in it. That limits the page to reading 100 jobs a second
+   * from the store.
    */
   perJob: 10,
   /** How long a job's history is cached. It is read again earlier if the job's last run changes. */

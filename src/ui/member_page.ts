@@ -81,7 +81,7 @@ export class MemberPage {
       leader: (leader) => this.#change(leader),
       elected: ({ id, token }) => this.#note(id, `was elected, token ${token}`, "good"),
       resigned: ({ id, reason }) => this.#note(id, `resigned: ${reason}`, "bad"),
-      // Errors need no handler here, because nobody requests the page of a member that has failed.
+      // `onEach` wants an entry for every event. The page shows nothing for the event `error`, so it has no handler.
       error: undefined,
     });
     this.#timer = setInterval(() => this.#poll(), LOOK);
@@ -125,7 +125,7 @@ export class MemberPage {
     if (this.#chronicle.readers > 0 || isAway !== this.#isAway) this.#look();
   }
 
-  /** Publishes the changes since the last poll. */
+  /** Publishes what has changed since the last call, followed by the lines for the log in `notes`. */
   #look(notes: readonly Note[] = []): void {
     const at = Date.now();
     const changes = [
@@ -212,7 +212,8 @@ export class MemberPage {
 
   /**
    * Returns a change if the state of the witness or of its voters has changed, and a line for the log when an outage
-   * begins or ends. A wait for recovery is left out, because the text from `#reasons` covers it.
+   * begins or ends. The witness's fields `waitsFor` and `waitsUntil` are left out, because the text from `#reasons`
+   * describes that wait.
    */
   #contact(at: number): Change[] {
     const { id } = this.#democracy;

@@ -21,8 +21,8 @@ export interface ReadingOptions<Value> {
   /** Returns how long the result of a read is cached. `value` is undefined if no read has succeeded yet. */
   keep(value: Value | undefined): number;
   /**
-   * How long `get` waits for a new read if the cached value expired less than `timeout` ago. It then returns that
-   * value.
+   * How long `get` waits for a new read before it returns the expired value instead. This applies only if the value
+   * expired less than `timeout` ago. Otherwise `get` waits for up to `timeout`.
    */
   readonly wait: number;
   /** After this time a read counts as failed. */

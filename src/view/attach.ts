@@ -48,7 +48,8 @@ export interface View {
 export function attach(handle: ViewHandle): View {
   checkHandle(handle);
   const view = new LeaseView(new SharedLeases(handle.leases), handle.view, new GuestClock());
-  // The first check of a lease measures the offset between this thread's clocks, so make it now. See `GuestClock`.
+  // A check of the lease measures the offset between this thread's monotonic and wall clocks (see `GuestClock`). Make
+  // the first check now, and not when the application first asks.
   view.isLeader();
   return new AttachedView(view);
 }

@@ -32,8 +32,9 @@ export interface AdmissionMessage {
   /** The random value that the process writes to its store: 16 hex digits, or "" if it has drawn none yet. */
   readonly nonce: string;
   /**
-   * The sender's earlier boots. A boot is the random id of a process, and a process takes a new boot when its clock
-   * jumps. A receiver that knows one of the earlier boots admits the sender without another proof.
+   * The sender's earlier boots. A boot is the random id of one start of a member, and a running member takes a new boot
+   * after a clock jump, or if the record lists it as ended. A receiver that knows one of the earlier boots admits the
+   * sender without another proof.
    */
   readonly formerBoots: readonly Boot[];
 }

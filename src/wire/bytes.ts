@@ -24,7 +24,8 @@ const TWO_24 = 0x100_0000;
 const TWO_32 = 0x1_0000_0000;
 const MAX_U32 = TWO_32 - 1;
 /**
- * The highest value of the first three bytes of an integer. A safe integer has 53 bits: 21 there, and 32 after them.
+ * The highest value of the first three of an integer's seven bytes. A safe integer has 53 bits, of which 21 are in
+ * those three bytes.
  */
 const MAX_HIGH = 0x1f_ffff;
 
@@ -147,8 +148,8 @@ function bootBytes(boot: Boot, name: string): Uint8Array {
 }
 
 function textBytes(text: string, max: number, name: string): Uint8Array {
-  // Every character takes at least one byte, so a text with too many characters need not be encoded. The throw comes
-  // before the caller caches the result, so a text that cannot be sent is never cached.
+  // Every character takes at least one byte, so a text with too many characters is refused without encoding it. The
+  // caller caches only what this function returns, so a text that cannot be sent is never cached.
   const bytes = text.length > max ? undefined : encoder.encode(text);
   if (bytes === undefined || bytes.length === 0 || bytes.length > max) throw tooLong(text, max, name);
   return bytes;

@@ -38,7 +38,10 @@ const REFUSALS: readonly (Refusal | undefined)[] = [
   "forgotten",
   "too-many",
 ];
-/** The refusals whose vote also has the field `limit`: the bound, such as a term or a lease, that the claim broke. */
+/**
+ * The refusals whose vote also has the field `limit`, which is the voter's bound on the term or on the lease that the
+ * claim did not meet.
+ */
 const LIMITED: ReadonlySet<Refusal | undefined> = new Set<Refusal>([
   "stale-term",
   "longer-lease",
@@ -46,9 +49,12 @@ const LIMITED: ReadonlySet<Refusal | undefined> = new Set<Refusal>([
   "forgotten",
 ]);
 
-/** The only flag of a request. It holds the field `urgent`. */
+/** The only flag of a request. It holds the field `urgent`, which asks the voter to answer at once. */
 const URGENT = 1;
-/** The flags of a claim: `inOffice`, and whether the optional field `succeeds` follows. */
+/**
+ * The flags of a claim. The first says that the sender already holds a lease for the term. The second says that the
+ * field `succeeds` follows: the term whose holder has named the sender as its successor.
+ */
 const IN_OFFICE = 1;
 const SUCCEEDS = 2;
 /**

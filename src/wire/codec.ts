@@ -68,7 +68,10 @@ const KINDS = {
 } as const;
 /** The flag of a fragment whose message was published on a channel, and not sent as an event. */
 const CHANNEL = 1;
-/** The flag of a leave message whose sender is `idle`: no vote that it has given still binds it. */
+/**
+ * The flag of a leave message whose sender is `idle`: none of the votes that it has granted is still in force, and it
+ * will grant no more.
+ */
 const FREE_OF_PROMISES = 1;
 
 /** Writes a body. An invalid value is a caller bug and throws a RangeError. */
@@ -193,8 +196,9 @@ function writeFragment(writer: ByteWriter, fragment: DataFragment): void {
 
 /**
  * Reads a body up to the reader's end. Never throws. With `exact`, trailing bytes and unknown flags are malformed.
- * Otherwise they are ignored as additions from a later minor version. The objects of a ping or an ack are reused by the
- * next call. Only its rumors (news about members) stay valid.
+ * Otherwise they are ignored as additions from a later minor version. The next call reuses the objects of a ping or an
+ * ack, and the request, answer and record status in other messages. Rumors (news about members) are not reused, and
+ * stay valid.
  */
 export function readBody(reader: ByteReader, exact: boolean): Payload | "unknown-kind" | "malformed" {
   const payload = readKind(reader, exact);

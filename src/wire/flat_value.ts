@@ -185,14 +185,14 @@ class Walk {
     return true;
   }
 
-  /** Whether the entry is a primitive that can be boxed, as in `new Number(5)`. */
+  /** Whether the entry at index `place` is a primitive that can be boxed, as in `new Number(5)`. */
   #isBoxable(place: unknown): boolean {
     if (CONSTANTS.has(place)) return true;
     const content = this.#isPlace(place) ? this.#entries[place] : null;
     return Array.isArray(content) ? content[0] === "BigInt" : typeof content !== "object";
   }
 
-  /** Whether the entry is a pair of strings: an error's name and message. */
+  /** Whether the entry at index `place` refers to two strings: an error's name and message. */
   #isError(place: unknown): boolean {
     const parts = this.#isPlace(place) ? this.#entries[place] : undefined;
     return Array.isArray(parts) && parts.length === 2 &&

@@ -80,7 +80,8 @@ const STATUS_BYTES = total(
 );
 /**
  * The maximum sizes of the fields that pings and acks share. `voters` counts as 0, because a sender that adds a voter
- * list takes `VOTERS_BYTES` from the room for rumors. The field `witness` is also paid for from that room.
+ * list takes `VOTERS_BYTES` from the room for rumors. The field `witness` is not listed: a member with a witness
+ * subtracts its size from that room too. Rumors are the news about members that fills the rest of a datagram.
  */
 const COMMON_BYTES = {
   kind: 1,
@@ -91,10 +92,7 @@ const COMMON_BYTES = {
   voters: 0,
 };
 const PING_BYTES = total({ ...COMMON_BYTES, hears: 0, request: REQUEST_BYTES } satisfies Sizes<Ping>);
-/**
- * The maximum size of an ack. Metadata counts as 0, because an ack that has it uses the room for rumors (the news about
- * members that fills the rest of a datagram).
- */
+/** The maximum size of an ack. Metadata counts as 0, because an ack that has it uses the room for rumors. */
 const ACK_BYTES = total({ ...COMMON_BYTES, metadata: 0, cookie: BOOT_BYTES } satisfies Sizes<Ack>);
 
 /** Returns the maximum size of a ping or ack from the member `id`, excluding rumors. */

@@ -32,7 +32,10 @@ const MACHINE = 4;
 const ACCEPTS_FEWER = 8;
 /** Since protocol version 2.4. */
 const FOLLOWS_PLATFORM = 16;
-/** The only flag of a record. It holds the field `notice`. */
+/**
+ * The only flag of a record. It holds the field `notice`: a member that reaches no quorum has announced that it will
+ * drop the recorded voters.
+ */
 const HAS_NOTICE = 1;
 /** The encoding of a status's `age` if that is Infinity, or too large for four bytes. It is decoded as Infinity. */
 const NO_AGE = 0xffff_ffff;

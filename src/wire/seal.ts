@@ -133,8 +133,9 @@ export class Sealer {
   }
 
   /**
-   * Decrypts the body that follows `header` bytes, or returns a drop reason. Calls `mayDerive` before deriving a key
-   * for an unauthenticated boot, because derivation is what makes forged datagrams expensive.
+   * Decrypts the body of `datagram`, which begins at offset `header`, or returns a drop reason. Deriving a key is what
+   * makes a forged datagram expensive, so for an unknown sender this first asks the rate limit `mayDerive`, and returns
+   * "flooded" if that refuses.
    */
   open(
     from: Boot,

@@ -1,9 +1,9 @@
 /**
  * Encodes messages as datagrams and decodes untrusted datagrams.
  *
- * A member's _wire_ does both: `seal` encodes and `open` decodes. With a secret, a datagram is _sealed_: encrypted and
- * authenticated. Without a secret it only has a checksum. `header.ts` gives the layout, and explains _boot_ and
- * _cookie_.
+ * A member's _wire_ is the object that does both: `seal` encodes and `open` decodes. With a secret, a datagram is
+ * _sealed_: encrypted and authenticated. Without a secret it only has a checksum. `header.ts` gives the layout, and
+ * explains _boot_ and _cookie_.
  *
  * @module
  */

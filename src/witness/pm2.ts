@@ -22,8 +22,9 @@ export const TIMEOUTS_TO_CLOSE = 6;
 const WARNED = Symbol.for("@polis/democracy/warned-of-pm2");
 
 /**
- * Returns PM2's `kill_timeout` in ms if it is less than `needed`, but only once for the member that has these
- * `settings`. PM2 passes its configuration to the process as environment variables.
+ * Returns PM2's `kill_timeout` in ms if it is less than `needed`, and otherwise undefined. It returns a number only
+ * once for each member, which `settings` identifies, so that the member warns only once. PM2 passes its configuration
+ * to the process as environment variables.
  */
 export function killTimeoutToWarnOf(settings: object, needed: number): number | undefined {
   const mayRead = (variable: string): boolean => isGranted({ name: "env", variable });

@@ -21,8 +21,9 @@ import { threadEntry } from "./thread_entry.ts";
 import type { ThreadStore } from "./thread_main.ts";
 
 /**
- * The stores for which all witnesses made from one client share their connections. A Redis client may have selected
- * another database between two witnesses, and with S3 and Deno KV the witness opens no connections of its own.
+ * The stores for which all witnesses made from one client share their connections. Redis is left out, because its
+ * client may have selected another database between two witnesses. S3 and Deno KV are left out, because the witness
+ * uses their clients directly.
  */
 const CACHED_KINDS: readonly StoreUrl["kind"][] = ["postgres", "mysql", "mongodb"];
 /** For each client of the application, the shared connections, by the server, schema and table that they use. */
@@ -83,7 +84,7 @@ function urlWitness(
     (connect ?? await loadDriver(kind))(url, options, (destination) => thread.noteDestination(destination));
   const connection = new StoreConnection(url, load, shareBeside(thread));
   const witness = withProofs(connection, options, false);
-  // Offer the witness's thread only without the option `driver`, because an imported package cannot be sent to a
-  // worker.
+  // The witness's thread is a worker that calls the store while the application's thread is blocked. It cannot be used
+  // with the option `driver`, because an imported package cannot be sent to a worker.
   return connect === undefined ? withTraits(witness, { thread }) : witness;
 }

@@ -1,5 +1,6 @@
 /**
- * Locates the module of the witness's thread. The npm package replaces this file (see scripts/npm/loaders.ts).
+ * Locates the module of the witness's thread, a worker that calls the store while the application's thread is blocked.
+ * The npm package replaces this file (see scripts/npm/loaders.ts).
  *
  * @module
  */

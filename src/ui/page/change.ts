@@ -24,7 +24,7 @@ export type Change =
   | { readonly kind: "phase"; readonly at: number; readonly id: string; readonly phase: Phase }
   /**
    * The member has considered itself leader from `from` through `at`. Its lease expires at `until` unless a majority
-   * renews it. `until` is null if only the leader knows it.
+   * renews it. `until` is null if the change comes from another member, which does not know the leader's deadline.
    */
   | {
     readonly kind: "lead";

@@ -97,8 +97,9 @@ export function isConfirmed(question: string): boolean {
 }
 
 /**
- * Calls `work` when the button is pressed. Ignores the second click of a double click, and presses while `work` runs.
- * The button is marked with `aria-disabled` meanwhile, because `disabled` would take the focus away from it.
+ * Calls `work` when the button is pressed. The second click of a double click is ignored, and so is any press while
+ * `work` runs. The button is marked with `aria-disabled` meanwhile, because `disabled` would take the focus away from
+ * it.
  */
 export function onPress(button: Element, work: () => Promise<void>): void {
   button.addEventListener("click", async (event) => {

@@ -47,7 +47,7 @@ export interface Shown {
   /** The time up to which the trace has data, in ms. */
   readonly now: number;
   readonly clock: Clock;
-  /** Whether the trace is still growing. Reports from different members may briefly be out of order. */
+  /** Whether the trace is still growing. If so, the newest overlaps are not shown yet (see `SETTLING`). */
   readonly live: boolean;
   /** The cursor's time, or undefined to hide it. */
   readonly cursor: number | undefined;

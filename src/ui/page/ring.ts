@@ -100,8 +100,8 @@ export class Ring {
 }
 
 function pulse(figure: Figure, sign: number): void {
-  // `sign` is the time of the member's last heartbeat. If the user seeks backward in a recording, `passed` is negative,
-  // which also causes a pulse.
+  // `sign` is the time of the member's last heartbeat or lease renewal. If the user seeks backward in a recording,
+  // `passed` is negative, which also causes a pulse.
   const passed = sign - figure.pulsed;
   if (!Number.isFinite(sign) || (passed >= 0 && passed < CALM)) return;
   figure.pulsed = sign;

@@ -74,7 +74,9 @@ export interface SceneMember {
   readonly belief: Belief | undefined;
   /** The remaining lease time in ms, or undefined if it does not lead or the time is unknown. */
   readonly remaining: number | undefined;
-  /** The leader that it recognizes, or undefined if unknown. */
+  /**
+   * The id of the leader that the member recognizes. Null if it knows no leader, and undefined if nothing is recorded.
+   */
   readonly follows: string | null | undefined;
   /** The time of its last recorded heartbeat or lease renewal. */
   readonly sign: number;

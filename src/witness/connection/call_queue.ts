@@ -12,8 +12,9 @@ import type { PoolLink } from "./link.ts";
 export const QUEUE_LENGTH = 65_536;
 
 /**
- * The queue that a call waits in: that of its priority, or "blocked" if an earlier call for its key held a connection
- * for long and then failed. The blocked calls share one connection, so that they cannot hold up the others.
+ * The queue that a call waits in. Usually it is the call's priority, of which "voters", for the cluster's record, is
+ * the highest. It is "blocked" if an earlier call for the same key held a connection for long and then failed. The
+ * blocked calls share one connection, so that they cannot hold up the others.
  */
 export type Lane = Priority | "blocked";
 
@@ -40,14 +41,16 @@ export function isUrgent({ lane }: Call): boolean {
 
 /** A priority queue. Calls leave in the order of `LANES`, and within a lane in the order of their arrival. */
 export class CallQueue {
-  /** Each call, with the time at which it came. */
+  /**
+   * For each lane, its waiting calls in order, each with the time at which it was added, in ms on the pool's own clock.
+   */
   readonly #lanes = new Map(LANES.map((lane) => [lane, new Map<Call, number>()]));
 
   get size(): number {
     return LANES.reduce((sum, lane) => sum + this.#of(lane).size, 0);
   }
 
-  /** If the queue is full, the oldest of the least urgent calls fails. */
+  /** Adds a call that has come at `time`. If the queue is then too long, the oldest of the least urgent calls fails. */
   add(call: Call, time: number): void {
     this.#of(call.lane).set(call, time);
     if (this.size <= QUEUE_LENGTH) return;

@@ -16,8 +16,9 @@ import type { StoreUrl } from "./store_url.ts";
 export type Load = (name: string) => Promise<unknown>;
 
 /**
- * Returns a function to connect with the runtime's own driver, or else the first installed one, if any. Throws a
- * WitnessError if that one is switched off or broken.
+ * Returns a function to connect with the runtime's built-in driver, or else with the first of the store's packages that
+ * is installed. Returns undefined if there is no driver. Throws a WitnessError if the built-in driver is switched off,
+ * or if an installed package fails to load.
  */
 export async function findDriver(
   kind: StoreUrl["kind"],

@@ -1,7 +1,7 @@
 /**
  * Keeps writes from piling up on an SQL server whose synchronous replica is away. A commit that waits for that replica
  * is ended neither by a time limit nor by closing its connection, so every retry would occupy one more session.
- * Cancelling the commit is no way out, because that makes a write visible that a failover can still lose.
+ * Cancelling the commit would be unsafe: the write would become visible, although a failover can still lose it.
  *
  * @module
  */

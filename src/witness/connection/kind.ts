@@ -1,6 +1,6 @@
 /**
- * What a store must say about itself. Connecting, deadlines, loading a driver and hiding passwords are the same for
- * all.
+ * The interface by which each kind of store describes its URLs, its drivers and its errors. The code for connecting,
+ * deadlines, loading a driver and hiding passwords is shared by all stores.
  *
  * @module
  */
@@ -45,7 +45,7 @@ export interface StoreKind {
    * Whether a driver's error is one that retrying cannot cure: a refused login, a missing right or an unknown database.
    */
   isDenial(error: Error): boolean;
-  /** Whether a parameter can hold a secret, although its name does not say so. */
+  /** Whether a URL's parameter can hold a secret, although its name lacks a word such as "password" or "token". */
   hidesSecret?(name: string, value: string): boolean;
   /** Says what to change in the URL after a call has failed for this reason, if that is known. */
   remedy?(url: StoreUrl, reason: string): string | undefined;

@@ -26,7 +26,7 @@ export interface PoolLink {
  * server is still working on it, because the pool would then take the connection for free.
  */
 export interface Link extends PoolLink, Pick<Witness, "read" | "swap"> {
-  /** Whether the witness has yet to create its table, which its first read does. */
+  /** Whether the witness's table is missing. Unlike `read`, which creates a missing table, this changes nothing. */
   lacksTable?(signal: AbortSignal): Promise<boolean>;
 }
 
@@ -36,11 +36,11 @@ export interface Owner {
   readonly closed: AbortSignal;
   /**
    * The time limit for connecting, in ms: `CONNECTING_TIME`, or more while this thread is often blocked. It is for
-   * drivers that need their own timeout to try another host or to report a reason. The others use {@linkcode
-   * inLoginTime}.
+   * drivers that need their own timeout to try another host or to report a reason. Other drivers are timed by
+   * {@linkcode inLoginTime}.
    */
   readonly connectingTime: number;
-  /** Says that the connection has ended by itself, or should be replaced. */
+  /** The adapter calls this when the connection has ended by itself, or should be replaced. */
   onLost(): void;
   /** Logs a warning through every member that uses the store, once for each distinct message. */
   warn(message: string): void;
@@ -70,7 +70,7 @@ export interface Emitter {
   on(event: string, listener: (error: unknown) => void): unknown;
 }
 
-/** A call has had no effect because of another session's lock, and can be repeated. */
+/** The error of a call that has had no effect because of another session's lock, and can therefore be repeated. */
 export class LockedError extends Error {
   constructor(options?: ErrorOptions) {
     super("another transaction has locked the record or its table; commit it, or roll it back", options);
@@ -116,8 +116,8 @@ export async function inLoginTime<Result>(login: Promise<Result>, ms: number = C
 }
 
 /**
- * Does nothing. It serves as a client's "error" listener, without which a restart of the server would end the process.
- * The next call reports the failure.
+ * Does nothing. Besides discarding rejections, it serves as a client's "error" listener, without which a restart of the
+ * server would end the process. The next call then reports the failure.
  */
 export function ignore(): void {}
 

@@ -1,7 +1,7 @@
 /**
  * Decides whether a + in a URL's parameter means a plus or a space. The drivers read a space, but released versions of
- * this library read a plus. So that no working URL comes to name another database, it stays a plus unless that cannot
- * work.
+ * this library read a plus. A + therefore stays a plus, so that a URL that works keeps naming the same database. It
+ * becomes a space only where a plus cannot work.
  *
  * @module
  */

@@ -25,7 +25,10 @@ import { untraced } from "../../base/tracing.ts";
 const OVERDUE_AFTER = 750;
 /** While calls are open, the pool looks at them this often. */
 const POOL_TICK = 100;
-/** `#slowness` is multiplied by `decay` at each tick, and never exceeds `most`. */
+/**
+ * The bounds of `Pool.#slowness`, the factor by which a blocked thread stretches the time limit for connecting. At each
+ * tick the factor shrinks by `decay`, unless that tick was late too. It never exceeds `most`.
+ */
 const SLOWNESS = { decay: 0.8, most: 50 };
 /** How long a call must have waited in the queue before the pool opens a further connection for it. */
 const GROW_AFTER = 300;
@@ -33,18 +36,20 @@ const GROW_AFTER = 300;
 const CONNECTING_PAUSE = { first: 100, longest: 1000, reset: 5000 };
 const LOCKED_PAUSE = { first: 10, longest: 1000 };
 /**
- * How long an idle connection stays open. The last one outlasts the pause between a voter's reads. If no member uses
- * the store, connections close soon, because no member's `close()` will do it.
+ * How long an idle connection stays open. `last` applies to the connection that the pool keeps longest, and exceeds the
+ * pause between a voter's reads. `memberless` applies while no member uses the store. It is short, because no member's
+ * `close()` will close those connections.
  */
 const IDLE_TIME = { last: 60_000, others: 5000, memberless: 500 };
 /**
- * A failed call retires its connection, because the server may have become a replica. But the connection is kept until
- * it has this age, or every call for a bad record would cost a new login.
+ * A connection is closed after one of its calls has failed, because the server may have become a replica. But it is
+ * kept until it has this age. Otherwise every call for one bad record would cost a new login.
  */
 const LEAST_AGE = 2000;
 /**
- * While the server has asked for a pause, calls fail at once, except in this last part of the pause, where they wait.
- * It is longer than a voter's delay between retries, so that a call is ready to go when the pause ends.
+ * During a pause that the server has asked for, calls fail at once. Once no more than this much of the pause is left,
+ * they wait in the queue instead. This time is longer than a voter's delay between retries, so that a call is ready to
+ * go when the pause ends.
  */
 const PAUSE_WAIT = 3000;
 
@@ -64,13 +69,16 @@ export interface PoolUsers {
 interface Connection {
   readonly closing: AbortController;
   readonly openedAt: number;
-  /** Undefined while it connects. */
+  /** The open connection. Undefined while it is still connecting. */
   link?: PoolLink;
-  /** Empty while it connects or is idle. */
+  /** The calls that are under way on the connection. Empty while it is connecting or idle. */
   calls: readonly Call[];
-  /** When it last got or finished a call, in the pool's time. */
+  /** When the connection began to connect, or last got or finished a call, in the pool's time. */
   activeAt: number;
-  /** The clock's time from which it is closed as soon as it is idle. Infinity until a call fails or it is lost. */
+  /**
+   * From this time of the clock on, the connection is closed as soon as it is idle. It is Infinity until a call fails
+   * or the connection is lost.
+   */
   retiresAt: number;
   cancelTimer(): void;
 }
@@ -159,7 +167,8 @@ export class Pool {
     for (const connection of this.#connections) {
       const lane = isIdle(connection) ? this.#nextLane() : undefined;
       if (lane === undefined) continue;
-      // Suppress tracing here, because the async context may still be that of an earlier call.
+      // Keep the witness's calls out of the application's traces. This code may run in the async context of an earlier,
+      // unrelated call.
       void untraced(() => this.#serve(connection, this.#queue.take(lane, connection.link!.batchSize ?? 1)));
     }
     if (this.#connections.length === 0) this.#grow();
@@ -311,7 +320,8 @@ export class Pool {
     connection.calls = [];
     const isSurplus = this.#connections.length > this.#usual() &&
       this.#waitingFor(OVERDUE_AFTER).length < this.#usual();
-    // Calls go to the first idle connection in the list, so under a light load the later ones stay idle and expire.
+    // Calls go to the first idle connection in the list, so under a light load the later ones stay idle and expire. The
+    // first connection is therefore the one that stays open longest.
     const idleTime =
       IDLE_TIME[!this.#users.hasMembers() ? "memberless" : connection === this.#connections[0] ? "last" : "others"];
     const left = Math.min(idleTime, connection.retiresAt - this.#clock.now());

@@ -122,12 +122,13 @@ export class PooledCalls<Opened extends PoolLink> {
       return this.#untilLoaded(signal).then(() => this.call(action, key, signal, send, options));
     }
     const { pool } = this.#loaded;
-    // Register the caller's member at its first call if it has not joined. That happens with a store that keeps only
-    // jobs, and with one that the application has wrapped.
+    // If the caller's member has not called `join`, register it at its first call. A member does not join a store that
+    // keeps only its jobs, or a store that the application has wrapped in an object of its own.
     if (options?.user && !this.#members.has(options.user.signal)) this.join(options.user).catch(ignore);
     const lane = this.#isVotersKey(key) ? "voters" : options?.priority ?? this.#store.priority;
-    // The pool times the call, so suspend the caller's own deadline. Calls for the cluster's record keep theirs: a
-    // member repeats such a call when it is late, so without a deadline they would pile up.
+    // The pool has its own time limits, so suspend the caller's deadline. Calls for the cluster's record keep their
+    // deadline: a member sends such a call again when the answer is late, so without a deadline the calls would pile
+    // up.
     const resumeDeadline = lane === "voters" ? undefined : options?.suspendDeadline?.();
     this.#calls++;
     this.#hold ??= setInterval(ignore, HOLDING_INTERVAL);
@@ -138,7 +139,7 @@ export class PooledCalls<Opened extends PoolLink> {
         isOpen = false;
         callOff();
         resumeDeadline?.();
-        // Defer this, because the pool is still finishing this call, and `#rest` may close the pool.
+        // Call `#rest` later, because it may close the pool, and the pool is still finishing this call.
         if (--this.#calls === 0) soon(() => this.#rest());
       };
       const call: Call = {

@@ -1,5 +1,6 @@
 /**
- * Reads the reason from a driver's error. It is apart from `failures.ts`, which imports every store.
+ * Reads the reason from a driver's error. This is not in `failures.ts`, because that file imports every store's code,
+ * and some of that code needs this function.
  *
  * @module
  */

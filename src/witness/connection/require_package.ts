@@ -13,8 +13,8 @@ import { importPackage } from "./import_package.ts";
 declare const __filename: string | undefined;
 
 /**
- * Returns what may be the file of this code, the likeliest first. In a bundle, `import.meta.url` can be missing, or be
- * a path on the build machine.
+ * Returns the possible locations of the file that contains this code, the likeliest first. There are several because in
+ * a bundle, `import.meta.url` can be missing, or be a path on the build machine.
  */
 export function ownFiles(): string[] {
   const files = [import.meta.url, typeof __filename === "string" ? __filename : undefined, process.argv[1]];

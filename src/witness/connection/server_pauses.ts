@@ -7,8 +7,8 @@
 import type { Lane } from "./call_queue.ts";
 
 /**
- * The cap on a requested pause. That for the cluster's record (`voters`) is low enough that a leader keeps its lease
- * through one pause, even with the short default `outage`.
+ * The longest pause that the pool grants a server, in ms. The cap for calls on the cluster's record (`voters`) is low
+ * enough that a leader keeps its lease through one pause, even with the short default `outage`.
  */
 export const LONGEST_PAUSE = { voters: 8000, others: 30_000 } as const;
 

@@ -1,5 +1,5 @@
 /**
- * The witness of every store, for a URL and for the application's client alike.
+ * The class that implements `Witness` for every kind of store, whether the application has passed a URL or a client.
  *
  * @module
  */

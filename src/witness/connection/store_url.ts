@@ -37,8 +37,8 @@ export interface UrlForm {
   /** If set, unknown parameters are refused, and the error gives this text as the list of the allowed ones. */
   readonly only?: string;
   /**
-   * Whether an unknown parameter is dropped instead, unless its name suggests TLS, a secret or another server or
-   * database.
+   * Whether an unknown parameter is dropped and not refused. One whose name suggests TLS, a secret, or another server
+   * or database is never dropped.
    */
   readonly ignoresHarmless?: boolean;
   /** The parameters that are left out of the result. */

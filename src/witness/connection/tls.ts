@@ -12,7 +12,7 @@ import type { StoreUrl } from "./store_url.ts";
 
 type UrlParameters = StoreUrl["parameters"];
 
-/** The parameters that this module reads in place of the drivers. */
+/** Matches the URL parameters that this module interprets itself, and that are therefore not passed to the drivers. */
 export const TLS_PARAMETER = /^(?:ssl\w*|uselibpqcompat)$/u;
 
 const PLAIN_MODES = ["disable", "false", "0"];
@@ -70,7 +70,10 @@ function modeOf(parameters: UrlParameters): string | undefined {
   return PLAIN_MODES.includes(wanted) || UNCHECKED_MODES.includes(wanted) ? "require" : wanted;
 }
 
-/** Reads the files for each client, so that a renewed certificate needs no restart. */
+/**
+ * Reads the certificate and key files that the parameters name. They are read again for each new connection, so that a
+ * renewed certificate needs no restart.
+ */
 export function filesOf({ sslrootcert, sslcert, sslkey, sslidentity, sslpassword }: UrlParameters): ConnectionOptions {
   const files: ConnectionOptions = {};
   // In Prisma's URLs, `sslcert` comes without `sslkey`, and names the certificate authority's file.

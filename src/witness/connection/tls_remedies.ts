@@ -1,5 +1,5 @@
 /**
- * Recognises the failures of TLS in the words of the runtimes and drivers.
+ * Recognises TLS failures by the error messages of the runtimes and drivers, and says how to cure them.
  *
  * @module
  */
@@ -15,7 +15,7 @@ export const NO_TLS: RegExp = /not support (?:SSL|TLS)|before secure TLS|wrong.v
 export interface CertificateParameters {
   readonly authority: string;
   readonly unchecked: string;
-  /** Checks the authority but not the host, if the store has a way to. */
+  /** The parameter that checks the certificate's authority but not its host name, if the store has such a parameter. */
   readonly authorityOnly?: string;
 }
 

@@ -22,8 +22,8 @@ export function withKvScheme(given: string): string {
 }
 
 /**
- * Parses a text that begins with {@linkcode KV_SCHEME}. The result's `database` is the argument for `openKv`, and its
- * `scheme` is "file" for a path, whose parameter `typed` is that path as it was given. Throws a TypeError that begins
+ * Parses a text that begins with {@linkcode KV_SCHEME}. The result's `database` is the argument for `openKv`. For a
+ * path, `scheme` is "file", and `parameters.typed` is the path as the user wrote it. Throws a TypeError that begins
  * with `label`.
  */
 export function kvUrlIn(text: string, label: string): StoreUrl {
@@ -50,7 +50,7 @@ export function kvUrlIn(text: string, label: string): StoreUrl {
       `${label} must look like ${KV_SCHEME}PATH or ${KV_SCHEME}https://HOST/PATH, with no ~ for the home directory`,
     );
   }
-  // A later change of the working directory must not lead to another file.
+  // Make the path absolute, so that a later change of the working directory cannot lead to another file.
   const path = resolve(location);
   return {
     kind: "denoKv",

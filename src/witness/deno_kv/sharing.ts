@@ -1,6 +1,6 @@
 /**
- * Warnings about a Deno KV database that not all members share, so that several could lead, or whose connection the
- * witness shares with the application.
+ * Warnings about two risks of Deno KV: that the members do not all open the same database, so that several could lead,
+ * and that the witness shares its connection with the application.
  *
  * @module
  */

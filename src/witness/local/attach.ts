@@ -40,8 +40,8 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
   const others = await listOthers();
   const evidence = localEvidence(folder.path, self);
   const { proved, unprovable } = await survey(evidence, others);
-  // List again. A member that registered after the first listing may have got a vote from a member that has ended
-  // since, and then this member is not alone.
+  // List again. A member that registered after the first listing may have got a vote from one of the members that have
+  // just been proved ended. This member must then not believe that it is alone.
   const places = new Set(proved.map((entry) => entry.place));
   const isLast = proved.length === others.length && (await listOthers()).every((entry) => places.has(entry.place));
   if (signal.aborted) return;

@@ -37,8 +37,8 @@ export function folderWitness(directory: string | undefined): Witness {
 }
 
 /**
- * Returns the folder of a key. The key of a cluster's nonces gets a folder inside the cluster's, so both are deleted
- * together.
+ * Returns the folder of a key. A cluster has a second key for the nonces by which new processes prove that they use the
+ * same store. That key's folder lies inside the cluster's folder, so that both are deleted together.
  */
 export function folderOf(directory: string | undefined, key: string): Folder {
   const cluster = clusterOfNonces(key);

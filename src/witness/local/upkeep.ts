@@ -1,6 +1,7 @@
 /**
  * Removes old entries, the files that stand for members, from the folder of `local()`. A starting member that finds no
- * entry of a live member believes that it is alone and need not wait. No removal may cause that belief wrongly.
+ * entry of a live member believes that it is alone and need not wait. So an entry may be removed only if that cannot
+ * make a member believe this wrongly.
  *
  * @module
  */

@@ -33,8 +33,8 @@ export function withoutMongoose<Other>(given: Other | { getClient(): MongodbClie
 }
 
 /**
- * Returns a function to load the connector of a client or a database. Throws a TypeError or RangeError if that cannot
- * hold the records.
+ * Returns a function to load the connector for a client or a database. Throws a TypeError or RangeError if `given` is
+ * neither, or if its database cannot hold the records.
  */
 export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: string, table?: string): () => Connector {
   const isClient = hasMethods(given, "db");

@@ -53,11 +53,11 @@ const JOURNALED_MAJORITY = { w: "majority", j: true, wtimeout: STATEMENT_TIME } 
  * write, in spite of `j`.
  */
 const JOURNALED_ALONE = { w: 1, j: true } as const;
-/** Overrides a collection's default, which may ignore case or accents. */
+/** Makes a command compare texts exactly. The collection's default collation may ignore case or accents. */
 const EXACT_COLLATION = { locale: "simple" } as const;
 const DOCUMENT_ATTEMPTS = 3;
 
-/** One document `{ _id: KEY, text: TEXT }` for each key. */
+/** The witness's calls on a collection, which holds one document `{ _id: KEY, text: TEXT }` for each key. */
 export class Documents implements Link {
   readonly #database: MongodbDatabase;
   readonly #name: string;
@@ -94,8 +94,9 @@ export class Documents implements Link {
   }
 
   /**
-   * A write that changes nothing has nothing to replicate, so a former primary answers it from stale data. Only a read
-   * can therefore confirm a mismatch, or a swap of a text for itself.
+   * Stores `next` if the text is `expected`. A write that changes nothing waits for no replica, so a deposed primary
+   * can answer it from stale data. A mismatch, or a swap of a text for itself, is therefore confirmed by a linearizable
+   * read.
    */
   async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
     if (expected === next) return await this.read(key) === expected;

@@ -16,8 +16,8 @@ const MONGODB_URL: UrlForm = {
   kind: "mongodb",
   path: "DATABASE",
   parameters: /^(?:auth\w+|tls\w*|ssl|replicaSet|directConnection|appName|\w+MS)$/iu,
-  // These are dropped, because they tune the application's traffic. `uuidRepresentation` is for the drivers of other
-  // languages, and the package `mongodb` refuses it.
+  // These parameters are dropped, because they are meant for the application's own queries. `uuidRepresentation` is for
+  // the drivers of other languages, and the package `mongodb` refuses it.
   ignored: [
     /^(?:w|j|journal|fsync|wtimeout(?:MS)?|readConcernLevel|readPreference(?:Tags)?|maxStalenessSeconds)$/iu,
     /^(?:m(?:in|ax)PoolSize|waitQueueTimeoutMS|timeoutMS|uuidRepresentation)$/iu,

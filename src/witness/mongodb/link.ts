@@ -65,8 +65,8 @@ export function mongodbConnector(
       // connects.
       onAbort(closed, () => void Promise.allSettled([close(), ready]).then(close));
       await ready;
-      // Keep tracing off for good in each command's async context, because a failed command restarts the client's
-      // background monitor in that context.
+      // Keep each command, and all that it starts, out of the application's traces. A failed command restarts the
+      // client's background monitor, which then goes on running in that command's async context.
       const command: MongodbDatabase["command"] = (...values) => neverTraced(() => database.command(...values));
       return new Documents({ databaseName: database.databaseName, command }, table);
     },

@@ -107,7 +107,8 @@ export function mysqlClientSource(client: MysqlClient): { readonly url: StoreUrl
   if (config.stream && typeof config.stream !== "function") {
     throw new TypeError(`mysql() opens its own connections, so the client's option "stream" must be a function`);
   }
-  // Read these now, so that a later changeUser() on the client cannot move the records to another database.
+  // Read the server and the database now, so that a later changeUser() on the client cannot move the records to another
+  // database.
   const { host, port, socketPath, database } = config;
   const open: OpenSession = async (owner) => {
     const copy = Object.create(Object.getPrototypeOf(config), Object.getOwnPropertyDescriptors(config));

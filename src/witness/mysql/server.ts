@@ -60,7 +60,10 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
     );
 }
 
-/** Returns a session that tags its writes, and sends none while an earlier one with that tag hangs. */
+/**
+ * Returns a session that puts the SQL comment `tag` into its writes. It refuses to write while an earlier write with
+ * that tag still hangs on the server (see `hung_writes.ts`).
+ */
 export function guardWrites(session: MysqlSession, tag: string): MysqlSession {
   const check = hungWriteCheck(async () => {
     const sessions = await session.query("SHOW PROCESSLIST") as unknown[][];

@@ -25,7 +25,7 @@ const MYSQL_LAYOUT = [
 ];
 /**
  * The condition that the server is writable. Statements test it themselves, because a login with SUPER may write
- * despite read_only. Newer versions of MariaDB give that variable as a word.
+ * despite read_only. Newer versions of MariaDB give read_only as a word such as OFF, and not as a number.
  */
 const MYSQL_IS_PRIMARY = "(CONCAT(@@global.read_only) IN ('0', 'OFF') AND @@global.innodb_read_only = 0)";
 const MYSQL_NAME_BYTES = 64;
@@ -91,7 +91,10 @@ class MysqlTable {
     this.#name = `${this.#database}.${quoted(table)}`;
   }
 
-  /** A locking read sees the latest commit at every isolation level, and proxies send it to the primary. */
+  /**
+   * Reads with FOR UPDATE, because a locking read sees the latest commit at every isolation level, and proxies send it
+   * to the primary.
+   */
   async read(session: MysqlSession, key: string): Promise<string | undefined> {
     const sql =
       `SELECT ${MYSQL_IS_PRIMARY}, HEX(MAX(\`value\`)) FROM ${this.#name} WHERE \`key\` = ${hexLiteral(key)} ` +
@@ -112,8 +115,8 @@ class MysqlTable {
    * only that read can return false.
    */
   async swap(session: MysqlSession, key: string, expected: string | undefined, next: string): Promise<boolean> {
-    // Only read if the text stays the same. Whether such an UPDATE counts its row depends on the client's flag
-    // FOUND_ROWS.
+    // If the swap would not change the text, a read is enough. An UPDATE would be ambiguous: whether it counts an
+    // unchanged row depends on the client's flag FOUND_ROWS.
     if (next === expected) return await this.read(session, key) === expected;
     const sql = expected === undefined
       ? `INSERT INTO ${this.#name} (\`key\`, \`value\`) SELECT ${hexLiteral(key)}, ${hexLiteral(next)} FROM DUAL ` +
@@ -133,7 +136,7 @@ class MysqlTable {
     );
   }
 
-  /** Throws if the table exists with another layout. */
+  /** Whether the table exists. Throws if it exists, but its definition does not match `MYSQL_LAYOUT`. */
   async exists(session: MysqlSession): Promise<boolean> {
     try {
       const [[, definition]] = await session.query(`SHOW CREATE TABLE ${this.#name}`) as [[unknown, unknown]];
@@ -157,7 +160,7 @@ class MysqlTable {
     });
   }
 
-  /** Returns an error with its remedy, or as it is if there is none. */
+  /** Returns a new error that names the remedy for `cause`, or `cause` itself if no remedy is known. */
   async explained(session: MysqlSession, cause: unknown): Promise<unknown> {
     if (hasErrno(cause, "readOnly")) return readOnlyError({ cause });
     if (!hasErrno(cause, "denied")) return cause;

@@ -90,8 +90,8 @@ export function mysqlTls({ parameters }: StoreUrl): object | string | undefined 
 /** Like {@linkcode mysqlTls}, but throws if the driver would skip the check of the host. */
 export function mysqlTlsFor(driver: object, url: StoreUrl): object | string | undefined {
   const tls = mysqlTls(url);
-  // mysql2 does not export its version, so version 2 is recognized by its exports. Its promise API needs no test here,
-  // because it is refused as a driver.
+  // mysql2 does not export its version, so version 2 is recognized by its exports. `mysql2/promise` of version 2 needs
+  // no test here, because it is not accepted as a driver.
   const isVersion2 = "createServer" in driver && !("ConnectionConfig" in driver);
   if (!isVersion2 || !Object(tls).verifyIdentity) return tls;
   throw new Error(

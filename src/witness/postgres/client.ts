@@ -32,7 +32,7 @@ export interface PostgresJsClient {
    * @returns The pending query.
    */
   unsafe(text: string, values: string[]): { raw(): PromiseLike<unknown> };
-  /** Never called. It keeps the `sql` of a transaction, which has no `end`, from fitting this type. */
+  /** Never called. It is declared so that the `sql` of a transaction, which has no `end`, does not fit this type. */
   end(): Promise<void>;
 }
 

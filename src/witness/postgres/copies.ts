@@ -73,8 +73,8 @@ function copyOrBorrow(copy: OpenQuery, share: OpenQuery): OpenQuery {
       if (isAsking || owner.closed.aborted || !(isFull || error instanceof LateLoginError)) throw error;
       isAsking = true;
       const query = await answering(share, owner).finally(() => isAsking = false);
-      // `onLost` makes the pool try a copy again. Every attempt that times out holds up the calls, so the time until
-      // the next attempt grows with each of them.
+      // After a while, call `onLost`, which makes the pool try a copy again. Every attempt that times out holds up the
+      // witness's calls, so the wait grows with each such attempt.
       setTimeout(owner.onLost, BORROWING_TIME * (isFull ? 1 : ++lateCopies)).unref();
       owner.warn(SERVER_IS_FULL);
       return query;

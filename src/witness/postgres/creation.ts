@@ -71,8 +71,8 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
       RETURN;
     END IF;`;
   // Create the fence's table too. Otherwise `fence()` would create it inside the application's transaction, and block
-  // all other fences until that ends. Skip this if another role may create tables in the schema, because that role may
-  // be the one that calls `fence()`, and must then own the table.
+  // all other calls of `fence()` until that transaction ends. Skip this if another role may create tables in the
+  // schema, because that role may be the one that calls `fence()`, and must then own the table.
   const [, fence] = definitionsFor(wanted);
   const addFence = fence === undefined ? "" : `
     BEGIN
@@ -105,8 +105,8 @@ function creationSql({ wanted, fallback, candidates }: Plan): string {
 }
 
 /**
- * Returns the statements that create the schema inside a DO block. Only PUBLIC loses its rights. Named roles keep their
- * default privileges, which backups and rotated logins need.
+ * Returns the statements that create the schema inside a DO block, and revoke the rights of PUBLIC on it. Named roles
+ * keep their default privileges, because a role for backups, or a login that replaces this one, needs them.
  */
 export function createSchema(name: TableName): string {
   const schema = `SCHEMA ${identifier(name.schema)}`;

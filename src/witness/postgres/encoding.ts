@@ -20,7 +20,7 @@ const ESCAPED_CHARACTER = /\{U\+((?:10|[1-9A-F])?[\dA-F]{4})\}/gu;
 const COMPLETE_ENCODINGS: readonly unknown[] = ["UTF8", "SQL_ASCII"];
 const PROBE_SETTING = "'democracy.lacking'";
 
-/** Knows which characters the database's encoding lacks, by asking the server. ASCII text needs no question. */
+/** Knows which characters the database's encoding lacks. It asks the server about each non-ASCII character once. */
 export class Repertoire {
   readonly #isLacking = new Map<string, boolean>();
   #encoding: string | undefined;
@@ -32,7 +32,7 @@ export class Repertoire {
 
   /**
    * Asks the server about the new characters in `texts`. Call this before encoding or decoding them. Resolves to false
-   * if they certainly need neither.
+   * if the texts can certainly be used as they are.
    */
   async learn(texts: readonly string[], ask: Ask): Promise<boolean> {
     if (COMPLETE_ENCODINGS.includes(this.#encoding)) return false;
@@ -93,8 +93,9 @@ function utf8Hex(character: string): string {
 }
 
 /**
- * Returns statements that list, as UTF-8 in hex, the characters that the server refuses or changes. The list is passed
- * in a setting, and is only appended to, because two probes may overlap in one transaction.
+ * Returns statements that list, as UTF-8 in hex, the characters that the server refuses or changes. A DO block cannot
+ * return a value, so it puts the list in a setting, which the second statement reads. The block appends to that
+ * setting, because two probes may overlap in one transaction.
  */
 function probeSql(characters: readonly string[]): string[] {
   const body = `

@@ -10,7 +10,7 @@ import type { Query } from "./client.ts";
 import { createIfMissing, definitionsFor } from "./creation.ts";
 import { identifier, nameOf, ofTable, OWN, RELEASED, schemaOid, type TableName } from "./names.ts";
 
-/** https://www.postgresql.org/docs/current/errcodes-appendix.html */
+/** The error codes of Postgres. See https://www.postgresql.org/docs/current/errcodes-appendix.html */
 export const SQLSTATE = {
   readOnly: "25006",
   noSchema: "3F000",
@@ -69,7 +69,10 @@ export function rivalError(ours: TableName, rival: TableName, key: string): Erro
   );
 }
 
-/** Returns an error of a statement on `name` with its remedy, or as it is if there is none. */
+/**
+ * Returns a new error that names the remedy for `cause`, the failure of a statement on the table `name`. Returns
+ * `cause` itself if no remedy is known.
+ */
 export async function explained(cause: unknown, name: TableName, query: Query, signal: AbortSignal): Promise<unknown> {
   const code = codeOf(cause);
   if (code === SQLSTATE.readOnly) {

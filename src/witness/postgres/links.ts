@@ -27,8 +27,8 @@ export function throughPg(pg: PgDriver): Connect {
         const { host, uselibpqcompat, sslmode = "", sslnegotiation } = url.parameters;
         const tls = postgresTls(url, uselibpqcompat !== "true" || !LIBPQ_MODES.includes(sslmode));
         const pool = new pg.Pool({
-          // With a `host` parameter, the URL's own host is a dummy. `pg` would otherwise take a socket's directory
-          // there for a part of the database's name.
+          // If the URL has the parameter `host`, replace the URL's own host by a dummy. If that host were a socket's
+          // directory, `pg` would take it for a part of the database's name.
           connectionString: connectionStringOf(host === undefined ? url : { ...url, host: "localhost" }),
           // `pg` cannot fall back to a plain connection, so "prefer" means TLS without a check of the certificate.
           ssl: tls === "prefer" ? { rejectUnauthorized: false } : tls,

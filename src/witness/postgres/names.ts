@@ -27,7 +27,7 @@ export interface Plan {
   readonly wanted: TableName;
   /** Where it is created instead, if the schema of `wanted` is missing and the role may not create it. */
   readonly fallback?: TableName;
-  /** Whichever of these exists is the table. */
+  /** The names that the witness's table can have. The witness uses whichever of these tables exists. */
   readonly candidates: readonly TableName[];
   /**
    * The default tables, if the options choose another. They may serve other clusters, but a record with our key in one

@@ -79,8 +79,8 @@ function surroundingsSql(name: Definition): string {
     "defaclrole = relowner AND defaclobjtype = 'r' AND defaclnamespace IN (0, relnamespace) " +
       "AND NOT has_table_privilege(grantee, class.oid, privilege_type)",
   );
-  // A role whose default privileges are only SELECT is taken for a backup's. One that also writes serves an
-  // application.
+  // A role whose default privileges are only SELECT is assumed to make backups. A role that may also write is assumed
+  // to serve an application.
   const backups = roles(
     "pg_catalog.pg_default_acl, aclexplode(defaclacl)",
     `defaclobjtype = 'r' AND grantee::regrole::text <> ALL (${revoked})

@@ -71,7 +71,8 @@ export async function openPgPool(
   const socket = first?.connection?.stream;
   if (onDestination !== undefined) socket?.once?.("connect", () => onDestination(destinationOf(pool, first!, socket)));
   onAbort(closed, () => {
-    // Withdraw the reported destination, because the next connection may use other settings and reach another server.
+    // Take back the report of which server was reached, because the next connection may use other settings and reach
+    // another server.
     onDestination?.(undefined);
     Promise.resolve(pool.end()).catch(ignore);
     destroySoon(first?.connection?.stream);
@@ -83,8 +84,8 @@ export async function openPgPool(
   connection.release(false);
   return (text, values) =>
     outsideTransaction(connection, text, values).catch((error) => {
-      // Report the loss at once. The socket closes only after a FATAL error, so the next call could still get this
-      // connection.
+      // A FATAL error ends the connection, but the socket closes only a little later. Report the loss at once, or the
+      // next call could still get this connection.
       if (Object(error).severity === "FATAL") onLost();
       throw error;
     });

@@ -76,8 +76,8 @@ function withSettings(settings: string, sql: string): string {
  * The outcome is valid only if the code is unchanged and there is no such neighbour.
  *
  * Records are usually written into the SQL, because a {@linkcode limited} statement cannot take parameters. But the
- * server logs the SQL of a failed statement, and the record of the voters holds the cluster's secret key. So that
- * record goes as a parameter, after a limited statement without records has shown that the table is not locked.
+ * server logs the SQL of a failed statement, and the cluster's record, unlike a job's, holds the cluster's secret key.
+ * So that record goes as a parameter, after a limited statement without records has shown that the table is not locked.
  */
 export function statementsFor(
   plan: Plan,

@@ -51,8 +51,8 @@ export function tableConnector(
         (await query(limited(sql), [], owner.closed))?.[0];
       const table = new Table(query, plan, check, async (name) => {
         if (name === plan.fallback) owner.warn(FALLBACK_WARNING);
-        // Ignore a failure, because a server that is only compatible with Postgres may lack the catalogs that this
-        // reads.
+        // Ignore a failure, because a server that is only compatible with Postgres may lack the catalogs that
+        // `warningsAbout` reads.
         const warnings = await warningsAbout(definitionsFor(name), ask).catch(ignore);
         for (const each of warnings?.always ?? []) owner.warn(each);
         keyWarning = warnings?.withKey;
@@ -96,7 +96,7 @@ class Table {
   readonly #onCreated: (name: TableName) => Promise<void>;
   #layout: Layout | undefined;
 
-  /** `onCreated` is also called if another member has won the race to create the table. */
+  /** `onCreated` is called after the table has been created, even if another member won the race to create it. */
   constructor(
     query: Query,
     plan: Plan,
@@ -120,8 +120,8 @@ class Table {
       if (action !== "read" || layout.tables.length === 0) await this.#beforeWrite();
       try {
         if (layout.tables.length === 0) {
-          // Run the checks first. If a default table already has one of the keys, they throw and no table is created:
-          // the cure is to move that table, and a new one would be in the way.
+          // Before creating the table, run a statement that only checks. It throws if a default table already has one
+          // of the keys. The remedy is then to move that table, and a new one would be in the way.
           if (await this.#act(layout, "none", records.map(({ key }) => ({ key })), signal)) await this.#create(signal);
           continue;
         }

@@ -39,9 +39,12 @@ export interface Entry extends Member {
   readonly hasSocket: boolean;
   readonly hasClosed: boolean;
   readonly origin: Origin | undefined;
-  /** The random id of the record that the member last saw. Only the members of a store note it. */
+  /**
+   * The random id that the cluster's record got at its creation, as the member last saw it. Members of `local()` do not
+   * note it.
+   */
   readonly lineage: string | undefined;
-  /** The names of its other files. */
+  /** The names of the member's files other than the entry itself, such as its socket. */
   readonly beside: readonly string[];
 }
 

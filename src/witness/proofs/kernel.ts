@@ -29,8 +29,8 @@ const PROOF_PERMISSIONS = ["env", "net", "read", "run", "sys", "write"] as const
 let bootSession: string | undefined;
 
 /**
- * Returns a digest that stands for this kernel, or "" if it is unknown. A digest also means that Deno has granted all
- * of `PROOF_PERMISSIONS`, so the caller can go on without causing a permission prompt.
+ * Returns a digest that stands for this kernel, or "" if it is unknown. In Deno the kernel is known only if all of
+ * `PROOF_PERMISSIONS` are granted, so a caller that gets a digest can go on without causing a permission prompt.
  */
 export function thisKernel(): string {
   return kernelDigests()[0] ?? "";

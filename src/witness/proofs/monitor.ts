@@ -32,7 +32,7 @@ export interface Upkeep {
   readonly period: number;
   /** Returns the text of the cluster's record, which contains the places of the voters, or "" if there is none. */
   readRecord(): Promise<string>;
-  /** Removes those of these entries that nobody needs. */
+  /** Removes the entries in `idle` that no member needs any more. */
   sweep(idle: Survey): Promise<void>;
 }
 
@@ -73,7 +73,7 @@ export class Monitor {
     void this.prompt();
   }
 
-  /** Scans once more, after any scan that is under way. */
+  /** Scans the folder again. If a scan is under way, another one follows it, and this call does not wait for either. */
   async prompt(): Promise<void> {
     this.#isScanDue = true;
     if (this.#isScanning) return;

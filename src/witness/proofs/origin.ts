@@ -42,9 +42,10 @@ export async function describeSocket(folder: string, place: string): Promise<Soc
  * Whether `socket` is the file that `origin` describes, so that a refused connection means that the member has closed
  * it. The caller must have checked that the kernel is the same.
  *
- * An open socket keeps its file system mounted and its inode in use, so no other file can get both numbers meanwhile.
- * The device may differ in one case: a container that restarts in place gets a new overlay mount of the same files. But
- * so does a clone whose original still runs, so the former mount must be known to be gone.
+ * An open socket keeps its file system mounted and its inode in use, so no other file can get its device and inode
+ * numbers while the member runs. Another device number is accepted in one case: a container that restarts in place gets
+ * a new overlay mount of the same files. A clone of a container that still runs gets one too, so the former mount must
+ * be known to be gone.
  */
 export function isOriginal(socket: SocketFile | undefined, origin: Origin): boolean {
   if (socket?.file !== origin.file) return false;

@@ -66,7 +66,10 @@ export async function survey(evidence: Evidence, entries: readonly Entry[]): Pro
   };
 }
 
-/** Builds the report for the member: `ended` lists the members whose lease may outlive them, and `gone` the others. */
+/**
+ * Builds the report that this member gets of the `proved` entries. `ended` lists the members whose lease may outlive
+ * them, and `gone` the others. `isAlone` says that no other member runs or has a lease in use.
+ */
 export function endsOf(proved: readonly Entry[], isAlone: boolean): Ends {
   return {
     ended: proved.filter(({ isOutlived }) => isOutlived).map(({ place }) => place),

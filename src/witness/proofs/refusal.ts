@@ -27,8 +27,8 @@ export function isRefusalProof(folder: string, { pid, name }: Entry, platform: s
   const isOwn = pid === process.pid;
   // Deno's --watch restarts the program under the same pid. An entry older than this run belongs to an earlier run.
   if (isOwn && isOnMainThread() && isMadeBefore(path, performance.timeOrigin)) return true;
-  // The pid is in use, but Windows soon reuses pids, and a service may keep one for good. An entry from before the last
-  // boot belongs to an ended process in any case.
+  // On Windows, a pid that is in use shows little: pids are soon reused, and a long-running service may have got this
+  // one. So count the member as ended if its entry was written before the last boot.
   if (platform === "win32") {
     const bootedAt = optional({ name: "sys" }, () => Date.now() - uptime() * 1000);
     return bootedAt !== undefined && isMadeBefore(path, bootedAt);

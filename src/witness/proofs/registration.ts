@@ -42,8 +42,9 @@ export class Registration {
   readonly #folder: Folder;
   readonly #member: Member;
   /**
-   * The kernel's digest, read only once. Machines restored from one snapshot run members with the same id. If one of
-   * them registered again under its new kernel, its end would count as the end of all of them.
+   * The digest that identifies the running kernel (see `kernel.ts`). It is read only once, because machines that are
+   * restored from one snapshot all run a member with this id. If one of those copies registered again under its new
+   * kernel, the proof of its end would be taken for the end of all of them.
    */
   readonly #kernel = thisKernel();
   /** The open sockets and files. After the member has registered again, those of the deleted folder stay open too. */
@@ -109,7 +110,8 @@ export class Registration {
     const { path } = this.#folder;
     const { place } = this.#member;
     const socket = this.#kernel === "" ? undefined : await describeSocket(path, place);
-    // Connect after reading the inode. Only the real socket accepts, so the inode was not that of a copy.
+    // Connect to the socket after reading its inode. A copy of the file would refuse, so an accepted connection shows
+    // that the inode is the real socket's.
     if (socket === undefined || await probe(path, socketName(place)) !== "accepted") return;
     await touch(join(path, originName(place, { ...socket, kernel: this.#kernel })));
     this.hasOrigin = true;

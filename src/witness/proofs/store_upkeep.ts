@@ -21,11 +21,12 @@ import { probe } from "./sockets.ts";
 import { removeEntries, removeStrays } from "./sweep.ts";
 
 /**
- * How many entries of ended members are kept, besides those that the record names: with this member's lineage, with
- * none, and with another. Some are kept because the record may name voters that this member has not seen yet.
+ * How many entries of ended members are kept, besides those that the record names. `own` is for entries with this
+ * member's lineage, `unmarked` for those without a lineage, and `foreign` for those with another. Some are kept because
+ * the stored record may have changed, and name voters that this member's copy lacks.
  */
 const KEPT_ENTRIES = { own: 8, unmarked: 8, foreign: 64 };
-/** How many of the newest folders always stay, and how many others one start removes. */
+/** The newest `kept` folders are never removed. A starting member removes at most `removedAtOnce` of the others. */
 const FOLDERS = { kept: 128, removedAtOnce: 4 };
 /** The time between sweeps, in ms. It can be long, because members notice starts and ends through their sockets. */
 const SWEEP_PERIOD = 30_000;

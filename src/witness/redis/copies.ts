@@ -25,14 +25,19 @@ const REDIS_SHARING = {
     "Put the login into those, and leave at least one of the server's connections free for each member",
   ),
 };
-/** How often the calls of jobs ask which database the application's client has selected, in ms. */
+/**
+ * The least time between two checks, by the calls of jobs, of which database the application's client has selected, in
+ * ms.
+ */
 const SELECT_CHECK_INTERVAL = 1000;
 /**
  * How long a call waits to learn the client's database, in ms. The client may be busy or silent, so the call then goes
  * on with the previous answer.
  */
 const SELECT_CHECK_WAIT = 100;
-/** How the server refuses a command that an ACL hides, or that it lacks. */
+/**
+ * Matches the error for a command that an ACL denies or that the server lacks. "ERR max number of clients" is neither.
+ */
 const NO_SUCH_COMMAND = /^(?:NOPERM|ERR(?! max number))\b/u;
 
 /** Returns the connector, or throws a TypeError. */

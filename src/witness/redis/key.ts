@@ -11,10 +11,10 @@ const REDIS_NAMESPACE = "democracy:";
 const PIPELINED_CALLS = 256;
 
 /**
- * The start of every script, which fails unless the server is a primary that accepts writes. INFO is not enough,
- * because an ACL or a provider may hide it. PERSIST changes nothing here but counts as a write, so a read-only replica
- * refuses it, and so does a primary with fewer replicas than `min-replicas-to-write`. The error begins with READONLY,
- * which clients know as a cue to reconnect.
+ * The start of every script, which fails unless the server is a primary that accepts writes. The role in INFO is not
+ * enough, because an ACL or a provider may hide that command. So the script also calls PERSIST, which changes nothing
+ * on a key without expiry, but counts as a write. Thus a read-only replica refuses it, and so does a primary with fewer
+ * replicas than `min-replicas-to-write`. The error begins with READONLY, which clients know as a cue to reconnect.
  */
 const ON_PRIMARY = `
 local function info(section)

@@ -84,7 +84,8 @@ export async function openNodeRedis(client: OwnNodeRedis, { closed, onLost }: Ow
   client.on("error", () => queueMicrotask(() => client.isOpen || onLost()));
   client.unref?.();
   closeWithOwner();
-  // Close again if need be, because a cluster client that is closed while it connects still finishes connecting.
+  // If `closed` has aborted meanwhile, close the client again. A cluster client that is closed while it connects still
+  // finishes connecting.
   await client.connect().finally(closeWithOwner);
   return client;
 }

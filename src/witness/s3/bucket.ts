@@ -46,13 +46,16 @@ export type WriteCondition = { readonly IfMatch: string } | { readonly IfNoneMat
 /** What to write. */
 export interface S3Write {
   readonly text: string;
-  /** Tells this write from others of the same text. */
+  /** A unique id, stored in the object's metadata, that tells this write from other writes of the same text. */
   readonly id: string;
 }
 
 /** The answer to the last attempt at a write. */
 export interface WriteAnswer {
-  /** "refused" is 412. "conflict" is 409, or 404 for an object that is gone. */
+  /**
+   * "refused" means HTTP status 412: the condition did not hold. "conflict" means 409, or 404 for an object that is
+   * gone.
+   */
   readonly outcome: "stored" | "refused" | "conflict";
   /** Whether the SDK has made earlier attempts, of which one may have been stored. */
   readonly isRepeated?: boolean;

@@ -24,10 +24,10 @@ const ETAG_FORMS = ["unchanged", "unquoted"] as const;
 /** How a store wants an ETag in `If-Match`. */
 export type EtagForm = typeof ETAG_FORMS[number];
 
-/** How often a write is tried while others get in its way. */
+/** How many times a conditional write is tried before the witness gives up. */
 export const WRITE_TRIES = 6;
 
-/** The code of the error for a store that ignores a condition, or never finds it met. */
+/** The error code for a store that ignores a write's condition, or that refuses even a write with the right ETag. */
 export const CONDITION_IGNORED = "ConditionIgnored";
 
 /** Waits before another try. The time is random, so that competing writers do not collide again. */
@@ -75,8 +75,8 @@ export class ConditionProbe {
       if (!await isRefused(ifUnchanged({ etag: WRONG_ETAG }, form))) throw ignoredCondition("If-Match");
       const { etag } = await bucket.get(PROBE_OBJECT, signal) ?? {};
       if (!await isRefused(ifUnchanged({ etag }, form), form)) return this.#form = form;
-      // On a store that gives each write a new ETag, another member's test may have changed the object since our read.
-      // If that member wrote with this form, the form works.
+      // The write was refused. On a store that gives each write a new ETag, another member's test may have changed the
+      // object since our read. Each such write has its form as its id, so if that id is this form, the form works.
       const after = await bucket.get(PROBE_OBJECT, signal);
       if (after?.writeId === form && after.etag !== etag) return this.#form = form;
     }
