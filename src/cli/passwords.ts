@@ -54,7 +54,9 @@ const NAME_AND_SEPARATOR = /(?<![\w-])([\w-]+) ?(?:=|:(?=\s)|(?<=\s[\w-]+ ?):)/g
 
 /** Replaces everything after the name of a secret and its `=` or `:`. Where the secret ends cannot be known. */
 function cutAtSecret(text: string): string {
-  const found = [...text.matchAll(NAME_AND_SEPARATOR)].find(([, word = ""]) => namesSecret(word));
+  // A message quotes a line break as `\n`. Two spaces in its place keep the positions, and keep the `n` out of the word.
+  const spaced = text.replaceAll(/\\[nt]/gu, "  ");
+  const found = [...spaced.matchAll(NAME_AND_SEPARATOR)].find(([, word = ""]) => namesSecret(word));
   return found === undefined ? text : `${text.slice(0, found.index + found[0].length)}***`;
 }
 
