@@ -113,8 +113,8 @@ async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | nu
       `WHERE ${OF_KEY} AND (token < ? OR token = ? AND \`member\` = ? AND claim <= ?)`,
     [token, member, claim, count, ...key, token, token, member, claim],
   );
-  // `transactionCount` does not change when a deadlock rolls the transaction back. That rollback does undo the write to
-  // the column `tx`, so comparing the column detects it.
+  // Later statements must check that they still run in the transaction that took the row. `transactionCount` misses a
+  // rollback after a deadlock, but that rollback undoes the write to the column `tx`, so compare that column too.
   const isOurs = `${OF_KEY} AND token = ? AND \`member\` = ? AND claim = ? AND tx = ${TRANSACTION_ID}`;
   const ours = [...key, token, member, claim, count];
   const read = (): Promise<string[]> =>

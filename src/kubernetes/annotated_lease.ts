@@ -92,8 +92,8 @@ export class AnnotatedLease {
   }
 
   #forbidden(tried: string, cause: ApiError): PermissionError {
-    // Prefer the verb that the server names, because it can differ from `tried`. A PUT that creates the Lease also
-    // needs "update". And during a backoff, a read is not sent and gets the error of the write that failed before it.
+    // Prefer the verb in the server's message, which differs from `tried` in two cases. A PUT that creates the Lease
+    // also needs "update". And while the client backs off after a failed write, a read rethrows that write's error.
     const verb = /cannot (create|update)/u.exec(cause.message)?.[1] ?? tried;
     // The remedy comes before the server's message, because a log line may cut off the end.
     const what = `The API server forbids "${verb}" on the ${this.title}`;

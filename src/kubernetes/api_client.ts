@@ -108,9 +108,9 @@ export class ApiClient {
     const silence = seconds * 1000 + API_LIMITS.watchGrace;
     const query = { ...request.query, watch: "true", allowWatchBookmarks: "true", timeoutSeconds: String(seconds) };
     const limit = new LinkedController(request.signal);
-    // The time limit for the response headers does not count time in which this thread is blocked, because connecting
-    // takes many turns of the event loop and each may be delayed. Measuring that takes a timer that fires often. The
-    // later limits on silence are plain timers, so that an idle watch does not wake the process.
+    // Until the headers arrive, count only the time in which this thread runs, because a blocked thread delays every
+    // step of connecting. Such a clock needs a frequent timer. So the later limits on silence use plain timers, which
+    // let an idle watch sleep.
     limit.abortAfter(API_LIMITS.request, silentFor(API_LIMITS.request), runningTime(SYSTEM_CLOCK));
     const extend = (): void => limit.abortAfter(silence, silentFor(silence));
     try {

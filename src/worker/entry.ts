@@ -11,7 +11,7 @@ import { failure, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
 /** Starts a loop on this thread. Commands wait until it has loaded. */
 export function startLocal(): Thread<LoopCommand, LoopReport> {
   return localThread((port) => {
-    // Deno asks for no permission to import a literal specifier.
+    // Keep the specifier a string literal, because Deno needs a permission to import a computed one.
     import("./start.ts").then(({ serveUdp }) => serveUdp(port), (error) => port.post(failure(error)));
   });
 }

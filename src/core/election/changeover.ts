@@ -51,7 +51,8 @@ export function completeAnswer(self: ElectionState, peer: Peer, from: Boot, answ
   const held = record.changeover = holdAnswer(self.lease, record.changeover);
   noteVotes(self, peer, answer);
   if (mayWait && !hasAllVotes(self, held)) {
-    // Named claims are already queued. The vote in the default election can only be claimed with a ping.
+    // `oweAll` has queued the claims for the named elections, but the claim for the default election travels only in a
+    // ping. Ping now, or the votes for the named elections would stay held until the next heartbeat.
     if (isFirst && hasNamedCandidacy(self)) askNow(self, peer);
     return true;
   }

@@ -111,8 +111,8 @@ export function lookUpCondemned(self: Membership): void {
  */
 export function nextRemovalDue(self: Membership): number {
   hastenAll(self);
-  // A further accuser can move a removal into the past. The result is never before now, or the member would take its
-  // next tick for late and conclude that it had been paused.
+  // Another confirmation of a suspicion can move the deadline into the past. Return at least now, or the next tick would
+  // look late, and the member would conclude that it had been paused.
   return Math.max(self.context.now, self.removalsFrom);
 }
 

@@ -14,7 +14,10 @@ const FANOUT = 5;
 export const CALM_FANOUT = 2;
 /** Absent peers pinged per interval in a large cluster. */
 const SEARCHES = 2;
-/** Peers rumored dead that are pinged per interval. Each needs a ping before its removal, and many may fail at once. */
+/**
+ * The most peers to ping per interval because a rumor says that they are dead. The limit is high, because many peers can
+ * fail at once, and none is removed before it has been pinged.
+ */
 const LOOKUPS = 8;
 /** Indirect probes that a member of a large cluster starts per interval. */
 const ASKED = 2;

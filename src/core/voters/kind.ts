@@ -24,7 +24,7 @@ export interface ClusterKind {
 const CLUSTER_KINDS = {
   /** Options or discovery list the voters. */
   listed: { hasVotes: true, votesByProcess: false, comparesLists: true, trustsSecret: false },
-  /** A witness records them. */
+  /** The voters are recorded in a witness, which is an external store such as a database. */
   recorded: { hasVotes: true, votesByProcess: true, comparesLists: false, trustsSecret: true },
   /** The option `quorum` is "none". */
   none: { hasVotes: false, votesByProcess: false, comparesLists: false, trustsSecret: true },

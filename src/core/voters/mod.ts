@@ -45,7 +45,9 @@ export { notePromise, retire, reviewSize, setDelisted } from "./listed.ts";
 export { followRecord, raiseFloor } from "./recorded.ts";
 export { reviewMoves, sendRead, sendWrite } from "./rewrite.ts";
 
-// Facts: lists, messages, the witness's answers and the host's proofs. Policy cannot call these.
+// These take facts that the kernel must trust: lists of voters, peers' messages, the witness's answers, and proofs that
+// a process has ended. A false fact could give two leaders. So they ask for the type `Fact`, which only the top of the
+// core can make, and which it never gives to the policy that decides when to stand.
 export { noteLeave, takeEnds } from "./ends.ts";
 export { takeVoters } from "./listed.ts";
 export { confirmByAnswer, noteDiscovered, noteStatus, takeFromPeer, takeFromWitness } from "./recorded.ts";

@@ -15,8 +15,8 @@ import { PeerClocks } from "./peer_clocks.ts";
 import { sleep } from "../../base/waits.ts";
 
 /**
- * In ms. Written records are collected for `first`, so that the claim and the outcome of a short run need only one
- * message. Further messages follow `between` apart.
+ * The delays before news is sent, in ms. `first` is how long written records are collected, so that the claim and the
+ * outcome of a short run share one message. `between` is the pause before each further message.
  */
 const NEWS_PACE = { first: 300, between: 25 } as const;
 /**

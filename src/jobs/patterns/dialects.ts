@@ -11,7 +11,7 @@ import { valuesIn, withNumbers } from "./values.ts";
 export interface Reading {
   /** A sentence that names the difference. */
   readonly cause: string;
-  /** The line that has the author's probable meaning in this library. */
+  /** What the author probably meant, rewritten in this library's syntax. */
   readonly meant: string;
   /** An unambiguous spelling of what the original line means in this library. */
   readonly literal?: string;

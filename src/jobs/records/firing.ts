@@ -24,9 +24,9 @@ import {
 /** Every release gives a firing up after this many lost runs. */
 export const MOST_LOSSES = 3;
 /**
- * The most bytes of each error in a record that holds several firings, because a Lease has no room for two full errors
- * for each job. A blocked run's error is shorter still, to make room for the field `blocked`, but it keeps the words
- * "another transaction was in the way".
+ * The most bytes of the errors of the postponed firing and of the last one, in a record that holds both. A Lease has no
+ * room for two full errors for each job. The error of a run that found the fence's row locked must also leave room for
+ * the field `blocked`, so it gets just enough for the words "another transaction was in the way".
  */
 const SHORT_ERROR_BYTES = { postponed: 60, last: 114, blocked: 36 } as const;
 /** The values of `mark` in a {@linkcode StoredEnd}: an operator has cancelled the firing, or the fence refuses it. */

@@ -58,7 +58,7 @@ export type Loss =
   | "aborted"
   /** Its lease has ended because the store was away. */
   | "store away"
-  /** The fence has refused it or kept it from its row, so the next run may fare no better. */
+  /** The fence has refused the run, or the run could not lock the fence's row. The next run may meet that too. */
   | "hindered"
   /** The fence has dropped the firing's progress, and would refuse every later attempt too. */
   | "refused for good"

@@ -30,7 +30,7 @@ export type Sending = Iterator<void, void>;
 
 /** What the pacer asks of the loop. */
 export interface PacerLink {
-  /** Called before each run of steps. Returns false if nothing may be sent any more. */
+  /** Called before each batch of datagrams. If it returns false, all queued messages are dropped. */
   maySend(): boolean;
   /** The number of datagrams that the socket has yet to hand to the system. */
   queued(): number;

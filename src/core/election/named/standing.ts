@@ -163,7 +163,7 @@ function standIn(self: ElectionState, participation: NamedParticipation): void {
   stand(self, participation, named);
 }
 
-/** Abandons the candidacies that have timed out, or are too old to win. */
+/** Abandons the candidacies in named elections that can no longer win, as judged by `isExhausted`. */
 function endExhausted(self: ElectionState): void {
   if (self.named.candidates === 0) return;
   for (const candidacy of self.lease.proposer.candidacies.values()) {
