@@ -75,7 +75,7 @@ export class MemberPage {
     const detail = `as ${democracy.id} sees it`;
     this.#chronicle = new Chronicle({ title: cluster, detail, timeout, exclusive: true, observer: democracy.id });
     this.#stopListening = onEach(democracy, {
-      added: ({ id }) => this.#note(id, "is heard", "plain"),
+      added: ({ id }) => this.#note(id, "is reachable", "plain"),
       updated: () => this.#look(),
       removed: ({ id }) => this.#note(id, "is no longer reachable", "bad"),
       leader: (leader) => this.#change(leader),

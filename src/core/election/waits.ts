@@ -58,7 +58,7 @@ export function turnOf({ context: { config }, membership: { roundTrips: { mean }
   return mean > config.interval ? mean : config.interval;
 }
 
-/** Whether a candidacy has timed out, or is too old to win. */
+/** Whether a candidacy has asked for votes for long enough, or the kernel would no longer let it win. */
 export function isExhausted(self: ElectionState, candidacy: Candidacy): boolean {
   if (candidacy.elected) return false;
   return self.context.now >= candidacy.startedAt + askingTime(self) || isOutdated(self.lease, candidacy);

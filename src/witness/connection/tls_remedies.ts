@@ -19,7 +19,7 @@ export interface CertificateParameters {
   readonly authorityOnly?: string;
 }
 
-/** The parameters as they are spelled in a URL for node-postgres. */
+/** The parameters as they are spelled in a URL for Postgres, Redis or S3. */
 export const SSL_PARAMETERS: CertificateParameters = { authority: "sslrootcert=FILE", unchecked: "sslmode=no-verify" };
 
 /** Says what to do about a certificate that was refused, if that is the reason. */
