@@ -37,7 +37,7 @@ async function startTwice(clone) {
     second,
     installer: installer(),
     allow: () => writeFileSync(`${clone}/go`, ""),
-    log: () => readFileSync(`${clone}/log`, "utf8").trim().split("\n"),
+    log: () => readFileSync(`${clone}/log`, "utf8").trim().replaceAll("\n", ", "),
   };
 }
 
@@ -46,7 +46,7 @@ Deno.test(skipIf(LACKS.processGroups, "a second start waits for the first one's 
   const { first, second, allow, log } = await startTwice(clone.cwd);
   allow();
   assertEquals([(await first.over).code, (await second.over).code], [0, 0], first.stderr + second.stderr);
-  assertEquals(log(), ["run", "install", "installed", "start", "start"]);
+  assertEquals(log(), "run, install, installed, start, start");
 });
 
 Deno.test(skipIf(LACKS.processGroups, "a start installs again after the holder of the lock was killed"), async () => {
@@ -57,7 +57,7 @@ Deno.test(skipIf(LACKS.processGroups, "a start installs again after the holder o
   await first.over;
   allow();
   await until("the second ends", () => second.isOver, 60_000);
-  assertEquals(log(), ["run", "install", "run", "install", "installed", "start"], second.stderr);
+  assertEquals(log(), "run, install, run, install, installed, start", second.stderr);
 });
 
 Deno.test("git ignores what a start leaves in the examples", async () => {
@@ -67,5 +67,5 @@ Deno.test("git ignores what a start leaves in the examples", async () => {
   await new Child(["git", "init", "-q"], { cwd: clone.cwd }).over;
   const git = new Child(["git", "check-ignore", ...left], { cwd: clone.cwd });
   await git.over;
-  assertEquals(git.stdout.trim().split("\n"), left);
+  assertEquals(git.stdout.trim().replaceAll("\n", ", "), left);
 });
