@@ -46,15 +46,16 @@ export function hintsFor(jobs: readonly JobStatus[]): string[] {
 }
 
 /**
- * Returns notes on a job's firings: which one waits for another attempt, and which were given up and can be run again
- * with `democracy jobs retry`.
+ * Returns notes on a job's firings: which one waits for another attempt, which were given up and can be run again with
+ * `democracy jobs retry`, and how many still raise the alert.
  */
-export function firingNotes({ waiting, givenUp = [] }: JobStatus): string[] {
+export function firingNotes({ waiting, givenUp = [], undone }: JobStatus): string[] {
   const firing = typeof waiting?.at === "number" ? `the firing for ${instantOf(waiting.at)} ` : "";
   return [
     ...(waiting ? [`${firing}waits for attempt ${waiting.attempt + 1}`] : []),
     ...namedFirings("retry pending", givenUp.filter(({ isRetried }) => isRetried)),
     ...namedFirings("can be retried", givenUp.filter(({ isRetried }) => !isRetried)),
+    ...(undone ? [`undone, until retried or dismissed: ${undone}`] : []),
   ];
 }
 

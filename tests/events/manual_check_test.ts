@@ -83,7 +83,7 @@ Deno.test("so are the times in its notes", () => {
 
 Deno.test("so are the times in the README", () => {
   expectTime(filledIn(README, "| New leader after a crash | … |")[0], CRASH, [...STORES, "fixed"]);
-  const [short, long] = filledIn(README, "is down**, the leader stays for … or …");
+  const [short, long] = filledIn(README, "is down**, nobody leads after …, or [usually …");
   expectStay(short, UNSETTLED);
   expectStay(long, SETTLED);
   expectTime(filledIn(README, "with a witness has no leader for …")[0], MOST_GONE, STORES);

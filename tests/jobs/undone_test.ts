@@ -1,7 +1,7 @@
 /** Who tells of a firing that was given up, and for how long. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { jobLines } from "../../src/cli/job_lines.ts";
+import { firingNotes, jobLines } from "../../src/cli/job_lines.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { endedIn, withoutRetriable } from "../../src/jobs/records/firing.ts";
@@ -80,9 +80,12 @@ Deno.test("all: a pause hides no undone firing, and a retry that waits for its e
 Deno.test("all: dismissed firings no longer count and do not run, but one counts again if its retry fails", async () => {
   await using job = await minutely({ catchUp: "all" });
   const runs = (await job.history("a")).length;
+  const lastNote = async () => firingNotes((await job.list())[0]).at(-1).split(":")[0];
+  assertEquals(await lastNote(), "undone, until retried or dismissed");
   await job.dismiss("a");
   await job.fake.advance(5000);
   assertEquals([job.gauge(), await job.page(), (await job.history("a")).length], [0, ["All is well", "ok"], runs]);
+  assertEquals(await lastNote(), "can be retried");
   // Other commands keep the dismissal.
   await job.pause("a");
   await job.resume("a");
