@@ -55,7 +55,7 @@ async function release({ dryRun, publishes, tag, tarball: built }: Wanted): Prom
   const wanted = await candidate(tag);
   const obstacles = [...obstaclesOf(wanted)];
   const config = await readConfig();
-  const wrong = built === undefined ? undefined : await whyNotPackage(built, config);
+  const wrong = built === undefined ? undefined : await whyNotPackage(built, config, wanted.repository);
   if (wrong !== undefined) obstacles.push(wrong);
   const published = await capture(Deno.execPath(), ["publish", "--dry-run", "--allow-dirty"]);
   if (!published.ok) obstacles.push(`"deno publish --dry-run" failed:\n${published.stderr}`);

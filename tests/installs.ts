@@ -72,13 +72,15 @@ async function toolsWith(npm: string, node?: string): Promise<Folder> {
   return tools;
 }
 
-/** With that version of npm, packs and installs the tarball as the README says, and then installs from git. */
+/** With that version of npm, packs and installs the tarball as the manual says, and then installs from git. */
 export async function holdInstalls(t: Deno.TestContext, clone: Folder, npm: string, node?: string): Promise<void> {
   using tools = await toolsWith(npm, node);
   const name = `npm ${(await run("npm --version", clone, tools)).trim()}`;
   let packed: string[] = [];
   await t.step(`${name} packs and installs the tarball`, async () => {
-    const first = (await docBlocks()).find(({ path, language }) => path === "README.md" && language === "sh");
+    const first = (await docBlocks()).find(({ path, text }) =>
+      path === "docs/installing.md" && /build:npm/u.test(text)
+    );
     const [build, command] = first!.text.split("\n");
     await run(build!, clone, tools);
     packed = await install(command!.replace(CLONE, clone.cwd), "", tools);

@@ -36,11 +36,17 @@ export function whyTaken(version: string): string | undefined {
 export async function whyNotPackage(
   tarball: string,
   config: Pick<Config, "name" | "version">,
+  repository: string | undefined,
 ): Promise<string | undefined> {
   const args = ["-xzOf", basename(tarball), "package/package.json"];
   const { ok, stdout, stderr } = await capture("tar", args, { cwd: dirname(tarball) });
   if (!ok) return `cannot read the package ${tarball}: ${stderr.trim()}`;
-  const [found, wanted] = [JSON.parse(stdout), config].map(({ name, version }) => `${name}@${version}`);
+  const manifest = JSON.parse(stdout);
+  // npm compares this field with the provenance only at the real upload, which no rehearsal reaches.
+  if (repository !== undefined && manifest.repository?.url !== `git+${repository}.git`) {
+    return `${tarball} must name the repository ${repository}, got ${manifest.repository?.url ?? "none"}`;
+  }
+  const [found, wanted] = [manifest, config].map(({ name, version }) => `${name}@${version}`);
   return found === wanted ? undefined : `${tarball} must hold ${wanted}, got ${found}`;
 }
 

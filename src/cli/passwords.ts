@@ -47,10 +47,11 @@ function namesSecret(word: string): boolean {
 }
 
 /**
- * A word before `=` or `:`. A colon counts only if white space stands before the word or after the colon. That spares
- * a job's name such as `secrets:rotate`, and the host of a URL.
+ * A word before `=` or `:`. A colon counts only if the text looks like a setting: white space stands before the word or
+ * after the colon, or the word is a flag, one of our variables, or exactly `secret`. That spares a job's name such as
+ * `secrets:rotate`, and the host of a URL.
  */
-const NAME_AND_SEPARATOR = /(?<![\w-])([\w-]+) ?(?:=|:(?=\s)|(?<=\s[\w-]+ ?):)/gu;
+const NAME_AND_SEPARATOR = /(?<![\w-])([\w-]+) ?(?:=|:(?=\s)|(?<=(?:\s|--|DEMOCRACY_)[\w-]+ ?|(?<![\w/-])secret):)/gu;
 
 /** Replaces everything after the name of a secret and its `=` or `:`. Where the secret ends cannot be known. */
 function cutAtSecret(text: string): string {

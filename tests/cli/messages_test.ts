@@ -56,6 +56,8 @@ Deno.test("a mistyped or misplaced secret is refused without its value", async (
     [["jobs", "secret=HUSH"], "'secret=***'"],
     [["join", "--format", "--secret=HUSH"], "'--secret=***'"],
     [["join", "--timeout", "--secrte=HUSH"], 'got "--secrte=***"'],
+    [["join", "--timeout", "--secret:HUSH"], 'got "--secret:***"'],
+    [config("timeout:\n  secret:HUSH"), 'got "secret:***"'],
     [["join", "--id", "--secret=HUSH"], "--id has no value"],
     [["status", "resign-token=HUSH"], 'got "resign-token=***"'],
     [["join"], "did you mean DEMOCRACY_SECRET?", { DEMOCRACY_SECRTE: "HUSH" }],

@@ -51,7 +51,7 @@ Deno.test("release: the task reports what is missing, and exits with 1", async (
   assertMatch(stderr, /^release: cannot read the package .*no_such\.tgz/m);
 });
 
-Deno.test("release: a tarball that is already built must have this name and version", async () => {
+Deno.test("release: a tarball that is already built must have this name, version and repository", async () => {
   using folder = temporaryFolder();
   const manifest = { name: "@a/b", version: "1.2.3" };
   await Deno.mkdir(`${folder.cwd}/package`);
@@ -61,6 +61,8 @@ Deno.test("release: a tarball that is already built must have this name and vers
   assertEquals(await whyNotPackage(tarball, manifest), undefined);
   const wrong = await whyNotPackage(tarball, { ...manifest, version: "1.2.4" });
   assertEquals(wrong, `${tarball} must hold @a/b@1.2.4, got @a/b@1.2.3`);
+  const unnamed = await whyNotPackage(tarball, manifest, "https://example.com/a/b");
+  assertEquals(unnamed, `${tarball} must name the repository https://example.com/a/b, got none`);
 });
 
 /** Publishes with stand-ins for both programs, and appends their commands to `ran`. `failing` is one of them. */
