@@ -17,7 +17,7 @@ import type { Agreement } from "./checkers/judge.ts";
 import { Liveness } from "./checkers/liveness.ts";
 import type { Machine } from "./world/machine.ts";
 import { Random } from "./world/random.ts";
-import { planOf, type SeedPlan } from "./faults/seed_plan.ts";
+import { bearsQueue, planOf, type SeedPlan } from "./faults/seed_plan.ts";
 import type { Carry, Spectator } from "./world/spectator.ts";
 import { World } from "./world/world.ts";
 
@@ -60,7 +60,9 @@ export function runSeed<MemberState>(
     if (plan.witness !== undefined) world.timeline.at(plan.faultsEnd, () => policy.mood = undefined);
     if (plan.treatment === "chaos") runChaos(world, plan, liveness);
     else runCalm(world, plan);
-    if (plan.headroom !== undefined && hasQuorum(world)) runOverload(world, plan, plan.headroom);
+    // A rollout may have shortened the plan's timeout.
+    const timing = { interval: plan.interval, timeout: world.enrolment.list.timeout };
+    if (plan.headroom !== undefined && bearsQueue(timing) && hasQuorum(world)) runOverload(world, plan, plan.headroom);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     failure = { check: error.check, text: error.message };

@@ -54,10 +54,15 @@ export function planOf(seed: number): SeedPlan {
   return withHeadroom(seed < FIRST_SEED_WITH_WITNESS ? plan : withWitness(plan));
 }
 
-/** Limits the processor where there are many elections. A timeout of under five intervals leaves no time for a queue. */
+/** Whether a lease is long enough to outlast a queue at a limited processor. That takes a timeout of five intervals. */
+export function bearsQueue({ interval, timeout }: Pick<SeedPlan, "interval" | "timeout">): boolean {
+  return timeout >= 5 * interval;
+}
+
+/** Limits the processor where there are many elections. */
 function withHeadroom(plan: SeedPlan): SeedPlan {
-  const { seed, elections = [], interval, timeout } = plan;
-  if (elections.length < 8 || timeout < 5 * interval) return plan;
+  const { seed, elections = [] } = plan;
+  if (elections.length < 8 || !bearsQueue(plan)) return plan;
   return { ...plan, headroom: new Random(seed ^ 0xc9f).pick([3, 4, 5]) };
 }
 
