@@ -10,7 +10,7 @@ import { mustRun, ROOT } from "../../tests/support/harness/process.ts";
 import { type Config, INLINED, type Packages, rangesOf } from "./manifest.ts";
 import { NESTED, NPM } from "./runtimes.ts";
 
-/** Where that input is. The paths are absolute, and each folder but `packages` has the repository's layout. */
+/** Where the modules are. The paths are absolute, and each folder but `packages` has the repository's layout. */
 export interface Modules {
   /** The folder of the modules. */
   readonly code: string;
@@ -18,14 +18,17 @@ export interface Modules {
   readonly extension: ".ts" | ".js";
   /** The folder of the TypeScript files that the modules' source maps name. */
   readonly sources: string;
-  /** The folder of the declarations. */
-  readonly declarations: string;
   /** The `node_modules` that has {@linkcode INLINED}. */
   readonly packages: string;
 }
 
-/** Makes the input in an empty folder under the root. */
-export type Transform = (config: Config, folder: string) => Promise<Modules>;
+/** Makes the input in an empty folder under the root. `declarations` is the folder of the declarations. */
+export type Transform = (config: Config, folder: string) => Promise<Modules & { readonly declarations: string }>;
+
+/** Returns the sources as they are, with the `node_modules` that has the packages to inline. */
+export function sourcesWith(packages: string): Modules {
+  return { code: ROOT, extension: ".ts", sources: ROOT, packages };
+}
 
 /** Installs {@linkcode INLINED} and `others` in a folder, without their scripts. Resolves to its `node_modules`. */
 export async function installInlined(config: Config, folder: string, others: Packages = {}): Promise<string> {
@@ -42,6 +45,5 @@ export const withDenoPack: Transform = async (config, folder) => {
   await mustRun(Deno.execPath(), ["pack", "--allow-dirty", "--no-source-maps", "--output", `${folder}/packed.tgz`]);
   // Git for Windows has GNU tar, which takes a drive letter for a host.
   await mustRun("tar", ["-xzf", "packed.tgz"], { cwd: folder });
-  const packages = await installInlined(config, folder);
-  return { code: ROOT, extension: ".ts", sources: ROOT, declarations: `${folder}/package`, packages };
+  return { ...sourcesWith(await installInlined(config, folder)), declarations: `${folder}/package` };
 };

@@ -9,6 +9,7 @@ import { cpSync, existsSync } from "node:fs";
 import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { bundle } from "../../scripts/npm/bundle.ts";
+import { sourcesWith } from "../../scripts/npm/modules.ts";
 import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
 import { installPackages } from "../support/harness/packages.ts";
 import type { Ends } from "../../src/core/input.ts";
@@ -76,7 +77,7 @@ export async function install(...packages: readonly string[]): Promise<string> {
   const wanted = [...inlined.map((each) => each.join("@")), ...packages];
   await installPackages(folder, wanted);
   const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./witness": "./src/witness/mod.ts" };
-  await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
+  await bundle(entries, sourcesWith(`${folder}/node_modules`), `${folder}/package`);
   await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
   cpSync(`${ROOT}/tests/local/programs`, folder, { recursive: true });
   return folder;

@@ -67,5 +67,5 @@ Deno.test("git ignores what a start leaves in the examples", async () => {
   await new Child(["git", "init", "-q"], { cwd: clone.cwd }).over;
   const git = new Child(["git", "check-ignore", ...left], { cwd: clone.cwd });
   await git.over;
-  assertEquals(git.stdout.trim().replaceAll("\n", ", "), left);
+  assertEquals(git.stdout.trim().split("\n"), left);
 });

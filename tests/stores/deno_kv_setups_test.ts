@@ -4,6 +4,7 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
 import { capture, NPM_IMPORTS, ROOT, type RunResult } from "../support/harness/process.ts";
 import { bundle } from "../../scripts/npm/bundle.ts";
+import { sourcesWith } from "../../scripts/npm/modules.ts";
 import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
 import { installPackages } from "../support/harness/packages.ts";
 import { until } from "../support/harness/waiting.ts";
@@ -27,7 +28,7 @@ async function install(): Promise<string> {
   const packages = [...inlined.map((each) => each.join("@")), "@deno/kv@^0.14"];
   await installPackages(folder, packages);
   const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./witness": "./src/witness/mod.ts" };
-  await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
+  await bundle(entries, sourcesWith(`${folder}/node_modules`), `${folder}/package`);
   await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
   return folder;
 }

@@ -12,6 +12,7 @@ import { freeAddresses } from "../../support/harness/addresses.ts";
 import { ROOT } from "../../support/harness/process.ts";
 import { Relay } from "../../support/harness/relay.ts";
 import { bundle } from "../../../scripts/npm/bundle.ts";
+import { sourcesWith } from "../../../scripts/npm/modules.ts";
 import { rangesOf, readConfig } from "../../../scripts/npm/manifest.ts";
 import { installPackages } from "../../support/harness/packages.ts";
 import { Log } from "./log.ts";
@@ -42,7 +43,7 @@ export async function installService(): Promise<string> {
   const packages = Object.entries(ranges).map((each) => each.join("@"));
   await installPackages(folder, packages);
   const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./jobs": "./src/jobs/mod.ts" };
-  await bundle(entries, `${folder}/node_modules`, `${folder}/package`);
+  await bundle(entries, sourcesWith(`${folder}/node_modules`), `${folder}/package`);
   await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
   for (const file of ["member.mjs", "worker.mjs", "clock.cjs"]) {
     await Deno.copyFile(`${ROOT}/tests/end_to_end/jobs/${file}`, `${folder}/${file}`);
