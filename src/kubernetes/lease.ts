@@ -128,28 +128,28 @@ class LeaseFencing implements Fencing {
   async mint(request: MintRequest): Promise<number> {
     const { signal } = request;
     const started = performance.now();
+    const elapsed = (): number => performance.now() - started;
     const backoff = new Backoff(100, 2000);
     // Set once a write has met a conflict. From then on, this mint gives up if the Lease shows a later term, because
     // this process may be a deposed leader that has just resumed from a pause.
     let contested = false;
     while (true) {
       signal.throwIfAborted();
-      const left = this.#patience - (performance.now() - started);
-      if (left <= 0) throw new Error(`Cannot mint a token: the API server did not answer for ${this.#patience} ms`);
-      const limit = new LinkedController(signal, AbortSignal.timeout(Math.ceil(left)));
+      const left = Math.max(0, Math.ceil(this.#patience - elapsed()));
+      const limit = new LinkedController(signal, AbortSignal.timeout(left));
       try {
         return await this.#attempt(request, contested, limit.signal);
       } catch (error) {
         signal.throwIfAborted();
-        if (!mayPass(error, performance.now() - started)) {
-          throw explain(error, leaseNameOf(this.name, request.election));
-        }
+        if (!mayPass(error, elapsed())) throw explain(error, leaseNameOf(this.name, request.election));
         contested ||= isConflict(error);
         const wait = isConflict(error) ? 10 * Math.random() : backoff.next();
-        if (performance.now() - started + wait >= this.#patience) {
+        const hasTime = elapsed() + wait < this.#patience;
+        if (hasTime) await sleep(wait, signal);
+        // On a busy machine the pause ends late, and may have used up the time.
+        if (!hasTime || elapsed() >= this.#patience) {
           throw new Error(`Cannot mint a token: gave up after ${this.#patience} ms`, { cause: error });
         }
-        await sleep(wait, signal);
       } finally {
         limit.release();
       }

@@ -1,4 +1,5 @@
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { PermissionError } from "../../src/base/errors.ts";
 import { ELECTION, TERM, TOKEN } from "../../src/kubernetes/labels.ts";
 import { leaseNameOf } from "../../src/kubernetes/lease.ts";
@@ -150,7 +151,29 @@ Deno.test("kubernetesLease waits a limited time for an unavailable API server", 
   assertEquals(await mint(fencing(api), "app-0", 1000), 1000);
   api.fault = () => "hang";
   const error = await assertRejects(() => mint(fencing(api, 300), "app-1", 1001));
-  assertMatch((error as Error).message, /Cannot mint a token: .* 300 ms/);
+  assertEquals((error as Error).message, "Cannot mint a token: gave up after 300 ms");
+});
+
+Deno.test("kubernetesLease keeps the cause if its time runs out in the pause between two attempts", async () => {
+  await using api = await FakeApiServer.start();
+  api.fault = () => ({ status: 503, body: statusOf(503, "ServiceUnavailable", "etcd is away") });
+  const { now } = performance;
+  const { jitter } = SYSTEM_CLOCK;
+  let skipped = 0;
+  performance.now = () => now.call(performance) + skipped;
+  // The mint draws the pause's jitter and decides to pause in one step. The clock jumps right after that step.
+  SYSTEM_CLOCK.jitter = () => {
+    queueMicrotask(() => skipped = 60_000);
+    return 0;
+  };
+  try {
+    const error = await assertRejects(() => mint(fencing(api, 60_000), "app-0", 1000), Error, "gave up after 60000 ms");
+    assertMatch(String(error.cause), /etcd is away/);
+    assertEquals(api.seen.length, 1);
+  } finally {
+    performance.now = now;
+    SYSTEM_CLOCK.jitter = jitter;
+  }
 });
 
 Deno.test("kubernetesLease stops when nobody needs the token any more", async () => {
