@@ -32,10 +32,15 @@ export function withoutLogins(message: string, args: readonly string[]): string 
     .reduce((text, each) => text.replaceAll(each, "***"), message);
 }
 
-/** Masks the value of each argument like `NAME=VALUE` or `--flag VALUE` that one of Commander's messages quotes. */
+/** The start of an argument like `NAME=VALUE`, `--flag:VALUE` or `--flag VALUE`. */
+const NAME_BEFORE_VALUE = /^(?:[^\s=:]+=|-[^\s=:]+[\s:])/u;
+/** The start of `--secretVALUE` or `-sVALUE`. A flag with a slip, such as `--secrets` or `-source`, does not match. */
+const FLAG_BEFORE_SECRET = /^(?:--?(?:secret|resign-token)(?=[^-\s=:][^\s=:]{3})|-s(?![a-z-]*(?:[\s=:]|$)))/u;
+
+/** Masks the value in each argument that one of Commander's messages quotes, and leaves its name. */
 export function withoutValues(message: string, args: readonly string[]): string {
   return args.reduce((text, each) => {
-    const [name] = /^(?:[^\s=:]+=|-[^\s=:]+[\s:])/u.exec(each) ?? [];
+    const [name] = FLAG_BEFORE_SECRET.exec(each) ?? NAME_BEFORE_VALUE.exec(each) ?? [];
     return name === undefined ? text : text.replaceAll(`'${each}'`, () => `'${name}***'`);
   }, message);
 }

@@ -52,6 +52,13 @@ Deno.test("a mistyped or misplaced secret is refused without its value", async (
     [["--secret=HUSH", "join"], "'--secret=***'"],
     [["join", "--secret HUSH"], "'--secret ***'"],
     [["join", "--secret:HUSH"], "'--secret:***'"],
+    [["join", "--secretHUSH"], "'--secret***'"],
+    // A secret in Base64 can end with the sign that otherwise comes before a value.
+    [["join", "--secretHUSH=="], "'--secret***'"],
+    [["join", "-sHUSH"], "'-s***'"],
+    [["join", "--secrets=HUSH"], "'--secrets=***'"],
+    [["join", "--secrets", "HUSH"], "'--secrets'"],
+    [["join", "-source", "HUSH"], "'-source'"],
     [["DEMOCRACY_SECRET=HUSH", "join"], "unknown command 'DEMOCRACY_SECRET=***'"],
     [["jobs", "secret=HUSH"], "'secret=***'"],
     [["join", "--format", "--secret=HUSH"], "'--secret=***'"],
