@@ -1,6 +1,6 @@
 /** Passes the records of jobs between releases and today: under a lease, after a cancel or a retry, and with optional fields. */
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { quiet } from "../support/harness/members.ts";
 import { fence } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/holder.ts";
@@ -57,6 +57,18 @@ Deno.test(skipIf(await whyNoHistory(), "0becef5 begins no run beside a lease in 
       await runsAfter(declare, ended, 100 * SECOND),
     ];
     assertEquals(outcomes, [true, false, false, kind === "schedule"], kind);
+  }
+});
+
+Deno.test(skipIf(await whyNoHistory(), "today's jobs refuse the member of a copy of 0.5.0, and say why"), async () => {
+  const release = await loadRelease("2ec2b144", ...MODULES);
+  await using fake = new release.FakeDemocracy({ logger: quiet });
+  const declarations = [
+    () => today.schedule(fake, "a", "* * * * *", () => {}),
+    () => today.runOnce(fake, "a", () => {}),
+  ];
+  for (const declare of declarations) {
+    await assertRejects(async () => await declare(), TypeError, "comes from an older copy of the package");
   }
 });
 
