@@ -7,13 +7,13 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
+import { Semaphore } from "../../base/semaphore.ts";
+import { unlessAborted } from "../../base/waits.ts";
 import { textBytes } from "../../core/message/size.ts";
 import type { Witness } from "../../host/witness.ts";
 import type { Caller, StoreClient } from "./client.ts";
 import { isText, listOf, parseStored } from "./format.ts";
-import { unlessAborted } from "../../base/waits.ts";
 import { jobKey } from "./record.ts";
-import { WriteQueue } from "./write_queue.ts";
 
 const NAMES_FIELD = "democracy-jobs";
 const NAMES_FORMAT = 1;
@@ -27,7 +27,7 @@ type Additions = Set<{ readonly name: string }>;
 /**
  * The names that this process is about to add, by store and cluster. They are collected so that one write adds many.
  */
-const additions = new WeakMap<Witness, Map<string, { waiting: Additions; queue: WriteQueue }>>();
+const additions = new WeakMap<Witness, Map<string, { waiting: Additions; queue: Semaphore }>>();
 
 export function formatNames(names: readonly string[]): string {
   return JSON.stringify({ [NAMES_FIELD]: NAMES_FORMAT, names });
@@ -49,7 +49,7 @@ export function addName(
 ): Promise<void> {
   const clusters = additions.get(client.witness) ?? new Map();
   if (!clusters.has(cluster)) {
-    additions.set(client.witness, clusters.set(cluster, { waiting: new Set(), queue: new WriteQueue() }));
+    additions.set(client.witness, clusters.set(cluster, { waiting: new Set(), queue: new Semaphore(1) }));
   }
   const { waiting, queue } = additions.get(client.witness)!.get(cluster)!;
   const call = { name };
@@ -70,13 +70,9 @@ export function addName(
       await fill(client, listKey(cluster, list), waiting, caller);
     }
   };
-  // An error goes only to the caller. The queue fails all its writes after a few errors in a row, but this error may
-  // only mean that the calling job has ended. A failed call leaves `waiting`, so that its name takes no room from other
-  // names.
-  const added = new Promise<void>((resolve, reject) => {
-    void queue.run(() => add().finally(() => waiting.delete(call)).then(resolve, reject));
-  });
-  return unlessAborted(added, caller.signal);
+  // A failed call leaves `waiting`, so that its name takes no room from other names. The queue does not get the signal,
+  // because it would then skip the task, and the name would stay.
+  return unlessAborted(queue.run(() => add().finally(() => waiting.delete(call))), caller.signal);
 }
 
 /** Returns all names, sorted. */
