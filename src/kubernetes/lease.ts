@@ -133,27 +133,27 @@ class LeaseFencing implements Fencing {
     // Set once a write has met a conflict. From then on, this mint gives up if the Lease shows a later term, because
     // this process may be a deposed leader that has just resumed from a pause.
     let contested = false;
-    while (true) {
+    let cause: unknown;
+    for (let left = this.#patience; left > 0; left = this.#patience - elapsed()) {
       signal.throwIfAborted();
-      const left = Math.max(0, Math.ceil(this.#patience - elapsed()));
-      const limit = new LinkedController(signal, AbortSignal.timeout(left));
+      const limit = new LinkedController(signal, AbortSignal.timeout(Math.ceil(left)));
       try {
         return await this.#attempt(request, contested, limit.signal);
       } catch (error) {
         signal.throwIfAborted();
         if (!mayPass(error, elapsed())) throw explain(error, leaseNameOf(this.name, request.election));
         contested ||= isConflict(error);
+        // The attempt that meets the time limit may have had only a moment, so the failure before it says more.
+        if (!limit.signal.aborted || cause === undefined || isConflict(cause)) cause = error;
         const wait = isConflict(error) ? 10 * Math.random() : backoff.next();
-        const hasTime = elapsed() + wait < this.#patience;
-        if (hasTime) await sleep(wait, signal);
-        // On a busy machine the pause ends late, and may have used up the time.
-        if (!hasTime || elapsed() >= this.#patience) {
-          throw new Error(`Cannot mint a token: gave up after ${this.#patience} ms`, { cause: error });
-        }
+        if (elapsed() + wait >= this.#patience) break;
+        await sleep(wait, signal);
       } finally {
         limit.release();
       }
     }
+    signal.throwIfAborted();
+    throw new Error(`Cannot mint a token: gave up after ${this.#patience} ms`, { cause });
   }
 
   async #attempt(request: MintRequest, contested: boolean, limit: AbortSignal): Promise<number> {

@@ -154,27 +154,30 @@ Deno.test("kubernetesLease waits a limited time for an unavailable API server", 
   assertEquals((error as Error).message, "Cannot mint a token: gave up after 300 ms");
 });
 
-Deno.test("kubernetesLease keeps the cause if its time runs out in the pause between two attempts", async () => {
-  await using api = await FakeApiServer.start();
-  api.fault = () => ({ status: 503, body: statusOf(503, "ServiceUnavailable", "etcd is away") });
-  const { now } = performance;
-  const { jitter } = SYSTEM_CLOCK;
-  let skipped = 0;
-  performance.now = () => now.call(performance) + skipped;
-  // The mint draws the pause's jitter and decides to pause in one step. The clock jumps right after that step.
-  SYSTEM_CLOCK.jitter = () => {
-    queueMicrotask(() => skipped = 60_000);
-    return 0;
-  };
-  try {
-    const error = await assertRejects(() => mint(fencing(api, 60_000), "app-0", 1000), Error, "gave up after 60000 ms");
-    assertMatch(String(error.cause), /etcd is away/);
-    assertEquals(api.seen.length, 1);
-  } finally {
-    performance.now = now;
-    SYSTEM_CLOCK.jitter = jitter;
-  }
-});
+for (const [when, left] of [["in the pause after it", 0], ["in the next attempt", 500]]) {
+  Deno.test(`kubernetesLease names the server's failure as the cause if its time runs out ${when}`, async () => {
+    await using api = await FakeApiServer.start();
+    const away = { status: 503, body: statusOf(503, "ServiceUnavailable", "etcd is away") };
+    api.fault = () => api.seen.length === 1 ? away : "hang";
+    const { now } = performance;
+    const { jitter } = SYSTEM_CLOCK;
+    const started = performance.now();
+    let skipped = 0;
+    performance.now = () => now.call(performance) + skipped;
+    // The mint draws the pause's jitter and decides to pause in one step. The clock jumps right after that step.
+    SYSTEM_CLOCK.jitter = () => {
+      queueMicrotask(() => skipped ||= started + 60_000 - left - performance.now());
+      return 0;
+    };
+    try {
+      const error = await assertRejects(() => mint(fencing(api, 60_000), "app-0", 1000), Error, "gave up after 60000");
+      assertMatch(String(error.cause), /etcd is away/);
+    } finally {
+      performance.now = now;
+      SYSTEM_CLOCK.jitter = jitter;
+    }
+  });
+}
 
 Deno.test("kubernetesLease stops when nobody needs the token any more", async () => {
   await using api = await FakeApiServer.start();
