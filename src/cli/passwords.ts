@@ -33,9 +33,12 @@ export function withoutLogins(message: string, args: readonly string[]): string 
 }
 
 /** The start of an argument like `NAME=VALUE`, `--flag:VALUE` or `--flag VALUE`. */
-const NAME_BEFORE_VALUE = /^(?:[^\s=:]+=|-[^\s=:]+[\s:])/u;
-/** The start of `--secretVALUE` or `-sVALUE`. A flag with a slip, such as `--secrets` or `-source`, does not match. */
-const FLAG_BEFORE_SECRET = /^(?:--?(?:secret|resign-token)(?=[^-\s=:][^\s=:]{3})|-s(?![a-z-]*(?:[\s=:]|$)))/u;
+const NAME_BEFORE_VALUE = /^(?:[^\s=:]+=|-[^\s=:]+[\s:]|DEMOCRACY_\w+:)/u;
+/**
+ * The start of `--secretVALUE` or `-sVALUE`. The value must have the 16 characters that we advise for a secret. That
+ * tells it from the end of a mistyped flag, such as `--secretFile` or `-stallTimeout`, which the error should show.
+ */
+const FLAG_BEFORE_SECRET = /^(?:--?(?:secret|resign-token)[\s:]?|-s)(?=[^\s=]{16})/iu;
 
 /** Masks the value in each argument that one of Commander's messages quotes, and leaves its name. */
 export function withoutValues(message: string, args: readonly string[]): string {
@@ -53,14 +56,14 @@ function namesSecret(word: string): boolean {
 
 /**
  * A word before `=` or `:`. A colon counts only if the text looks like a setting: white space stands before the word or
- * after the colon, or the word is a flag, one of our variables, or exactly `secret`. That spares a job's name such as
- * `secrets:rotate`, and the host of a URL.
+ * after the colon, or the word is a flag or one of our variables. That spares a job's name such as `secret:rotate`, and
+ * the host of a URL.
  */
-const NAME_AND_SEPARATOR = /(?<![\w-])([\w-]+) ?(?:=|:(?=\s)|(?<=(?:\s|--|DEMOCRACY_)[\w-]+ ?|(?<![\w/-])secret):)/gu;
+const NAME_AND_SEPARATOR = /(?<![\w-])([\w-]+) ?(?:=|:(?=\s)|(?<=(?:\s|--|DEMOCRACY_)[\w-]+ ?):)/gu;
 
 /** Replaces everything after the name of a secret and its `=` or `:`. Where the secret ends cannot be known. */
 function cutAtSecret(text: string): string {
-  // A message quotes a line break as `\n`. Two spaces in its place keep the positions, and keep the `n` out of the word.
+  // A message quotes a line break as `\n`. Two spaces in its place keep the positions, and the `n` out of the word.
   const spaced = text.replaceAll(/\\[nt]/gu, "  ");
   const found = [...spaced.matchAll(NAME_AND_SEPARATOR)].find(([, word = ""]) => namesSecret(word));
   return found === undefined ? text : `${text.slice(0, found.index + found[0].length)}***`;
@@ -71,7 +74,11 @@ function cutAtSecret(text: string): string {
  * line of the file is indented by mistake, or a flag without its value takes the next flag.
  */
 export function withoutQuotedSecrets(message: string): string {
-  return message.replace(/"((?:[^"\\\n]|\\.)*)"/gu, (_, quoted: string) => `"${cutAtSecret(quoted)}"`);
+  return message.replace(/((?:got )?)"((?:[^"\\\n]|\\.)*)"/gu, (_, got: string, quoted: string) => {
+    const [flag] = FLAG_BEFORE_SECRET.exec(quoted) ?? [];
+    // A refused value is read with the "got " before it, so that `secret:VALUE` counts as a setting there.
+    return `${got}"${flag === undefined ? cutAtSecret(got + quoted).slice(got.length) : `${flag}***`}"`;
+  });
 }
 
 /**

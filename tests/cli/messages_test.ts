@@ -46,19 +46,26 @@ Deno.test("a mistyped or misplaced secret is refused without its value", async (
     writeFileSync(path, text);
     return ["join", "--config", path];
   };
+  const long = "HUSH".repeat(4);
   const cases = [
     [["join", "--secrte=HUSH"], "unknown option '--secrte=***'\n(Did you mean --secret?)"],
     [["exec", "--password=HUSH'HUSH", "--", "true"], "'--password=***'"],
     [["--secret=HUSH", "join"], "'--secret=***'"],
     [["join", "--secret HUSH"], "'--secret ***'"],
     [["join", "--secret:HUSH"], "'--secret:***'"],
-    [["join", "--secretHUSH"], "'--secret***'"],
+    [["join", `--secret${long}`], "'--secret***'"],
+    [["join", `--secret-${long}`], "'--secret***'"],
     // A secret in Base64 can end with the sign that otherwise comes before a value.
-    [["join", "--secretHUSH=="], "'--secret***'"],
-    [["join", "-sHUSH"], "'-s***'"],
-    [["join", "--secrets=HUSH"], "'--secrets=***'"],
-    [["join", "--secrets", "HUSH"], "'--secrets'"],
-    [["join", "-source", "HUSH"], "'-source'"],
+    [["join", `--secret${long}==`], "'--secret***'"],
+    [["join", `-s${long}`], "'-s***'"],
+    [["join", "--timeout", `--secret${long}`], 'got "--secret***"'],
+    [["join", "--timeout", `--secret ${long}`], 'got "--secret ***"'],
+    [["join", `--secrets=${long}`], "'--secrets=***'"],
+    [["join", `--secretFile=${long}`], "'--secretFile=***'\n(Did you mean --secret-file?)"],
+    [["join", "-stallTimeout", "HUSH"], "'-stallTimeout'"],
+    [["DEMOCRACY_SECRET:HUSH", "join"], "unknown command 'DEMOCRACY_SECRET:***'"],
+    [["status", "resign-token:HUSH"], 'got "resign-token:***"'],
+    [config("timeout:\n  resignToken:HUSH"), 'got "resignToken:***"'],
     [["DEMOCRACY_SECRET=HUSH", "join"], "unknown command 'DEMOCRACY_SECRET=***'"],
     [["jobs", "secret=HUSH"], "'secret=***'"],
     [["join", "--format", "--secret=HUSH"], "'--secret=***'"],
@@ -85,7 +92,10 @@ Deno.test("a mistyped or misplaced secret is refused without its value", async (
 Deno.test("the masks leave other values, and the rest of a message, as they are", () => {
   assertEquals(commandLineOf(["secrte=HUSH", "--", "app", "--mode=fast"]), "secrte=*** -- app --mode=fast");
   const plain = 'Cannot read the secret: "source: 10.0.0.7:12345" is no "secret": try "a=b"';
-  for (const text of [plain, 'The job "secrets:rotate" at "redis://secrets:6379"', 'Running "db --socket=/run/db"']) {
+  const names = 'The jobs "secret:rotate" and "vault:secret:rotate" at "https://my.secret:8200/x"';
+  for (
+    const text of [plain, names, 'The job "secrets:rotate" at "redis://secrets:6379"', 'Running "db --socket=/run/db"']
+  ) {
     assertEquals(withoutQuotedSecrets(text), text);
   }
   assertEquals(withoutQuotedSecrets('got "secret=x"; try "1s"'), 'got "secret=***"; try "1s"');
