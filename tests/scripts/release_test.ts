@@ -1,5 +1,7 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { capture, mustRun, ROOT } from "../support/harness/process.ts";
+import CONFIG from "../../deno.json" with { type: "json" };
+import { manifestOf } from "../../scripts/npm/manifest.ts";
 import { type Candidate, obstaclesOf, whyNotPackage } from "../../scripts/release/checks.ts";
 import { type Publication, publish } from "../../scripts/release/publish.ts";
 import { filesIn } from "../../scripts/test/groups.ts";
@@ -63,6 +65,10 @@ Deno.test("release: a tarball that is already built must have this name, version
   assertEquals(wrong, `${tarball} must hold @a/b@1.2.4, got @a/b@1.2.3`);
   const unnamed = await whyNotPackage(tarball, manifest, "https://example.com/a/b");
   assertEquals(unnamed, `${tarball} must name the repository https://example.com/a/b, got none`);
+  const built = manifestOf(CONFIG, "https://example.com/a/b");
+  await Deno.writeTextFile(`${folder.cwd}/package/package.json`, JSON.stringify(built));
+  await mustRun("tar", ["-czf", "b.tgz", "package"], folder);
+  assertEquals(await whyNotPackage(tarball, CONFIG, "https://example.com/a/b"), undefined);
 });
 
 /** Publishes with stand-ins for both programs, and appends their commands to `ran`. `failing` is one of them. */
