@@ -143,8 +143,8 @@ class LeaseFencing implements Fencing {
         signal.throwIfAborted();
         if (!mayPass(error, elapsed())) throw explain(error, leaseNameOf(this.name, request.election));
         contested ||= isConflict(error);
-        // The attempt that meets the time limit may have had only a moment, so the failure before it says more.
-        if (!limit.signal.aborted || cause === undefined || isConflict(cause)) cause = error;
+        // If the time limit ends an attempt that began late, the failure before it says more than the timeout.
+        if (!limit.signal.aborted || left > this.#patience / 2) cause = error;
         const wait = isConflict(error) ? 10 * Math.random() : backoff.next();
         if (elapsed() + wait >= this.#patience) break;
         await sleep(wait, signal);

@@ -179,6 +179,21 @@ for (const [when, left] of [["in the pause after it", 0], ["in the next attempt"
   });
 }
 
+Deno.test("kubernetesLease names the timeout as the cause if the server hangs after an early failure", async () => {
+  await using api = await FakeApiServer.start();
+  const forbidden = { status: 403, body: statusOf(403, "Forbidden", "the server is starting") };
+  api.fault = () => api.seen.length === 1 ? forbidden : "hang";
+  const { now } = performance;
+  // The clock stands still until the server hangs, so the hanging attempt has all the time.
+  performance.now = () => api.seen.length < 2 ? 0 : 1000;
+  try {
+    const error = await assertRejects(() => mint(fencing(api, 1000), "app-0", 1000), Error, "gave up after 1000 ms");
+    assertMatch(String(error.cause), /TimeoutError/);
+  } finally {
+    performance.now = now;
+  }
+});
+
 Deno.test("kubernetesLease stops when nobody needs the token any more", async () => {
   await using api = await FakeApiServer.start();
   api.fault = () => "hang";
