@@ -38,7 +38,7 @@ const NAME_BEFORE_VALUE = /^(?:[^\s=:]+=|-[^\s=:]+[\s:]|DEMOCRACY_\w+:)/u;
  * The start of `--secretVALUE` or `-sVALUE`. The value must have the 16 characters that we advise for a secret. That
  * tells it from the end of a mistyped flag, such as `--secretFile` or `-stallTimeout`, which the error should show.
  */
-const FLAG_BEFORE_SECRET = /^(?:--?(?:secret|resign-token)[\s:]?|-s)(?=[^\s=]{16})/iu;
+const FLAG_BEFORE_SECRET = /^(?:--?(?:secret|resign-token)[\s:]?|-s)(?=[^\s=:]{16})/iu;
 
 /** Masks the value in each argument that one of Commander's messages quotes, and leaves its name. */
 export function withoutValues(message: string, args: readonly string[]): string {

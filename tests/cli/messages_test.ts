@@ -62,6 +62,8 @@ Deno.test("a mistyped or misplaced secret is refused without its value", async (
     [["join", "--timeout", `--secret ${long}`], 'got "--secret ***"'],
     [["join", `--secrets=${long}`], "'--secrets=***'"],
     [["join", `--secretFile=${long}`], "'--secretFile=***'\n(Did you mean --secret-file?)"],
+    [["join", `--secret-file:/run/${long}`], "'--secret-file:***'"],
+    [["join", `-source:${long}`], "'-source:***'"],
     [["join", "-stallTimeout", "HUSH"], "'-stallTimeout'"],
     [["DEMOCRACY_SECRET:HUSH", "join"], "unknown command 'DEMOCRACY_SECRET:***'"],
     [["status", "resign-token:HUSH"], 'got "resign-token:***"'],
