@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.6.0";
+export const VERSION = "0.7.0";

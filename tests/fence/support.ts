@@ -1,6 +1,7 @@
 /** Databases and holders for the tests of the fence. */
 
 import { fence } from "../../src/fence/mod.ts";
+import { holderOf, setHolder } from "../../src/host/holder.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { docBlock } from "../doc_pages.ts";
 import { promises as mysql } from "../stores/mysql_clients.ts";
@@ -65,4 +66,11 @@ export async function leads(count: number, democracy = new FakeDemocracy()) {
     contexts.push(await democracy.lead((context) => context));
   }
   return contexts;
+}
+
+/** Returns the context of a holder that differs, as that of another process would. */
+export function altered(context, changes) {
+  const { signal } = new AbortController();
+  setHolder(signal, { ...holderOf(context), hasLease: () => true, onRefused() {}, ...changes });
+  return { signal };
 }

@@ -2,13 +2,13 @@
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { fence, FencedError } from "../../src/fence/mod.ts";
-import { holderOf, setHolder } from "../../src/host/holder.ts";
+import { holderOf } from "../../src/host/holder.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../stores/support.ts";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
-import { leads, listening, openDatabase } from "./support.ts";
+import { altered, leads, listening, openDatabase } from "./support.ts";
 
 const LIMIT = 60_000;
 /** The hashes of these rows give two marks that agree in all the bits above a token. Each play of a scene takes one. */
@@ -28,13 +28,6 @@ async function twoRuns(democracy) {
   await democracy.advance(120_000);
   assertEquals(runs[0].token, runs[1].token);
   return runs;
-}
-
-/** Returns the context of a holder that differs, as that of another process would. */
-function altered(context, changes) {
-  const { signal } = new AbortController();
-  setHolder(signal, { ...holderOf(context), hasLease: () => true, onRefused() {}, ...changes });
-  return { signal };
 }
 
 /** The holder commits after the waiter has logged an error, which is returned. */

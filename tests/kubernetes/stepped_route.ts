@@ -25,15 +25,16 @@ export class SteppedRoute implements Disposable {
   readonly route: LeaderRoute;
   #now = 0;
 
-  constructor(api: ApiOptions, pod: Partial<LeaderPod> = {}) {
+  /** `code` can have the classes of an earlier release. */
+  constructor(api: ApiOptions, pod: Partial<LeaderPod> = {}, code = { ApiClient, LeaderRoute }) {
     const after = (ms: number, run: () => void) => {
       const timer = { ms, run };
       this.timers.add(timer);
       return () => this.timers.delete(timer);
     };
     const clock = { after, now: () => this.#now, wall: () => this.#now, jitter: () => 0 };
-    this.client = new ApiClient({ ...api, environment: {} });
-    this.route = new LeaderRoute(
+    this.client = new code.ApiClient({ ...api, environment: {} });
+    this.route = new code.LeaderRoute(
       { client: this.client, name: "leader", pod: { name: "app-0", ip: "10.0.0.7", namespace: "shop", ...pod }, clock },
       {
         timeout: 1000,

@@ -11,7 +11,7 @@ import { loadRelease, whyNoHistory } from "./history.ts";
 
 const SECOND = 1000;
 const MODULES = ["jobs/mod", "testing/mod"];
-const current = { ...today, memoryNetwork, holderOf };
+const current = { ...today, memoryNetwork, holderOf, fence };
 const DECLARE = {
   schedule: ({ schedule }, member, work, store) => schedule(member, "a", "*/20 * * * * *", work, { store }),
   runOnce: ({ runOnce }, member, work, store) => runOnce(member, "a", work, { store }).catch(() => {}),
@@ -112,9 +112,12 @@ class Handovers {
   /** What the work does. */
   work = () => Promise.reject(new Error("no luck"));
   pattern = "0 3 29 2 *";
+  /** Whether the job is a `runOnce` instead of a schedule. */
+  isOnce = false;
   runs = [];
   warnings = [];
   admin;
+  store;
   #texts = new Map();
   #network;
   #member;
@@ -132,7 +135,7 @@ class Handovers {
     [this.#member] = this.#network.cluster(1, { logger });
     const texts = this.#texts;
     const isAway = () => this.#network.now < now + away * SECOND;
-    const store = {
+    const store = this.store = {
       read: (key) => isAway() ? Promise.reject(new Error("away")) : Promise.resolve(texts.get(key)),
       swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
     };
@@ -140,12 +143,9 @@ class Handovers {
       this.runs.push({ at: run.at.getTime(), isTriggered: version.holderOf(run).firing.isTriggered === true });
       return this.work(run);
     };
-    version.schedule(this.#member, "a", this.pattern, work, {
-      store,
-      retries: 1,
-      backoff: 10 * SECOND,
-      catchUp: "all",
-    });
+    const options = { store, retries: 1, backoff: 10 * SECOND, catchUp: "all" };
+    if (this.isOnce) DECLARE.runOnce(version, this.#member, this.work, store);
+    else version.schedule(this.#member, "a", this.pattern, work, options);
     this.admin = version.jobAdmin(this.#member);
     await this.pass(60);
   }
@@ -165,6 +165,14 @@ class Handovers {
   async give(verb, seconds, ...rest) {
     await this.admin[verb]("a", ...rest);
     await this.pass(seconds);
+  }
+
+  async status() {
+    return (await this.admin.list())[0];
+  }
+
+  async close() {
+    await Promise.all([this.#member.close(), this.pass(30)]);
   }
 
   async [Symbol.asyncDispose]() {
@@ -228,10 +236,11 @@ Deno.test(skipIf(await whyNoHistory(), "0.4.0 shares a store with retries and ca
   );
 });
 
+const locked = () => Promise.reject(Object.assign(new Error("lock timeout"), { code: "55P03" }));
+
 Deno.test(
   skipIf(await whyNoHistory(), "earlier releases finish a firing that was blocked, and drop its time"),
   async () => {
-    const locked = () => Promise.reject(Object.assign(new Error("lock timeout"), { code: "55P03" }));
     for (const commit of ["0353c7dd", "2ec2b144"]) {
       await using job = new Handovers();
       job.work = (run) => fence(locked, run);
@@ -248,7 +257,7 @@ Deno.test(
 const hang = () => new Promise(() => {});
 
 /** For each optional field of 0.5.0, a scene that goes otherwise if `reader` does not understand what `writer` stored. */
-const FIELDS = {
+const FIELDS_OF_0_5 = {
   async givenUp(job, writer, reader) {
     await job.start(writer);
     await job.give("trigger", 30);
@@ -320,14 +329,89 @@ const FIELDS = {
   },
 };
 
-Deno.test(skipIf(await whyNoHistory(), "0.5.0 and today read each other's optional fields"), async ({ step }) => {
-  const old = await loadRelease("2ec2b144", ...MODULES, "host/holder");
-  for (const [field, play] of Object.entries(FIELDS)) {
-    for (const [way, writer, reader] of [["an upgrade", old, current], ["a rollback", current, old]]) {
-      await step(`${field}, after ${way}`, async () => {
-        await using job = new Handovers();
-        await play(job, writer, reader);
-      });
+/** The same for the fields and marks that 0.6.0 has added. */
+const FIELDS_OF_0_6 = {
+  async shutdowns(job, writer, reader) {
+    job.isOnce = true;
+    job.work = ({ signal }) => new Promise((_, reject) => signal.onabort = () => reject(signal.reason));
+    for (const version of [writer, writer, reader]) {
+      await job.start(version);
+      await job.close();
     }
-  }
-});
+    assertEquals(job.record.shutdowns, 3);
+  },
+  async blocked(job, writer, reader) {
+    job.work = (run) => writer.fence(locked, run);
+    await job.start(writer);
+    await job.give("trigger", 100);
+    assertEquals(job.record.blocked, [5, 90]);
+    job.work = (run) => reader.fence(locked, run);
+    await job.start(reader);
+    assertEquals([job.runs.length, job.record.blocked], [7, [7, 150]]);
+  },
+  async "postponed.blocked"(job, writer, reader) {
+    Object.assign(job, { pattern: "0 * * * *", work: (run) => writer.fence(locked, run) });
+    await job.start(writer);
+    await job.start(writer, { later: 3600 });
+    await job.give("pause", 1);
+    job.work = () => {};
+    await job.give("trigger", 3);
+    assertEquals(job.record.postponed.blocked, [3, 30]);
+    job.work = (run) => reader.fence(locked, run);
+    await job.start(reader);
+    await job.give("resume", 3);
+    assertEquals([job.runs.at(-1), job.record.blocked], [job.runs[0], [4, 60]]);
+  },
+  async "plan.catchUp"(job, writer, reader) {
+    await job.start(writer);
+    // An admin that has not declared the job knows the option only from the record.
+    const [{ catchUp }] = await reader.jobAdmin({ store: job.store, cluster: "democracy" }).list();
+    assertEquals(catchUp, "all");
+  },
+  async "the mark of a cancelled firing"(job, writer, reader) {
+    await job.start(writer);
+    await job.give("trigger", 3);
+    await job.give("cancel", 3);
+    await job.give("trigger", 30);
+    await job.start(reader);
+    const { givenUp, undone } = await job.status();
+    assertEquals([givenUp.length, undone], [2, 1]);
+  },
+  async "the mark of a firing without its progress"(job, writer, reader) {
+    await job.start(writer);
+    await job.give("trigger", 30);
+    // This is how `fence` reports that its row has dropped the first firing.
+    job.work = (run) => void (writer.holderOf(run).evicted = [job.runs[0]]);
+    await job.give("trigger", 3);
+    await job.start(reader);
+    const { givenUp, undone } = await job.status();
+    assertEquals([givenUp, undone], [undefined, 1]);
+  },
+  async dismissed(job, writer, reader) {
+    await job.start(writer);
+    await job.give("trigger", 30);
+    await job.give("dismiss", 1);
+    await job.start(reader);
+    // The reader's own command must keep the dismissal.
+    await job.give("trigger", 30);
+    const { givenUp, undone } = await job.status();
+    assertEquals([givenUp.length, undone], [2, 1]);
+  },
+};
+
+const FIELDS = [["0.5.0", "2ec2b144", FIELDS_OF_0_5], ["0.6.0", "7a7a5afd", { ...FIELDS_OF_0_5, ...FIELDS_OF_0_6 }]];
+
+for (const [version, commit, fields] of FIELDS) {
+  const name = `${version} and today read each other's optional fields`;
+  Deno.test(skipIf(await whyNoHistory(), name), async ({ step }) => {
+    const old = await loadRelease(commit, ...MODULES, "host/holder", "fence/mod");
+    for (const [field, play] of Object.entries(fields)) {
+      for (const [way, writer, reader] of [["an upgrade", old, current], ["a rollback", current, old]]) {
+        await step(`${field}, after ${way}`, async () => {
+          await using job = new Handovers();
+          await play(job, writer, reader);
+        });
+      }
+    }
+  });
+}

@@ -1,13 +1,18 @@
-/** The locks that members of 0.5.0 and of today share during an upgrade: the former lock, and the fence's in Postgres. */
+/**
+ * What members of a release and of today hold in turn during an upgrade: the former lock, the leader's EndpointSlice, and
+ * the fence's locks in Postgres.
+ */
 
 import { assertEquals } from "@std/assert";
 import { kindOf, withKind } from "../../src/base/failure_kind.ts";
 import { fence } from "../../src/fence/mod.ts";
+import { holderOf } from "../../src/host/holder.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { outageCapOf } from "../../src/options/former_lock.ts";
 import { traitsOf, withTraits } from "../../src/options/store_traits.ts";
-import { leads, openDatabase } from "../fence/support.ts";
+import { altered, leads, openDatabase } from "../fence/support.ts";
 import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
+import { SERVICE, SLICE, SteppedRoute } from "../kubernetes/stepped_route.ts";
 import { skipIf } from "../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
 import { Stores, whyNo } from "./stores.ts";
@@ -50,6 +55,47 @@ Deno.test(skipIf(why, "a renewal by 0.5.0 keeps the gap of today's takeover"), a
   assertEquals(traitsOf(witnesses[2]).formerLock.gapStart(), Date.parse(renewTime));
 });
 
+Deno.test(skipIf(why, "0.6.0 and today read the gap of each other's takeover"), async () => {
+  const [old, today] = [await loadRelease("7a7a5afd", "kubernetes/mod", "options/store_traits"), {
+    kubernetes,
+    traitsOf,
+  }];
+  for (const versions of [[old, today], [today, old]]) {
+    await using api = await FakeApiServer.start();
+    const renewTime = "2020-01-01T03:00:00.000000Z";
+    api.put(LOCK, { spec: { holderIdentity: "", renewTime } });
+    const { server, serviceAccount } = api.options;
+    for (const { kubernetes, traitsOf } of versions) {
+      const { witness } = kubernetes({
+        server,
+        serviceAccount,
+        environment: POD,
+        witness: true,
+        formerLock: "lease/old",
+      });
+      await witness.read("app", new AbortController().signal);
+      assertEquals(traitsOf(witness).formerLock.gapStart(), Date.parse(renewTime));
+    }
+  }
+});
+
+Deno.test(skipIf(why, "0.6.0 and today take over each other's EndpointSlice"), async () => {
+  const release = await loadRelease("7a7a5afd", "kubernetes/api_client", "kubernetes/leader_service/route");
+  for (const order of [["old", "today", "old"], ["today", "old", "today"]]) {
+    await using api = await FakeApiServer.start();
+    api.put(SERVICE, { metadata: { name: "leader" }, spec: { ports: [{ port: 80 }] } });
+    for (const [index, name] of order.entries()) {
+      const [token, ip] = [index + 1, `127.0.0.${index + 1}`];
+      using pod = new SteppedRoute(api.options, { name, ip }, name === "old" ? release : undefined);
+      await pod.lead(token);
+      assertEquals(pod.lines, []);
+      const { endpoints, metadata } = api.get(SLICE);
+      assertEquals(endpoints.map(({ targetRef, addresses }) => [targetRef.name, ...addresses]), [[name, ip]]);
+      assertEquals(metadata.annotations["democracy.polis/token"], String(token));
+    }
+  }
+});
+
 Deno.test(
   skipIf(why, "a member and a witness from different releases share the former lock, the attachment and a split"),
   async () => {
@@ -69,21 +115,25 @@ Deno.test(
 );
 
 Deno.test(
-  skipIf(why ?? await whyNo("postgres"), "the fence takes the advisory locks that 0.5.0 looks for"),
+  skipIf(why ?? await whyNo("postgres"), "the fence takes the advisory locks that releases look for"),
   async () => {
-    const release = await loadRelease(RELEASE, "fence/mod");
     await using stores = new Stores();
     await using store = await stores.open("postgres");
     await using db = openDatabase(store.address.url);
-    const [lead] = await leads(1);
-    await db.commit(lead);
-    const locksOf = async (fence) => {
-      await using tx = await db.begin();
-      await fence(tx, lead);
-      return (await db.rows(OWN_LOCKS, tx)).map(({ lock }) => lock);
-    };
-    const [expected, taken] = [await locksOf(release.fence), await locksOf(fence)];
-    assertEquals(expected.length, 4, "the row, the queue, and the two marks of a session that may be ended");
-    assertEquals(taken, expected);
+    // Since 0.6.0, one row in 2048 has an inverted key for its second mark. "cluster-110" has such a row.
+    for (const [commit, cluster] of [[RELEASE, "democracy"], ["7a7a5afd", "cluster-110"]]) {
+      const release = await loadRelease(commit, "fence/mod");
+      const [first] = await leads(1);
+      const lead = altered(first, { identity: { ...holderOf(first).identity, cluster } });
+      await db.commit(lead);
+      const locksOf = async (fence) => {
+        await using tx = await db.begin();
+        await fence(tx, lead);
+        return (await db.rows(OWN_LOCKS, tx)).map(({ lock }) => lock);
+      };
+      const [expected, taken] = [await locksOf(release.fence), await locksOf(fence)];
+      assertEquals(expected.length, 4, "the row, the queue, and the two marks of a session that may be ended");
+      assertEquals(taken, expected, commit);
+    }
   },
 );

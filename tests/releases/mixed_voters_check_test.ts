@@ -1,6 +1,7 @@
 /**
  * Runs members of releases beside today's in virtual time. On two machines, those of 0.4.0 want three voters. Later ones
- * say with a flag of wire 2.3 that they accept two. Those of 0.5.0 know no zones.
+ * say with a flag of wire 2.3 that they accept two. Those of 0.5.0 know no zones. Later ones say with a flag of
+ * wire 2.4 that they go by them.
  */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
@@ -144,6 +145,17 @@ Deno.test(skipIf(await whyNoHistory(), "three members in two zones roll from 0.5
     for (const code of [old, old]) await fleet.replace(code);
     assertEquals((await fleet.atRest())[0], 3);
     if (eligible) assertLess(fleet.vacant, 100);
+    while (fleet.members.length > 0) await fleet.closeOldest();
+  }
+});
+
+Deno.test(skipIf(await whyNoHistory(), "members of 0.6.0 and of today agree on two voters in two zones"), async () => {
+  const old = await loadRelease("7a7a5afd", ...MODULES);
+  for (const [many, one] of [[old, today], [today, old]]) {
+    // Nobody is eligible, because a leader goes by zones whatever the flags of its peers say.
+    const fleet = new MixedFleet(false, (host) => host === "10.0.0.3" ? "south" : "north");
+    for (const [code, host] of [[many, 1], [one, 2], [many, 3]]) fleet.start(code, `10.0.0.${host}`);
+    assertEquals(await fleet.atRest(), [2, LONG]);
     while (fleet.members.length > 0) await fleet.closeOldest();
   }
 });

@@ -75,4 +75,13 @@ export const RELEASES: readonly Release[] = [
     hasJobControl: true,
     fences: ["postgres", "mysql"],
   },
+  {
+    commit: "7a7a5afd",
+    version: "0.6.0",
+    wire: 2,
+    consumers: ["dismiss.mts", "leader_service.mts", "outage_reason.mts", "undone.mts", "unlisted.mts", "zones.mts"],
+    stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
+    hasJobControl: true,
+    fences: ["postgres", "mysql"],
+  },
 ];
