@@ -41,8 +41,7 @@ export function recordExit(
   { member, route, clock, isOver, pingVoters }: ExitOwner,
 ): () => void {
   const witness = member.witness!;
-  // "unconfirmed" means that the voters were not asked, or that their acks are overdue.
-  let voters: "unconfirmed" | "asked" | "staying" = "unconfirmed";
+  let voters: "unasked" | "asked" | "overdue" | "staying" = "unasked";
   let store: "unasked" | "asked" | "answered" | "failed" = "unasked";
   let pingedAt = Infinity;
 
@@ -50,7 +49,8 @@ export function recordExit(
     if (hasStayingMajority(witness, pingedAt)) voters = "staying";
     if (voters === "staying") return [recorded, mayExit, mayLeave].forEach((buffer) => new Latch(buffer).open());
     const isOwed = mayBeListedAsLive(witness) || (writes.length > 0 && store !== "answered");
-    const awaitsAcks = voters === "asked" && hasStayingMajority(witness);
+    const mayBeAcked = voters !== "unasked" && hasStayingMajority(witness);
+    const awaitsAcks = mayBeAcked && voters === "asked";
     if (isOwed && store === "unasked" && !awaitsAcks) {
       store = "asked";
       route.exit(writes, (isDone) => {
@@ -58,7 +58,9 @@ export function recordExit(
         review();
       });
     }
-    const isFinal = isOver() || store === "failed" || (!isOwed && member.closing?.departure !== undefined);
+    // A store can fail sooner than busy voters answer, and their acks would still make the write unnecessary.
+    const hasFailed = store === "failed" && !mayBeAcked;
+    const isFinal = isOver() || hasFailed || (!isOwed && member.closing?.departure !== undefined);
     if (isFinal && !isOwed) new Latch(recorded).open();
     if (isFinal) new Latch(mayExit).open();
     if (isFinal || !isOwed || store === "answered") new Latch(mayLeave).open();
@@ -70,7 +72,7 @@ export function recordExit(
     voters = "asked";
     pingedAt = member.context.now;
     clock.after(ACK_WAIT, () => {
-      if (voters === "asked") voters = "unconfirmed";
+      if (voters === "asked") voters = "overdue";
       review();
     });
   }

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertGreaterOrEqual } from "@std/assert";
 import { Latch } from "../../../src/ipc/latch.ts";
 import { recordExit } from "../../../src/worker/witness_thread/exit.ts";
-import { Stage } from "./stage.ts";
+import { Stage, TIMEOUT } from "./stage.ts";
 
 /** `a` leads, and the first `count` members vote. */
 function cluster(count = 3) {
@@ -12,8 +12,8 @@ function cluster(count = 3) {
   return stage;
 }
 
-/** Begins the exit of a member whose work is still ending. Its store never answers. */
-function exit({ world, states }, member, { hasRuns = false } = {}) {
+/** Begins the exit of a member whose work is still ending. Its store never answers, or fails at once. */
+function exit({ world, states }, member, { hasRuns = false, storeFails = false } = {}) {
   const [mayLeave, mayExit, recorded] = [new Latch(), new Latch(), new Latch()];
   const command = {
     writes: [],
@@ -27,7 +27,12 @@ function exit({ world, states }, member, { hasRuns = false } = {}) {
   world.command(member, { kind: "step-down", keep: [""] });
   const review = recordExit(command, {
     member: states.get(member),
-    route: { exit: () => seen.asksStoreAfter = Math.round(world.now - began) },
+    route: {
+      exit(_, onDone) {
+        seen.asksStoreAfter = Math.round(world.now - began);
+        if (storeFails) onDone(false);
+      },
+    },
     clock: { after: (ms, run) => timers.push({ at: world.now + ms, run }) },
     isOver: () => false,
     pingVoters: () => world.command(member, { kind: "ping-voters" }),
@@ -38,7 +43,7 @@ function exit({ world, states }, member, { hasRuns = false } = {}) {
     if ([mayLeave, mayExit, recorded].every((latch) => latch.wait(0))) seen.endsAfter ??= world.now - began;
   };
   look();
-  return { seen, look };
+  return { seen, look, mayExit, recorded };
 }
 
 function run(stage, ms, exits) {
@@ -91,5 +96,27 @@ Deno.test("when all members exit, a majority records its end, however close thei
       const recording = exits.filter(({ seen }) => seen.asksStoreAfter !== undefined && seen.endsAfter === undefined);
       assertGreaterOrEqual(recording.length, 2, `${order}, ${gap} ms apart`);
     }
+  }
+});
+
+Deno.test("an exit whose store fails still waits for acks that are late, but not for those of a dead voter", () => {
+  for (const isDead of [false, true]) {
+    const stage = cluster();
+    if (isDead) stage.world.crash(stage.c);
+    stage.tamper = (member, effect) => member === stage.c && effect.kind === "send" ? undefined : effect;
+    const leaving = exit(stage, stage.a, { storeFails: true });
+    run(stage, 150, [leaving]);
+    assertEquals([leaving.seen.asksStoreAfter, leaving.mayExit.wait(0)], [100, false]);
+    stage.tamper = (_, effect) => effect;
+    run(stage, TIMEOUT, [leaving]);
+    assertEquals([leaving.mayExit.wait(0), leaving.recorded.wait(0)], [true, !isDead]);
+  }
+});
+
+Deno.test("an exit whose store fails ends at once if no ack can help", () => {
+  for (const [count, hasRuns] of [[3, true], [2, false]]) {
+    const stage = cluster(count);
+    const { mayExit, recorded } = exit(stage, stage.a, { hasRuns, storeFails: true });
+    assertEquals([mayExit.wait(0), recorded.wait(0)], [true, false]);
   }
 });
