@@ -241,12 +241,13 @@ export class Democracy extends TypedEvents implements Election {
 
   /**
    * Waits until this member leads, then runs `work` once in this process. Other members run theirs when they lead. The
-   * member stays leader afterwards. If `work` throws, the member resigns with reason `failed` before the promise
-   * rejects, so that the cluster is not left with an idle leader.
+   * member stays leader afterwards. If `work` throws, its signal aborts and the member resigns with reason `failed`
+   * before the promise rejects. Until its next call, the member then leads only while no other can, unless it has other
+   * work or listens for `elected`.
    *
-   * @param work Receives the fencing token and a signal that aborts when leadership is lost. The abort reason is an
-   *   Error that explains the loss.
-   * @param options `signal` cancels the wait and aborts the signal passed to `work`.
+   * @param work Receives the fencing token and a signal that aborts with an `AbortError` when the lead ends, even if
+   *   `work` has returned. Under one lead, that holds for the first 1000 calls that return.
+   * @param options `signal` cancels the wait and aborts the signal passed to `work`, until `work` returns.
    * @returns The result of `work`.
    * @throws {ClosedError} If the member is closed before it leads.
    * @throws The signal's reason if it aborts during the wait, or any error from `work`.
@@ -269,16 +270,16 @@ export class Democracy extends TypedEvents implements Election {
 
   /**
    * Runs `work` each time this member becomes leader, until the member is closed. If `work` fails, the member logs the
-   * error, resigns with reason `failed` and backs off so that another member can try. The backoff grows with each
-   * consecutive failure.
+   * error, aborts all work of this election, resigns with reason `failed` and backs off so that another member can try.
+   * The backoff grows with each consecutive failure.
    *
    * If a late renewal restores a lease that seemed to have expired, `work` starts again with the same token.
    *
    * A member that never calls this can lead too, and `work` then runs nowhere. Give such a member `eligible: false`, or
    * use a named election. A member that has waited behind such a leader for 30 s warns once.
    *
-   * @param work See {@linkcode Democracy.lead}. If it returns while the member still leads, it runs again only at the
-   *   next leadership.
+   * @param work Receives the fencing token and a signal that aborts when the lead ends, even if `work` has returned. If
+   *   it returns while the member still leads, it runs again only at the next leadership.
    * @param options `signal` stops the loop and resigns any current leadership. `backoff` sets the delay after a
    *   failure.
    * @returns A promise that resolves once the member is closed or `signal` aborts, and `work` has finished.

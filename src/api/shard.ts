@@ -7,6 +7,10 @@
 import type { ElectionHandle } from "../host/election_handle.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
 import type { Log } from "../base/log/events.ts";
+import { isAbort, isCleanUp } from "../host/work/clean_up.ts";
+
+const RETURNS_CLEAN_UP = 'The "start" of a shard has returned a function or a disposable, but nothing calls it. ' +
+  'Clean up in "stop"';
 
 /** A shard that this member owns. */
 export interface Shard {
@@ -14,7 +18,7 @@ export interface Shard {
   readonly name: string;
   /** The fencing token of this leadership: send it along with every write. */
   readonly token: number;
-  /** Aborts when the shard has to be given up, or was lost. Its reason is an Error that says why. */
+  /** Aborts when the shard has to be given up, or was lost. Its reason is an `AbortError` that says why. */
   readonly signal: AbortSignal;
 }
 
@@ -71,8 +75,22 @@ export class ShardRunner {
 
   async #serve(shard: Shard): Promise<void> {
     const { handlers, log } = this.#context;
-    const { running, work } = this.handle;
+    const { running, identity } = this.handle;
     const { name, signal } = shard;
+    // The `stop` of a `start` that threw may still be running, if the lease had expired and no hand-over waited for it.
+    if (running.isRunning) await running.ended();
+    if (signal.aborted) return;
+    const warn = (err: unknown): void =>
+      log("warn", "work-failed", `The shard "${name}" failed to stop`, { election: name, err });
+    const start = async (): Promise<void> => {
+      try {
+        if (isCleanUp(await handlers.start(shard)) && handlers.stop === undefined) identity.warnOnce(RETURNS_CLEAN_UP);
+      } catch (error) {
+        if (!signal.aborted) throw error;
+        // A `stop` may end `start` by making it throw, as when it closes a connection.
+        if (handlers.stop === undefined && !isAbort(error, shard)) warn(error);
+      }
+    };
     const stop = async (): Promise<void> => {
       // Lets the application's own abort listeners run before its `stop`.
       await undefined;
@@ -82,21 +100,11 @@ export class ShardRunner {
     // the abort, and would otherwise not wait for it.
     const aborted = new Promise<void>((resolve) =>
       signal.addEventListener("abort", () => {
-        running.run(stop).catch((err) =>
-          log("warn", "work-failed", `The shard "${name}" failed to stop`, { election: name, err })
-        );
+        running.run(stop).catch(warn);
         resolve();
       })
     );
-    try {
-      await Promise.race([aborted, running.run(() => handlers.start(shard)).then(() => aborted)]);
-    } catch (error) {
-      // Aborted work may throw, which is not a failure.
-      if (signal.aborted) return;
-      work.end("failed");
-      throw error;
-    } finally {
-      await running.ended();
-    }
+    await Promise.race([aborted, running.run(start).then(() => aborted)]);
+    await running.ended();
   }
 }

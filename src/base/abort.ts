@@ -6,6 +6,11 @@
 
 import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
 
+/** The reason with which the application's work is aborted. Programs tell an abort from a failure by this name. */
+export class AbortError extends Error {
+  override readonly name = "AbortError";
+}
+
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**

@@ -123,6 +123,8 @@ export const LIMITS = {
    * granted it named elections.
    */
   leases: 65,
+  /** Calls of `lead()` that have returned, and whose signals are kept until the lead ends, in one election. */
+  returnedLeads: 1000,
   /** Concurrent token requests. */
   mints: 8,
   /** Messages per reply to an election list request. */

@@ -7,7 +7,8 @@
  * - If a successor is named, the loop checks that the successor can lead. If not, the hand-over fails, and the work
  *   goes on.
  * - The work is aborted, and gets `patience` to end. The lease is kept meanwhile, but the view is _silenced_, so that
- *   `isLeader()` is false. A job's run first gets time to finish by itself.
+ *   `isLeader()` is false. Work whose function has returned is aborted too, but nothing can wait for it. A job's
+ *   run first gets time to finish by itself.
  * - The loop is told to resign.
  *
  * `quit` aborts the work in the same way when the member closes or withdraws, and no work ever begins after it.
@@ -19,6 +20,7 @@ import type { Clock } from "../base/clock.ts";
 import type { LeaderInfo, ResignReason } from "../core/effect.ts";
 import type { Resignation } from "../core/input.ts";
 import { describe, HandOverError } from "../base/errors.ts";
+import { audienceOf } from "./events/audience.ts";
 import { emit, type EventSink, type LifecycleEvents } from "./events/events.ts";
 import { DEFAULTS } from "../base/limits.ts";
 import type { FenceHolder, Identity } from "./holder.ts";
@@ -129,12 +131,13 @@ export class ElectionHandle {
   readonly #isShard: boolean;
   readonly #runs: Runs | undefined;
   readonly #minting: Minting | undefined;
-  /** The leadership for which `elected` has been emitted but `resigned` has not. */
   #office: LifecycleEvents["elected"] | undefined;
   /** The number of hand-overs that are under way. No work begins while there is one. */
   #handOvers = 0;
   /** The resignation to send to the loop once the work has ended. Further requests until then are merged into it. */
   #resignation: Resignation | undefined;
+  /** A resignation whose successor the loop is checking. */
+  #unchecked: Resignation | undefined;
   /**
    * The member to which the loop wanted to move the lead during a job's run. `relocateIfAsked` acts on it afterwards.
    */
@@ -145,8 +148,8 @@ export class ElectionHandle {
   #refused: StandAside | undefined;
   /** Set for good by `quit`. */
   #hasQuit = false;
-  /** Whether all of the application's work in this election is cancelled or stuck. */
-  #isIdle = false;
+  /** Whether the application's work in this election is cancelled, stuck or has failed. */
+  #isUnfit = false;
   /** See `setObstacle`. */
   #hasObstacle = false;
   /** What the loop was last told: whether this member should lead only if no other member can. */
@@ -196,11 +199,24 @@ export class ElectionHandle {
         // for that work, which may in turn be awaiting the caller, as with nested calls of `lead`.
         return this.work.isRunning ? Promise.resolve() : handOver;
       },
-      setIdle: (isIdle) => {
-        this.#isIdle = isIdle;
+      setUnfit: (isUnfit) => {
+        this.#isUnfit = isUnfit;
         this.#reviewLastResort();
       },
-    }, { over, clock, period, settle, patience, log, running: isShard ? undefined : this.running });
+      hearsElected: () => audienceOf(target)?.actsOn("elected") === true,
+    }, {
+      over,
+      clock,
+      period,
+      settle,
+      patience,
+      log,
+      warnOnce: (text) => owner.identity.warnOnce(text),
+      running: isShard ? undefined : this.running,
+    });
+    audienceOf(target)?.watch((name) => {
+      if (name === "elected") this.work.calls.clearFailure();
+    });
   }
 
   get #scope(): { readonly election?: string } {
@@ -221,6 +237,11 @@ export class ElectionHandle {
     return this.#owner.identity;
   }
 
+  /** The leadership for which `elected` has been emitted but `resigned` has not. */
+  get office(): LifecycleEvents["elected"] | undefined {
+    return this.#office;
+  }
+
   /** The last reported leader. */
   get known(): LeaderInfo | null {
     return this.hasWithdrawn ? null : this.#owner.roster.leaderOf(this.election);
@@ -228,7 +249,12 @@ export class ElectionHandle {
 
   /** Whether the lease has to be kept for work that has not ended. */
   get isBusy(): boolean {
-    return this.#runs === undefined ? this.work.isRunning : this.running.isRunning;
+    return this.work.isRunning || this.running.isRunning;
+  }
+
+  /** Whether the loop must keep the lead until this thread resigns, because there is work to abort or to wait for. */
+  get hasWork(): boolean {
+    return this.isBusy || this.work.needsAbort;
   }
 
   /** Returns the leader as seen by the member, or `null`. */
@@ -265,8 +291,10 @@ export class ElectionHandle {
     try {
       if (to !== undefined) {
         // Abort nothing until the loop confirms that the successor can lead.
-        const isCheck = this.isBusy;
+        const isCheck = this.hasWork;
+        if (isCheck) this.#unchecked = resignation;
         const obstacle = await this.#ask({ isCheck, ...resignation });
+        if (this.#unchecked === resignation) this.#unchecked = undefined;
         if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
         if (!isCheck) return;
       }
@@ -364,8 +392,12 @@ export class ElectionHandle {
     }
     abort();
     const ended = this.running.ended();
-    if (ended === undefined) this.view.silence(true);
-    return ended?.then(() => this.view.silence(true));
+    if (ended !== undefined) return ended.then(() => this.view.silence(true));
+    this.view.silence(true);
+    // The caller now gives the lead up, as when `close()` follows `resign({ to })` at once. The answer to the check
+    // would come too late to name the successor.
+    if (this.#unchecked !== undefined) void this.#ask(this.#unchecked);
+    return undefined;
   }
 
   /**
@@ -392,7 +424,7 @@ export class ElectionHandle {
   }
 
   #reviewLastResort(): void {
-    const isLastResort = this.#isIdle || this.#hasObstacle || this.#minting?.failure !== undefined;
+    const isLastResort = this.#isUnfit || this.#hasObstacle || this.#minting?.failure !== undefined;
     if (isLastResort === this.#isLastResort || this.#hasQuit) return;
     this.#isLastResort = isLastResort;
     this.#owner.post({ type: "last-resort", isLastResort, ...this.#scope });

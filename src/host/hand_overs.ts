@@ -12,7 +12,7 @@ import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
  * Returns the names of the elections whose leads must be kept until their work has ended. "" is the default election.
  */
 export function keptBy(handles: readonly ElectionHandle[]): string[] {
-  return handles.filter(({ isBusy }) => isBusy).map(({ election }) => election ?? "");
+  return handles.filter(({ hasWork }) => hasWork).map(({ election }) => election ?? "");
 }
 
 /** What closing needs if there is work to wait for. */

@@ -23,7 +23,7 @@ export interface Identity {
   /** Whether the cluster has the default name, which another service that uses the same database may have too. */
   readonly isUnnamed: boolean;
   readonly log: Log;
-  /** Logs a `configuration` warning, unless this member's fences have already logged the same text. */
+  /** Logs a `configuration` warning, unless this member has already logged the same text. */
   warnOnce(text: string): void;
 }
 

@@ -17,6 +17,7 @@ import { deliver, type Listener } from "./delivery.ts";
 import { Following } from "../discovery/following.ts";
 import { ClosedError, closedError } from "../base/errors.ts";
 import { emit } from "./events/events.ts";
+import { postResignations } from "./events/last_posts.ts";
 import type { Fencing } from "./fencing.ts";
 import { keptBy, quitAll } from "./hand_overs.ts";
 import { Minter } from "./minting.ts";
@@ -359,6 +360,7 @@ export class LocalMember {
     this.#over.abort(closedError("lead", this.settings.id, signal));
     await closed;
     this.#following.stop();
+    postResignations(this.settings, this.#handles(), "closed");
     for (const handle of this.#handles()) handle.lose("closed");
     this.roster.clear();
     this.#endRequests();
@@ -475,6 +477,7 @@ export class LocalMember {
     this.#following.stop();
     this.#settle.reject(error);
     this.#over.abort(error);
+    postResignations(this.settings, this.#handles(), "worker-died");
     // Found before the loop below clears the roster, because two handles can share an election while the earlier one
     // withdraws, and both must learn that its leader is gone.
     const withLeader = new Set(this.#handles().filter(({ known }) => known !== null));

@@ -5,7 +5,12 @@
  * @module
  */
 
+import process from "node:process";
+import { setTimeout } from "node:timers";
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
+
+/** Before 2.9, Deno may send a post to other threads in a later task, and drops it if the channel is closed by then. */
+const DEFERS_POSTS = /^2\.[0-8]\./u.test(process.versions.deno ?? "");
 
 /** A state change of the posting member. */
 export type BroadcastChange =
@@ -77,17 +82,18 @@ export interface BroadcastSender {
  */
 export type BroadcastPost = (BroadcastChange & BroadcastScope | BroadcastState) & BroadcastSender;
 
-/** The loop's end of the channel. */
+/** A member's end of the channel. */
 export class Broadcast {
   readonly #channel: BroadcastChannel;
   readonly #sender: Omit<BroadcastSender, "at">;
 
   /** Opens the channel. `state` answers queries from threads that join late. */
-  constructor(name: string, sender: Omit<BroadcastSender, "at">, state: () => BroadcastState) {
+  constructor(name: string, sender: Omit<BroadcastSender, "at">, state?: () => BroadcastState) {
     this.#channel = new BroadcastChannel(name);
     this.#sender = sender;
     this.#channel.onmessage = ({ data }: MessageEvent<unknown>): void => {
-      if (isQuery(data) && (data.cluster === undefined || data.cluster === sender.cluster)) this.#post(state());
+      if (state === undefined || !isQuery(data)) return;
+      if (data.cluster === undefined || data.cluster === sender.cluster) this.#post(state());
     };
     unref(this.#channel);
   }
@@ -97,7 +103,8 @@ export class Broadcast {
     this.#post(change);
   }
 
-  close(): void {
+  async close(): Promise<void> {
+    if (DEFERS_POSTS) await new Promise((resolve) => setTimeout(resolve, 1));
     this.#channel.close();
   }
 

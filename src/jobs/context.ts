@@ -4,6 +4,8 @@
  * @module
  */
 
+import { AbortError } from "../base/abort.ts";
+
 /** What a job's work is given. */
 export interface JobContext {
   /** The fencing token: send it along with every write. It never falls from one run of the job to the next. */
@@ -11,6 +13,9 @@ export interface JobContext {
   /**
    * Aborts when the lease is lost or `patience` has run out, and the run then counts as lost. It also aborts at
    * `timeLimit` and at `cancel`, and the run has then failed. Neither depends on what the work returns.
+   *
+   * If the work throws, the signal aborts afterwards with an `AbortError`, to stop whatever the work has left running.
+   * After a success it never aborts.
    */
   readonly signal: AbortSignal;
   /**
@@ -30,6 +35,4 @@ export interface JobContext {
 export class StoppedRun extends Error {}
 
 /** The reason of the abort when an operator cancels a run. */
-export class CancelledRun extends Error {
-  override readonly name = "AbortError";
-}
+export class CancelledRun extends AbortError {}

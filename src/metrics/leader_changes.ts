@@ -5,6 +5,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import { asObserver } from "../host/events/audience.ts";
 import type { LifecycleEvents } from "../host/events/events.ts";
 
 /** Counts the changes of leader that a member sees, until it is stopped. */
@@ -20,14 +21,16 @@ export class LeaderChanges {
   constructor(democracy: Democracy) {
     this.#democracy = democracy;
     this.#leader = democracy.leader()?.id;
-    democracy.on("elected", this.#elected).on("resigned", this.#resigned).on("leader", this.#changed);
+    democracy.addEventListener("elected", this.#elected);
+    democracy.on("resigned", this.#resigned).on("leader", this.#changed);
   }
 
   stop(): void {
-    this.#democracy.off("elected", this.#elected).off("resigned", this.#resigned).off("leader", this.#changed);
+    this.#democracy.removeEventListener("elected", this.#elected);
+    this.#democracy.off("resigned", this.#resigned).off("leader", this.#changed);
   }
 
-  readonly #elected = (): void => this.#add("elected");
+  readonly #elected = asObserver((): void => this.#add("elected"));
 
   readonly #resigned = ({ reason }: LifecycleEvents["resigned"]): void => this.#add(reason);
 

@@ -73,13 +73,24 @@ export function RunOnce(name: string, options: JobOptions = {}): WorkDecorator<J
   return marking({ decorator: "RunOnce", argument: name, options });
 }
 
+/** Options for {@linkcode WhileLeading}. */
+export interface LeadingOptions extends Pick<WhileLeadingOptions, "backoff"> {
+  /**
+   * The name of the election in which the method runs, at most 64 bytes. A method that throws stops all work of its
+   * election, so give one to each method that should fail alone.
+   *
+   * @default The member's default election
+   */
+  readonly election?: string;
+}
+
 /**
- * Calls a method each time that this member is elected, as `whileLeading` does. The method must return when the signal
- * in its context aborts. Invalid options fail the bootstrap with a `TypeError` or a `RangeError`.
+ * Calls a method each time that this member is elected, as `whileLeading` does. Its work must stop when the signal in
+ * its context aborts. Invalid options fail the bootstrap with a `TypeError` or a `RangeError`.
  *
- * @param options How long the member stays out of the election after the method throws, in ms.
+ * @param options The election, and how long the member stays out of it after the method throws, in ms.
  * @returns The decorator. It throws a `TypeError` on anything but a method of an instance.
  */
-export function WhileLeading(options: Pick<WhileLeadingOptions, "backoff"> = {}): WorkDecorator<LeadContext> {
+export function WhileLeading(options: LeadingOptions = {}): WorkDecorator<LeadContext> {
   return marking({ decorator: "WhileLeading", options });
 }

@@ -4,7 +4,14 @@
  * @module
  */
 
-export { RunOnce, Scheduled, type ScheduledOptions, WhileLeading, type WorkDecorator } from "./decorators.ts";
+export {
+  type LeadingOptions,
+  RunOnce,
+  Scheduled,
+  type ScheduledOptions,
+  WhileLeading,
+  type WorkDecorator,
+} from "./decorators.ts";
 export {
   DemocracyModule,
   type DemocracyModuleAsyncOptions,

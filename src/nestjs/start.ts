@@ -6,6 +6,7 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { describe } from "../base/errors.ts";
+import { BOUNDS } from "../base/limits.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
 import type { Witness } from "../host/witness.ts";
 import { lastingDenial } from "../jobs/records/denial.ts";
@@ -15,7 +16,7 @@ import { runOnce } from "../jobs/run_once.ts";
 import { schedule } from "../jobs/schedule.ts";
 import { isObject } from "./container.ts";
 import { checkCronArguments, zoneOf } from "./cron.ts";
-import type { ScheduledOptions } from "./decorators.ts";
+import type { LeadingOptions, ScheduledOptions } from "./decorators.ts";
 import type { Mark, MarkedMethod } from "./marks.ts";
 
 /** The options of `DemocracyModule` that serve as defaults for all decorated jobs. */
@@ -100,11 +101,15 @@ function onceTask(method: MarkedMethod, { democracy, store }: Setting): Task {
 }
 
 function leadingTask(method: MarkedMethod, { democracy, host }: Setting): Task {
-  const options = optionsOf(method);
-  DECLARE.known(options, ["backoff"]);
+  const options: LeadingOptions = optionsOf(method);
+  DECLARE.known(options, ["backoff", "election"]);
+  const { election: name, ...rest } = options;
+  if (name !== undefined) DECLARE.text("election", name, BOUNDS.maxElectionBytes);
   return {
     async start(): Promise<void> {
-      const ended = democracy.whileLeading(method.work, options);
+      // A signal may have closed the member during the bootstrap, and `election` would then throw.
+      const election = name === undefined || host.isLeaving() ? democracy : democracy.election(name);
+      const ended = election.whileLeading(method.work, rest);
       // If the options are invalid, `ended` is already rejected, and this race throws that error without waiting for
       // the work. A later rejection can only mean that the member has failed.
       await Promise.race([ended, undefined]);

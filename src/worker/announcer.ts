@@ -99,8 +99,8 @@ export class Announcer {
     this.#post(report);
   }
 
-  close(): void {
-    this.#broadcast?.close();
+  async close(): Promise<void> {
+    await this.#broadcast?.close();
   }
 
   #leader(): LeaderInfo | undefined {

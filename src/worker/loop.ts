@@ -464,8 +464,7 @@ export class Loop {
     this.#leads.clear();
     this.#latch.open();
     this.#reviewExit?.();
-    this.#announcer.close();
-    this.#socket.close().then(() => this.#port.post(last), () => this.#port.post(last));
+    void Promise.allSettled([this.#announcer.close(), this.#socket.close()]).then(() => this.#port.post(last));
   }
 }
 

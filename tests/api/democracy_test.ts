@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertStrictEquals, assertThrows } from "@std/assert";
+import { once } from "node:events";
 import { createSocket } from "node:dgram";
 import { AddressInUseError, BindError, ClosedError, Democracy, WorkerError } from "../../mod.ts";
 import defaultExport from "../../mod.ts";
@@ -205,6 +206,29 @@ test("a worker that dies takes the lead with it, and is reported", async () => {
   assertEquals(Object.keys(democracy.nodes()), [democracy.id]);
   assertThrows(() => democracy.send("ciao"), WorkerError);
   await democracy.close();
+});
+
+test("the BroadcastChannel hears the end of each lead once, also if the worker dies", async () => {
+  const [channel, killer] = [new BroadcastChannel("last posts"), new BroadcastChannel("mortal worker")];
+  using _channels = { [Symbol.dispose]: () => [channel, killer].forEach((each) => each.close()) };
+  for (const reason of ["worker-died", "closed"]) {
+    const workerUrl = new URL("../end_to_end/mortal_worker.ts", import.meta.url);
+    await using democracy = single({ workerUrl, broadcast: channel.name, timeout: 5000, quarantine: "until-idle" });
+    const posts = [];
+    channel.onmessage = ({ data }) => posts.push(data);
+    const [[own], [named]] = await Promise.all([once(democracy, "elected"), once(democracy.election("x"), "elected")]);
+    if (reason === "closed") await democracy.close();
+    else {
+      killer.postMessage("die");
+      await assertRejects(() => once(democracy, "elected"), WorkerError);
+    }
+    await until("both leads have ended", () => posts.filter(({ type }) => type === "resigned").length >= 2);
+    await sleep(20);
+    assertEquals(
+      posts.filter(({ type }) => type === "resigned").map((post) => [post.self, post.election, post.term, post.reason]),
+      [[democracy.id, null, own.token, reason], [democracy.id, "x", named.token, reason]],
+    );
+  }
 });
 
 test("resign gives the lead up at once, for a while", async () => {

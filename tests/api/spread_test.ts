@@ -91,7 +91,7 @@ Deno.test("a shard whose start fails is given away though its stop hangs, and th
       stop: () => new Promise(() => {}),
     }, { patience: 10 });
     await until("the failure is logged", () => warnings.some((text) => /^orders: .*failed/u.test(text)));
-    assertEquals(spread.owned(), []);
+    await until("the shard is given away", () => spread.owned().length === 0);
   }, { warn: (text) => warnings.push(text) });
 });
 

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { HandOverError } from "../../mod.ts";
 import { agreed, leaders, withCluster } from "../support/harness/members.ts";
-import { sleep, until } from "../support/harness/waiting.ts";
+import { block, sleep, until } from "../support/harness/waiting.ts";
 
 Deno.test("a leader whose work fails hands over, and the job is done elsewhere", async () => {
   await withCluster({}, async (members) => {
@@ -79,4 +79,29 @@ Deno.test("the lead goes to the named member, and stays if that member cannot le
     assertEquals(leader.isLeader(), false);
     assertEquals(await agreed(members), heir);
   });
+});
+
+Deno.test("the worker releases no vote until the abort listener of returned work has run", async () => {
+  const handOvers = [
+    (leader, peer) => leader.resign({ to: peer.id }),
+    (leader) => leader.update({ eligible: false }),
+    (leader) => leader.close(),
+  ];
+  await Promise.all(
+    handOvers.map((handOver) =>
+      withCluster({ interval: 200, timeout: 4000, quarantine: "until-idle" }, async (members) => {
+        const leader = await agreed(members);
+        await until("all vote", () => leader.quorum().voters.every(({ state }) => state === "votes"), 60_000);
+        let leadersAtAbort;
+        await leader.lead(({ signal }) =>
+          signal.addEventListener("abort", () => {
+            block(200);
+            leadersAtAbort = leaders(members).length;
+          })
+        );
+        await handOver(leader, members.find((each) => each !== leader));
+        assertEquals(leadersAtAbort, 0, String(handOver));
+      })
+    ),
+  );
 });

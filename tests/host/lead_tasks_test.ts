@@ -1,46 +1,50 @@
-import { assert, assertEquals, assertInstanceOf, assertRejects, assertStrictEquals } from "@std/assert";
-import { type LeadContext, LeadTasks } from "../../src/host/work/lead_tasks.ts";
+import { assertEquals, assertInstanceOf, assertStrictEquals } from "@std/assert";
+import { getEventListeners } from "node:events";
+import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
 
-const HOLDS = { signal: undefined, holds: () => true, wait: () => 10 };
-
-function untilAborted({ signal }: LeadContext): Promise<unknown> {
-  return new Promise((resolve) => signal.addEventListener("abort", () => resolve(signal.reason)));
+function leading() {
+  const timers = new Set();
+  const lease = { token: () => 7, remaining: () => 0 };
+  const clock = { after: (_, run) => (timers.add(run), () => timers.delete(run)) };
+  const poll = () => [...timers].forEach((run) => (timers.delete(run), run()));
+  return { tasks: new LeadTasks(lease, { clock, period: 10 }), lease, timers, poll };
 }
 
-Deno.test("work gets the token, and its result comes back", async () => {
-  assertEquals(await new LeadTasks().run(({ token, signal }) => [token, signal.aborted], 7, HOLDS), [7, false]);
-});
-
-Deno.test("an error thrown by work propagates", async () => {
-  await assertRejects(
-    () => new LeadTasks().run(() => Promise.reject(new RangeError("no")), 7, HOLDS),
-    RangeError,
-    "no",
-  );
-});
-
-Deno.test("losing the lead aborts all running work, with the reason", async () => {
-  const leadTasks = new LeadTasks();
-  const works = [leadTasks.run(untilAborted, 7, HOLDS), leadTasks.run(untilAborted, 7, HOLDS)];
-  leadTasks.end("stalled");
-  for (const reason of await Promise.all(works)) {
+Deno.test("losing the lead aborts all tasks, with the reason", () => {
+  const { tasks } = leading();
+  const leads = [tasks.begin(7), tasks.begin(7)];
+  tasks.end("stalled");
+  for (const { signal: { reason } } of leads) {
     assertInstanceOf(reason, Error);
-    assertEquals(reason.message, "Lost the lead (token 7): stalled");
+    assertEquals([reason.name, reason.message], ["AbortError", "Lost the lead (token 7): stalled"]);
   }
 });
 
-Deno.test("an unreported lease expiry aborts work too", async () => {
-  let holds = true;
-  const work = new LeadTasks().run(untilAborted, 7, { ...HOLDS, holds: () => holds });
-  holds = false;
-  const reason = await work;
-  assert(reason instanceof Error && reason.message.includes("lease-expired"));
+Deno.test("an unreported lease expiry aborts a task too, even if its work has returned", () => {
+  const { tasks, lease, poll } = leading();
+  const lead = tasks.begin(7);
+  tasks.detach(lead);
+  poll();
+  assertEquals([lead.token, lead.signal.aborted], [7, false]);
+  lease.token = () => null;
+  poll();
+  assertEquals(lead.signal.reason.message, "Lost the lead (token 7): lease-expired");
 });
 
-Deno.test("the caller's signal aborts with its own reason", async () => {
-  const controller = new AbortController();
-  const work = new LeadTasks().run(untilAborted, 7, { ...HOLDS, signal: controller.signal });
-  const reason = new Error("enough");
-  controller.abort(reason);
-  assertStrictEquals(await work, reason);
+Deno.test("the caller's signal aborts with its own reason", () => {
+  const { tasks } = leading();
+  const [caller, reason] = [new AbortController(), new Error("enough")];
+  const { signal } = tasks.begin(7, caller.signal);
+  caller.abort(reason);
+  assertStrictEquals(signal.reason, reason);
+  assertStrictEquals(tasks.begin(7, caller.signal).signal.reason, reason);
+});
+
+Deno.test("all tasks share one timer, and leave no timer or listener behind", () => {
+  const { tasks, timers } = leading();
+  const { signal } = new AbortController();
+  for (let task = 0; task < 3; task++) tasks.begin(7, signal);
+  assertEquals(timers.size, 1);
+  tasks.end("closed");
+  assertEquals([tasks.size, timers.size, getEventListeners(signal, "abort")], [0, 0, []]);
 });

@@ -244,3 +244,29 @@ Deno.test("lead: work aborts at the end of a lease that nobody reports, and is n
   await clock.run(200, () => false);
   assertEquals([await abortedAt, waits], [842, [842]]);
 });
+
+Deno.test("whileLeading: work that has returned stops before it starts again, though no loss is reported", async () => {
+  const clock = new VirtualClock(1);
+  const [stage, steps] = [new Stage(clock), []];
+  void stage.work.whileLeading(({ token, signal }) => {
+    steps.push(`start ${token}`);
+    signal.addEventListener("abort", () => steps.push(`stop ${token}`));
+  });
+  await stage.elect(7);
+  for (stage.token of [null, 7]) await clock.run(20, () => false);
+  await stage.elect(8);
+  assertEquals(steps, ["start 7", "stop 7", "start 7", "stop 7", "start 8"]);
+});
+
+Deno.test("work that throws after an unreported expiry is aborted at once, and has not failed", async () => {
+  for (const method of ["lead", "whileLeading"]) {
+    const stage = new Stage(new VirtualClock(1));
+    let signal;
+    stage.work[method]((lead) => {
+      [signal, stage.token] = [lead.signal, null];
+      throw new Error("fenced");
+    }).catch(() => {});
+    await stage.elect(7);
+    assertEquals([signal.aborted, stage.given], [true, []]);
+  }
+});

@@ -147,6 +147,7 @@ Deno.test("what cannot run fails the bootstrap, names the method, and closes the
     [[{ provide: "a", useValue: new (class extends Daily {})() }], "nameless class"],
     [[serviceWith(RunOnce(undefined as never))], "@RunOnce on Service.work is invalid"],
     [[serviceWith(Scheduled(DAILY, { catchUp: "some" as never }))], "@Scheduled on Service.work is invalid"],
+    [[serviceWith(WhileLeading({ election: 5 as never }))], '"election" must be'],
     [[serviceWith(WhileLeading({ backoff: { first: "1" as never } }))], "@WhileLeading on Service.work is invalid"],
   ] as const;
   for (const [providers, message] of cases) {

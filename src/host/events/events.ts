@@ -7,7 +7,7 @@
 import type { LeaderInfo, MemberInfo, ResignReason } from "../../core/effect.ts";
 import { closestTo } from "../../base/closest.ts";
 import { EVENT_NAMES } from "../../base/message_name.ts";
-import { Audience, type Callback, type ListenOptions, type UnlistenOptions } from "./audience.ts";
+import { asObserver, type Callback, type ListenOptions, newAudience, type UnlistenOptions } from "./audience.ts";
 import { expectsMessages, messageTypeOf, UPDATED } from "./updated_messages.ts";
 
 /** The payload of each lifecycle event, by event name. */
@@ -105,7 +105,7 @@ type Handler = (detail: never, from: never) => void;
  */
 export class TypedEvents extends EventTarget {
   readonly #listeners = new Map<string, Map<Handler, EventListener>>();
-  readonly #audience = new Audience();
+  readonly #audience = newAudience(this);
 
   /**
    * Adds a listener for a lifecycle event.
@@ -250,6 +250,18 @@ export class TypedEvents extends EventTarget {
     return this;
   }
 
+  /**
+   * The same as `off`. The functions `once` and `on` of `node:events` need it.
+   *
+   * @param name The event or channel name.
+   * @param handler The handler passed to `on` or `once`.
+   * @returns This object, for chaining.
+   */
+  removeListener(name: string, handler: (detail: never, from: never) => void): this {
+    this.#forget(name, handler);
+    return this;
+  }
+
   #forget(name: string, handler: Handler): void {
     const handlers = this.#listeners.get(name);
     const listener = handlers?.get(handler);
@@ -316,7 +328,7 @@ export interface EventSink {
   dispatchEvent(event: Event): void;
 }
 
-/** Registers the handlers and returns a function that removes them. */
+/** Registers handlers that only show or count events, and returns a function that removes them. */
 export function onEach(target: TypedEvents, handlers: LifecycleHandlers): () => void {
   const names = Object.keys(LIFECYCLE) as (keyof LifecycleEvents)[];
   const stops = names.map((name) => listen(target, name, handlers[name]));
@@ -332,7 +344,7 @@ function listen<Name extends keyof LifecycleEvents>(
 ): () => void {
   if (handler === undefined) return () => {};
   // `on("updated")` may deliver a peer's custom messages of that name. `addEventListener` delivers only the event.
-  const listener = ({ detail }: CustomEvent<LifecycleEvents[Name]>): void => handler(detail);
+  const listener = asObserver(({ detail }: CustomEvent<LifecycleEvents[Name]>): void => handler(detail));
   target.addEventListener<Name>(name, listener);
   return () => target.removeEventListener<Name>(name, listener);
 }

@@ -1,69 +1,124 @@
 /**
- * Leader-only tasks that must stop when leadership is lost.
+ * The signals of a leader's work. A _task_ is one call of the work. It lasts until its signal aborts, even if the
+ * function has returned, because the function may have left a connection or a timer that only the abort stops.
  *
  * @module
  */
 
-import { LinkedController } from "../../base/abort.ts";
-import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
+import { AbortError, onAbort } from "../../base/abort.ts";
+import type { Clock } from "../../base/clock.ts";
+import { LIMITS } from "../../base/limits.ts";
 import type { ResignReason } from "../../core/effect.ts";
 
 /** The context passed to a leader's work. */
 export interface LeadContext {
   /** The fencing token of this leadership: send it along with every write. */
   readonly token: number;
-  /** Aborts when leadership is lost, or is about to be handed over. The reason is an Error that explains the loss. */
+  /**
+   * Aborts when the lead ends or is about to be handed over, whether or not the work has returned. The reason is then
+   * an Error named `AbortError`, whose message says why.
+   */
   readonly signal: AbortSignal;
 }
 
-/** The tasks that run while this member leads. */
-export class LeadTasks {
-  readonly #running = new Set<{ readonly token: number; readonly controller: LinkedController }>();
-  readonly #clock: Clock;
+/** The member's lease in one election. */
+export interface Lease {
+  /** The fencing token while the member leads, else `null`. */
+  token(): number | null;
+  /** The ms until the lease expires, unless it is renewed. */
+  remaining(): number;
+}
 
-  constructor(clock: Clock = SYSTEM_CLOCK) {
-    this.#clock = clock;
+/** When the lease is checked. */
+export interface LeaseChecks {
+  readonly clock: Clock;
+  /** Minimum time between lease checks, in ms. */
+  readonly period: number;
+}
+
+interface Task {
+  readonly token: number;
+  readonly controller: AbortController;
+  /** Stops following the caller's signal. */
+  unlink?: () => void;
+  isDetached: boolean;
+}
+
+/** The tasks of one election whose signals have not aborted. */
+export class LeadTasks {
+  readonly #tasks = new Map<AbortSignal, Task>();
+  readonly #lease: Lease;
+  readonly #checks: LeaseChecks;
+  #detachedCount = 0;
+  #stopWatching: (() => void) | undefined;
+
+  constructor(lease: Lease, checks: LeaseChecks) {
+    this.#lease = lease;
+    this.#checks = checks;
   }
 
-  /** The number of tasks that have not returned. */
   get size(): number {
-    return this.#running.size;
+    return this.#tasks.size;
+  }
+
+  /** Begins a task. Its signal aborts when the lead with this token ends, or when the caller's signal aborts. */
+  begin(token: number, caller: AbortSignal | undefined): LeadContext {
+    const task: Task = { token, controller: new AbortController(), isDetached: false };
+    const { signal } = task.controller;
+    this.#tasks.set(signal, task);
+    this.#watch();
+    if (caller) task.unlink = onAbort(caller, () => this.#remove(signal)?.abort(caller.reason));
+    return { token, signal };
   }
 
   /**
-   * Runs `work` and returns its result. The work's signal aborts on {@linkcode LeadTasks.end}, when `signal` aborts, or
-   * when `holds` says that the lease has run out. `holds` is polled, each time after `wait()` ms, because the worker
-   * that runs the election may hang and never report the loss.
+   * Frees the task of a `lead()` that has returned from its caller's signal. A program may make any number of such
+   * calls under one lead, so beyond a limit the task is forgotten, and its signal never aborts. Returns false if so.
    */
-  async run<Result>(
-    work: (lead: LeadContext) => Result | Promise<Result>,
-    token: number,
-    options: { readonly signal: AbortSignal | undefined; readonly holds: () => boolean; readonly wait: () => number },
-  ): Promise<Result> {
-    const { signal, holds, wait } = options;
-    const controller = signal ? new LinkedController(signal) : new LinkedController();
-    const task = { token, controller };
-    this.#running.add(task);
-    const watch = (): void => {
-      if (holds()) stopWatching = this.#clock.after(wait(), watch);
-      else controller.abort(lost(token, "lease-expired"));
-    };
-    let stopWatching = this.#clock.after(wait(), watch);
-    try {
-      return await work({ token, signal: controller.signal });
-    } finally {
-      stopWatching();
-      controller.release();
-      this.#running.delete(task);
+  detach({ signal }: LeadContext): boolean {
+    const task = this.#tasks.get(signal);
+    if (task === undefined) return true;
+    if (this.#detachedCount >= LIMITS.returnedLeads) {
+      this.#remove(signal);
+      return false;
     }
+    task.unlink?.();
+    task.unlink = undefined;
+    task.isDetached = true;
+    this.#detachedCount += 1;
+    return true;
   }
 
-  /** Aborts all work, except the work that runs under the token `spared`. */
-  end(reason: ResignReason, spared?: number): void {
-    for (const { token, controller } of this.#running) if (token !== spared) controller.abort(lost(token, reason));
+  /** Aborts one task, unless it has aborted already. */
+  abort({ token, signal }: LeadContext, reason: ResignReason): void {
+    this.#remove(signal)?.abort(new AbortError(`Lost the lead (token ${token}): ${reason}`));
   }
-}
 
-function lost(token: number, reason: ResignReason): Error {
-  return new Error(`Lost the lead (token ${token}): ${reason}`);
+  /** Aborts all tasks, except those under the token `spared`. */
+  end(reason: ResignReason, spared?: number | null): void {
+    for (const [signal, { token }] of this.#tasks) if (token !== spared) this.abort({ token, signal }, reason);
+  }
+
+  /** Polls the lease while there are tasks, because the worker may hang and never report that it has run out. */
+  #watch(): void {
+    const { clock, period } = this.#checks;
+    this.#stopWatching ??= clock.after(Math.max(period, this.#lease.remaining()), () => {
+      this.#stopWatching = undefined;
+      this.end("lease-expired", this.#lease.token());
+      if (this.size > 0) this.#watch();
+    });
+  }
+
+  #remove(signal: AbortSignal): AbortController | undefined {
+    const task = this.#tasks.get(signal);
+    if (task === undefined) return undefined;
+    this.#tasks.delete(signal);
+    task.unlink?.();
+    if (task.isDetached) this.#detachedCount -= 1;
+    if (this.size === 0) {
+      this.#stopWatching?.();
+      this.#stopWatching = undefined;
+    }
+    return task.controller;
+  }
 }

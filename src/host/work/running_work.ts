@@ -18,11 +18,17 @@ import { endsWithin } from "../../base/waits.ts";
 /** One call of the application's work. */
 interface Task {
   readonly owner: RunningWork;
+  /** The signal of a `lead` or `whileLeading`. Shards and jobs give none. */
+  readonly signal: AbortSignal | undefined;
+  /** Whether a warning has said that this task is stuck. */
+  isReported: boolean;
   /** How many calls that ask for a hand-over, such as `resign()`, this task has made that have not resolved. */
   calls: number;
   /** The hand-overs that this task has asked for and that are not complete. */
   readonly handOvers: Set<Promise<void>>;
 }
+
+const MAY_OVERLAP = "may overlap with the next leader's";
 
 /** Holds the tasks that the running code belongs to, outermost first. */
 let context: AsyncLocalStorage<readonly Task[]> | undefined;
@@ -93,9 +99,9 @@ export class RunningWork {
    * Calls `work`, which counts as running until its promise settles. Before it returns, it also waits for the
    * hand-overs that the work has asked for.
    */
-  async run<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+  async run<Result>(work: () => Result | Promise<Result>, signal?: AbortSignal): Promise<Result> {
     context ??= new (builtin("node:async_hooks").AsyncLocalStorage)();
-    const task: Task = { owner: this, calls: 0, handOvers: new Set() };
+    const task: Task = { owner: this, signal, isReported: false, calls: 0, handOvers: new Set() };
     const outer = context.getStore()?.filter((each) => each.owner.#tasks.has(each)) ?? [];
     this.#tasks.add(task);
     taskCount += 1;
@@ -125,19 +131,35 @@ export class RunningWork {
     for (const task of this.#tasks) this.#forget(task);
   }
 
+  /**
+   * Warns that the work with this signal has outlasted `patience`, with a `consequence` that follows "and". Does nothing
+   * if a hand-over has said so, or is about to.
+   */
+  reportStuck(signal: AbortSignal, consequence: string = MAY_OVERLAP): void {
+    const task = [...this.#tasks].find((each) => each.signal === signal);
+    if (task?.isReported === false && this.#ending === undefined) this.#warn(consequence);
+  }
+
+  /** Logs one warning for all aborted tasks. */
+  #warn(consequence: string): void {
+    const { patience, warn } = this.#options;
+    for (const task of this.#tasks) task.isReported = task.signal?.aborted !== false;
+    if (patience === 0) return;
+    warn(
+      `The work is still running ${patience} ms after its signal aborted, and ${consequence}. ` +
+        'Stop it when the signal aborts, or raise "patience"',
+    );
+  }
+
   async #wait(grace: GracePeriod | undefined): Promise<void> {
-    const { patience, timers, warn } = this.#options;
+    const { patience, timers } = this.#options;
     const idle = this.#until(() => this.#tasks.size === 0);
     if (grace !== undefined && !await endsWithin(idle, grace.ms, timers)) grace.abort();
     const hasEnded = await endsWithin(idle, patience, timers);
     this.#ending = undefined;
     if (hasEnded) return;
+    if ([...this.#tasks].some(({ isReported }) => !isReported)) this.#warn(MAY_OVERLAP);
     this.abandon();
-    if (patience === 0) return;
-    warn(
-      `The work is still running ${patience} ms after its signal aborted, and may overlap with the next leader's. ` +
-        'Stop it when the signal aborts, or raise "patience"',
-    );
   }
 
   #forget(task: Task): void {

@@ -14,29 +14,27 @@ export interface StuckWatch {
   /** Aborts when the member closes or fails, which ends the watch. */
   readonly over: AbortSignal;
   readonly clock: Clock;
-  /** Called when `signal` aborts. Returns the ms that the work may still take, or undefined for no limit. */
-  grace(): number | undefined;
+  /** Called when `signal` aborts. Returns the ms that the work may still take. */
+  grace(): number;
   onStuck(): void;
   /** Called when stuck work ends after all. */
   onUnstuck(): void;
 }
 
 /** Calls `work`, and reports if it outlives its signal by more than the grace period. */
-export async function watchForStuck(work: () => unknown, watch: StuckWatch): Promise<void> {
+export async function watchForStuck<Result>(work: () => Result | Promise<Result>, watch: StuckWatch): Promise<Result> {
   const { signal, over, clock } = watch;
   let isStuck = false;
   const callOffs: (() => void)[] = [];
   callOffs.push(onAbort(signal, () => {
-    const ms = watch.grace();
-    if (ms === undefined) return;
-    const cancel = clock.after(ms, () => {
+    const cancel = clock.after(watch.grace(), () => {
       isStuck = true;
       watch.onStuck();
     });
     callOffs.push(cancel, onAbort(over, cancel));
   }));
   try {
-    await work();
+    return await work();
   } finally {
     for (const callOff of callOffs) callOff();
     if (isStuck) watch.onUnstuck();

@@ -9,20 +9,31 @@ import { Checks } from "../../base/checks.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { ClosedError } from "../../base/errors.ts";
-import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
+import { BOUNDS, DEFAULTS, LIMITS } from "../../base/limits.ts";
 import { explainFailure, type FenceHolder, setHolder } from "../holder.ts";
 import { StandAside } from "../stand_aside.ts";
-import { type LeadContext, LeadTasks } from "./lead_tasks.ts";
+import { type CallEnding, Calls } from "./calls.ts";
+import { isAbort, isCleanUp } from "./clean_up.ts";
+import { type LeadContext, LeadTasks, type Lease, type LeaseChecks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
-import { watchForStuck } from "./stuck_work.ts";
+import { type StuckWatch, watchForStuck } from "./stuck_work.ts";
 import type { Log } from "../../base/log/events.ts";
+import { EVERY_TEN_MINUTES, WarningLimiter } from "../../base/log/warning_limiter.ts";
 
 const LEAD = new Checks("lead");
+
+const MANY_LEADS = `More than ${LIMITS.returnedLeads} calls of lead() have returned under one lead. ` +
+  "The signal of a further call no longer aborts once its work has returned. " +
+  "If that work leaves something running, use whileLeading()";
+const RETURNS_CLEAN_UP = "The work of whileLeading() has returned a function or a disposable, but nothing calls it. " +
+  'Clean up in signal.addEventListener("abort", ...), and return nothing';
+const STOPS_OTHERS = ". Its other work in this election was stopped too. " +
+  "To keep that running, give the failing work a named election: election(name).whileLeading(work)";
 
 /**
  * A function that runs while this member leads.
  *
- * @param lead The fencing token and a signal that aborts when leadership is lost.
+ * @param lead The fencing token and a signal that aborts when the lead ends, even after the function has returned.
  * @returns The value that `lead()` resolves with.
  */
 export type LeadWork<Result> = (lead: LeadContext) => Result | Promise<Result>;
@@ -46,42 +57,37 @@ export interface WhileLeadingOptions {
 }
 
 /** What the work needs of the member's leadership in one election. */
-export interface Office {
-  /** The fencing token while the member leads, else `null`. */
-  token(): number | null;
-  /** The ms until the lease expires, unless it is renewed. */
-  remaining(): number;
+export interface Office extends Lease {
   /** Describes the leadership with this token to `fence()`, which guards the work's database transactions. */
   holder(token: number): FenceHolder;
   /** Whether the member has begun to give up the lead, so that no new work may begin. */
   isHandingOver?(): boolean;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
   giveAway(reason: "requested" | "failed", aside?: number): Promise<void>;
-  /**
-   * Called with true when the last call of `lead` or `whileLeading` was cancelled or its work is stuck, and with false
-   * when there is a call again. An idle member would do nothing with the lead, so it leaves the lead to others.
-   */
-  setIdle?(isIdle: boolean): void;
+  /** Sets whether the member should leave the lead to others, because its work would not run. See `calls.ts`. */
+  setUnfit?(isUnfit: boolean): void;
+  /** Whether the application listens for `elected`, and so may do its work there. */
+  hearsElected?(): boolean;
 }
 
 /** The context shared by a member's tasks. */
-export interface WorkContext {
+export interface WorkContext extends LeaseChecks {
   /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
-  readonly clock: Clock;
-  /** Minimum time between lease checks, in ms. */
-  readonly period: number;
   /** Delay between winning an election and starting work, in ms. */
   readonly settle?: number;
   /** How long aborted work may take to end, in ms. */
   readonly patience?: number;
   /** Registers the work, so that hand-overs wait for it. Absent for a shard, which registers its handlers itself. */
-  readonly running?: Pick<RunningWork, "run">;
+  readonly running?: Pick<RunningWork, "run" | "reportStuck">;
   readonly log: Log;
+  /** Logs a warning, unless the member has logged the same text. */
+  warnOnce(text: string): void;
 }
 
 /** Runs a member's leader-only work. */
 export class Work {
+  readonly calls: Calls;
   readonly #office: Office;
   readonly #context: WorkContext;
   readonly #tasks: LeadTasks;
@@ -93,19 +99,27 @@ export class Work {
   #isInOffice = false;
   /** Set once the member closes or withdraws from the election. Every wait for the lead then throws it. */
   #withdrawal: ClosedError | undefined;
-  /** The number of calls of `lead` and `whileLeading` that have not ended, without those whose work is stuck. */
-  #calls = 0;
+  /** The number of calls of the work that have not returned. */
+  #runningCount = 0;
+  /** Limits the warnings about cancelled work, because a program can cancel a `lead` with each of its requests. */
+  #cancelWarnings: WarningLimiter | undefined;
   /** When `pardon` was last called, in monotonic ms. */
   #pardonedAt = -Infinity;
 
   constructor(office: Office, context: WorkContext) {
     this.#office = office;
     this.#context = context;
-    this.#tasks = new LeadTasks(context.clock);
+    this.#tasks = new LeadTasks(office, context);
+    this.calls = new Calls(office);
   }
 
   /** Whether any work has begun and not returned. */
   get isRunning(): boolean {
+    return this.#runningCount > 0;
+  }
+
+  /** Whether any work has a signal that has yet to abort. Its function may have returned. */
+  get needsAbort(): boolean {
     return this.#tasks.size > 0;
   }
 
@@ -118,21 +132,28 @@ export class Work {
     return token === null ? Infinity : Math.max(0, this.#settlesIn(token));
   }
 
-  /** Waits for leadership and runs `work` once. If it throws, resigns before rejecting. */
+  /** Waits for leadership and runs `work` once. If it throws, aborts it and resigns before rejecting. */
   async lead<Result>(work: LeadWork<Result>, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Result> {
     LEAD.callable("work", work);
-    let token: number | undefined;
-    let isCancelled = false;
-    this.#enter();
+    let lead: LeadContext | undefined;
+    let ending: CallEnding = "finished";
+    this.calls.enter();
     try {
+      let token: number;
       do token = await this.#elected(signal); while (this.#openToken() !== token);
-      return await this.#run(work, token, signal);
+      lead = this.#tasks.begin(token, signal);
+      const result = await this.#run(work, lead, () => false);
+      if (!this.#tasks.detach(lead)) this.#context.warnOnce(MANY_LEADS);
+      return result;
     } catch (error) {
-      isCancelled = token !== undefined && signal?.aborted === true;
-      if (token !== undefined) await this.#giveAway(token, isCancelled ? "requested" : "failed");
+      if (lead === undefined) throw error;
+      const isCancelled = signal?.aborted === true;
+      await this.#giveAway(lead, isCancelled ? "requested" : "failed");
+      if (isCancelled) ending = "cancelled";
+      else if (!this.needsAbort && this.#office.hearsElected?.() !== true) ending = "failed";
       throw error;
     } finally {
-      this.#leave(isCancelled);
+      this.calls.leave(ending);
     }
   }
 
@@ -149,7 +170,7 @@ export class Work {
     const { signal } = options;
     const standAside = readBackoff(this.#context.clock, options.backoff);
     const { over } = this.#context;
-    this.#enter();
+    this.calls.enter();
     const onEnd = onBegin?.();
     try {
       for (;;) {
@@ -161,7 +182,7 @@ export class Work {
     } catch {
       if (over.aborted && !(over.reason instanceof ClosedError)) throw over.reason;
     } finally {
-      this.#leave(signal?.aborted === true);
+      this.calls.leave(signal?.aborted === true ? "cancelled" : "finished");
       onEnd?.();
     }
   }
@@ -169,34 +190,6 @@ export class Work {
   /** Returns the token if work may begin under it. */
   #openToken(): number | null {
     return this.#office.isHandingOver?.() === true ? null : this.#office.token();
-  }
-
-  /**
-   * Wraps the work of `whileLeading` to notice when it is stuck, which means that it goes on long after its signal has
-   * aborted. `whileLeading` cannot start the work for a new lead until the stuck work has ended, so meanwhile that call
-   * does not count in `#calls`.
-   */
-  #watchingEnd(work: LeadWork<unknown>, stop: AbortSignal | undefined): LeadWork<unknown> {
-    const { clock, over, running, period, patience = 0 } = this.#context;
-    if (running === undefined) return work;
-    return (lead) =>
-      watchForStuck(() => work(lead), {
-        signal: lead.signal,
-        over,
-        clock,
-        grace: () => stop?.aborted === true ? undefined : Math.max(patience, period),
-        onStuck: () => this.#leave(true),
-        onUnstuck: () => this.#enter(),
-      });
-  }
-
-  #enter(): void {
-    this.#calls += 1;
-    this.#office.setIdle?.(false);
-  }
-
-  #leave(leavesIdle: boolean): void {
-    if (--this.#calls === 0 && leavesIdle) this.#office.setIdle?.(true);
   }
 
   /** Called when the member becomes leader. */
@@ -247,59 +240,91 @@ export class Work {
     standAside: StandAside,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    const startedAt = this.#context.clock.now();
-    let hasExpired = false;
+    const { clock, over, log, warnOnce } = this.#context;
+    const startedAt = clock.now();
+    const lead = this.#tasks.begin(token, signal);
+    const holds = (): boolean => !lead.signal.aborted && this.#office.token() === token;
+    // Cancelled work keeps its lead until it has ended, whereas an unfit member would hand that lead over.
+    const isUnfitIfStuck = (): boolean => signal?.aborted !== true || this.#office.token() !== token;
     try {
-      await this.#run(this.#watchingEnd(work, signal), token, signal, () => hasExpired = true);
+      if (isCleanUp(await this.#run(work, lead, isUnfitIfStuck))) warnOnce(RETURNS_CLEAN_UP);
       standAside.reset();
-    } catch (error) {
-      // Aborted work may throw, which is not a failure.
-      if (!hasExpired && this.#office.token() === token && signal?.aborted !== true) {
-        const hasRunLong = this.#context.clock.now() - startedAt >= standAside.longest;
-        if (hasRunLong || this.#pardonedAt > standAside.failedAt) standAside.reset();
-        const ms = standAside.fail();
-        this.#context.log(
-          "warn",
-          "work-failed",
-          `The work of the leader (token ${token}) failed; this member stands aside for ${ms} ms`,
-          { token, err: error },
-        );
-        return await this.#office.giveAway("failed", ms);
+    } catch (err) {
+      if (holds()) return await this.#fail(token, err, standAside, startedAt);
+      if (!isAbort(err, lead)) {
+        log("warn", "work-failed", `The work of the leader (token ${token}) threw while it was stopping`, {
+          token,
+          err,
+        });
       }
     }
-    while (this.#office.token() === token && !this.#context.over.aborted) {
-      if (signal?.aborted === true) return await this.#giveAway(token, "requested");
-      // The work was aborted because the lease ran out, but a late renewal has restored it. Start the work again.
-      if (hasExpired) return;
-      await this.#change(signal);
+    while (holds() && !over.aborted) await this.#change(lead.signal);
+    if (signal?.aborted === true) return await this.#giveAway(lead, "requested");
+    // The end of the lead may not have been reported yet, and the work must stop before it starts again. It does so
+    // under the next lead, or under this one if a late renewal restores the lease.
+    this.#tasks.abort(lead, "lease-expired");
+  }
+
+  /** Logs the failure before the hand-over aborts the work, because an abort listener may end the process. */
+  #fail(token: number, err: unknown, standAside: StandAside, startedAt: number): Promise<void> {
+    const { clock, log } = this.#context;
+    const hasRunLong = clock.now() - startedAt >= standAside.longest;
+    if (hasRunLong || this.#pardonedAt > standAside.failedAt) standAside.reset();
+    const ms = standAside.fail();
+    const text = `The work of the leader (token ${token}) failed; this member stands aside for ${ms} ms`;
+    log("warn", "work-failed", this.calls.open > 1 ? text + STOPS_OTHERS : text, { token, err });
+    return this.#office.giveAway("failed", ms);
+  }
+
+  /** Calls the work. If it gets stuck, `isUnfitIfStuck` tells whether the member should leave the lead to others. */
+  async #run<Result>(work: LeadWork<Result>, lead: LeadContext, isUnfitIfStuck: () => boolean): Promise<Result> {
+    const { running } = this.#context;
+    const holder = this.#office.holder(lead.token);
+    setHolder(lead.signal, holder);
+    this.calls.clearFailure();
+    this.#runningCount += 1;
+    // The work gets a copy, which it may change.
+    const call = (): Result | Promise<Result> => work({ ...lead });
+    try {
+      const result = running?.run(() => watchForStuck(call, this.#stuckWatch(lead, isUnfitIfStuck)), lead.signal) ??
+        call();
+      if (result instanceof Promise) result.catch((error) => explainFailure(holder, error)).catch(() => {});
+      return await result;
+    } finally {
+      this.#runningCount -= 1;
     }
   }
 
-  #run<Result>(
-    work: LeadWork<Result>,
-    token: number,
-    signal: AbortSignal | undefined,
-    onExpiry?: () => void,
-  ): Promise<Result> {
-    const holds = (): boolean => {
-      if (this.#office.token() === token) return true;
-      onExpiry?.();
-      return false;
+  #stuckWatch(lead: LeadContext, isUnfitIfStuck: () => boolean): StuckWatch {
+    const { clock, over, period, patience = 0 } = this.#context;
+    let isUnfit = false;
+    return {
+      signal: lead.signal,
+      over,
+      clock,
+      grace: () => Math.max(patience, period),
+      onStuck: () => {
+        this.#reportStuck(lead);
+        isUnfit = isUnfitIfStuck();
+        if (isUnfit) this.calls.setStuck(true);
+      },
+      onUnstuck: () => {
+        if (isUnfit) this.calls.setStuck(false);
+      },
     };
-    const { running, period } = this.#context;
-    const awaited: LeadWork<Result> = (lead) => {
-      const holder = this.#office.holder(token);
-      setHolder(lead.signal, holder);
-      const result = running === undefined ? work(lead) : running.run(() => work(lead));
-      if (result instanceof Promise) result.catch((error) => explainFailure(holder, error)).catch(() => {});
-      return result;
-    };
-    const wait = (): number => Math.max(period, this.#office.remaining());
-    return this.#tasks.run(awaited, token, { signal, holds, wait });
   }
 
-  async #giveAway(token: number, reason: "requested" | "failed"): Promise<void> {
-    if (this.#office.token() === token) await this.#office.giveAway(reason);
+  #reportStuck({ token, signal }: LeadContext): void {
+    const { clock, running } = this.#context;
+    if (this.#office.token() !== token) return running?.reportStuck(signal);
+    this.#cancelWarnings ??= new WarningLimiter(EVERY_TEN_MINUTES);
+    if (this.#cancelWarnings.allows(clock.now())) running?.reportStuck(signal, "this member keeps the lead meanwhile");
+  }
+
+  /** Hands this lead over, which aborts all work. If it has ended already, aborts only this work. */
+  async #giveAway(lead: LeadContext, reason: "requested" | "failed"): Promise<void> {
+    if (this.#office.token() === lead.token) await this.#office.giveAway(reason);
+    else this.#tasks.abort(lead, "lease-expired");
   }
 
   /** Resolves with the token as soon as this member leads. */

@@ -11,7 +11,7 @@
  * @module
  */
 
-import { onAbort } from "../../base/abort.ts";
+import { AbortError, onAbort } from "../../base/abort.ts";
 import { describe } from "../../base/errors.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import type { ElectionHandle } from "../../host/election_handle.ts";
@@ -80,6 +80,7 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
   } finally {
     for (const callOff of callOffs) callOff?.();
     void runLease.end();
+    current.abortIfFailed();
     job.current = undefined;
   }
   const record = await recorded;
@@ -96,6 +97,8 @@ class Run {
   isAbandoned = false;
   /** The error with which the work was aborted at its time limit or by a cancel. Undefined if neither has happened. */
   #cutShort: Error | undefined;
+  /** Whether the work has ended without success before its signal aborted. */
+  #hasFailed = false;
   readonly #job: Job;
   readonly #handle: ElectionHandle;
   readonly #task: Task;
@@ -125,7 +128,12 @@ class Run {
   }
 
   isLive(): boolean {
-    return !this.runLease.signal.aborted || this.#cutShort !== undefined;
+    return !this.runLease.signal.aborted || this.#cutShort !== undefined || this.#hasFailed;
+  }
+
+  /** Stops whatever failed work has left running, such as the other branches of a `Promise.all`. */
+  abortIfFailed(): void {
+    if (this.#hasFailed) this.runLease.abort(new AbortError("The run has failed"));
   }
 
   onHandOver(): void {
@@ -199,6 +207,7 @@ class Run {
       const callOff = onLost && onAbort(signal, () => this.#cutShort ?? onLost(recordedError(signal.reason)));
       const ending = await this.#work(claim.last!);
       callOff?.();
+      this.#hasFailed = ending.kind !== "succeeded" && !signal.aborted;
       const run = { ...claim.last!, duration: Math.round(clock.now() - startedAt) };
       const firing = judgeRun({ run, attempt, ending, interruption: this.#interruption, now: clock.wall() }, rules);
       const hasFailed = ending.kind === "failed";
@@ -233,7 +242,9 @@ class Run {
     this.#outcome = record;
     const hadLease = this.runLease.remaining() > 0;
     await this.runLease.end();
-    const isStored = await client.persist(over, () => store.amend(record, over)).catch((error) => {
+    // The first attempt comes before the abort, because an abort listener may end the process.
+    const write = (): Promise<boolean> => store.amend(record, over).finally(() => this.abortIfFailed());
+    const isStored = await client.persist(over, write).catch((error) => {
       if (over.aborted) {
         this.#job.warn(
           "run-unrecorded",

@@ -1,6 +1,7 @@
 // share() and attach() between real threads.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { getEventListeners, on, once } from "node:events";
 import process from "node:process";
 import { it } from "node:test";
 import { promisify } from "node:util";
@@ -56,6 +57,19 @@ it("a thread sees no lead after the election's worker has died", () =>
         assert.deepEqual(seen, NO_LEAD);
       }),
   ));
+
+it("once() and on() of node:events leave no listener, and once() rejects when the worker dies", () =>
+  withMember({ ...LONG_LEASE, workerUrl: new URL("./mortal_worker.mjs", import.meta.url) }, async (democracy) => {
+    const [[{ weight }]] = await Promise.all([once(democracy, "updated"), democracy.update({ weight: 7 })]);
+    assert.equal(weight, 7);
+    await on(democracy, "added").return();
+    assert.deepEqual(["error", "updated", "added"].flatMap((name) => getEventListeners(democracy, name)), []);
+    let error;
+    once(democracy, "added").catch((thrown) => error = thrown);
+    const channel = new BroadcastChannel("mortal viewed worker");
+    await until(() => error ?? channel.postMessage("die"), "the worker's death").finally(() => channel.close());
+    assert.equal(error.code, "worker");
+  }));
 
 const skip = process.platform === "win32" && "Windows has no SIGSTOP";
 
