@@ -81,7 +81,7 @@ export class ShardRunner {
     if (running.isRunning) await running.ended();
     if (signal.aborted) return;
     const warn = (err: unknown): void =>
-      log("warn", "work-failed", `The shard "${name}" failed to stop`, { election: name, err });
+      log("warn", "work-failed", `The shard "${name}" failed to stop`, { election: name, isStopping: true, err });
     const start = async (): Promise<void> => {
       try {
         if (isCleanUp(await handlers.start(shard)) && handlers.stop === undefined) identity.warnOnce(RETURNS_CLEAN_UP);

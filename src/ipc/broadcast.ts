@@ -5,12 +5,8 @@
  * @module
  */
 
-import process from "node:process";
-import { setTimeout } from "node:timers";
+import { builtin, IS_OLDER_DENO } from "../base/builtin.ts";
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
-
-/** Before 2.9, Deno may send a post to other threads in a later task, and drops it if the channel is closed by then. */
-const DEFERS_POSTS = /^2\.[0-8]\./u.test(process.versions.deno ?? "");
 
 /** A state change of the posting member. */
 export type BroadcastChange =
@@ -104,7 +100,13 @@ export class Broadcast {
   }
 
   async close(): Promise<void> {
-    if (DEFERS_POSTS) await new Promise((resolve) => setTimeout(resolve, 1));
+    // Older Denos send a post to other threads in the next turn of the event loop, unless the channel is closed by
+    // then. One timer can fire before that, but a second cannot.
+    if (IS_OLDER_DENO) {
+      const { setTimeout: sleep } = builtin("node:timers/promises");
+      await sleep(1);
+      await sleep(1);
+    }
     this.#channel.close();
   }
 

@@ -8,6 +8,7 @@ import { execute, type Execution, LOST } from "../../src/cli/exec/execute.ts";
 import { SignalRelay } from "../../src/cli/exec/signal_relay.ts";
 import type { ResignReason } from "../../src/core/effect.ts";
 import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
+import { STOPPED_CLOCK } from "../../src/testing/fake_loop.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 import { type Family, familyIn, SHOWS_GUARD, sweep } from "./guard_family.ts";
@@ -32,7 +33,7 @@ class Trial {
   readonly signals = new SignalRelay(TIMEOUT, () => this.now);
   readonly checked: NonNullable<Execution["checked"]> = { drain: () => undefined };
   readonly #folder = Deno.makeTempDirSync({ prefix: "democracy_" });
-  readonly #tasks = new LeadTasks();
+  readonly #tasks = new LeadTasks({ token: () => 1, remaining: () => ENDLESS }, { clock: STOPPED_CLOCK, period: 1 });
   readonly #ended: Promise<unknown>;
 
   constructor(script: string, grace = ENDLESS, patience = grace) {
@@ -43,7 +44,7 @@ class Trial {
         isLeader: () => true,
         remaining: () => this.remaining,
         resign: () => Promise.resolve(),
-        lead: (work, { signal } = {}) => this.#tasks.run(work, 1, { signal, holds: () => true, wait: () => ENDLESS }),
+        lead: (work, { signal } = {}) => work(this.#tasks.begin(1, signal)),
       },
       source: "127.0.0.1:0",
       command: ["sh", "-c", `cd "$0"; exec >log 2>/dev/null; ${SHOWS_GUARD}; ${script}`, this.#folder],

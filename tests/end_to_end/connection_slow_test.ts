@@ -11,7 +11,10 @@ import { parting, Relay } from "../support/harness/relay.ts";
 import { until } from "../support/harness/waiting.ts";
 
 const WAIT = 60_000;
-const RUNTIMES = { Node: ["node"], Deno: [Deno.execPath(), "run", "-A", "--no-config", "--node-modules-dir=manual"] };
+const RUNTIMES = {
+  Node: ["node"],
+  Deno: [Deno.execPath(), "run", "--quiet", "-A", "--no-config", "--node-modules-dir=manual"],
+};
 
 /** It calls the member's methods that its standard input names, and ends only when that input does. */
 const PROGRAM = `

@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { runOnce } from "../../src/jobs/mod.ts";
+import { aborted } from "../promises/kinds.ts";
 import { cluster, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
 
 /** Runs a job whose first attempt throws. The store refuses that outcome for `awayFor` ms. Returns the steps. */
@@ -38,4 +39,23 @@ Deno.test("a failed run aborts although its store is down, and a close still wai
   assertEquals(steps, ["attempt 1", "refused", "AbortError 1"]);
   await scene.leader().close();
   assertEquals((await recordOf(scene, "x")).last.outcome, "failed");
+});
+
+Deno.test("a run that fails in a partition aborts before its successor starts, although its store hangs", async () => {
+  await using scene = await cluster(3);
+  const steps = [];
+  let cutOff;
+  for (const member of scene.members()) {
+    const store = through(scene, () => member === cutOff ? new Promise(() => {}) : undefined);
+    watched(runOnce(member, "x", async ({ signal }) => {
+      steps.push("start");
+      if (cutOff !== undefined) return;
+      void aborted(signal).then(() => steps.push("stop"));
+      scene.network.partition([cutOff = member]);
+      await scene.network.sleep(100);
+      throw new Error("no route");
+    }, { store }));
+  }
+  await scene.until(() => steps.length === 3);
+  assertEquals(steps, ["start", "stop", "start"]);
 });

@@ -1,8 +1,9 @@
 /** The scenes of `processes_slow_test.ts` in Deno and Bun, and those that take half a minute. */
 
-import { assertLess } from "@std/assert";
+import { assertEquals, assertLess } from "@std/assert";
 import { OUTPUT } from "../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
+import { capture } from "../support/harness/process.ts";
 import { BRISK, killLeader, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, type Runner } from "./stage.ts";
@@ -38,6 +39,12 @@ for (const [version, ...flags] of [["2.1", "--unstable-broadcast-channel"], ["2.
       );
     },
   );
+
+  Deno.test(`in Deno ${version}, the BroadcastChannel hears that a lone leader has closed`, async () => {
+    const args = [...DENO.command.slice(1), ...flags, "last_post.mjs"];
+    const { stdout, stderr } = await capture(old.program, args, { cwd: installed, timeout: 60_000 });
+    assertEquals(stdout, "closed\n", stderr);
+  });
 }
 
 Deno.test("Node: PM2 starts, reloads, scales and kills members", () => pm2Scene(installed, "node"));

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { LeaderChanges } from "../../src/metrics/leader_changes.ts";
-import { memoryNetwork } from "../../src/testing/mod.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
 import { aborted, collecting, TIMEOUT } from "./kinds.ts";
 
@@ -120,5 +120,38 @@ Deno.test("the warning of a failure advises a named election only if other work 
     const [warning] = scene.aboutWork();
     assertMatch(warning, /stands aside/);
     assertEquals(/other work .* was stopped.* named election/.test(warning), hasOther);
+  }
+});
+
+Deno.test("cancelled work that is stuck makes a last resort once its lead has ended, until a new call", async () => {
+  for (const order of [["cancel", "resign"], ["resign", "cancel"]]) {
+    await using scene = await favourite("default");
+    const { member, network } = scene;
+    const cancel = new AbortController();
+    void member.whileLeading(hang, cancel);
+    for (const step of order) {
+      await network.advance(2 * TIMEOUT);
+      await (step === "cancel" ? cancel.abort() : member.resign());
+    }
+    assertEquals(await scene.winsAgain(), false);
+    void member.whileLeading(untilAborted);
+    assertEquals(await scene.winsAgain(), true);
+  }
+});
+
+Deno.test("a member that wins again warns once if nothing restarts what its lead() had set up", async () => {
+  const setUp = ({ signal }) => signal.addEventListener("abort", () => {});
+  const programs = [
+    [1, (member) => member.lead(setUp)],
+    [0, (member) => member.lead(() => {})],
+    [0, (member) => member.on("elected", () => member.lead(setUp))],
+    [0, (member) => member.whileLeading(setUp)],
+  ];
+  for (const [count, program] of programs) {
+    const warnings = [];
+    await using fake = new FakeDemocracy({ logger: collecting(warnings) });
+    void program(fake);
+    for (const act of ["elect", "lose", "elect", "lose", "elect"]) await fake[act]();
+    assertEquals(warnings.map((text) => text.includes("does not start again")), Array(count).fill(true), `${program}`);
   }
 });

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { docBlock } from "../doc_pages.ts";
 import { aborted, collecting, KINDS, serve, TIMEOUT } from "./kinds.ts";
 
 const scopeOf = (kind) => ({ election: kind === "default" ? undefined : "job" });
@@ -28,6 +29,7 @@ for (const kind of KINDS) {
       [1, () => undefined],
       [0, (reason) => reason],
       [0, () => new DOMException("stopped", "AbortError")],
+      [0, () => Object.assign(new Error("canceled"), { code: "ERR_CANCELED" })],
       [0, (cause) => new Error("no answer", { cause })],
     ];
     for (const [count, errorFor] of cases) {
@@ -146,4 +148,26 @@ Deno.test("a close during the stop of a failed shard still waits for that stop",
   }
   await network.until(() => steps.length === 3);
   assertEquals(steps, ["start", "stopped", "start"]);
+});
+
+Deno.test("an error of the clean-up does not hide a later failure with the same cause", async () => {
+  const warnings = [];
+  await using fake = fakeWith(warnings);
+  void fake.whileLeading(async ({ token, signal }) => {
+    if (token === 1) await aborted(signal);
+    throw new Error("Connection terminated");
+  });
+  for (const act of ["elect", "lose", "elect"]) await fake[act]();
+  assertEquals(warnings.map((text) => text.match(/stopping|stands aside/)[0]), ["stopping", "stands aside"]);
+});
+
+Deno.test("the manual's loop sends invoices only while its member leads", async () => {
+  await using network = memoryNetwork();
+  const [[member], sent] = [network.cluster(1), []];
+  const sendNextInvoice = (token) => (sent.push(token === member.token), network.sleep(100));
+  new Function("democracy", "sendNextInvoice", await docBlock("js", "// A loop"))(member, sendNextInvoice);
+  await network.until(() => sent.length === 2);
+  await member.resign();
+  await network.advance(TIMEOUT);
+  assertEquals(sent, [true, true]);
 });

@@ -69,7 +69,7 @@ const WAYS = {
   "a shard": {
     name: "x",
     isShard: true,
-    start: (app, start) => void (app.shards = app.member.spread(["x"], { start })),
+    start: (app, start) => void (app.shards = app.member.spread([app.name], { start })),
     endings: [...OF_JOBS, "lost lease", "withdraw"],
   },
   runOnce: { isJob: true, start: (app, work) => runOnce(app.member, "x", work, jobOptions(app)), endings: OF_JOBS },
@@ -146,4 +146,17 @@ for (const [name, way] of Object.entries(WAYS)) {
       });
     }
   }
+}
+
+for (const shape of Object.keys(SHAPES)) {
+  Deno.test(`a shard, ${shape}, rebalancing`, async () => {
+    await using network = memoryNetwork();
+    const [seen, pause] = [{ x: [], y: [] }, () => network.sleep(100)];
+    for (const member of network.cluster(2)) {
+      for (const name of ["x", "y"]) replica({ ...WAYS["a shard"], name }, shape, seen[name], { member, pause });
+      await network.until(() => Object.values(seen).some((steps) => steps.at(-1)?.app.member === member));
+      await network.advance(TIMEOUT);
+    }
+    for (const steps of Object.values(seen)) judge(steps, "start");
+  });
 }

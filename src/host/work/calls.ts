@@ -5,19 +5,35 @@
  * @module
  */
 
+import { onAbort } from "../../base/abort.ts";
+import type { Lease } from "./lead_tasks.ts";
+
 /** How a call has ended. `"failed"` is for a `lead` whose work has thrown. */
 export type CallEnding = "finished" | "cancelled" | "failed";
 
+/** Work of a `whileLeading` that goes on long after its signal has aborted. */
+export interface StuckCall {
+  readonly token: number;
+  /** The signal with which the caller can cancel the call. */
+  readonly cancel: AbortSignal | undefined;
+}
+
+/** The election whose calls are followed. */
+export interface CallsOwner extends Pick<Lease, "token"> {
+  /** Sets whether the member should leave the lead to others. */
+  setUnfit?(isUnfit: boolean): void;
+}
+
 /** The calls of `lead` and `whileLeading` in one election. */
 export class Calls {
-  readonly #owner: { setUnfit?(isUnfit: boolean): void };
+  readonly #owner: CallsOwner;
   #open = 0;
-  #stuck = 0;
+  #stuck: readonly StuckCall[] = [];
   #wasLastCancelled = false;
   /** Whether a call has failed, and the application has shown no use for the lead since. */
   #hasFailed = false;
 
-  constructor(owner: { setUnfit?(isUnfit: boolean): void }) {
+  constructor(owner: CallsOwner) {
     this.#owner = owner;
   }
 
@@ -36,26 +52,34 @@ export class Calls {
     this.#wasLastCancelled = ending === "cancelled";
     // Kept past the end of the other calls, because the failure has aborted their work too.
     this.#hasFailed ||= ending === "failed";
-    this.#review();
+    this.review();
   }
 
   /** Called when the application shows that it has a use for the lead. */
   clearFailure(): void {
     this.#hasFailed = false;
-    this.#review();
+    this.review();
   }
 
-  /**
-   * Called when the work of a `whileLeading` goes on long after its signal has aborted, and with false when it ends.
-   * Meanwhile that call cannot start its work for a new lead, whatever the other calls can do.
-   */
-  setStuck(isStuck: boolean): void {
-    this.#stuck += isStuck ? 1 : -1;
-    this.#review();
+  /** Records stuck work. Returns the function to call if it ends after all. */
+  noteStuck(call: StuckCall): () => void {
+    this.#stuck = [...this.#stuck, call];
+    const callOff = call.cancel && onAbort(call.cancel, () => this.review());
+    this.review();
+    return () => {
+      callOff?.();
+      this.#stuck = this.#stuck.filter((each) => each !== call);
+      this.review();
+    };
   }
 
-  #review(): void {
-    const isIdle = this.#open === 0 && (this.#wasLastCancelled || this.#hasFailed);
-    this.#owner.setUnfit?.(isIdle || this.#stuck > 0);
+  /** Tells the owner whether the member is unfit. Call it when a lead ends. */
+  review(): void {
+    // A stuck call cannot start its work for a new lead, whatever the other calls can do.
+    const isBlocked = this.#stuck.some(({ cancel }) => cancel?.aborted !== true);
+    // A cancelled one has nothing to start. It keeps its own lead, so that no successor runs beside it.
+    const spent = this.#stuck.filter(({ token }) => token !== this.#owner.token()).length;
+    const isIdle = this.#open === spent && (spent > 0 || this.#wasLastCancelled || this.#hasFailed);
+    this.#owner.setUnfit?.(isBlocked || isIdle);
   }
 }

@@ -8,8 +8,10 @@ import type { LeadContext } from "./lead_tasks.ts";
 
 /** Whether this error only says that the work was aborted, as `fetch` and `throwIfAborted` do. */
 export function isAbort(error: unknown, { signal }: LeadContext): boolean {
-  const { name, cause } = Object(error);
-  return name === "AbortError" || (signal.aborted && (error === signal.reason || cause === signal.reason));
+  const { name, code, cause } = Object(error);
+  // axios has its own error for an abort.
+  if (name === "AbortError" || code === "ERR_CANCELED") return true;
+  return signal.reason !== undefined && (error === signal.reason || cause === signal.reason);
 }
 
 /** Whether the work has returned a function or a disposable, which other libraries would call to stop it. */

@@ -6,6 +6,7 @@
  */
 
 import { AbortError, onAbort } from "../../base/abort.ts";
+import { builtin } from "../../base/builtin.ts";
 import type { Clock } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import type { ResignReason } from "../../core/effect.ts";
@@ -46,6 +47,8 @@ interface Task {
 
 /** The tasks of one election whose signals have not aborted. */
 export class LeadTasks {
+  /** Set when the abort of a detached task has reached a listener, and so has probably stopped something. */
+  hasStoppedDetached = false;
   readonly #tasks = new Map<AbortSignal, Task>();
   readonly #lease: Lease;
   readonly #checks: LeaseChecks;
@@ -91,6 +94,7 @@ export class LeadTasks {
 
   /** Aborts one task, unless it has aborted already. */
   abort({ token, signal }: LeadContext, reason: ResignReason): void {
+    if (this.#tasks.get(signal)?.isDetached) this.hasStoppedDetached ||= hasListener(signal);
     this.#remove(signal)?.abort(new AbortError(`Lost the lead (token ${token}): ${reason}`));
   }
 
@@ -120,5 +124,14 @@ export class LeadTasks {
       this.#stopWatching = undefined;
     }
     return task.controller;
+  }
+}
+
+function hasListener(signal: AbortSignal): boolean {
+  try {
+    return builtin("node:events").getEventListeners(signal, "abort").length > 0;
+  } catch {
+    // Node refuses the signals of jsdom.
+    return false;
   }
 }

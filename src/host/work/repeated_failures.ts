@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Log } from "../../base/log/events.ts";
+import type { Fields, Log } from "../../base/log/events.ts";
 import { WarningLimiter, type WarningRules } from "../../base/log/warning_limiter.ts";
 
 /**
@@ -19,9 +19,14 @@ const FAILURE_WARNINGS: WarningRules = { quietPeriod: 120_000, mostAtOnce: 5 };
 export function foldWorkFailures(log: Log, now: () => number): Log {
   const limiter = new WarningLimiter(FAILURE_WARNINGS);
   return (level, event, text, fields) => {
-    const keepsLevel = event !== "work-failed" || limiter.allows(now(), causeOf(fields?.err));
+    const keepsLevel = event !== "work-failed" || limiter.allows(now(), keyOf(fields));
     log(keepsLevel ? level : "debug", event, text, fields);
   };
+}
+
+/** An error of work that was stopping must not hide a later failure with the same cause. */
+function keyOf({ err, isStopping }: Fields = {}): string {
+  return isStopping === true ? `stopping: ${causeOf(err)}` : causeOf(err);
 }
 
 /**

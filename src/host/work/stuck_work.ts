@@ -16,27 +16,23 @@ export interface StuckWatch {
   readonly clock: Clock;
   /** Called when `signal` aborts. Returns the ms that the work may still take. */
   grace(): number;
-  onStuck(): void;
-  /** Called when stuck work ends after all. */
-  onUnstuck(): void;
+  /** May return a function, which is called if the stuck work ends after all. */
+  onStuck(): (() => void) | undefined;
 }
 
 /** Calls `work`, and reports if it outlives its signal by more than the grace period. */
 export async function watchForStuck<Result>(work: () => Result | Promise<Result>, watch: StuckWatch): Promise<Result> {
   const { signal, over, clock } = watch;
-  let isStuck = false;
+  let onUnstuck: (() => void) | undefined;
   const callOffs: (() => void)[] = [];
   callOffs.push(onAbort(signal, () => {
-    const cancel = clock.after(watch.grace(), () => {
-      isStuck = true;
-      watch.onStuck();
-    });
+    const cancel = clock.after(watch.grace(), () => onUnstuck = watch.onStuck());
     callOffs.push(cancel, onAbort(over, cancel));
   }));
   try {
     return await work();
   } finally {
     for (const callOff of callOffs) callOff();
-    if (isStuck) watch.onUnstuck();
+    onUnstuck?.();
   }
 }

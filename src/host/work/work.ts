@@ -12,7 +12,7 @@ import { ClosedError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS, LIMITS } from "../../base/limits.ts";
 import { explainFailure, type FenceHolder, setHolder } from "../holder.ts";
 import { StandAside } from "../stand_aside.ts";
-import { type CallEnding, Calls } from "./calls.ts";
+import { type CallEnding, Calls, type CallsOwner } from "./calls.ts";
 import { isAbort, isCleanUp } from "./clean_up.ts";
 import { type LeadContext, LeadTasks, type Lease, type LeaseChecks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
@@ -27,6 +27,10 @@ const MANY_LEADS = `More than ${LIMITS.returnedLeads} calls of lead() have retur
   "If that work leaves something running, use whileLeading()";
 const RETURNS_CLEAN_UP = "The work of whileLeading() has returned a function or a disposable, but nothing calls it. " +
   'Clean up in signal.addEventListener("abort", ...), and return nothing';
+const NOT_RESTARTED =
+  "This member leads again, but the work that lead() had left running was aborted with the earlier " +
+  "lead, and does not start again. If it should, use whileLeading()";
+const KEEPS_LEAD = "its member keeps the lead meanwhile. A hand-over would let it overlap with the next leader's";
 const STOPS_OTHERS = ". Its other work in this election was stopped too. " +
   "To keep that running, give the failing work a named election: election(name).whileLeading(work)";
 
@@ -57,15 +61,13 @@ export interface WhileLeadingOptions {
 }
 
 /** What the work needs of the member's leadership in one election. */
-export interface Office extends Lease {
+export interface Office extends Lease, CallsOwner {
   /** Describes the leadership with this token to `fence()`, which guards the work's database transactions. */
   holder(token: number): FenceHolder;
   /** Whether the member has begun to give up the lead, so that no new work may begin. */
   isHandingOver?(): boolean;
   /** Resigns. If `aside` is set, the member does not lead again for that many ms. */
   giveAway(reason: "requested" | "failed", aside?: number): Promise<void>;
-  /** Sets whether the member should leave the lead to others, because its work would not run. See `calls.ts`. */
-  setUnfit?(isUnfit: boolean): void;
   /** Whether the application listens for `elected`, and so may do its work there. */
   hearsElected?(): boolean;
 }
@@ -137,12 +139,12 @@ export class Work {
     LEAD.callable("work", work);
     let lead: LeadContext | undefined;
     let ending: CallEnding = "finished";
-    this.calls.enter();
+    this.#enter();
     try {
       let token: number;
       do token = await this.#elected(signal); while (this.#openToken() !== token);
       lead = this.#tasks.begin(token, signal);
-      const result = await this.#run(work, lead, () => false);
+      const result = await this.#run(work, lead);
       if (!this.#tasks.detach(lead)) this.#context.warnOnce(MANY_LEADS);
       return result;
     } catch (error) {
@@ -170,7 +172,7 @@ export class Work {
     const { signal } = options;
     const standAside = readBackoff(this.#context.clock, options.backoff);
     const { over } = this.#context;
-    this.calls.enter();
+    this.#enter();
     const onEnd = onBegin?.();
     try {
       for (;;) {
@@ -187,6 +189,12 @@ export class Work {
     }
   }
 
+  #enter(): void {
+    // The new call may be the application's way to start stopped work again.
+    this.#tasks.hasStoppedDetached = false;
+    this.calls.enter();
+  }
+
   /** Returns the token if work may begin under it. */
   #openToken(): number | null {
     return this.#office.isHandingOver?.() === true ? null : this.#office.token();
@@ -197,6 +205,9 @@ export class Work {
     const { settle = 0 } = this.#context;
     if (settle > 0) this.#settles = { token, at: this.#context.clock.now() + settle };
     this.#isInOffice = true;
+    // With quorum "none", a leader can get a new token without a report that its earlier lead has ended.
+    if (this.#office.token() === token) this.#tasks.end("lease-expired", token);
+    if (this.#tasks.hasStoppedDetached) this.#context.warnOnce(NOT_RESTARTED);
     this.wake();
   }
 
@@ -218,6 +229,7 @@ export class Work {
   end(reason: ResignReason, spared?: number): void {
     this.#isInOffice = false;
     this.#tasks.end(reason, spared);
+    this.calls.review();
     this.wake();
   }
 
@@ -244,16 +256,16 @@ export class Work {
     const startedAt = clock.now();
     const lead = this.#tasks.begin(token, signal);
     const holds = (): boolean => !lead.signal.aborted && this.#office.token() === token;
-    // Cancelled work keeps its lead until it has ended, whereas an unfit member would hand that lead over.
-    const isUnfitIfStuck = (): boolean => signal?.aborted !== true || this.#office.token() !== token;
+    const onStuck = (): () => void => this.calls.noteStuck({ token, cancel: signal });
     try {
-      if (isCleanUp(await this.#run(work, lead, isUnfitIfStuck))) warnOnce(RETURNS_CLEAN_UP);
+      if (isCleanUp(await this.#run(work, lead, onStuck))) warnOnce(RETURNS_CLEAN_UP);
       standAside.reset();
     } catch (err) {
       if (holds()) return await this.#fail(token, err, standAside, startedAt);
       if (!isAbort(err, lead)) {
         log("warn", "work-failed", `The work of the leader (token ${token}) threw while it was stopping`, {
           token,
+          isStopping: true,
           err,
         });
       }
@@ -276,9 +288,19 @@ export class Work {
     return this.#office.giveAway("failed", ms);
   }
 
-  /** Calls the work. If it gets stuck, `isUnfitIfStuck` tells whether the member should leave the lead to others. */
-  async #run<Result>(work: LeadWork<Result>, lead: LeadContext, isUnfitIfStuck: () => boolean): Promise<Result> {
-    const { running } = this.#context;
+  /** Calls the work, and warns if it gets stuck. */
+  async #run<Result>(work: LeadWork<Result>, lead: LeadContext, onStuck?: StuckWatch["onStuck"]): Promise<Result> {
+    const { running, clock, over, period, patience = 0 } = this.#context;
+    const watch: StuckWatch = {
+      signal: lead.signal,
+      over,
+      clock,
+      grace: () => Math.max(patience, period),
+      onStuck: () => {
+        this.#reportStuck(lead);
+        return onStuck?.();
+      },
+    };
     const holder = this.#office.holder(lead.token);
     setHolder(lead.signal, holder);
     this.calls.clearFailure();
@@ -286,8 +308,7 @@ export class Work {
     // The work gets a copy, which it may change.
     const call = (): Result | Promise<Result> => work({ ...lead });
     try {
-      const result = running?.run(() => watchForStuck(call, this.#stuckWatch(lead, isUnfitIfStuck)), lead.signal) ??
-        call();
+      const result = running === undefined ? call() : running.run(() => watchForStuck(call, watch), lead.signal);
       if (result instanceof Promise) result.catch((error) => explainFailure(holder, error)).catch(() => {});
       return await result;
     } finally {
@@ -295,30 +316,11 @@ export class Work {
     }
   }
 
-  #stuckWatch(lead: LeadContext, isUnfitIfStuck: () => boolean): StuckWatch {
-    const { clock, over, period, patience = 0 } = this.#context;
-    let isUnfit = false;
-    return {
-      signal: lead.signal,
-      over,
-      clock,
-      grace: () => Math.max(patience, period),
-      onStuck: () => {
-        this.#reportStuck(lead);
-        isUnfit = isUnfitIfStuck();
-        if (isUnfit) this.calls.setStuck(true);
-      },
-      onUnstuck: () => {
-        if (isUnfit) this.calls.setStuck(false);
-      },
-    };
-  }
-
   #reportStuck({ token, signal }: LeadContext): void {
     const { clock, running } = this.#context;
     if (this.#office.token() !== token) return running?.reportStuck(signal);
     this.#cancelWarnings ??= new WarningLimiter(EVERY_TEN_MINUTES);
-    if (this.#cancelWarnings.allows(clock.now())) running?.reportStuck(signal, "this member keeps the lead meanwhile");
+    if (this.#cancelWarnings.allows(clock.now())) running?.reportStuck(signal, KEEPS_LEAD);
   }
 
   /** Hands this lead over, which aborts all work. If it has ended already, aborts only this work. */

@@ -204,7 +204,7 @@ export class Job {
    */
   async watch(signal: AbortSignal, work: () => unknown, graceMs: () => number): Promise<void> {
     const { clock, over } = this.host;
-    const onStuck = (): void => {
+    const onStuck = (): (() => void) | undefined => {
       if (this.isEnding()) return;
       this.warn(
         "work-stuck",
@@ -212,12 +212,12 @@ export class Job {
         this.current?.fields,
       );
       this.setObstacle(signal, true);
+      return () => this.setObstacle(signal, false);
     };
-    const onUnstuck = (): void => this.setObstacle(signal, false);
     this.shared.throttle.leave(this);
     this.#working += 1;
     try {
-      await watchForStuck(work, { signal, over, clock, grace: graceMs, onStuck, onUnstuck });
+      await watchForStuck(work, { signal, over, clock, grace: graceMs, onStuck });
     } finally {
       this.#working -= 1;
     }

@@ -241,9 +241,11 @@ class Run {
     const { store, client, host: { over } } = this.#job;
     this.#outcome = record;
     const hadLease = this.runLease.remaining() > 0;
-    await this.runLease.end();
-    // The first attempt comes before the abort, because an abort listener may end the process.
-    const write = (): Promise<boolean> => store.amend(record, over).finally(() => this.abortIfFailed());
+    // Failed work is aborted after the first attempt, because an abort listener may end the process. But a store that
+    // hangs must not keep that work going beside its successor.
+    const abort = this.#hasFailed ? (): void => this.abortIfFailed() : undefined;
+    await this.runLease.end(abort);
+    const write = (): Promise<boolean> => store.amend(record, over).finally(abort);
     const isStored = await client.persist(over, write).catch((error) => {
       if (over.aborted) {
         this.#job.warn(

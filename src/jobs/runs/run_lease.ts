@@ -94,6 +94,7 @@ export class RunLease {
   /** When the timer is due, in monotonic ms. */
   #reviewsAt = Infinity;
   #cancelTimer: (() => void) | undefined;
+  #onExpiry: (() => void) | undefined;
 
   constructor(job: RunLeaseOwner, handle: ElectionHandle, token: number | null) {
     this.#job = job;
@@ -179,11 +180,24 @@ export class RunLease {
     this.abort(reason);
   }
 
-  /** Renews nothing any more. Resolves once no write is in flight. */
-  async end(): Promise<void> {
+  /**
+   * Renews nothing any more. Resolves once no write is in flight. `onExpiry` is called when both leases have run out,
+   * unless `end` is called again before that.
+   */
+  async end(onExpiry?: () => void): Promise<void> {
     this.#state = "over";
-    this.#cancelTimer?.();
+    this.#onExpiry = onExpiry;
+    this.#awaitExpiry();
     await this.#writing;
+  }
+
+  #awaitExpiry(): void {
+    this.#cancelTimer?.();
+    if (this.#onExpiry === undefined) return;
+    const { clock, waits } = this.#job.host;
+    const left = Math.max(this.#leftOfLead(), this.#leftOfLease());
+    if (left <= 0) this.#onExpiry();
+    else this.#cancelTimer = clock.after(Math.max(1, waits.pollDelay(left)), () => this.#awaitExpiry());
   }
 
   /**
@@ -191,7 +205,8 @@ export class RunLease {
    * ends.
    */
   review(): void {
-    if (this.#state !== "held") return;
+    if (this.#state === "claiming") return;
+    if (this.#state === "over") return this.#awaitExpiry();
     const { clock, waits } = this.#job.host;
     this.#cancelTimer?.();
     if (this.#leftOfLease() > 0) this.#lead = this.#handle.token;
