@@ -9,6 +9,7 @@ import { Democracy } from "../api/democracy.ts";
 import { describe } from "../base/errors.ts";
 import { checkMessageName } from "../base/message_name.ts";
 import { DEFAULTS } from "../base/limits.ts";
+import { REAL_TIMERS } from "../base/real_timers.ts";
 import type { NamedElection } from "../api/named_election.ts";
 import type { Options } from "../options/options.ts";
 import type { ElectionOptions } from "../options/election_options.ts";
@@ -21,7 +22,7 @@ import { localPorts } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import type { WitnessInfo } from "../ipc/quorum.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
-import { FakeLoop, REAL_TIMERS, STOPPED_CLOCK } from "./fake_loop.ts";
+import { FakeLoop, STOPPED_CLOCK } from "./fake_loop.ts";
 import { readWitnessChanges } from "./fake_witness.ts";
 import { fakeJobs } from "./fake_jobs.ts";
 import { type AdvanceOptions, checkAdvance } from "./advance.ts";
@@ -124,6 +125,7 @@ export class FakeDemocracy extends Democracy {
     super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...given, peers: [], settle: 0 }, {
       clock: STOPPED_CLOCK,
       scope: randomBoot(),
+      // Work that ignores its signal must not block a hand-over for ever.
       timers: REAL_TIMERS,
       onWork: (work, signal) => clock.track(work, signal),
       start: () => ({

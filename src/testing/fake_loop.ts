@@ -6,7 +6,6 @@
  * @module
  */
 
-import { clearTimeout, setTimeout } from "node:timers";
 import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "../base/clock.ts";
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
@@ -25,17 +24,6 @@ import { randomBoot } from "../ipc/random_boot.ts";
 
 /** A clock on which time stands still and timers never fire, so a lease never expires and no timer outlives a test. */
 export const STOPPED_CLOCK: Clock = { now: () => 0, wall: () => 0, after: () => () => {}, jitter: () => 0 };
-
-/**
- * Real timers for the wait at a hand-over, so that work that ignores its signal cannot block the hand-over for ever.
- * They are imported from `node:timers`, so a test that fakes the global timers does not stop them.
- */
-export const REAL_TIMERS: Pick<Clock, "after"> = {
-  after(ms, run): () => void {
-    const timer = setTimeout(run, ms);
-    return () => clearTimeout(timer);
-  },
-};
 
 /** The name of an election; `undefined` is the default one. */
 type Name = string | undefined;

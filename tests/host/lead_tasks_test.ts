@@ -1,5 +1,6 @@
 import { assertEquals, assertInstanceOf, assertStrictEquals } from "@std/assert";
 import { getEventListeners } from "node:events";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
 
 function leading() {
@@ -47,4 +48,14 @@ Deno.test("all tasks share one timer, and leave no timer or listener behind", ()
   assertEquals(timers.size, 1);
   tasks.end("closed");
   assertEquals([tasks.size, timers.size, getEventListeners(signal, "abort")], [0, 0, []]);
+});
+
+Deno.test("the poll of a real lease stays off an application's fake timers", () => {
+  const tasks = new LeadTasks({ token: () => 7, remaining: () => 1000 }, { clock: SYSTEM_CLOCK, period: 10 });
+  const [real, faked] = [setTimeout, []];
+  globalThis.setTimeout = (_, ms) => faked.push(ms);
+  tasks.begin(7);
+  globalThis.setTimeout = real;
+  tasks.end("closed");
+  assertEquals(faked, []);
 });

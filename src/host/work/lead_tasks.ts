@@ -7,8 +7,9 @@
 
 import { AbortError, onAbort } from "../../base/abort.ts";
 import { builtin } from "../../base/builtin.ts";
-import type { Clock } from "../../base/clock.ts";
+import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
+import { REAL_TIMERS } from "../../base/real_timers.ts";
 import type { ResignReason } from "../../core/effect.ts";
 
 /** The context passed to a leader's work. */
@@ -106,7 +107,9 @@ export class LeadTasks {
   /** Polls the lease while there are tasks, because the worker may hang and never report that it has run out. */
   #watch(): void {
     const { clock, period } = this.#checks;
-    this.#stopWatching ??= clock.after(Math.max(period, this.#lease.remaining()), () => {
+    // A test's fake timers do not age the lease, so its `runAllTimers()` would repeat this poll without end.
+    const timers = clock === SYSTEM_CLOCK ? REAL_TIMERS : clock;
+    this.#stopWatching ??= timers.after(Math.max(period, this.#lease.remaining()), () => {
       this.#stopWatching = undefined;
       this.end("lease-expired", this.#lease.token());
       if (this.size > 0) this.#watch();

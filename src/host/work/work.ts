@@ -27,9 +27,8 @@ const MANY_LEADS = `More than ${LIMITS.returnedLeads} calls of lead() have retur
   "If that work leaves something running, use whileLeading()";
 const RETURNS_CLEAN_UP = "The work of whileLeading() has returned a function or a disposable, but nothing calls it. " +
   'Clean up in signal.addEventListener("abort", ...), and return nothing';
-const NOT_RESTARTED =
-  "This member leads again, but the work that lead() had left running was aborted with the earlier " +
-  "lead, and does not start again. If it should, use whileLeading()";
+const NOT_RESTARTED = "This member leads again. If its earlier lead() left work running, that work was aborted and " +
+  "does not start again. Use whileLeading() for work that should run under every lead";
 const KEEPS_LEAD = "its member keeps the lead meanwhile. A hand-over would let it overlap with the next leader's";
 const STOPS_OTHERS = ". Its other work in this election was stopped too. " +
   "To keep that running, give the failing work a named election: election(name).whileLeading(work)";

@@ -1,0 +1,16 @@
+/**
+ * Timers that an application's test does not fake.
+ *
+ * @module
+ */
+
+import { clearTimeout, setTimeout } from "node:timers";
+import type { Clock } from "./clock.ts";
+
+/** They are imported from `node:timers`, so a test that fakes the global timers neither stops nor runs them. */
+export const REAL_TIMERS: Pick<Clock, "after"> = {
+  after(ms, run): () => void {
+    const timer = setTimeout(run, ms);
+    return () => clearTimeout(timer);
+  },
+};
