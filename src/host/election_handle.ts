@@ -136,7 +136,7 @@ export class ElectionHandle {
   #handOvers = 0;
   /** The resignation to send to the loop once the work has ended. Further requests until then are merged into it. */
   #resignation: Resignation | undefined;
-  /** A resignation whose successor the loop is checking. */
+  /** The application's `resign({ to })`, while the loop checks its successor. */
   #unchecked: Resignation | undefined;
   /**
    * The member to which the loop wanted to move the lead during a job's run. `relocateIfAsked` acts on it afterwards.
@@ -292,7 +292,7 @@ export class ElectionHandle {
       if (to !== undefined) {
         // Abort nothing until the loop confirms that the successor can lead.
         const isCheck = this.hasWork;
-        if (isCheck) this.#unchecked = resignation;
+        if (isCheck && reason !== "outweighed") this.#unchecked = resignation;
         const obstacle = await this.#ask({ isCheck, ...resignation });
         if (this.#unchecked === resignation) this.#unchecked = undefined;
         if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);

@@ -6,7 +6,7 @@ import { Roster } from "../../src/host/roster.ts";
 import { LeaseView, SharedLeases } from "../../src/ipc/lease_view.ts";
 
 /** A handle whose shared view shows `shown.term`, whatever has been reported. */
-function handleWith(shown: { term: number }, settle = 0): ElectionHandle {
+function handleWith(shown: { term: number }, settle = 0, post = (_) => {}): ElectionHandle {
   const ignore = (): void => {};
   const view = Object.assign(new LeaseView(new SharedLeases()), { term: () => shown.term });
   return new ElectionHandle({ election: undefined, settle }, view, new EventTarget(), {
@@ -17,7 +17,7 @@ function handleWith(shown: { term: number }, settle = 0): ElectionHandle {
     period: 1000,
     clock: SYSTEM_CLOCK,
     isLeaving: () => false,
-    post: ignore,
+    post,
     log: ignore,
   });
 }
@@ -42,4 +42,16 @@ Deno.test("handle: with settle, work begins under a token that was raised in off
   const led = handle.work.lead(({ token }) => token);
   handle.follow({ id: "a", source: "127.0.0.1:1", token: 2 });
   assertEquals(await led, 2, "work should run under the raised token");
+});
+
+Deno.test("handle: a resignation replaces a rebalancing whose successor is still being checked", async () => {
+  const posted = [];
+  const handle = handleWith({ term: 1 }, 0, (command) => posted.push(command));
+  await handle.work.lead(() => {});
+  handle.relocate("b");
+  void handle.giveAway({ reason: "failed", aside: 5000 });
+  assertEquals(posted.filter(({ isCheck }) => !isCheck).map(({ reason, aside }) => [reason, aside]), [[
+    "failed",
+    5000,
+  ]]);
 });

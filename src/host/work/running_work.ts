@@ -132,8 +132,8 @@ export class RunningWork {
   }
 
   /**
-   * Warns that the work with this signal has outlasted `patience`, with a `consequence` that follows "and". Does nothing
-   * if a hand-over has said so, or is about to.
+   * Warns that the work with this signal has outlasted `patience`, with a `consequence` that follows "and". Does
+   * nothing if a hand-over has said so, or is about to.
    */
   reportStuck(signal: AbortSignal, consequence: string = MAY_OVERLAP): void {
     const task = [...this.#tasks].find((each) => each.signal === signal);
