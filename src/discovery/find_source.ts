@@ -1,5 +1,5 @@
 /**
- * Finds the member's own address when `source` is a host name, or is left out.
+ * Finds the member's own address when `source` is a host name or a wildcard, or is left out.
  *
  * @module
  */
@@ -27,6 +27,8 @@ export interface SourceSearch {
   readonly name: Address | undefined;
   /** The distinct entries of `peers`; undefined if it is a discovery, or left out. */
   readonly peers: readonly Address[] | undefined;
+  /** The port of a wildcard in `source`. Only an entry of `peers` with that port can be this member. */
+  readonly port?: number;
 }
 
 /** The network queries that the search needs. */
@@ -95,7 +97,8 @@ export async function findSource(search: SourceSearch, options: FindOptions): Pr
       return found;
     }
     if (!found.mayPass || performance.now() >= deadline) {
-      throw new SourceError(`Cannot join: ${found.text}. Set "source" to this member's ip:port`);
+      const remedy = search.port === undefined ? "" : ', and list that in "peers". Behind NAT, set "advertise" instead';
+      throw new SourceError(`Cannot join: ${found.text}. Set "source" to this member's ip:port${remedy}`);
     }
     const text = `Cannot join yet: ${found.text}. Trying again for ${searchTime / 1000} s`;
     trouble.fail(performance.now(), { text, isError: false });
@@ -105,7 +108,7 @@ export async function findSource(search: SourceSearch, options: FindOptions): Pr
 }
 
 async function searchOnce(
-  { name, peers }: SourceSearch,
+  { name, peers, port }: SourceSearch,
   signal: AbortSignal,
   network: LocalNetwork,
 ): Promise<string | Miss> {
@@ -120,10 +123,12 @@ async function searchOnce(
     }
     return compared;
   };
-  const candidates = await compareAll(name === undefined ? peers : [name]);
+  const entries = name === undefined ? peers?.filter((peer) => port === undefined || peer.port === port) : [name];
+  const candidates = await compareAll(entries);
   const matches = candidates.filter(({ own }) => own !== undefined);
   if (matches.length !== 1) {
-    const count = matches.length === 0 ? 'none of "peers" is' : `${matches.length} of "peers" are`;
+    const those = port === undefined ? '"peers"' : `"peers" with port ${port}`;
+    const count = matches.length === 0 ? `none of ${those} is` : `${matches.length} of ${those} are`;
     const text = missText(`${name === undefined ? count : '"source" is not'} this machine`, candidates, hosts);
     // Retry even if every name resolves, since DNS may still give the address of the container that this one replaces.
     const hasNames = candidates.some(({ entry }) => entry.kind === "name");
@@ -134,7 +139,8 @@ async function searchOnce(
   if (entry.kind !== "name" || isLocalhost(entry.host) || !isLoopback(own.host)) return formatAddress(own);
   // The name resolves to a loopback address, which other machines cannot reach. Debian maps a machine's own name to
   // 127.0.1.1. If any peer is remote, use the local address of the route to that peer instead.
-  const remote = (name === undefined ? candidates : await compareAll(peers)).filter(({ own }) => own === undefined);
+  const all = name === undefined && port === undefined ? candidates : await compareAll(peers);
+  const remote = all.filter(({ own }) => own === undefined);
   if (peers !== undefined && remote.length === 0) return formatAddress(own);
   for (const target of remote.flatMap(({ addresses }) => addresses)) {
     const host = await network.routeFrom(target);

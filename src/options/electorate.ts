@@ -43,6 +43,7 @@ type AddressOptions = { readonly [Name in "source" | "advertise" | "peers"]?: un
 export function readOwnAddresses(options: AddressOptions): OwnAddresses {
   if (options.source === undefined) return amongPeers(options);
   const source = parseAddress(options.source, { label: "source", portZero: true });
+  if (isWildcard(source) && options.advertise === undefined) return byPort(source, options);
   if (source.kind !== "name") return withAdvertise(parseIp(options.source, "source"), options);
   return { ...withAdvertise(source, options), search: { name: source, peers: distinctPeers(options.peers) } };
 }
@@ -59,21 +60,32 @@ function amongPeers(options: AddressOptions): OwnAddresses {
   return { source, advertise: source, search: { name: undefined, peers } };
 }
 
+/** Peers cannot send to a wildcard. So the member uses its own entry of `peers`, which has the wildcard's port. */
+function byPort(wildcard: Address, options: AddressOptions): OwnAddresses {
+  const { port } = wildcard;
+  const peers = isDiscovery(options.peers) ? [] : readPeers("peers", options.peers, wildcard);
+  const families = new Set(peers.filter(isIp).map(({ kind }) => kind));
+  const refuse = (rest: string): TypeError =>
+    new TypeError(
+      `Cannot join: "advertise" must be set to the address that others reach this member at, because "source" ` +
+        `(${formatAddress(wildcard)}) is a wildcard, which peers cannot send to${rest}`,
+    );
+  if (peers.length === 0 || port === 0) throw refuse("");
+  if (families.size > 1) throw refuse(', and "peers" has both IPv4 and IPv6 addresses');
+  if (!peers.some((peer) => peer.port === port)) {
+    throw refuse(`, and no entry of "peers" has port ${port}; or add this member's address to "peers"`);
+  }
+  const own = amongPeers(options);
+  return { ...own, search: { ...own.search!, port } };
+}
+
 function distinctPeers(value: unknown): Address[] | undefined {
   if (isDiscovery(value)) return undefined;
   return [...new Map(readPeers("peers", value).map((peer) => [formatAddress(peer), peer])).values()];
 }
 
 function withAdvertise(source: Address, options: AddressOptions): OwnAddresses {
-  if (options.advertise === undefined) {
-    if (isWildcard(source)) {
-      throw new TypeError(
-        `Cannot join: "advertise" must be set to the address that others reach this member at, because "source" ` +
-          `(${formatAddress(source)}) is a wildcard, which peers cannot send to`,
-      );
-    }
-    return { source, advertise: source };
-  }
+  if (options.advertise === undefined) return { source, advertise: source };
   const advertise = parseIp(options.advertise, "advertise");
   const text = formatAddress(advertise);
   if (isWildcard(advertise)) {
@@ -280,6 +292,11 @@ function readPeers(option: "peers" | "voters", value: unknown, source?: Address)
   return Array.from(value, (peer: unknown, index) => {
     const label = `${option}[${index}]`;
     const address = parseAddress(peer, { label });
+    if (isWildcard(address)) {
+      const loopback = `${address.kind === "ipv6" ? "[::1]" : "127.0.0.1"}:${address.port}`;
+      const must = `the address of one machine, not a wildcard (if all members run on this machine, write ${loopback})`;
+      throw JOIN.wrongType(label, must, peer);
+    }
     if (!isUnicast(address)) throw JOIN.wrongType(label, "the address of one machine, not a wildcard or group", peer);
     if (source !== undefined && !reaches(source, address)) {
       throw JOIN.wrongType(label, `${family(source)} like "source" (${formatAddress(source)})`, peer);

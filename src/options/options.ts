@@ -35,7 +35,8 @@ import type { Witness } from "../host/witness.ts";
 export interface Options {
   /**
    * The address to bind, which is also the default for `advertise`: `10.0.0.7:12345`, or `[fd00::7]:12345` for IPv6.
-   * Port 0 lets the system choose one. A host name is resolved once, at the start.
+   * Port 0 lets the system choose one. A host name is resolved once, at the start. Without `advertise`, a wildcard such
+   * as `0.0.0.0:12345` stands for the one entry of `peers` that is this machine and has that port.
    *
    * @default The one entry of `peers` that is this machine. If none or several are, `ready` rejects with a SourceError.
    * With a `witness` and no `peers`, this machine's private address and port 12345, or a free port if that is in use.
@@ -88,7 +89,8 @@ export interface Options {
    */
   voters?: readonly string[];
   /**
-   * The address advertised to peers. Required if `source` is a wildcard. Port 0 means the bound port.
+   * The address advertised to peers. Required if `source` is a wildcard and `peers` does not list this machine. Port 0
+   * means the bound port.
    *
    * @default `source`
    */

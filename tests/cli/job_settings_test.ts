@@ -133,3 +133,8 @@ Deno.test("a small time limit without a unit, and a long timeout in its place, g
   }, { timeout: "1m", job: undefined }];
   assertEquals(harmless.flatMap(warningsFor), []);
 });
+
+Deno.test("a wildcard in --source is not taken for a second machine", async () => {
+  const flags = { job: "a", store: "local:a", source: "0.0.0.0:1", peers: "10.0.0.7:1,10.0.0.7:2,10.0.0.7:3" };
+  await openJobStore(read(flags), {});
+});

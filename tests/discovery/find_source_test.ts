@@ -56,6 +56,24 @@ Deno.test("source: it is found however names resolve", async () => {
   assertEquals(await sourceOn(own, { peers: ["[fd00::1]:7", "[fd00::2]:7", "[fd00::2]:7"] }), "[fd00::2]:7");
 });
 
+Deno.test("source: a wildcard stands for this machine's entry with that port", async () => {
+  const shared = ["alpha:7", "beta:7", "beta:8"];
+  const cases = [
+    ["0.0.0.0:7", shared, "10.0.0.2:7"],
+    ["0.0.0.0:8", shared, "10.0.0.2:8"],
+    ["[::]:8", shared, "10.0.0.2:8"],
+    ["[::]:7", ["[fd00::1]:7", "[fd00::2]:7", "[fd00::2]:8"], "[fd00::2]:7"],
+    ["0.0.0.0:8", ["127.0.0.1:7", "127.0.0.1:8", "127.0.0.1:9"], "127.0.0.1:8"],
+  ];
+  for (const [source, peers, found] of cases) {
+    assertEquals(await sourceOn(["10.0.0.2", "fd00::2"], { source, peers }), found);
+    assertEquals(resolveOptions({ source, peers }).settings.clusterSize, 3, "this member is not counted twice");
+  }
+  const debian = { ...NAMES, beta: ["127.0.1.1"] };
+  const found = await sourceOn(NAMES.beta, { source: "0.0.0.0:8", peers: shared }, debian);
+  assertEquals(found, "10.0.0.2:8", "a peer with another port shows the route");
+});
+
 Deno.test("source: none or several matches are an error that lists what was compared", async () => {
   const cases: [() => Promise<string>, string][] = [
     [
@@ -65,6 +83,14 @@ Deno.test("source: none or several matches are an error that lists what was comp
     [
       () => sourceOn(NAMES.alpha, { peers: ["alpha:7", "10.0.0.1:8"] }),
       '2 of "peers" are this machine. Compared alpha:7 (10.0.0.1, this machine), 10.0.0.1:8 (this machine)',
+    ],
+    [
+      () => sourceOn(NAMES.alpha, { source: "0.0.0.0:8", peers: ["alpha:7", "beta:8"] }),
+      'none of "peers" with port 8 is this machine. Compared beta:8 (10.0.0.2) with',
+    ],
+    [
+      () => sourceOn([], { source: "0.0.0.0:7", peers: ["127.0.0.1:7", "127.0.0.2:7"] }),
+      '2 of "peers" with port 7 are this machine',
     ],
     [() => sourceOn(NAMES.alpha, { peers, source: "beta:7" }), '"source" is not this machine'],
     [() => sourceOn(NAMES.alpha, { peers }, { alpha: ["127.0.1.1"] }), "alpha is a loopback address here"],

@@ -208,7 +208,23 @@ Deno.test("invalid local addresses are refused", () => {
       TypeError,
       '"source" must be the address of one machine, not a multicast or broadcast address, got "224.0.0.1:80"',
     ],
-    [{ source: "0.0.0.0:80" }, TypeError, wildcard("0.0.0.0:80")],
+    [{ source: "0.0.0.0:80", peers: [] }, TypeError, wildcard("0.0.0.0:80")],
+    [{ source: "0.0.0.0:80", peers: DISCOVERY, clusterSize: 3 }, TypeError, wildcard("0.0.0.0:80")],
+    [
+      { source: "0.0.0.0:80" },
+      TypeError,
+      `${wildcard("0.0.0.0:80")}, and no entry of "peers" has port 80; or add this member's address to "peers"`,
+    ],
+    [
+      { source: "[::]:1", peers: ["10.0.0.7:1", "[fd00::8]:1"] },
+      TypeError,
+      `${wildcard("[::]:1")}, and "peers" has both IPv4 and IPv6 addresses`,
+    ],
+    [
+      { source: "0.0.0.0:1", peers: ["[::1]:1"] },
+      TypeError,
+      '"peers[0]" must be IPv4 like "source" (0.0.0.0:1), got "[::1]:1"',
+    ],
     [{ source: "[::]:0" }, TypeError, wildcard("[::]:0")],
     [{ advertise: null }, TypeError, `"advertise" ${like}, got null`],
     [{ advertise: "web-0:1" }, TypeError, `"advertise" ${notName}, got "web-0:1"`],
@@ -247,7 +263,7 @@ Deno.test("invalid peers are refused", () => {
     [
       { peers: ["0.0.0.0:1"] },
       TypeError,
-      '"peers[0]" must be the address of one machine, not a wildcard or group, got "0.0.0.0:1"',
+      '"peers[0]" must be the address of one machine, not a wildcard (if all members run on this machine, write 127.0.0.1:1), got "0.0.0.0:1"',
     ],
     [{ peers: ["[::1]:1"] }, TypeError, '"peers[0]" must be IPv4 like "source" (10.0.0.7:12345), got "[::1]:1"'],
     [

@@ -217,7 +217,7 @@ Deno.test("invalid voters are refused", () => {
     [
       { peers, voters: ["0.0.0.0:1"] },
       TypeError,
-      '"voters[0]" must be the address of one machine, not a wildcard or group, got "0.0.0.0:1"',
+      '"voters[0]" must be the address of one machine, not a wildcard (if all members run on this machine, write 127.0.0.1:1), got "0.0.0.0:1"',
     ],
     [
       { peers, voters: ["[::1]:1"] },

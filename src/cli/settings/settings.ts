@@ -75,7 +75,7 @@ export const MEMBER_SETTINGS = [
   {
     name: "advertise",
     value: "<address>",
-    help: "address that other members use; required if the source is a wildcard",
+    help: "address that other members use, as behind NAT; default: the source",
   },
   {
     name: "id",

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { parseAddress } from "../../base/address.ts";
+import { isWildcard, parseAddress } from "../../base/address.ts";
 import type { Witness } from "../../host/witness.ts";
 import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
 import type { Environment, Values } from "../settings/settings.ts";
@@ -67,7 +67,9 @@ function refuseSeveralMachines({ peers, source, advertise = source, witness, wit
   const isFound = peers === undefined && Boolean(witness) && Object(witness).kind !== "local";
   const isListed = !isFound && !listed.some((peer) => peer.startsWith("dns:"));
   const addresses = isListed ? [...listed, ...advertise === undefined ? [] : [advertise]] : [];
-  const hosts = addresses.map((address) => parseAddress(address, { label: "address", portZero: true }).host);
+  // A wildcard in `source` stands for one of the peers, so it is not a further machine.
+  const hosts = addresses.map((address) => parseAddress(address, { label: "address", portZero: true }))
+    .filter((address) => !isWildcard(address)).map(({ host }) => host);
   const others = new Set(hosts.filter((host) => !/^(?:127\.[\d.]+|::1|localhost)$/u.test(host)));
   if (isListed && others.size <= 1) return;
   throw new UsageError(
