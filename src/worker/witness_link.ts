@@ -33,6 +33,10 @@ export class WitnessLink {
   #known: WitnessRecord | undefined;
   /** When the request behind `#known` was sent, in monotonic ms. Answers can overtake each other. */
   #readAt = -Infinity;
+  /** When the latest request was sent, in monotonic ms. */
+  #askedAt = -Infinity;
+  /** What `#askedAt` was when an answer first showed the lineage of `#known`. */
+  #askedBeforeKnown = -Infinity;
   #readFailure: Failure | undefined;
   #writeFailure: Failure | undefined;
 
@@ -76,6 +80,7 @@ export class WitnessLink {
 
   /** Returns the call that carries out an effect. */
   callFor({ ticket, swap }: Extract<Effect, { kind: "witness" }>): WitnessCall {
+    this.#askedAt = ticket.sentAt.now;
     if (swap === undefined) return { ticket };
     const key = this.#keyring.stored;
     const textOf = (record: WitnessRecord): string =>
@@ -120,11 +125,16 @@ export class WitnessLink {
    */
   #follow(record: WitnessRecord | null, { sentAt }: Ticket): void {
     if (sentAt.now < this.#readAt) return;
-    this.#readAt = sentAt.now;
     const known = this.#known;
-    if (known !== undefined && record?.lineage !== known.lineage && (record?.version ?? 0) <= known.version) {
+    const isOther = record?.lineage !== known?.lineage;
+    if (known !== undefined && isOther && (record?.version ?? 0) <= known.version) {
+      // A request that was already under way when the record was first seen may have reached the store before the
+      // record was created. Only a later request can show a loss.
+      if (sentAt.now <= this.#askedBeforeKnown) return;
       this.#onLost();
     }
+    if (isOther) this.#askedBeforeKnown = this.#askedAt;
+    this.#readAt = sentAt.now;
     this.#known = record?.sets.length ? record : undefined;
   }
 

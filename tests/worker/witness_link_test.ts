@@ -16,3 +16,19 @@ Deno.test("the late answer to an earlier write is not taken for a swap that has 
   link.take({ ticket: second.ticket, text: first.swap.next }, () => {});
   assertMatch(link.failure.error, /unchanged/u);
 });
+
+Deno.test("a record counts as lost only if a request that was sent after its first sight finds none", () => {
+  const text = Deno.readTextFileSync(new URL("../wire/witness_record_1.txt", import.meta.url));
+  let losses = 0;
+  const link = new WitnessLink("c", { takeStored() {} }, () => losses++);
+  const read = (now) => link.callFor({ ticket: { isWrite: false, sentAt: { now } } });
+  const answer = ({ ticket }, text) => link.take({ ticket, text }, () => {});
+  const [slow, overtaking] = [read(1), read(2)];
+  answer(slow, text);
+  answer(overtaking, undefined);
+  assertEquals(losses, 0);
+  const [before, after] = [read(3), read(4)];
+  answer(before, text);
+  answer(after, undefined);
+  assertEquals(losses, 1, "these two overlap as well, but the record existed before both");
+});
