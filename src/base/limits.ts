@@ -243,3 +243,9 @@ export const LIMITS = {
   /** DNS lookups: the timeout of the first try, the number of tries and the overall timeout. */
   lookUps: { timeout: 2000, tries: 2, altogether: 5000 },
 } as const;
+
+/**
+ * The cluster size that a pod assumes until its Service gives the number of replicas. It is so large that no quorum is
+ * reached.
+ */
+export const UNTOLD_SIZE: number = BOUNDS.maxClusterSize;

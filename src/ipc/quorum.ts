@@ -104,7 +104,7 @@ export interface WitnessInfo {
 
 /** Whether a leader can be elected, and if not, why. */
 export interface QuorumInfo {
-  /** The number of votes required, or `null` until the voters are known. */
+  /** The number of votes required, or `null` until the number of voters is known. */
   readonly needed: number | null;
   /** The number of reachable voters, including this member if it votes. */
   readonly reachable: number;
@@ -122,6 +122,8 @@ export interface QuorumReport extends Omit<QuorumInfo, "why"> {
   readonly isQuorum: boolean;
   /** The number of voters, or `null` until it is known. */
   readonly size: number | null;
+  /** Whether discovery has listed the members, but nothing has said how many voters there are. */
+  readonly lacksSize?: boolean;
   /** The number of live, eligible members. */
   readonly candidates: number;
   /** Whether nobody leads because the voters' answers arrive too late to give a lease. */
@@ -159,11 +161,15 @@ const NAMED = 10;
 const LATE_TEXT = "Nobody leads, because the voters' answers come too late for a lease. This member or its peers " +
   'are short of CPU, or the network is slow: raise the CPU limit, or "interval" and "timeout"';
 
+const NO_SIZE_TEXT = "Nobody can be elected: the number of voters is not known. Set CLUSTER_SIZE, or " +
+  '"clusterSize", to the number of replicas, or use a "witness", which needs no size';
+
 /** Explains why no leader is elected. `now` is in Unix ms. */
 export function reasonOf(report: QuorumReport, now: number): string {
   const { needed, size, voters, isQuorum, candidates } = report;
   if (report.isLate) return LATE_TEXT;
   if (report.wait !== undefined) return waitText(report.wait, report.witness!, report.errorKind, now);
+  if (report.lacksSize) return NO_SIZE_TEXT;
   if (needed === null || size === null) return "Nobody can be elected: discovery has not reported the voters yet";
   if (!isQuorum) return unreachableText(report, needed, size, now);
   const voting = voters.filter(({ state }) => state === "votes").length;

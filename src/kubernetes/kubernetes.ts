@@ -6,7 +6,7 @@
 
 import type { Discovery } from "../discovery/discovery.ts";
 import { SizedByService } from "./sized_by_service.ts";
-import { BOUNDS } from "../base/limits.ts";
+import { UNTOLD_SIZE } from "../base/limits.ts";
 import { dnsPeers } from "../discovery/dns_peers.ts";
 import { JOIN } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
@@ -178,8 +178,6 @@ const KUBERNETES_OPTIONS = [
   ...API_OPTIONS,
 ];
 const PORT = 12345;
-/** The cluster size to assume until the Service reports the replica count. It is so large that no quorum is reached. */
-const UNTOLD = BOUNDS.maxClusterSize;
 /** A placeholder for the cluster size, which is irrelevant with a witness or with quorum "none". */
 const ANY = 1;
 
@@ -253,7 +251,7 @@ function fixedVotersOf(
   const agreeing = isChosen && (quorum === undefined || quorum === "majority") ? CHOSEN_QUORUM : quorum;
   return {
     ...electorateOf(options, variables, { ...topology, voters, size: quorum === "none" ? ANY : size }),
-    clusterSize: size ?? (quorum === "none" ? undefined : UNTOLD),
+    clusterSize: size ?? (quorum === "none" ? undefined : UNTOLD_SIZE),
     ...(agreeing === undefined ? {} : { quorum: agreeing }),
   };
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Failure } from "../../base/failure_kind.ts";
+import { UNTOLD_SIZE } from "../../base/limits.ts";
 import type { QuorumStatus, VoterStatus } from "../../core/step.ts";
 import type { WitnessStatus } from "../../core/witness/status.ts";
 import type { QuorumReport, VoterInfo } from "../../ipc/quorum.ts";
@@ -83,11 +84,14 @@ export class QuorumReporter {
       until: null,
       reason: null,
     }));
+    // A cluster that really has that size lists enough voters for a quorum.
+    const lacksSize = size === UNTOLD_SIZE && infos.length + names.length < needed;
     return {
       isQuorum,
       isLate,
-      needed: Number.isFinite(needed) ? needed : null,
-      size: Number.isFinite(size) ? size : null,
+      needed: Number.isFinite(needed) && !lacksSize ? needed : null,
+      size: Number.isFinite(size) && !lacksSize ? size : null,
+      ...lacksSize && { lacksSize },
       reachable: infos.filter(({ state }) => state === "votes" || state === "quarantined").length,
       voters: [...infos, ...names],
       candidates,

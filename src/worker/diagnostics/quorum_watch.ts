@@ -81,6 +81,7 @@ export class QuorumWatch {
 function topicOf(report: QuorumReport): string {
   const { wait } = report;
   if (report.isLate) return "late";
+  if (report.lacksSize) return "no size";
   if (wait === undefined) return listsTooFew(report) ? "too few" : "";
   if (wait.reason !== "notice") return wait.reason;
   return wait.cause === "copy" ? "copy" : wait.seemGone ? "gone" : "notice";
