@@ -20,6 +20,7 @@ import { AdmissionGate } from "./admission/gate.ts";
 import type { AdmissionLink } from "./admission/link.ts";
 import { Prover } from "./admission/prover.ts";
 import { DROP_TEXTS } from "./diagnostics/drop_texts.ts";
+import { UnprovenSenders } from "./diagnostics/unproven_senders.ts";
 import type { Warnings } from "./diagnostics/warnings.ts";
 import type { Exchange } from "./messaging/exchange.ts";
 import type { NoticeSender } from "./notice_sender.ts";
@@ -60,6 +61,7 @@ export class Inbox {
   };
   readonly #parts: InboxParts;
   readonly #derivations: DerivationLimit;
+  readonly #unproven: UnprovenSenders;
   /**
    * Admits only peers that use the same store. Present if the members find each other only through the witness's
    * record.
@@ -79,9 +81,10 @@ export class Inbox {
   readonly #mayDerive = (): boolean => this.#derivations.admits(this.#source ?? "", this.#parts.clock.now());
 
   constructor(parts: InboxParts) {
-    const { settings: { witness }, member, clock, admission } = parts;
+    const { settings: { witness, timeout }, member, clock, admission } = parts;
     this.#parts = parts;
     this.#derivations = new DerivationLimit(member, clock.now());
+    this.#unproven = new UnprovenSenders(timeout);
     this.#prover = witness && new Prover(admission);
     if (witness?.isOnlyDiscovery) {
       this.#gate = new AdmissionGate(admission, ({ from, cookie, payload }, source) => {
@@ -120,6 +123,7 @@ export class Inbox {
   drop(reason: DropReason, count = 1, bytes?: Uint8Array): void {
     const { member, counters, warnings, clock } = this.#parts;
     const { id, address } = member.context.config;
+    if (reason === "elsewhere" && !this.#seemsUnreachable()) return;
     this.#isMismatch ||= DROP_TEXTS[reason]?.voter !== undefined;
     counters.dropped(reason, count, this.#source);
     warnings.dropped(reason, this.#source, () => ({
@@ -129,6 +133,12 @@ export class Inbox {
       members: peersOf(member),
       cluster: bytes && readOrigin(bytes)?.cluster,
     }), clock.now());
+  }
+
+  /** Whether the sender of the current ping has failed to answer at the address that it advertises. */
+  #seemsUnreachable(): boolean {
+    // Without a current message, the gate has released a ping. Its sender has answered the gate at that address.
+    return this.#message !== undefined && this.#unproven.isOverdue(this.packet.from, this.packet.now);
   }
 
   #accept(packet: Packet, source: string, minor: number): void {
@@ -148,6 +158,7 @@ export class Inbox {
     input.now = parts.clock.now();
     input.wall = parts.clock.wall();
     parts.step(input);
+    if (this.#unproven.has(from) && isKnownProcess(parts.member, from)) this.#unproven.forget(from);
   }
 
   #takeAdmission(from: Boot, message: AdmissionMessage): void {

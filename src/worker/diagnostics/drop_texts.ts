@@ -61,8 +61,8 @@ export const DROP_TEXTS: Readonly<DropTable> = {
     voter: "it claims the address or boot id of another member",
   },
   "elsewhere": {
-    hint: "an unlisted process advertises an address other than the one it sends from; it can join only if it is " +
-      'reachable at the advertised address, so check its "advertise"',
+    hint: "an unlisted process advertises an address other than the one it sends from, and does not answer " +
+      'there, so it cannot join; check its "advertise", and that the port is forwarded',
   },
 };
 
