@@ -8,11 +8,16 @@ import type { Settings } from "../options/settings.ts";
 import type { Discovery } from "./discovery.ts";
 import { MISCONFIGURED } from "./discovery_logger.ts";
 import { followDiscovery, type FollowOptions, type Voters } from "./follow.ts";
+import { StaticPeers } from "./static_peers.ts";
+import { WithVoters } from "./with_voters.ts";
 
 /**
  * How long a newly listed member has to respond before its next address is tried, in multiples of the option `timeout`.
  */
 const RESPONSE_TIMEOUTS = 2;
+
+const TWO_VOTERS = "A list of two voters cannot fail over: a leader needs both votes, so nobody leads while either " +
+  'is down. Add a third voter, which may have "eligible" set to false, or use a "witness"';
 
 /** Callbacks and settings for following a discovery. */
 type Followers = Pick<FollowOptions, "logger" | "isAlive" | "onStale" | "onVoters"> & {
@@ -29,6 +34,7 @@ export class Following {
   #isUnlisted = false;
   /** The voters of the last update that seem to run no member (`jobPods`). Each has been named in a warning. */
   #jobPods: ReadonlySet<string> = new Set();
+  #hasWarnedOfTwo = false;
 
   constructor(discovery: Discovery, followers: Followers) {
     this.#discovery = discovery;
@@ -45,6 +51,7 @@ export class Following {
       this.#peers = found.addresses.length === 0 ? null : found.addresses.filter((address) => address !== source);
       this.#isUnlisted = found.unlisted === true;
       this.#warnOfJobPods(found, source);
+      this.#warnOfTwoVoters(found);
       followers.onVoters(found);
     };
     void followDiscovery(this.#discovery, { ...followers, onVoters, clusterSize, patience, source, signal });
@@ -65,6 +72,19 @@ export class Following {
   /** Stops permanently. */
   stop(): void {
     this.#stop.abort();
+  }
+
+  /**
+   * Warns once if the options list exactly two voters. The count is certain only when all host names have resolved,
+   * because one of them may be this member. Any other discovery may only be passing through that size.
+   */
+  #warnOfTwoVoters({ clusterSize, unresolved = [] }: Voters): void {
+    const { logger, settings: { witness, quorum } } = this.#followers;
+    if (clusterSize !== 2 || witness !== undefined || quorum === "none" || this.#hasWarnedOfTwo) return;
+    const isList = this.#discovery instanceof StaticPeers || this.#discovery instanceof WithVoters;
+    if (!isList || unresolved.length > 0) return;
+    this.#hasWarnedOfTwo = true;
+    logger.warn(TWO_VOTERS, MISCONFIGURED);
   }
 
   /**

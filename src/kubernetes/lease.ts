@@ -78,7 +78,7 @@ const MOST_TRANSITIONS = 2 ** 31 - 1;
  * import { kubernetesLease } from "@polis/democracy/kubernetes";
  *
  * const fencing = kubernetesLease({ name: "app", namespace: "shop", server: "https://10.96.0.1:443" });
- * const options: Options = { source: "10.0.0.7:12345", peers: ["10.0.0.8:12345"], fencing };
+ * const options: Options = { source: "10.0.0.7:12345", peers: ["10.0.0.8:12345", "10.0.0.9:12345"], fencing };
  * ```
  */
 export function kubernetesLease(options: KubernetesLeaseOptions): Fencing {

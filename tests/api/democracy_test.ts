@@ -307,11 +307,11 @@ Deno.test("lead() refuses a non-function at once", async () => {
 });
 
 Deno.test("duplicate ids are reported", async () => {
-  const [first = "", second = ""] = await freeAddresses(2);
+  const [first = "", second = "", third = ""] = await freeAddresses(3);
   const warnings: string[] = [];
   const logger = { ...quiet, warn: (message: string): void => void warnings.push(message) };
   // With a short timeout, the warning about the missing quorum could come first.
-  const shared = { peers: [first, second], interval: 20, timeout: 60_000, broadcast: false } as const;
+  const shared = { peers: [first, second, third], interval: 20, timeout: 60_000, broadcast: false } as const;
   await using _one = new Democracy({ ...shared, source: first, id: "same" });
   await using _two = new Democracy({ ...shared, source: second, id: "same", logger });
   await until("it warns", () => warnings.length > 0);

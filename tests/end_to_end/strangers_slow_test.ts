@@ -196,7 +196,7 @@ Deno.test("a mismatched cluster, secret or timeout is reported on both sides, wi
         id: `m${index}`,
         weight: 2 - index,
         clusterSize: 2,
-        logger: { ...quiet, warn: (text: string) => void warnings[index]!.push(text) },
+        logger: { ...quiet, warn: (text: string) => /two voters cannot/u.test(text) || warnings[index]!.push(text) },
         ...options[index],
       })
     );
