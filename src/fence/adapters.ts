@@ -10,7 +10,7 @@
 import { AsyncResource } from "node:async_hooks";
 import { describe } from "../base/errors.ts";
 import { FENCE, noTransactionError } from "./errors.ts";
-import { type Foreign, ownerOf } from "./foreign.ts";
+import { type Foreign, isProxyOfPool, ownerOf } from "./foreign.ts";
 import { guardDrizzle, guardKnex, guardKysely, guardSequelize, guardTypeOrm } from "./guards.ts";
 import type { Transaction } from "./row.ts";
 
@@ -47,6 +47,8 @@ interface Adapter {
    * Makes the transaction refuse statements after a rollback. Returns false if it needs that and may still send them.
    */
   readonly guard?: (isMysql: boolean) => boolean;
+  /** Set for a handle that falls back to the pool although it is no proxy. */
+  readonly fallsBack?: boolean;
   /** Whether the library takes `?` as a placeholder on Postgres too, and turns it into `$1`, `$2` and so on itself. */
   readonly numbersValues?: boolean;
 }
@@ -156,6 +158,7 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
       database: source.options.type,
       connection: runner?.databaseConnection,
       guard: () => guardTypeOrm(runner),
+      fallsBack: runner !== undefined && tx.queryRunner === undefined,
       run: methodOf(tx, "query"),
     };
   }],
@@ -182,7 +185,7 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
 
 /** Throws a TypeError unless `tx` is of a known library and database, or a function. */
 export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undefined): Transaction {
-  const { database = "postgres", run, isOpen, connection, sessionEnd, guard, numbersValues } = adapterOf(tx);
+  const { database = "postgres", run, isOpen, connection, sessionEnd, guard, fallsBack, numbersValues } = adapterOf(tx);
   const dialect = given ?? dialectOf(database);
   const lacksGuard = guard?.(dialect === "mysql") === false;
   ignoreErrorsOf(connection);
@@ -190,6 +193,7 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
     dialect,
     isOpen,
     lacksGuard,
+    fallsBack: fallsBack || isProxyOfPool(tx),
     sessionEnd: dialect === "mysql" ? "unknown" : sessionEnd ?? sessionEndOf(connection),
     // A function, or a method whose `this` is a proxy, looks up the current transaction for each statement. `run` is
     // bound to the present async context, so that the lookup finds this transaction even if `save` is called from

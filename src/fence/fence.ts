@@ -28,10 +28,15 @@ const UNSAFE_DRIVER = "This driver can crash, or commit unfenced statements, if 
 const CRASHING_DRIVER =
   "Before Prisma 6.15, its adapter-pg crashes the process if a transaction's connection closes, " +
   'so it gets no "idleTimeout", and a frozen process blocks its successor. Install Prisma 6.15 or later';
-const NO_GUARD =
+const UNGUARDED =
   'The fence cannot guard this "tx", so a statement that follows its rollback can commit by itself, as ' +
-  "from another branch of a Promise.all. Pass the object that your library gives to the callback of a transaction, " +
+  "from another branch of a Promise.all";
+const NO_GUARD = `${UNGUARDED}. Pass the object that your library gives to the callback of a transaction, ` +
   "and not a wrapper. If you do, the fence does not know this version or driver, so await each statement in turn";
+const FALLS_BACK =
+  `${UNGUARDED}. It falls back to the pool when the transaction ends. Read the real transaction once, ` +
+  'and use it for "fence" and for every statement: "const tx = txHost.tx" with nestjs-cls, or ' +
+  '"const tx = dataSource.manager" with typeorm-transactional';
 const NO_IDLE_LIMIT = 2 ** 31 - 1;
 /** Prisma's codes for a transaction that has timed out, as while it waits for the row, and for a conflict. */
 const LIBRARY_CONFLICTS: readonly string[] = ["P2028", "P2034"];
@@ -116,7 +121,8 @@ export async function fence<Progress = unknown>(
   const since = SYSTEM_CLOCK.now();
   const row = await takeRow(transaction, holder, context.signal, options);
   // This warning comes after `takeRow`, which throws if `tx` is a pool. For a pool, the warning would mislead.
-  if (transaction.lacksGuard) holder.identity.warnOnce(NO_GUARD);
+  if (transaction.fallsBack) holder.identity.warnOnce(FALLS_BACK);
+  else if (transaction.lacksGuard) holder.identity.warnOnce(NO_GUARD);
   if (typeof row === "number") throw await refuse(transaction, holder, row);
   if (row.idleTimeout !== undefined) holder.idleLimit = { ms: row.idleTimeout, since };
   const write = async (next: Saved): Promise<void> => {

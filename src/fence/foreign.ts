@@ -8,11 +8,30 @@
  * @module
  */
 
+import { AsyncResource } from "node:async_hooks";
 import { types } from "node:util";
 
 /** An object of another library. */
 // deno-lint-ignore no-explicit-any -- Their types would need their packages.
 export type Foreign = any;
+
+/** The async context in which this module was loaded. It has no transaction. */
+const OUTSIDE = new AsyncResource("democracy-fence");
+
+/**
+ * Whether a handle is a proxy that stands for another object outside the transaction, which is then the pool. That
+ * leaves out a proxy of one transaction, such as Prisma's own `tx` or a tracer's wrapper.
+ */
+export function isProxyOfPool(handle: Foreign): boolean {
+  if (!types.isProxy(handle)) return false;
+  try {
+    const outside = OUTSIDE.runInAsyncScope(() => handle.valueOf());
+    return outside !== handle.valueOf();
+  } catch {
+    // A proxy that throws without a transaction sends nothing to the pool.
+    return false;
+  }
+}
 
 /** Returns the real object behind a handle that may be a proxy, or undefined if it cannot be reached or extended. */
 export function objectBehind(handle: Foreign): Foreign {

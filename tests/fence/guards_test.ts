@@ -1,6 +1,7 @@
 /** What a fenced handle does once its transaction or its session has ended. */
 
 import { assert, assertEquals, assertRejects, fail } from "@std/assert";
+import { AsyncLocalStorage } from "node:async_hooks";
 import { EventEmitter } from "node:events";
 import { StateError } from "../../mod.ts";
 import { transactionOf } from "../../src/fence/adapters.ts";
@@ -72,6 +73,34 @@ Deno.test("the root manager of typeorm-transactional leads to the runner of the 
   const source = { options: { type: "postgres" }, manager: { queryRunner: { databaseConnection: connection() } } };
   const { lacksGuard, sessionEnd } = transactionOf({ query() {}, getRepository() {}, connection: source }, undefined);
   assertEquals([lacksGuard, sessionEnd], [false, "survives"]);
+});
+
+Deno.test("under typeorm-transactional, only the transaction's own manager does not fall back to the pool", () => {
+  const methods = { query() {}, getRepository() {} };
+  const source = { ...methods, options: { type: "postgres" } };
+  const root = { ...methods, connection: source };
+  source.manager = { ...root, queryRunner: { databaseConnection: connection() } };
+  const found = [source, root, source.manager].map((tx) => transactionOf(tx, undefined).fallsBack);
+  assertEquals(found, [true, true, false]);
+});
+
+Deno.test("a proxy falls back only if it stands for something else outside the transaction", () => {
+  const storage = new AsyncLocalStorage();
+  const [pool, tx] = [{ $queryRawUnsafe() {} }, { $queryRawUnsafe() {} }];
+  const proxyOf = (current) =>
+    new Proxy({}, {
+      get: (_, key) => current()[key]?.bind(current()),
+      set: () => fail("a write through a proxy"),
+    });
+  const handles = [
+    proxyOf(() => storage.getStore() ?? pool),
+    proxyOf(() => storage.getStore() ?? fail("no transaction")),
+    proxyOf(() => tx),
+    new Proxy(tx, {}),
+    tx,
+  ];
+  const found = storage.run(tx, () => handles.map((handle) => transactionOf(handle, undefined).fallsBack));
+  assertEquals(found, [true, false, false, false, false]);
 });
 
 Deno.test("a deadlock stops a runner only if that has a transaction", async () => {

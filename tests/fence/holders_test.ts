@@ -1,6 +1,7 @@
 /** Leaders and runs keep their progress, and stop when the fence refuses them. */
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { AsyncLocalStorage } from "node:async_hooks";
 import { Democracy, StateError } from "../../mod.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/holder.ts";
@@ -296,6 +297,32 @@ const SCENES = {
     await using tx = await db.begin();
     for (let count = 0; count < 2; count++) await fence(managerOf(tx), lead);
     assertEquals(warnings.map((text) => text.includes('cannot guard this "tx"')), [true]);
+  },
+
+  async "a proxy that falls back to the pool warns once, and the manual's job for nestjs-cls does not"(db) {
+    const { logger, warnings } = listening();
+    const [lead] = await leads(1, new FakeDemocracy({ logger }));
+    await using tx = await db.begin();
+    const storage = new AsyncLocalStorage();
+    const current = () => storage.getStore() ?? db.pool;
+    const txHost = {
+      withTransaction: (work) => storage.run(tx, work),
+      get tx() {
+        return current();
+      },
+    };
+    const method = (await docBlock("ts", "// In a provider that injects")).replace(
+      /^@.*|: FiringContext|: Promise<void>/gmu,
+      "",
+    );
+    const { payInterest } = new Function("fence", `return {${method}}`)(fence);
+    const paid = [];
+    const provider = { txHost, accounts: { addInterest: (given) => paid.push(given === tx) } };
+    for (let count = 0; count < 2; count++) await payInterest.call(provider, lead);
+    assertEquals([paid, warnings], [[true], []]);
+    const get = (_, key) => typeof current()[key] === "function" ? current()[key].bind(current()) : current()[key];
+    for (let count = 0; count < 2; count++) await txHost.withTransaction(() => fence(new Proxy({}, { get }), lead));
+    assertEquals(warnings.map((text) => /cannot guard this "tx".*Read the real transaction once/u.test(text)), [true]);
   },
 
   async "a Prisma that would crash warns, and gets neither an idle limit nor the marks to be ended by"(db) {

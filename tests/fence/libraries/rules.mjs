@@ -326,7 +326,9 @@ async function connect(library, size) {
 async function checkAll(db, rules) {
   const subject = db.proxy === undefined ? db.library : `${db.library} behind a ${db.proxy} proxy`;
   // Only a method that is bound leads to the transaction of Drizzle.
-  const mayLackGuard = db.proxy === "bare" && ["Drizzle", "Drizzle on pg"].includes(db.library);
+  const isHidden = db.proxy === "bare" && ["Drizzle", "Drizzle on pg"].includes(db.library);
+  // A binding proxy stands for the pool outside its transaction, which `fence` warns of.
+  const mayLackGuard = isHidden || db.proxy === "binding";
   for (const [name, rule] of Object.entries(rules)) {
     await check(`${subject}: ${name}`, (...leads) => rule(db, ...leads), mayLackGuard);
   }
