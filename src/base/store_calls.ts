@@ -45,6 +45,11 @@ export interface StoreUser {
   silentPeers?(): readonly string[] | null;
   /** Whether the member is eligible to lead, and discovery does not leave it out of the list of members. */
   mayLead?(): boolean;
+  /**
+   * Takes work on the disk that can outlast the call which began it. It must end soon after `signal` aborts, because a
+   * close before `ready` waits for it.
+   */
+  onWork?(work: Promise<unknown>): void;
 }
 
 /**

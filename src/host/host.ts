@@ -26,6 +26,7 @@ import { drawEntropy } from "../ipc/entropy.ts";
 import { startLocal, workerEntry } from "../worker/entry.ts";
 import { Latch } from "../ipc/latch.ts";
 import type { Attach, Platform } from "./seams.ts";
+import { StartWork } from "./start_work.ts";
 import { traitsOf } from "../options/store_traits.ts";
 import { flagsForThread, spawn, type Thread } from "../ipc/port.ts";
 import type { LeaveListener } from "../ipc/prepared_leave.ts";
@@ -109,6 +110,7 @@ export class Host {
   readonly #outgoing = new Backlog("outgoing");
   readonly #latch = new Latch();
   readonly #lastRun = new Stamp();
+  readonly #startWork = new StartWork();
   readonly #settings: Settings;
   readonly #handlers: HostHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
@@ -151,6 +153,7 @@ export class Host {
       silentPeers: handlers.silentPeers,
       mayLead: handlers.mayLead,
       onDenial: (reason) => log("error", "store-refused", `${REFUSED_LOGIN}: ${reason}`, { reason }),
+      onWork: (work) => this.#startWork.add(work),
     };
     this.#relay = witness && new WitnessRelay(witness, settings, this.clock, this.user);
     const watched = settings.isolation === "worker";
@@ -160,9 +163,11 @@ export class Host {
     if (watched) this.#stamps = this.#stamp(Math.min(settings.stallTimeout / 10, STAMP_PERIOD));
     const attach = witness && platform === undefined ? traitsOf(witness).attach : undefined;
     if (search === undefined && attach === undefined) this.#start(this.#settings, fenced);
-    else {this.#prepare(settings, start, attach).then((whole) =>
-        this.#start(whole, fenced), (error) =>
-        this.#die(error));}
+    else {
+      const prepared = this.#prepare(settings, start, attach);
+      this.#startWork.add(prepared);
+      prepared.then((whole) => this.#start(whole, fenced), (error) => this.#die(error));
+    }
   }
 
   /**
@@ -250,7 +255,7 @@ export class Host {
    */
   close(graceful: boolean): Promise<void> {
     if (this.#closing !== undefined && !graceful) this.post({ type: "close", graceful });
-    this.#closing ??= this.#close(graceful);
+    this.#closing ??= this.#bound ? this.#close(graceful) : this.#close(graceful).then(() => this.#startWork.finish());
     return this.#closing;
   }
 

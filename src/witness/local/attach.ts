@@ -28,6 +28,7 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
   const registration = new Registration(folder, self);
   onAbort(signal, () => registration.close());
   const obstacle = await registration.register() ?? obstacleTo(self, registration);
+  if (signal.aborted) return;
   if (obstacle !== undefined) {
     attachment.warn(
       `local() cannot prove the end of this process (${obstacle}). If it ends without close(), the next leader waits for one ` +

@@ -6,6 +6,7 @@
 
 import { basename } from "node:path";
 import { Semaphore } from "../../base/semaphore.ts";
+import { callOptionsOf } from "../../base/store_calls.ts";
 import { unlessAborted } from "../../base/waits.ts";
 import { clusterOfNonces } from "../../host/admission_nonces.ts";
 import type { Witness } from "../../host/witness.ts";
@@ -21,7 +22,7 @@ export function folderWitness(directory: string | undefined): Witness {
   return {
     adaptiveOutage: true,
     read: (key, signal) =>
-      explained(async () => {
+      onDisk(signal, async () => {
         const folder = folderOf(directory, key);
         return await folder.exists() ? await readText(folder.path, signal) : undefined;
       }),
@@ -31,9 +32,16 @@ export function folderWitness(directory: string | undefined): Witness {
         await folder.create();
         return await swapText(folder.path, expected, next, signal);
       };
-      return copies.run(() => unlessAborted(explained(swap), signal), signal, JSON.stringify([key, next]));
+      return copies.run(() => unlessAborted(onDisk(signal, swap), signal), signal, JSON.stringify([key, next]));
     },
   };
+}
+
+/** Runs the work of a call, and tells the calling member of it. */
+function onDisk<Result>(signal: AbortSignal, use: () => Promise<Result>): Promise<Result> {
+  const work = explained(use);
+  callOptionsOf(signal)?.user?.onWork?.(work);
+  return work;
 }
 
 /**

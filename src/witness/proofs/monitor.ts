@@ -82,7 +82,9 @@ export class Monitor {
       this.#isScanDue = false;
       // A failed scan is ignored. The timer starts another, and a folder that `local()` cannot use is reported when the
       // member next reads its record.
-      await this.#scan().catch(() => {});
+      const scanned = this.#scan().catch(() => {});
+      this.#attachment.onWork?.(scanned);
+      await scanned;
     }
     this.#isScanning = false;
   }
@@ -133,7 +135,9 @@ export class Monitor {
     if (this.#watches.has(entry.place) || this.#provedAt.has(entry.place) || this.#attachment.signal.aborted) return;
     const stop = new AbortController();
     this.#watches.set(entry.place, stop);
-    void watch(this.#evidence, entry, stop.signal).then((hasEnded) => {
+    const watched = watch(this.#evidence, entry, stop.signal);
+    this.#attachment.onWork?.(watched);
+    void watched.then((hasEnded) => {
       if (hasEnded) this.#report(entry);
       else if (!stop.signal.aborted) this.#unwatch(entry.place);
     });

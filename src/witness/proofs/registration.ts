@@ -64,6 +64,7 @@ export class Registration {
    */
   async register(): Promise<string | undefined> {
     await this.#folder.create();
+    if (this.#isClosed) return undefined;
     // The socket comes first. If the process were killed in between, an entry without a socket could never be proved
     // ended, and would stay for good.
     const failure = await this.#listen().then(() => undefined, (error) => String(Object(error).message));

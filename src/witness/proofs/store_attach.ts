@@ -55,7 +55,7 @@ export async function attachNearby(
   { directory, isOutlived }: ProofSettings,
 ): Promise<Presence | undefined> {
   const { key, id, signal } = attachment;
-  if (thisKernel() === "") return undefined;
+  if (signal.aborted || thisKernel() === "") return undefined;
   const folder = new Folder(directory, key, STORES_SECTION);
   if (!isOnLocalMount(folder.path) || !await leadsToLocalDisk(folder.path)) return undefined;
   // Do not write into another user's home, as under sudo. The folders would belong to root, and the home's owner could
@@ -65,6 +65,7 @@ export async function attachNearby(
   const registration = new Registration(folder, thisMember(attachment, isOutlived));
   onAbort(signal, () => registration.close());
   await registration.register();
+  if (signal.aborted) return undefined;
 
   const evidence = storeEvidence(folder);
   const others = (await listEntries(folder.path)).filter((entry) => entry.place !== id);
@@ -82,6 +83,7 @@ export async function attachNearby(
   // Sweep right away, because a member in a crash loop never lives until the monitor's first sweep.
   const swept = upkeep.sweep(found).then(() => removeStrays(folder.path))
     .then(() => sweepFolders(dirname(folder.path))).catch(() => {});
+  attachment.onWork?.(swept);
   // A successor can prove this member's end only if the folder outlasts the process. A container's home directory
   // usually does not, unless an ended predecessor in it shows that the container restarts in place.
   const isLasting = directory !== undefined || found.proved.length > 0 || !isInContainer();
@@ -92,7 +94,13 @@ export async function attachNearby(
     if (await upkeep.take(text)) await upkeep.sweep(found);
     await monitor.prompt();
   };
-  return { onRecord: (text) => taken = taken.then(() => take(text)).catch(() => {}) };
+  return {
+    onRecord(text): Promise<void> {
+      taken = taken.then(() => take(text)).catch(() => {});
+      attachment.onWork?.(taken);
+      return taken;
+    },
+  };
 }
 
 /**

@@ -30,6 +30,7 @@ export function withProofs(witness: Witness, { proofs, directory }: StoreOptions
       const follower: Follower = {};
       await attach?.({ ...attachment, onText: (text) => follow(follower, text) });
       follower.presence = attachNearby(attachment, { directory, isOutlived }).catch(() => undefined);
+      attachment.onWork?.(follower.presence);
       await endsWithin(follower.presence, DIRECTORY_WAIT, SYSTEM_CLOCK);
     },
   });
