@@ -9,7 +9,7 @@ import { ROOT } from "../tests/support/harness/process.ts";
 import { type Config, manifestOf, readConfig } from "./npm/manifest.ts";
 
 const NOTICE = 'Generated from deno.json by "deno task build:manifest".';
-/** Builds an install from git. `.ci/deno` reads it from `package.json`. */
+/** Builds an install from git, and runs `npm test`. `.ci/deno` reads it from `package.json`. */
 const DENO = "deno@2.9.6";
 
 /** Returns the tests' imports, which need nothing from JSR. */
@@ -25,7 +25,10 @@ function npmOnlyImports({ name, imports, exports }: Config): Record<string, stri
 function generatedFrom(config: Config): Record<string, string> {
   // Releases are published from `npm/package`. Deno would prefer an `@types/node` from here to its own.
   const { publishConfig: _publish, devDependencies: _dev, ...manifest } = manifestOf(config, undefined);
-  const scripts = { prepare: `npx -y ${DENO} run -A scripts/build_npm.ts --in-place` };
+  const scripts = {
+    prepare: `npx -y ${DENO} run -A scripts/build_npm.ts --in-place`,
+    test: `npx -y ${DENO} task test`,
+  };
   return {
     "package.json": `${JSON.stringify({ "//": NOTICE, ...manifest, private: true, scripts }, null, 2)}\n`,
     "tests/npm_only.import_map.json": `${JSON.stringify({ imports: npmOnlyImports(config) }, null, 2)}\n`,

@@ -80,6 +80,11 @@ Deno.test("build:manifest: package.json and the command's version follow deno.js
   assertEquals(await outdatedFiles(), [], 'run "deno task build:manifest"');
 });
 
+Deno.test("build:manifest: npm test fetches Deno, and runs the quick tests", async () => {
+  const { scripts } = JSON.parse(await Deno.readTextFile(`${ROOT}/package.json`));
+  assertMatch(scripts.test, /^npx -y deno@[\d.]+ task test$/u);
+});
+
 Deno.test("build:npm: the manifest names the repository, and has no script for npm to run", () => {
   const manifest = manifestOf(CONFIG, REPOSITORY);
   assertEquals<unknown>([manifest.homepage, manifest.repository, manifest.bugs, "scripts" in manifest], [
