@@ -8,7 +8,7 @@ import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../stores/support.ts";
 import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
-import { leads, listening, MYSQL_TABLE, openDatabase } from "./support.ts";
+import { leads, listening, MYSQL_TABLE, openDatabase, unaware } from "./support.ts";
 
 const LEVELS = ["READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"];
 const ALONE = { source: "127.0.0.1:0", peers: [], broadcast: false };
@@ -124,7 +124,7 @@ const RULES = {
     const timedOut = timeouts.map(async ([setting, code], index) => {
       await using tx = await db.begin();
       await tx.query(`SET ${setting}`);
-      assertEquals((await assertRejects(() => fence(tx, others[index]))).code, code);
+      assertEquals((await assertRejects(() => fence(tx, unaware(others[index])))).code, code);
       if (db.isPostgres) return;
       assertEquals(await db.rows("SELECT @@innodb_lock_wait_timeout AS own", tx), [{ own: 2 }]);
       await tx.query("SET innodb_lock_wait_timeout = DEFAULT");

@@ -74,3 +74,8 @@ export function altered(context, changes) {
   setHolder(signal, { ...holderOf(context), hasLease: () => true, onRefused() {}, ...changes });
   return { signal };
 }
+
+/** Returns the context of a former lead whose process has yet to notice the end, so that its signal ends no wait. */
+export function unaware(context) {
+  return altered(context, { hasLease: () => false });
+}

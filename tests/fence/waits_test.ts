@@ -8,7 +8,7 @@ import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { serverTest } from "../stores/support.ts";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
-import { altered, leads, listening, openDatabase } from "./support.ts";
+import { altered, leads, listening, openDatabase, unaware } from "./support.ts";
 
 const LIMIT = 60_000;
 /** The hashes of these rows give two marks that agree in all the bits above a token. Each play of a scene takes one. */
@@ -85,7 +85,7 @@ const SCENES = {
     const own = altered(first, {});
     await using tx = await db.begin();
     await fence(tx, own);
-    const waiting = Promise.allSettled([db.commit(own), db.commit(second)]);
+    const waiting = Promise.allSettled([db.commit(own), db.commit(unaware(second))]);
     await tx.query("SELECT pg_sleep(10.6); COMMIT");
     assertEquals([(await waiting)[1].status, errors], ["fulfilled", []]);
   },
@@ -95,7 +95,7 @@ const SCENES = {
     await using one = await db.begin();
     await using other = await db.begin();
     await Promise.all([fence(one, a.first), fence(other, b.first)]);
-    const results = await Promise.allSettled([fence(one, b.second), fence(other, a.second)]);
+    const results = await Promise.allSettled([fence(one, unaware(b.second)), fence(other, unaware(a.second))]);
     assertEquals(results.flatMap(({ reason }) => reason?.code ?? []), ["40P01"]);
   },
 
