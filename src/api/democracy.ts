@@ -360,7 +360,7 @@ export class Democracy extends TypedEvents implements Election {
    * encoded as Base64, so just under 48 KiB of it fit.
    * @throws {TypeError} If the name is reserved or invalid, or the data cannot be cloned.
    * @throws {RangeError} If the name or the data is too long.
-   * @throws {ClosedError} If the member is closed.
+   * @throws {ClosedError} If the member is closed. While a close waits for work or jobs, it still sends.
    */
   send(name: string, data?: unknown): void {
     checkMessageName("Cannot send", name);
@@ -373,7 +373,7 @@ export class Democracy extends TypedEvents implements Election {
    * @param channel The channel name.
    * @param data The payload, with the same limits as for `send`.
    * @throws {TypeError | RangeError} If the name or the data is invalid or too long.
-   * @throws {ClosedError} If the member is closed.
+   * @throws {ClosedError} If the member is closed. While a close waits for work or jobs, it still sends.
    */
   publish(channel: string, data?: unknown): void {
     checkMessageName("Cannot publish", channel);

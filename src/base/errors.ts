@@ -158,10 +158,20 @@ export class ClosedError extends DemocracyError {
   }
 }
 
-/** Creates the error for an operation on a closed member. Pass `signal` if its abort closed the member. */
-export function closedError(action: string, id: string, signal?: AbortSignal): ClosedError {
-  const why = signal === undefined ? "" : `, because "signal" has aborted`;
-  return new ClosedError(`Cannot ${action}: ${id} was closed${why}`, signal && { cause: signal.reason });
+/** What has closed a member, other than a call: the name of one of its `signals`, or the abort of its `signal`. */
+export type CloseCause = string | AbortSignal;
+
+/** Creates the error for an operation on a closed member. */
+export function closedError(action: string, id: string, cause?: CloseCause): ClosedError {
+  const text = `Cannot ${action}: ${id} was closed`;
+  if (cause === undefined) return new ClosedError(text);
+  if (typeof cause === "object") {
+    return new ClosedError(`${text}, because "signal" has aborted`, { cause: cause.reason });
+  }
+  return new ClosedError(
+    `${text}, because the process got ${cause}. ` +
+      "If a server needs the member for its last requests, set signals: [], drain the server, and then call close()",
+  );
 }
 
 /** The worker that runs the election could not start, or died. */

@@ -15,7 +15,7 @@ import { metadataField, parseMetadata } from "../core/message/metadata.ts";
 import type { Voters } from "../discovery/follow.ts";
 import { deliver, type Listener } from "./delivery.ts";
 import { Following } from "../discovery/following.ts";
-import { ClosedError, closedError } from "../base/errors.ts";
+import { type CloseCause, ClosedError, closedError } from "../base/errors.ts";
 import { emit } from "./events/events.ts";
 import { postResignations } from "./events/last_posts.ts";
 import type { Fencing } from "./fencing.ts";
@@ -85,6 +85,8 @@ export class LocalMember {
   /** Unregisters the handlers of the process's exit and signals. */
   readonly #callOffExit: () => void;
   #closing: Promise<void> | undefined;
+  /** What began the close, unless the application did. */
+  #closedBy: CloseCause | undefined;
   /** False once any call has asked for a close that is not `graceful`. */
   #isGraceful = true;
   #joined = false;
@@ -280,9 +282,9 @@ export class LocalMember {
     return [this.handle, ...this.named.all()];
   }
 
-  /** Sends a custom message to all peers. */
+  /** Sends a custom message to all peers. A member whose close waits for work is still in the cluster, and may send. */
   spread(message: EncodedMessage): void {
-    this.#wantMember(message.channel ? "publish" : "send");
+    if (this.over.aborted) this.#wantMember(message.channel ? "publish" : "send");
     this.host.post({ type: "send", ...message }, transferOf(message));
   }
 
@@ -297,7 +299,7 @@ export class LocalMember {
   #wantMember(action: string): void {
     const { signal } = this.#over;
     if (signal.reason instanceof ClosedError || this.#closing !== undefined) {
-      throw closedError(action, this.settings.id);
+      throw closedError(action, this.settings.id, this.#closedBy);
     }
     signal.throwIfAborted();
   }
@@ -315,10 +317,8 @@ export class LocalMember {
     return this.awaitable(this.#handles(), this.#end({ graceful }));
   }
 
-  /**
-   * Begins to close, or returns the close that is under way. `end.signal` is the signal whose abort caused it, if any.
-   */
-  #end(end: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void> {
+  /** Begins to close, or returns the close that is under way. */
+  #end(end: { readonly graceful: boolean; readonly cause?: CloseCause }): Promise<void> {
     if (!end.graceful) {
       this.#isGraceful = false;
       // If the work has ended, the member may be staying only to vote for its peers, and this makes it leave at once.
@@ -329,7 +329,9 @@ export class LocalMember {
     // `#closing` is set first, because `#close` aborts the work, whose abort listeners must find the member closing.
     let begin = (_: Promise<void>): void => {};
     this.#closing = new Promise((resolve) => begin = resolve);
-    begin(this.#close(end.signal));
+    this.#closedBy = end.cause;
+    // The waits that the close ends are not told of a signal to the process, because its remedy is not for them.
+    begin(this.#close(typeof end.cause === "string" ? undefined : end.cause));
     return this.#closing;
   }
 

@@ -1,6 +1,7 @@
-import { assertEquals } from "@std/assert";
-import { CustomMessageEvent } from "../../mod.ts";
+import { assertEquals, assertThrows } from "@std/assert";
+import { ClosedError, CustomMessageEvent } from "../../mod.ts";
 import { onEach } from "../../src/host/events/events.ts";
+import { runOnce } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";
 
@@ -63,3 +64,32 @@ Deno.test("a listener that was added through EventTarget's prototype gets messag
   assertEquals(heard, [[true, new Map([[1, 2n]]), true, "m0"]]);
   assertEquals(receiver.stats().dropped["no-listener"], 1);
 });
+
+const WORK = {
+  "work": (member, work) => member.whileLeading(work),
+  "a job": (member, work) => runOnce(member, "report", work),
+};
+for (const [kind, start] of Object.entries(WORK)) {
+  Deno.test(`messages arrive while a close waits for ${kind}, and are refused after it`, async () => {
+    await using network = memoryNetwork();
+    const members = network.cluster(2, { logger: quiet, channels: ["load"], witness: network.witness() });
+    const sender = await network.until(() => members.find((member) => member.isLeader()));
+    const heard = [];
+    const receiver = members.find((member) => member !== sender);
+    for (const name of ["load", "ciao"]) receiver.on(name, (data) => heard.push(data));
+    let finish;
+    const working = start(sender, () => new Promise((resolve) => finish = resolve));
+    await network.until(() => finish);
+    const closed = sender.close();
+    await network.advance(300);
+    sender.publish("load", "published");
+    await network.advance(100);
+    sender.send("ciao", "last");
+    finish();
+    await network.advance(5000);
+    await Promise.all([working, closed]);
+    assertEquals(heard, ["published", "last"]);
+    assertThrows(() => sender.send("ciao"), ClosedError);
+    assertThrows(() => sender.publish("load"), ClosedError);
+  });
+}

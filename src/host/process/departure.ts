@@ -9,6 +9,7 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
+import type { CloseCause } from "../../base/errors.ts";
 import type { ResolvedOptions } from "../../options/resolved_options.ts";
 import type { ElectionHandle } from "../election_handle.ts";
 import { Latch } from "../../ipc/latch.ts";
@@ -41,7 +42,7 @@ export interface ClosableMember {
   readonly over: AbortSignal;
   handles(): ElectionHandle[];
   /** Begins to close. If a graceful close is under way, a call without `graceful` stops its wait for the peers. */
-  end(how: { readonly graceful: boolean; readonly signal?: AbortSignal }): Promise<void>;
+  end(how: { readonly graceful: boolean; readonly cause?: CloseCause }): Promise<void>;
   /** Leaves the cluster at once, even if the application's work has not ended. */
   leave(): Promise<void>;
   isVoter(): boolean;
@@ -59,7 +60,7 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
   if (!isSimulated) warnOfLostSignal(member, options);
   const { signal, witness } = options;
   if (signal !== undefined) {
-    onAbort(member.over, onAbort(signal, () => member.end({ graceful: witness !== undefined, signal })));
+    onAbort(member.over, onAbort(signal, () => member.end({ graceful: witness !== undefined, cause: signal })));
   }
   return () => {
     signals.stop();
@@ -77,7 +78,7 @@ function closeOnSignals(member: ClosableMember, { signals, witness }: ResolvedOp
       if (isInsistent) { for (const { running } of member.handles()) running.abandon(); }
       // The work has ended, so only the peers or the store hold up the close. A second Ctrl-C stops waiting for them.
       if (isInsistent && member.over.aborted) watch.stop();
-      else void member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent) });
+      else void member.end({ graceful: name === REPLACED || (isRecorded && !isInsistent), cause: name });
     },
     isWorking: () => !member.over.aborted && member.handles().some(({ running }) => running.isRunning),
     onUnseenListener: (name) => member.log("warn", "configuration", `${name} ${ENDS_IN_DENO}`),
