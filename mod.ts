@@ -20,9 +20,10 @@
  * democracy.on("elected", ({ token }) => console.log(`I lead, with token ${token}`));
  * democracy.on("resigned", ({ reason }) => console.log(`I lead no longer: ${reason}`));
  * await democracy.ready;
- * await democracy.whileLeading(async ({ token, signal }) => {
+ * for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => democracy.close().then(() => process.exit()));
+ * democracy.whileLeading(async ({ token, signal }) => {
  *   while (!signal.aborted) await doWhatOnlyOneMayDo(token);
- * });
+ * }).catch(console.error);
  * ```
  *
  * @example The processes of one machine, which need no addresses

@@ -13,6 +13,10 @@ import { CHOSEN } from "./chosen_voters.ts";
 /** In a file or variable of secrets, this line stands for `null`: accept datagrams from members without a secret. */
 export const UNSEALED = "(unsealed)";
 
+/** The secret of the README's first program. */
+const PLACEHOLDER = "replace this with a random string";
+const MAKE_ONE = 'generate a random one with "openssl rand -base64 32"';
+
 const encoder = new TextEncoder();
 
 /** The options that {@linkcode adviceOn} reads. */
@@ -40,7 +44,9 @@ export function adviceOn(given: Advised): readonly string[] {
       advice.push(`${label} takes ${UNSEALED} as a secret, which anyone can guess; in code, write [null, secret]`);
     }
     if (secret !== null) advice.push(...adviceOnTyping(label, secret), ...adviceOnLength(label, secret));
-    if (secret !== null && isSentence(secret) && secrets.some((other) => other !== null && !isSentence(other))) {
+    if (secret === PLACEHOLDER) {
+      advice.push(`${label} is the README's placeholder, so it keeps nobody out; ${MAKE_ONE}`);
+    } else if (secret !== null && isSentence(secret) && secrets.some((other) => other !== null && !isSentence(other))) {
       advice.push(
         `${label} is made of words, unlike the others: if it is a title or a note, anyone who guesses it can join`,
       );
@@ -64,7 +70,7 @@ function adviceOnLength(label: string, secret: string): readonly string[] {
   if (encoder.encode(secret).length >= BOUNDS.wiseSecretBytes) return [];
   return [
     `${label} has fewer than ${BOUNDS.wiseSecretBytes} bytes: anyone who captures a datagram can guess it offline, and ` +
-    'whoever guesses it can join; generate a random one with "openssl rand -base64 32"',
+    `whoever guesses it can join; ${MAKE_ONE}`,
   ];
 }
 

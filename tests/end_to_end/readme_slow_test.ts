@@ -76,7 +76,7 @@ Deno.test("the program of local.md runs as written: the first of three works, an
 Deno.test("the listener of threads.md hears of the election and of the resignation, and lets the process end", async () => {
   using folder = temporaryFolder();
   const file = `${folder.cwd}/events.mjs`;
-  await Deno.writeTextFile(file, await docBlock("js", "new BroadcastChannel(") + INVOICES);
+  await Deno.writeTextFile(file, await docBlock("js", "import { BroadcastChannel }") + INVOICES);
   const program = new Program(file, "", folder.cwd);
   try {
     await until(
@@ -92,13 +92,13 @@ Deno.test("the listener of threads.md hears of the election and of the resignati
   }
 });
 
-/** The README's jobs, with one more line that tells the test when the member has started. */
+/** The program of jobs.md, with one more line that tells the test when the member has started. */
 async function announcedJobs(): Promise<string> {
   const text = await docBlock("js", "// jobs.mjs");
   return text.replace("try {", 'democracy.ready.then(() => console.log("I am here"));\n$&');
 }
 
-Deno.test("the README's jobs run as written: one of two migrates, and each report is made once", async () => {
+Deno.test("the program of jobs.md runs as written: one of two migrates, and each report is made once", async () => {
   using folder = temporaryFolder();
   const file = `${folder.cwd}/jobs.mjs`;
   await Deno.writeTextFile(file, await announcedJobs());
@@ -113,7 +113,7 @@ Deno.test("the README's jobs run as written: one of two migrates, and each repor
   }
 });
 
-Deno.test("the README's jobs print no error if SIGTERM comes while another process migrates", async () => {
+Deno.test("the program of jobs.md prints no error if SIGTERM comes while another process migrates", async () => {
   using folder = temporaryFolder();
   const file = `${folder.cwd}/jobs.mjs`;
   const jobs = await announcedJobs();
