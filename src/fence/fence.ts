@@ -34,7 +34,7 @@ const UNGUARDED =
 const NO_GUARD = `${UNGUARDED}. Pass the object that your library gives to the callback of a transaction, ` +
   "and not a wrapper. If you do, the fence does not know this version or driver, so await each statement in turn";
 const FALLS_BACK =
-  `${UNGUARDED}. It falls back to the pool when the transaction ends. Read the real transaction once, ` +
+  `${UNGUARDED}. It can fall back to the pool when the transaction ends. Read the real transaction once, ` +
   'and use it for "fence" and for every statement: "const tx = txHost.tx" with nestjs-cls, or ' +
   '"const tx = dataSource.manager" with typeorm-transactional';
 const NO_IDLE_LIMIT = 2 ** 31 - 1;

@@ -17,20 +17,32 @@ export type Foreign = any;
 
 /** The async context in which this module was loaded. It has no transaction. */
 const OUTSIDE = new AsyncResource("democracy-fence");
+// Its context stays usable, and Jest does not report it as an open handle.
+OUTSIDE.emitDestroy();
+
+/** Ways to see which object a proxy stands for. `valueOf` shows it if the proxy binds methods, and otherwise a field. */
+const PROBES: readonly ((handle: Foreign) => unknown)[] = [
+  (handle) => handle.valueOf(),
+  (handle) => handle.session, // Drizzle
+  (handle) => handle.client, // Knex
+  (handle) => handle.connection, // pg and mysql2
+];
 
 /**
  * Whether a handle is a proxy that stands for another object outside the transaction, which is then the pool. That
  * leaves out a proxy of one transaction, such as Prisma's own `tx` or a tracer's wrapper.
  */
 export function isProxyOfPool(handle: Foreign): boolean {
-  if (!types.isProxy(handle)) return false;
-  try {
-    const outside = OUTSIDE.runInAsyncScope(() => handle.valueOf());
-    return outside !== handle.valueOf();
-  } catch {
-    // A proxy that throws without a transaction sends nothing to the pool.
-    return false;
-  }
+  return types.isProxy(handle) && PROBES.some((probe) => {
+    try {
+      const inside = probe(handle);
+      // A tracer can return a new object for each read.
+      return inside === probe(handle) && inside !== OUTSIDE.runInAsyncScope(() => probe(handle));
+    } catch {
+      // A proxy that throws without a transaction sends nothing to the pool.
+      return false;
+    }
+  });
 }
 
 /** Returns the real object behind a handle that may be a proxy, or undefined if it cannot be reached or extended. */

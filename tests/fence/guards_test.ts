@@ -86,7 +86,7 @@ Deno.test("under typeorm-transactional, only the transaction's own manager does 
 
 Deno.test("a proxy falls back only if it stands for something else outside the transaction", () => {
   const storage = new AsyncLocalStorage();
-  const [pool, tx] = [{ $queryRawUnsafe() {} }, { $queryRawUnsafe() {} }];
+  const [pool, tx] = [0, 1].map(() => ({ $queryRawUnsafe() {}, session: {} }));
   const proxyOf = (current) =>
     new Proxy({}, {
       get: (_, key) => current()[key]?.bind(current()),
@@ -94,13 +94,15 @@ Deno.test("a proxy falls back only if it stands for something else outside the t
     });
   const handles = [
     proxyOf(() => storage.getStore() ?? pool),
+    new Proxy(pool, { get: (_, key) => (storage.getStore() ?? pool)[key] }),
+    new Proxy(tx, { get: (_, key) => typeof tx[key] === "function" ? () => Promise.resolve() : tx[key] }),
     proxyOf(() => storage.getStore() ?? fail("no transaction")),
     proxyOf(() => tx),
     new Proxy(tx, {}),
     tx,
   ];
   const found = storage.run(tx, () => handles.map((handle) => transactionOf(handle, undefined).fallsBack));
-  assertEquals(found, [true, false, false, false, false]);
+  assertEquals(found, [true, true, false, false, false, false, false]);
 });
 
 Deno.test("a deadlock stops a runner only if that has a transaction", async () => {

@@ -325,10 +325,8 @@ async function connect(library, size) {
 
 async function checkAll(db, rules) {
   const subject = db.proxy === undefined ? db.library : `${db.library} behind a ${db.proxy} proxy`;
-  // Only a method that is bound leads to the transaction of Drizzle.
-  const isHidden = db.proxy === "bare" && ["Drizzle", "Drizzle on pg"].includes(db.library);
-  // A binding proxy stands for the pool outside its transaction, which `fence` warns of.
-  const mayLackGuard = isHidden || db.proxy === "binding";
+  // These proxies stand for the pool outside their transaction, which `fence` warns of.
+  const mayLackGuard = db.proxy !== undefined;
   for (const [name, rule] of Object.entries(rules)) {
     await check(`${subject}: ${name}`, (...leads) => rule(db, ...leads), mayLackGuard);
   }
