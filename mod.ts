@@ -20,7 +20,10 @@
  * democracy.on("elected", ({ token }) => console.log(`I lead, with token ${token}`));
  * democracy.on("resigned", ({ reason }) => console.log(`I lead no longer: ${reason}`));
  * await democracy.ready;
- * for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => democracy.close().then(() => process.exit()));
+ * for (const name of ["SIGINT", "SIGTERM"]) {
+ *   // Hand over when stopped. In a server, let the open requests finish before the exit.
+ *   process.on(name, () => democracy.close({ graceful: name === "SIGTERM" }).then(() => process.exit()));
+ * }
  * democracy.whileLeading(async ({ token, signal }) => {
  *   while (!signal.aborted) await doWhatOnlyOneMayDo(token);
  * }).catch(console.error);

@@ -119,14 +119,17 @@ for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
   });
 }
 
-Deno.test("the README's first program ends with the server of deno serve", async () => {
+Deno.test("the README's first program ends with the server of deno serve, also without its exit", async () => {
   const addresses = await freeAddresses(1);
-  await using program = saved("member.mjs", await firstProgram(addresses) + HANDLER);
-  const child = program.start(DENO_SERVE, addresses[0]);
-  await printed(child, /^I lead, /mu);
-  await printed(child, /Listening/u);
-  await assertEnds(child, "SIGTERM");
-  assertMatch(child.stdout, /^I lead no longer: closed$/mu);
+  const whole = await firstProgram(addresses);
+  for (const text of [whole, whole.replace(".then(() => process.exit())", "")]) {
+    await using program = saved("member.mjs", text + HANDLER);
+    const child = program.start(DENO_SERVE, addresses[0]);
+    await printed(child, /^I lead, /mu);
+    await printed(child, /Listening/u);
+    await assertEnds(child, "SIGTERM");
+    assertMatch(child.stdout, /^I lead no longer: closed$/mu);
+  }
 });
 
 Deno.test("the README's service hears of each leader, and hands over and ends on SIGTERM and Ctrl-C", async () => {
