@@ -15,7 +15,12 @@ async function withReplicas(use) {
   const directory = `${stack.use(temporaryFolder()).cwd}/state`;
   const replicas = [1, 2, 3].map(() => stack.use(new Running(project, ["replica.mjs", directory])));
   await until("all have settled", () => replicas.every(({ lines }) => lines.includes("settled")), 90_000);
-  await until("one set is left", () => recordIn(directory)?.sets.length === 1, 30_000, 100);
+  // The store has a version before its writer knows it. Until then, that replica counts on the outgoing set too.
+  const isKnown = () => {
+    const { sets, version } = recordIn(directory) ?? {};
+    return sets?.length === 1 && replicas.every(({ lines }) => lines.at(-1) === `version ${version}`);
+  };
+  await until("all know that one set is left", isKnown, 30_000, 100);
   await use(replicas, directory);
 }
 

@@ -15,3 +15,4 @@ const democracy = new Democracy({ ...local("app", { directory: process.argv[2] }
 democracy.whileLeading(({ signal }) => sleep(600_000, undefined, { signal }));
 while (democracy.quorum().reachable < 3 || democracy.leader() === null) await sleep(50);
 console.log("settled");
+setInterval(() => console.log(`version ${democracy.quorum().witness.version}`), 100).unref();
