@@ -30,6 +30,8 @@ export interface Deeds {
   readonly passed: number;
   readonly doubled: number;
   readonly overtaken: number;
+  /** The longest time without a turn on the processor since the last answer, in ms. */
+  readonly stall: number;
 }
 
 /** A running relay. */
