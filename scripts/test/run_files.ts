@@ -30,9 +30,8 @@ export function denoTest(name: string, args: readonly string[], limit: number = 
 }
 
 function limitOf(file: string): number | undefined {
-  if (groupOf(file) === "nightly" || placeOf(file, "building")) return 60 * MINUTE;
   // A test in the background stands nearly still while others keep the processors busy, which can be for a whole run.
-  if (placeOf(file, "background")) return 30 * MINUTE;
+  if (groupOf(file) === "nightly" || placeOf(file, "building") || placeOf(file, "background")) return 60 * MINUTE;
   return groupOf(file) === "slow" ? 15 * MINUTE : undefined;
 }
 

@@ -5,6 +5,7 @@
  */
 
 import ts from "typescript";
+import { runJobs } from "../support/harness/lanes.ts";
 import { programOf, publicNames } from "./declarations.ts";
 import { type Project, runIn } from "./projects.ts";
 
@@ -21,7 +22,9 @@ export async function consumerBreaks(project: Project, consumers: readonly strin
 
 /** Runs consumers that {@linkcode consumerBreaks} has compiled in this project. */
 export async function runConsumers(project: Project, consumers: readonly string[]): Promise<string[]> {
-  const runs = await Promise.all(consumers.map((name) => runIn(project, [name.replace(/\.mts$/u, ".mjs")])));
+  const jobs = consumers.map((name) => ({ run: () => runIn(project, [name.replace(/\.mts$/u, ".mjs")]) }));
+  // Together they need more processor time than a busy machine gives within the time limit of one.
+  const runs = await runJobs(jobs, 3);
   return runs.flatMap(({ ok, stdout, stderr }, index) =>
     ok && stdout.endsWith("done\n") ? [] : [`${consumers[index]} does not run: ${stdout}${stderr}`]
   );

@@ -10,7 +10,10 @@ import { RELEASES } from "./releases.ts";
 import { leaseBreaks, stateBreaks } from "./stored.ts";
 import { Stores, whyNo } from "./stores.ts";
 
-Deno.test(skipIf(await whyNoHistory(), "what a release stored opens whole"), async (t) => {
+/** This one test starts over 200 processes in turn, beside other files. The runner ends a slow file after 30 minutes. */
+const TIME_LIMIT = 28 * 60_000;
+
+Deno.test({ ...skipIf(await whyNoHistory(), "what a release stored opens whole"), timeout: TIME_LIMIT }, async (t) => {
   await using stack = new AsyncDisposableStack();
   const [today, stores] = [stack.use(await install([FOR_MEMBERS])), stack.use(new Stores())];
   const steps = [];
