@@ -12,7 +12,7 @@ import { until } from "../support/harness/waiting.ts";
 const WAIT = 60_000;
 const IN_PROJECT = ["-A", "--no-config", "--node-modules-dir=manual"];
 const NODE = ["node"];
-const DENO = [Deno.execPath(), "run", ...IN_PROJECT];
+const DENO = [Deno.execPath(), "run", "--quiet", ...IN_PROJECT];
 const DENO_SERVE = [Deno.execPath(), "serve", ...IN_PROJECT, "--host=127.0.0.1", "--port=0"];
 const HANDLER = 'export default { fetch: () => new Response("ok") };\n';
 
@@ -46,6 +46,13 @@ function printed(child, pattern) {
   });
 }
 
+/** Returns the answer of its server, which has its listeners for signals by then. */
+async function answerOf(child) {
+  const url = /Listening on (\S+)\s/u;
+  await printed(child, url);
+  return await (await fetch(url.exec(child.stdout + child.stderr)[1])).text();
+}
+
 async function assertEnds(child, signal) {
   child.signal(signal);
   assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
@@ -56,9 +63,13 @@ async function firstProgram(addresses) {
   return (await docBlock("js", "// member.mjs")).replace(/(?<=peers: )\[.*\]/u, JSON.stringify(addresses));
 }
 
-/** The README's service, with its server on loopback. */
+/** The README's service, with its server on loopback. It prints its URL although Deno runs quietly. */
 async function service() {
-  return (await docBlock("ts", "// service.ts")).replace("{ port: 0", '$&, hostname: "127.0.0.1"');
+  const onListen = "({ port }) => console.log(`Listening on http://127.0.0.1:${port}/`)";
+  return (await docBlock("ts", "// service.ts")).replace(
+    "{ port: 0",
+    `$&, hostname: "127.0.0.1", onListen: ${onListen}`,
+  );
 }
 
 /** Edits the program twice while `command` watches it. Each run must print what `leads` matches. */
@@ -126,7 +137,7 @@ Deno.test("the README's first program ends with the server of deno serve, also w
     await using program = saved("member.mjs", text + HANDLER);
     const child = program.start(DENO_SERVE, addresses[0]);
     await printed(child, /^I lead, /mu);
-    await printed(child, /Listening/u);
+    assertEquals(await answerOf(child), "ok");
     await assertEnds(child, "SIGTERM");
     assertMatch(child.stdout, /^I lead no longer: closed$/mu);
   }
@@ -135,9 +146,7 @@ Deno.test("the README's first program ends with the server of deno serve, also w
 Deno.test("the README's service hears of each leader, and hands over and ends on SIGTERM and Ctrl-C", async () => {
   await using program = saved("service.ts", await service());
   const children = [program.start(DENO), program.start(DENO)];
-  await Promise.all(children.map((child) => printed(child, /Listening on \S+\n/u)));
-  const leads = async ({ stdout, stderr }) =>
-    (await (await fetch(/Listening on (\S+)/u.exec(stdout + stderr)[1])).json()).leads;
+  const leads = async (child) => JSON.parse(await answerOf(child)).leads;
   for (const signal of ["SIGTERM", "SIGINT"]) {
     let leader;
     for (const end = Date.now() + WAIT; leader === undefined && Date.now() < end;) {
@@ -160,6 +169,6 @@ Deno.test("the channel of threads.md lets deno serve end", async () => {
   await using program = saved("events.mjs", await docBlock("js", "import { BroadcastChannel }") + member + HANDLER);
   const child = program.start(DENO_SERVE);
   await printed(child, /^This process was elected$/mu);
-  await printed(child, /Listening/u);
+  assertEquals(await answerOf(child), "ok");
   await assertEnds(child, "SIGTERM");
 });
