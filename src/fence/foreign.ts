@@ -33,16 +33,18 @@ const PROBES: readonly ((handle: Foreign) => unknown)[] = [
  * leaves out a proxy of one transaction, such as Prisma's own `tx` or a tracer's wrapper.
  */
 export function isProxyOfPool(handle: Foreign): boolean {
-  return types.isProxy(handle) && PROBES.some((probe) => {
-    try {
+  if (!types.isProxy(handle)) return false;
+  try {
+    return PROBES.some((probe) => {
+      const outside = OUTSIDE.runInAsyncScope(() => probe(handle));
       const inside = probe(handle);
       // A tracer can return a new object for each read.
-      return inside === probe(handle) && inside !== OUTSIDE.runInAsyncScope(() => probe(handle));
-    } catch {
-      // A proxy that throws without a transaction sends nothing to the pool.
-      return false;
-    }
-  });
+      return inside !== outside && inside === probe(handle);
+    });
+  } catch {
+    // A proxy that throws or is empty without a transaction sends nothing to the pool.
+    return false;
+  }
 }
 
 /** Returns the real object behind a handle that may be a proxy, or undefined if it cannot be reached or extended. */

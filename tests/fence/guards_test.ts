@@ -84,26 +84,29 @@ Deno.test("under typeorm-transactional, only the transaction's own manager does 
   assertEquals(found, [true, true, false]);
 });
 
-Deno.test("a proxy falls back only if it stands for something else outside the transaction", () => {
-  const storage = new AsyncLocalStorage();
-  const [pool, tx] = [0, 1].map(() => ({ $queryRawUnsafe() {}, session: {} }));
-  const proxyOf = (current) =>
-    new Proxy({}, {
-      get: (_, key) => current()[key]?.bind(current()),
-      set: () => fail("a write through a proxy"),
-    });
-  const handles = [
-    proxyOf(() => storage.getStore() ?? pool),
-    new Proxy(pool, { get: (_, key) => (storage.getStore() ?? pool)[key] }),
-    new Proxy(tx, { get: (_, key) => typeof tx[key] === "function" ? () => Promise.resolve() : tx[key] }),
-    proxyOf(() => storage.getStore() ?? fail("no transaction")),
-    proxyOf(() => tx),
-    new Proxy(tx, {}),
-    tx,
-  ];
-  const found = storage.run(tx, () => handles.map((handle) => transactionOf(handle, undefined).fallsBack));
-  assertEquals(found, [true, true, false, false, false, false, false]);
-});
+for (const field of ["session", "client", "connection"]) {
+  Deno.test(`a proxy with a ${field} falls back only if it stands for something else outside the transaction`, () => {
+    const storage = new AsyncLocalStorage();
+    const [pool, tx] = [0, 1].map(() => ({ $queryRawUnsafe() {}, [field]: {} }));
+    const proxyOf = (current) =>
+      new Proxy({}, {
+        get: (_, key) => current()[key]?.bind(current()),
+        set: () => fail("a write through a proxy"),
+      });
+    const handles = [
+      proxyOf(() => storage.getStore() ?? pool),
+      new Proxy(pool, { get: (_, key) => (storage.getStore() ?? pool)[key] }),
+      new Proxy(tx, { get: (_, key) => typeof tx[key] === "function" ? () => Promise.resolve() : tx[key] }),
+      proxyOf(() => storage.getStore() ?? fail("no transaction")),
+      new Proxy({}, { get: (_, key) => storage.getStore()?.[key] }),
+      proxyOf(() => tx),
+      new Proxy(tx, {}),
+      tx,
+    ];
+    const found = storage.run(tx, () => handles.map((handle) => transactionOf(handle, undefined).fallsBack));
+    assertEquals(found, [true, true, false, false, false, false, false, false]);
+  });
+}
 
 Deno.test("a deadlock stops a runner only if that has a transaction", async () => {
   for (const isTransactionActive of [false, true]) {
