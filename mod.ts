@@ -22,7 +22,7 @@
  * await democracy.ready;
  * for (const name of ["SIGINT", "SIGTERM"]) {
  *   // Hand over when stopped. In a server, let the open requests finish before the exit.
- *   process.on(name, () => democracy.close({ graceful: name === "SIGTERM" }).then(() => process.exit()));
+ *   process.on(name, () => democracy.close({ graceful: true }).then(() => process.exit()));
  * }
  * democracy.whileLeading(async ({ token, signal }) => {
  *   while (!signal.aborted) await doWhatOnlyOneMayDo(token);
