@@ -102,7 +102,10 @@ export class Cluster {
       return this.members.every(({ answers, status }) =>
         answers && status?.leader === leader?.id && status?.members.length === this.members.length
       );
-    }, ms);
+    }, ms).catch((error) => {
+      const seen = this.members.map(({ id, condition, status }) => ({ id, condition, ...status }));
+      throw new Error(`${error.message}: ${JSON.stringify(seen)}`, { cause: error });
+    });
     if (leader === undefined) throw new Error("All members agree that nobody leads");
     return leader;
   }

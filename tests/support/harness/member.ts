@@ -25,6 +25,8 @@ class Member {
   #timers: ReturnType<typeof setInterval>[] = [];
   #elections: NamedElection[] = [];
   #electedAt: number | undefined;
+  /** What the last status said. */
+  #hasToldOfLead = false;
 
   /** Runs a command and returns its reply. */
   async obey(command: Command): Promise<Answers[keyof Answers]> {
@@ -78,7 +80,7 @@ class Member {
     const democracy = new Democracy({ ...options, witness, broadcast: false });
     this.#democracy = democracy;
     this.#listen(democracy);
-    if (sampleEvery > 0) this.#timers.push(setInterval(() => this.#sample(), sampleEvery));
+    if (sampleEvery > 0) this.#timers.push(setInterval(() => this.#poll(democracy), sampleEvery));
     if (statusEvery > 0) this.#timers.push(setInterval(() => this.#tell(), statusEvery));
     await democracy.ready;
     const ready = this.#clock.now();
@@ -136,6 +138,12 @@ class Member {
     };
   }
 
+  #poll(democracy: Democracy): void {
+    this.#sample();
+    // A late renewal restores a lease without an event, so a status from the gap would stand for good.
+    if (!this.#hasToldOfLead && democracy.isLeader()) this.#tell();
+  }
+
   #sample(): void {
     if (this.#democracy !== undefined) this.#log.sample(this.#democracy);
   }
@@ -151,6 +159,7 @@ class Member {
       leader: democracy.leader()?.id ?? null,
       members: Object.keys(democracy.nodes()),
     };
+    this.#hasToldOfLead = status.leads;
     say({ status });
   }
 
