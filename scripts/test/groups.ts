@@ -57,7 +57,12 @@ export const PLACES = {
   /** The files of each take turns. */
   serial: ["tests/kubernetes/control_plane", "tests/netns"],
   /** They need two processors at times, and have only the background beside them. */
-  heavy: ["tests/docs/benchmarks_nightly_test.ts", "tests/kubernetes/cluster", "tests/kubernetes/migration"],
+  heavy: [
+    "tests/docs/benchmarks_nightly_test.ts",
+    "tests/kubernetes/cluster",
+    "tests/kubernetes/migration",
+    "tests/netns/netns_test.ts",
+  ],
   /** Nothing runs beside a flood: the sender needs one processor, and the member another to drain its socket. */
   alone: ["tests/end_to_end/flood_nightly_test.ts", "tests/end_to_end/flood_slow_test.ts"],
   /** They may first build Kubernetes, which takes 10 to 20 minutes on two cores. */

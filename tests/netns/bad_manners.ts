@@ -32,7 +32,6 @@ async function endure(stage: Stage, relay: RelayProcess): Promise<Outcome> {
   return {
     leaders: `${stage.name(leader)} -> ${stage.name(last)}`,
     remark: `${passed} datagrams, ${doubled} twice, ${overtaken} overtaken`,
-    delay: JITTER + after.stall,
     always(): void {
       assertGreater(doubled, 0);
       assertGreater(overtaken, 0);

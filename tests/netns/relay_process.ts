@@ -30,8 +30,6 @@ export interface Deeds {
   readonly passed: number;
   readonly doubled: number;
   readonly overtaken: number;
-  /** The longest time without a turn on the processor since the last answer, in ms. */
-  readonly stall: number;
 }
 
 /** A running relay. */

@@ -18,15 +18,8 @@ relay.delays = (): number[] => {
   return Array.from({ length: copies }, () => Math.random() * jitter);
 };
 
-let [stall, ranAt] = [0, performance.now()];
-setInterval(() => {
-  stall = Math.max(stall, performance.now() - ranAt);
-  ranAt = performance.now();
-}, 20);
-
-function tell({ passed, doubled, overtaken }: Relay): void {
-  console.log(JSON.stringify({ passed, doubled, overtaken, stall } satisfies Deeds));
-  stall = 0;
+function tell({ passed, doubled, overtaken }: Deeds): void {
+  console.log(JSON.stringify({ passed, doubled, overtaken }));
 }
 
 await relay.open(bound, at);

@@ -22,8 +22,6 @@ export interface Outcome {
   /** Time from the end of the fault until all members agree, in ms. */
   readonly healing?: number;
   readonly remark?: string;
-  /** The longest time for which a relay held a datagram, in ms. It uses up a lease as a member's stall does. */
-  readonly delay?: number;
   /** Asserts the properties that must hold under any machine load. */
   always?(record: ClusterRecord): void;
   /** Asserts the properties that must hold unless the machine stalled for a large part of a lease. */
@@ -127,9 +125,8 @@ export async function perform(scene: Scene, stage: Stage): Promise<Report> {
   if (!scene.plain) assertSafe(record);
   outcome.always?.(record);
   const stall = longestStall(record, outcome.stopped);
-  const lost = stall + (outcome.delay ?? 0);
-  if (lost < TIMING.timeout / 2) outcome.usually?.(record);
-  else console.log(`${scene.name}: a process or datagram was held up for ${digits(lost)} ms; only safety was judged`);
+  if (stall < TIMING.timeout / 2) outcome.usually?.(record);
+  else console.log(`${scene.name}: a process got no CPU time for ${digits(stall)} ms; only safety was judged`);
   const row = [
     scene.name,
     outcome.leaders,
