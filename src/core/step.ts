@@ -56,7 +56,7 @@ import { receive } from "./receive.ts";
 import { reconfigure } from "./reconfigure.ts";
 import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
-import { noteDiscovered, takeFromWitness, takeVoters } from "./voters/mod.ts";
+import { noteDiscovered, storedBase, takeFromWitness, takeVoters } from "./voters/mod.ts";
 import { removeGone } from "./witness/ends.ts";
 import { noteResignation } from "./witness/pardon.ts";
 import { takeAnswer } from "./witness/requests.ts";
@@ -194,7 +194,8 @@ function hearWitness(
   self: MemberState,
   { ticket, record, isSplit = false, isLockedOut }: Extract<Input, { kind: "witness" }>,
 ): void {
-  const { recorded, recorded: { base } } = self.witness!;
+  const { recorded } = self.witness!;
+  const base = storedBase(recorded);
   if (record !== undefined) takeFromWitness(recorded, record, fact(ticket));
   takeAnswer(self.witness!, ticket, record, base);
   if (isSplit || record !== undefined) setSplit(self.election, isSplit);

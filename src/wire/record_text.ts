@@ -27,7 +27,7 @@ export interface Stored {
 
 /** Returns the text to store. The fields are written in a fixed order, so equal records always give equal texts. */
 export function formatRecord(
-  { record: { lineage, version, notice, floor, outage, sets, ended }, key }: Stored,
+  { record: { lineage, version, notice, stood, floor, outage, sets, ended }, key }: Stored,
 ): string {
   const texts = sets.map(({ number, timeout, outage, voters }) => ({
     number,
@@ -40,6 +40,7 @@ export function formatRecord(
     lineage,
     version,
     notice,
+    stood,
     floor,
     outage,
     sets: texts,
@@ -89,10 +90,12 @@ function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
 }
 
 function recordIn(json: unknown): WitnessRecord {
+  const stood = field<number | undefined>(json, "stood", (value) => value === undefined || isCount(value));
   return {
     lineage: field(json, "lineage", isBoot),
     version: field(json, "version", isCount),
     notice: field(json, "notice", (value) => typeof value === "boolean"),
+    ...stood !== undefined && { stood },
     floor: field(json, "floor", isCount),
     outage: field(json, "outage", Number.isFinite),
     sets: field<unknown[]>(json, "sets", Array.isArray).map(setIn),

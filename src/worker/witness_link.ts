@@ -1,6 +1,6 @@
 /**
  * Translates between the records that the core works with and the texts that the witness stores. Each record has a
- * _lineage_, a random id that is drawn when the record is created, and a version that grows with each write.
+ * _lineage_, a random id that is drawn when the record is created, and a version that grows with each change.
  *
  * @module
  */
@@ -8,7 +8,7 @@
 import type { Failure } from "../base/failure_kind.ts";
 import type { Effect } from "../core/effect.ts";
 import type { InputEvent, Ticket } from "../core/input.ts";
-import { isSameRecord, type WitnessRecord } from "../core/message/record.ts";
+import { isSameStored, type WitnessRecord } from "../core/message/record.ts";
 import type { WitnessCall, WitnessResult } from "../ipc/protocol.ts";
 import { formatRecord, parseRecord } from "../wire/record_text.ts";
 import type { Keyring } from "./keyring.ts";
@@ -84,7 +84,7 @@ export class WitnessLink {
     if (swap === undefined) return { ticket };
     const key = this.#keyring.stored;
     const textOf = (record: WitnessRecord): string =>
-      isSameRecord(record, this.#last?.record) ? this.#last!.text : formatRecord({ record, key });
+      isSameStored(record, this.#last?.record) ? this.#last!.text : formatRecord({ record, key });
     const expected = swap.base === null ? undefined : textOf(swap.base);
     if (this.#write === undefined || this.#write.expected !== expected) {
       this.#write = { firstAt: ticket.sentAt.now, expected };

@@ -27,7 +27,7 @@ export interface RecordedSet {
   readonly voters: readonly RecordedVoter[];
 }
 
-/** An immutable version of the record. */
+/** A version of the record. */
 export interface WitnessRecord {
   /** 16 random hex digits, drawn when the record is created. Versions are comparable only within a lineage. */
   readonly lineage: string;
@@ -39,6 +39,11 @@ export interface WitnessRecord {
    * witness prolong no lease.
    */
   readonly notice: boolean;
+  /**
+   * For how long the notice had stood at least when the witness stored this text, so that a new process need not begin
+   * the wait again. It is the only field that may change within a version, and then it grows. Peers do not pass it on.
+   */
+  readonly stood?: number;
   /** The boots of listed voters that will never vote again. */
   readonly ended: readonly string[];
   /** The highest term that the writer knew of. New terms must be higher. */
@@ -97,11 +102,19 @@ export function keyOf({ number, timeout, outage, voters }: RecordedSet): string 
   return [number, timeout, outage, ...voters.map(({ boot }) => boot)].join();
 }
 
-/** Whether two records are equal. A store that has gone back can hold another record under the same version. */
+/**
+ * Whether two records are equal apart from `stood`. A store that has gone back can hold another record under the same
+ * version.
+ */
 export function isSameRecord(a: WitnessRecord | null | undefined, b: WitnessRecord | null | undefined): boolean {
   if (!a || !b || a === b) return a === b;
   return a.lineage === b.lineage && a.version === b.version && a.notice === b.notice &&
     String(a.ended) === String(b.ended) && a.sets.map(keyOf).join(";") === b.sets.map(keyOf).join(";");
+}
+
+/** Whether two records are equal in `stood` too, as a compare-and-swap requires. */
+export function isSameStored(a: WitnessRecord | null | undefined, b: WitnessRecord | null | undefined): boolean {
+  return isSameRecord(a, b) && a?.stood === b?.stood;
 }
 
 /**

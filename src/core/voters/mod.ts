@@ -35,6 +35,9 @@ export {
   mayRenew,
   type NewSet,
   outvotedAt,
+  OWN_SHARE,
+  stoodFor,
+  storedBase,
 } from "./rewrite.ts";
 export type { Process, Role } from "./state.ts";
 export { halfOf, quorumOf, type VoterSet } from "./voter_set.ts";

@@ -8,6 +8,9 @@
  * that replaces a lost record, and begins a new lineage of versions. The base is what the witness was last seen to
  * hold.
  *
+ * The wait for a notice outlives the members that wait, because they write its progress to the record as `stood`. When
+ * a text with `stood` is stored, the witness has confirmed nothing for that long.
+ *
  * @module
  */
 
@@ -38,8 +41,14 @@ export interface Change {
   readonly renews?: boolean;
 }
 
-/** What to write: the first record of a cluster, a blank, or the next version. */
-export type Draft = { readonly found: NewSet } | "blank" | Change;
+/** What to write: the first record of a cluster, a blank, how long a notice has stood, or the next version. */
+export type Draft = { readonly found: NewSet } | "blank" | "stood" | Change;
+
+/**
+ * The share of an outage for which a member must have seen a notice itself, whatever `stood` says. A backup restores
+ * `stood` too. The share is longer than the time between a leader's reads, so running voters replace that record first.
+ */
+export const OWN_SHARE = 1 / 5;
 
 /**
  * Notes when half of a set's voters have first adopted a later set or have ended. The set lapses a timeout after that.
@@ -79,21 +88,38 @@ function isOfPredecessors({ predecessors }: Recorded, { voters }: RecordedSet): 
  * that the write which drops the set fails if anybody has removed the notice.
  */
 export function lapsesAt(self: Recorded, set: RecordedSet): number {
-  const { base, baseAt, record } = self;
-  return Math.min(outvotedAt(self, set), base === record && record!.notice ? baseAt + set.outage : Infinity);
+  const { base, record } = self;
+  return Math.min(outvotedAt(self, set), base === record && record!.notice ? waitEnds(self, set.outage) : Infinity);
+}
+
+/** Returns when the base's notice has stood for an outage. */
+function waitEnds({ noticeSince, baseAt }: Recorded, outage: number): number {
+  return Math.max(noticeSince + outage, baseAt + OWN_SHARE * outage);
+}
+
+/** Returns for how many whole ms the base's notice has stood at least, if the witness still holds that version. */
+export function stoodFor({ noticeSince, owner: { now } }: Recorded): number {
+  return Math.floor(now - noticeSince);
+}
+
+/** Returns the base as the witness was last seen to hold it, with its `stood`. */
+export function storedBase({ base, stood }: Recorded): WitnessRecord | null | undefined {
+  return base && stood !== undefined ? { ...base, stood } : base;
 }
 
 /**
  * Whether a write may begin a new lineage. A notice must have stood for the outage of every set, so that no lease of
  * the old lineage is left.
  */
-export function mayRenew({ base, baseAt, record, owner: { now } }: Recorded): boolean {
-  return base === record && record?.notice === true && record.sets.every(({ outage }) => now >= baseAt + outage);
+export function mayRenew(self: Recorded): boolean {
+  const { base, record, owner: { now } } = self;
+  return base === record && record?.notice === true && record.sets.every(({ outage }) => now >= waitEnds(self, outage));
 }
 
 /** Returns when the blank that is the base may get a set. No lease of an earlier lineage is left by then. */
-export function blankEnds({ base, baseAt, record, config }: Recorded): number {
-  return baseAt + Math.max(config.outage, base!.outage, record?.outage ?? 0);
+export function blankEnds(self: Recorded): number {
+  const { base, record, config } = self;
+  return waitEnds(self, Math.max(config.outage, base!.outage, record?.outage ?? 0));
 }
 
 /**
@@ -111,14 +137,9 @@ export function sendRead(self: Recorded): void {
 
 /** Asks the witness to replace the base, and returns the new record. `term` is the highest term known here. */
 export function sendWrite(self: Recorded, draft: Draft, term: number): WitnessRecord {
-  const { base } = self;
+  const base = storedBase(self);
   expect(base !== undefined, "a write follows a read");
-  const floor = Math.max(term, self.highestTerm);
-  const next = draft === "blank"
-    ? blank(self, floor)
-    : "found" in draft
-    ? found(self, draft.found, floor)
-    : rewrite(self, draft, floor);
+  const next = recordFor(self, draft, Math.max(term, self.highestTerm));
   self.writes += 1;
   self.owner.effects.push({ kind: "witness", ticket: ticketOf(self, true), swap: { base: base!, next } });
   return next;
@@ -126,6 +147,19 @@ export function sendWrite(self: Recorded, draft: Draft, term: number): WitnessRe
 
 function ticketOf({ adoptions, owner: { now, wall } }: Recorded, isWrite: boolean): Ticket {
   return { sentAt: { now, wall }, adoptions, isWrite };
+}
+
+function recordFor(self: Recorded, draft: Draft, floor: number): WitnessRecord {
+  if (draft === "blank") return blank(self, floor);
+  if (draft === "stood") return withStood(self);
+  return "found" in draft ? found(self, draft.found, floor) : rewrite(self, draft, floor);
+}
+
+/** Returns the base with a higher `stood`. The version stays, because a new one restarts the wait of older releases. */
+function withStood(self: Recorded): WitnessRecord {
+  const stood = stoodFor(self);
+  expect(self.base?.notice === true && stood > (self.stood ?? 0), "within a version, only a notice's age grows");
+  return { ...self.base!, stood };
 }
 
 /** Returns the version that follows this member's record, or follows a blank. */
@@ -147,6 +181,7 @@ function rewrite(self: Recorded, { keep, append, notice, renews }: Change, floor
     version,
     sets,
     notice,
+    ...notice && base!.notice && append === undefined && { stood: stoodFor(self) },
     ended: [...ended].filter((boot) => lists(sets, boot)),
     floor,
     outage: Math.max(self.config.outage, ...sets.map(({ outage }) => outage)),

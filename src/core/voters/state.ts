@@ -81,10 +81,15 @@ export interface Recorded extends Genuine {
   writes: number;
   /** What the next write replaces: `null` if there is no record, undefined until that is known. */
   base: WitnessRecord | null | undefined;
-  /**
-   * When this member first saw `base`. The witness stored it no later than that, so waits can safely count from here.
-   */
+  /** The `stood` that the witness was last seen to hold with `base`. Neither `base` nor `record` has that field. */
+  stood: number | undefined;
+  /** When this member first saw `base`. The witness stored it no later than that. */
   baseAt: number;
+  /**
+   * If `base` has a notice: since when the witness has confirmed nothing, provided that it still holds `base`. That is
+   * `baseAt`, or earlier by the record's `stood`.
+   */
+  noticeSince: number;
   /**
    * When the record was last confirmed, or earlier. At a confirmation the witness held this record or an older version,
    * without a notice that its voters will be dropped. Leases end one outage after this time.
@@ -157,7 +162,9 @@ function createRecorded(owner: Owner, config: WitnessConfig): Fields<Recorded> {
     adoptions: 0,
     writes: 0,
     base: undefined,
+    stood: undefined,
     baseAt: -Infinity,
+    noticeSince: -Infinity,
     confirmedAt: undefined,
     shown: new Map(),
     places: new Map(),

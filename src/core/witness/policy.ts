@@ -9,6 +9,7 @@
  * - Drop outgoing sets that have lapsed, which means that no lease can rest on them any more.
  * - Add a notice, which lets silent voters lapse one outage later, or remove a notice because the voters run.
  * - Record that a voter has ended.
+ * - Record how long a notice has stood. See `progress.ts`.
  *
  * `record` is the version that this member has adopted, and `base` is what the witness was last seen to hold. A set's
  * outage is how long a lease may outlast the witness's last confirmation.
@@ -36,6 +37,7 @@ import {
 import { chooseSet, decidesDurations, isGoing, isSameChoice, reaches, reachesAll, reachesPeer } from "./choice.ts";
 import { isLosingQuorum, isOutstayingVoters } from "./holders.ts";
 import { followsPlatform } from "./platform.ts";
+import { isProgressDue } from "./progress.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
@@ -116,8 +118,8 @@ export function chooseWrite(self: WitnessState): Draft | undefined {
   const holds = holdsLease(election);
   const isNew = now < listensUntil(self);
   if (base === undefined || ended.has(config.boot) || (!holds && (isNew || isLeaving(self)))) return undefined;
-  if (base !== record) return chooseStart(self);
-  return chooseChange(self, record!);
+  const draft = base === record ? chooseChange(self, record!) : chooseStart(self);
+  return draft ?? (isProgressDue(self) ? "stood" : undefined);
 }
 
 /** Whether the witness holds a blank that this member has to wait for. */
@@ -161,8 +163,8 @@ function chooseChange(self: WitnessState, record: WitnessRecord): Change | undef
     const renews = self.isRefused && mayRenew(recorded);
     if (isNew && keep.every((set) => hasHalf(self, set))) return { keep, append, notice: false, renews };
   }
-  // While a notice stands, the only other write is its removal by a member that hears a quorum. A write that merely
-  // dropped a set would make a new version, and the members that wait for the notice would have to begin again.
+  // While a notice stands, the only other change is its removal by a member that hears a quorum. A write that merely
+  // dropped a set would make a new version, and the members that wait would have to watch that one for a while too.
   if (record.notice) return isQuorate ? { keep: rest, notice: false } : undefined;
   if (rest.length < record.sets.length) return { keep: rest, notice: false };
   const mayAnnounce = now >= announcesFrom(self, current) && !awaitsAdmission(self);

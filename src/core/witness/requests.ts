@@ -19,7 +19,7 @@
 import { leadIn } from "../election/state.ts";
 import type { Ticket } from "../input.ts";
 import { writeRecord } from "../lease/mod.ts";
-import { isSameRecord, lists, type WitnessRecord } from "../message/record.ts";
+import { isSameStored, lists, type WitnessRecord } from "../message/record.ts";
 import { type Draft, sendRead } from "../voters/mod.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { isLosingQuorum } from "./holders.ts";
@@ -125,6 +125,6 @@ export function takeAnswer(
   // has passed meanwhile, so it starts no new one.
   if (!isWrite || (stored === undefined && sentAt.now < self.askedAt)) return;
   self.writingUntil = -Infinity;
-  if (stored !== undefined && (adoptions !== recorded.adoptions || !isSameRecord(base, stored))) self.failedWrites = 0;
+  if (stored !== undefined && (adoptions !== recorded.adoptions || !isSameStored(base, stored))) self.failedWrites = 0;
   self.writesFrom = self.failedWrites === 0 ? now : now + 2 * retryAfter(self, self.failedWrites);
 }
