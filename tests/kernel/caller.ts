@@ -302,7 +302,7 @@ class Caller {
       notice: dice.chance(0.2),
       renews: dice.chance(0.2),
     };
-    return dice.pick<Draft>([change, change, change, { found: append }, { found: append }, "blank"]);
+    return dice.pick<Draft>([change, change, change, { found: append }, { found: append }, "blank", "stood"]);
   }
 
   /** Returns a draft that the kernel says it allows, so that the record gets somewhere. */
@@ -316,7 +316,9 @@ class Caller {
     const isWaiting = base.notice &&
       (base === record ? keep.length === base.sets.length : now < voters.blankEnds(recorded));
     if (isWaiting && (base !== record || dice.chance(0.9))) {
-      // Any write would make the wait begin again.
+      // Most writes would make the wait begin again.
+      const hasGrown = voters.stoodFor(recorded) > (voters.storedBase(recorded)!.stood ?? 0);
+      if (hasGrown && dice.chance(0.3)) return base === record && dice.chance(0.3) ? { keep, notice: true } : "stood";
       this.#world.time += dice.unit() * TIMEOUT / 2;
       return undefined;
     }

@@ -155,6 +155,22 @@ Deno.test("a patient member founds no cluster, and none is founded on the blank 
   assertThrows(() => lease.writeRecord(newcomer.kernel, { found: setOf() }), BrokenInvariant);
 });
 
+Deno.test("a wait's progress grows under the same version, and ends with the blank or the notice", () => {
+  const { kernel, hear } = recorded("patient");
+  const blank = lease.writeRecord(kernel, "blank");
+  hear({ ...blank, stood: 200 });
+  assertThrows(() => lease.writeRecord(kernel, "stood"), BrokenInvariant);
+  lease.advance(kernel, at(50));
+  assertEquals(lease.writeRecord(kernel, "stood"), { ...blank, stood: 250 });
+  assertEquals(lease.writeRecord(kernel, "blank").stood, undefined);
+  lease.advance(kernel, at(100));
+  const first = lease.writeRecord(kernel, { keep: [], append: setOf(), notice: false });
+  assertEquals(first.stood, undefined);
+  hear(first);
+  lease.advance(kernel, at(150));
+  assertThrows(() => lease.writeRecord(kernel, "stood"), BrokenInvariant);
+});
+
 Deno.test("a new set has at most its writer's outage, and only the places that its voters have given", () => {
   const { kernel, state } = recorded("quick");
   assertThrows(() => lease.writeRecord(kernel, { found: setOf(OUTAGE + 1) }), BrokenInvariant);

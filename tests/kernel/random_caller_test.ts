@@ -21,7 +21,7 @@ Deno.test("no sequence of calls to the kernel gives two leaders", () => {
   const commands = [...commandsOf("lease"), ...commandsOf("voters")];
   assertGreater(commands.length, 30);
   assertEquals(commands.filter((name) => !seen.has(name)), [], "the caller should make every call that policy can");
-  for (const what of ["a win under a list", "a win under a record", "a dropped set"]) {
+  for (const what of ["a win under a list", "a win under a record", "a dropped set", "a wait's progress"]) {
     assertGreater(seen.get(what) ?? 0, SEEDS, `the seeds should often have ${what}`);
   }
 });

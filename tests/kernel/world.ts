@@ -9,7 +9,7 @@ import { startKernel } from "../support/harness/kernel.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Ends, List, MemberConfig } from "../../src/core/input.ts";
 import * as leaseEntry from "../../src/core/lease/mod.ts";
-import { isSameRecord, type WitnessRecord } from "../../src/core/message/record.ts";
+import { isSameStored, type WitnessRecord } from "../../src/core/message/record.ts";
 import type { SavedState } from "../../src/core/saved_state.ts";
 import { BrokenInvariant } from "../../src/core/util/invariant.ts";
 import { nextRandom } from "../../src/core/util/random.ts";
@@ -235,10 +235,11 @@ export class World {
   askWitness(member: Member, { ticket, swap }: Extract<Effect, { kind: "witness" }>): void {
     if (this.offline.has(member.address)) return;
     this.calls.push(() => {
-      if (swap !== undefined && isSameRecord(swap.base, this.stored)) {
+      if (swap !== undefined && isSameStored(swap.base, this.stored)) {
         if (swap.base?.sets.some(({ number }) => !swap.next.sets.some((set) => set.number === number))) {
           note("a dropped set");
         }
+        if (swap.next.stood !== undefined) note("a wait's progress");
         this.stored = swap.next;
       }
       const { stored } = this;

@@ -61,6 +61,13 @@ Deno.test("a record that an editor or a backup has saved again opens the same", 
   }
 });
 
+Deno.test("a wait's progress is an optional field of format 1", () => {
+  const record = { ...RECORD, notice: true, stood: 30_000 };
+  const text = formatRecord({ record, key: KEY });
+  assertEquals(JSON.parse(text), { ...JSON.parse(TEXT), notice: true, stood: 30_000 });
+  assertEquals(parseRecord(text, CLUSTER), { record, key: KEY });
+});
+
 Deno.test("every record round-trips as text", () => {
   fc.assert(fc.property(record, (record) => {
     assertEquals(parseRecord(formatRecord({ record, key: undefined }), CLUSTER), { record, key: undefined });
@@ -79,6 +86,7 @@ Deno.test("a text that is no record of this format is an error that says what to
     [edited((json) => ({ ...json, version: undefined })), damaged('"version" is missing')],
     [edited((json) => ({ ...json, version: 5 })), damaged("its sets are out of order")],
     [edited((json) => ({ ...json, floor: 2 ** 52 })), damaged('"floor" is out of range')],
+    ...[-1, "7", null].map((stood) => [edited((json) => ({ ...json, stood })), damaged('"stood" is invalid')]),
     [edited((json) => ({ ...json, key: "short" })), damaged('"key" is invalid')],
     [edited((json) => ({ ...json, ended: ["00000000000000ff"] })), damaged('"ended" is not')],
     [edited((json) => ({ ...json, sets: [], ended: [], notice: false })), damaged("it has neither")],

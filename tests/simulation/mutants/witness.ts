@@ -181,7 +181,7 @@ export const WITNESS: readonly Weakening[] = [
     changes: [{
       of: "takeFromWitness",
       instead: "(real, self, stored, ticket) => { real(self, stored, ticket); " +
-        "if (self.baseAt === self.owner.now) self.baseAt = ticket.sentAt.now; }",
+        "if (self.baseAt === self.owner.now) self.baseAt = self.noticeSince = ticket.sentAt.now; }",
     }],
     scene: "a notice that is slow to arrive",
   },
@@ -190,9 +190,40 @@ export const WITNESS: readonly Weakening[] = [
     changes: [{
       of: "examine",
       instead:
-        "(real, self, stored) => { const { base, baseAt } = self; real(self, stored); if (base?.notice && stored?.notice) self.baseAt = baseAt; }",
+        "(real, self, stored) => { const { base, noticeSince } = self; real(self, stored); if (base?.notice && stored?.notice) self.noticeSince = noticeSince; }",
     }],
     scene: "a notice that is removed and written again",
+  },
+  {
+    bug: "the progress of a wait is overstated",
+    changes: [{ of: "stoodFor", instead: "(real, self) => Math.floor(1.25 * real(self))" }],
+    scene: "a wait that another member finishes",
+  },
+  {
+    bug: "the progress of a wait counts back from the request",
+    changes: [{
+      of: "takeFromWitness",
+      instead: "(real, self, stored, ticket) => { real(self, stored, ticket); " +
+        "if (self.stood) self.noticeSince = Math.min(self.noticeSince, ticket.sentAt.now - self.stood); }",
+    }],
+    scene: "progress that is written while a read is under way",
+  },
+  {
+    bug: "the progress of a wait outlives the notice",
+    changes: [{
+      of: "rewrite",
+      in: "voters/rewrite",
+      instead: "(real, self, ...rest) => ({ ...real(self, ...rest), stood: self.stood })",
+    }],
+    scene: "progress of a notice that is removed and written again",
+  },
+  {
+    bug: "the progress of a wait replaces whatever the witness holds",
+    changes: [{
+      of: "withStood",
+      instead: "(real, self) => { self.first ??= { ...self }; return real({ ...self.first, owner: self.owner }); }",
+    }],
+    scene: "progress of a notice that is removed and written again",
   },
   {
     bug: "a blank stands for half an outage",

@@ -21,6 +21,23 @@ function apart(stage: Stage): void {
   stage.world.separate([stage.a]);
 }
 
+/** `a` is the only voter. `b` has written a notice, of which `c` knows nothing. */
+function announceUnseen(stage: Stage): void {
+  stage.found([stage.a]);
+  stage.exile(stage.c);
+  stage.announce(stage.b);
+}
+
+/** `b` writes how long the notice has stood, and `c` finishes the wait. */
+function handOnWait(stage: Stage): void {
+  stage.write(stage.b, () => "stood");
+  stage.register.offline.delete(stage.c.index);
+  stage.run(200);
+  stage.register.heal();
+  stage.usurp(stage.c);
+  stage.takesOver(stage.c);
+}
+
 /** `b` recovers the cluster by a notice. */
 function recover(stage: Stage): void {
   stage.announce(stage.b);
@@ -158,6 +175,35 @@ export const SCENES = {
       register.heal();
       stage.usurp(b);
       stage.takesOver(b);
+    },
+  },
+  "a wait that another member finishes": {
+    play(stage) {
+      announceUnseen(stage);
+      stage.run(OUTAGE / 2);
+      handOnWait(stage);
+    },
+  },
+  "progress that is written while a read is under way": {
+    play(stage) {
+      announceUnseen(stage);
+      stage.register.heal();
+      stage.register.lags.set(stage.c.index, { forth: OUTAGE / 4, back: 0 });
+      stage.run(OUTAGE / 2);
+      handOnWait(stage);
+    },
+  },
+  "progress of a notice that is removed and written again": {
+    play(stage) {
+      announceUnseen(stage);
+      stage.run(OUTAGE / 2);
+      stage.write(stage.b, () => "stood");
+      for (const notice of [false, true]) {
+        stage.run(200);
+        stage.announce(stage.a, notice);
+      }
+      stage.run(200);
+      handOnWait(stage);
     },
   },
   "a notice on sets with different outages": {

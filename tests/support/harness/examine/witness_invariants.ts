@@ -6,7 +6,7 @@
 
 import type { Effect } from "../../../../src/core/effect.ts";
 import type { Message } from "../../../../src/core/message/message.ts";
-import { isRenewal, lists } from "../../../../src/core/message/record.ts";
+import { isRenewal, isSameRecord, lists } from "../../../../src/core/message/record.ts";
 import type { MemberState } from "../../../../src/core/state.ts";
 import { expect } from "../../../../src/core/util/invariant.ts";
 import type { WitnessState } from "../../../../src/core/witness/state.ts";
@@ -14,9 +14,10 @@ import { malformedRecord } from "./well_formed.ts";
 
 /** Throws a `BrokenInvariant` that names the violated invariant. */
 export function checkWitness({ recorded, election, context: { now, config, voters } }: WitnessState): void {
-  const { record, baseAt, confirmedAt, shown } = recorded;
+  const { record, baseAt, noticeSince, confirmedAt, shown } = recorded;
   const { set, role } = voters;
   expect(baseAt <= now && (confirmedAt?.now ?? now) <= now, "the witness's answers have no future times");
+  expect(noticeSince <= baseAt, "a notice has stood since it was first seen, or longer");
   if (record === undefined) {
     const isIdle = role === "none" && election.lease.proposer.leases.every((lease) => lease === undefined);
     return expect(isIdle, "a member without a record is no voter, and has no lease");
@@ -57,6 +58,9 @@ export function checkRequest(
   const { base, next } = swap;
   const field = malformedRecord(next);
   expect(field === undefined, `a write has a valid ${field}`);
+  if (isSameRecord(base, next)) {
+    return expect(next.notice && next.stood! > (base!.stood ?? 0), "only the age of a notice grows within a version");
+  }
   const follows = next.lineage === base?.lineage || isRenewal(base, next);
   expect(next.version === (follows ? base!.version + 1 : 1), "a write has the next version");
 }

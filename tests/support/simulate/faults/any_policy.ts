@@ -10,7 +10,7 @@ import type { Effect } from "../../../../src/core/effect.ts";
 import type { Input } from "../../../../src/core/input.ts";
 import { currentOf, type RecordedSet } from "../../../../src/core/message/record.ts";
 import type { MemberState } from "../../../../src/core/state.ts";
-import { blankEnds, type Draft, lapsesAt, mayRenew, type NewSet } from "../../../../src/core/voters/mod.ts";
+import { blankEnds, type Draft, lapsesAt, mayRenew, type NewSet, stoodFor } from "../../../../src/core/voters/mod.ts";
 import { ask } from "../../../../src/core/witness/requests.ts";
 import { statusOf, type WitnessState } from "../../../../src/core/witness/state.ts";
 import type { Core } from "../world/core.ts";
@@ -60,6 +60,7 @@ function anyWrite(self: WitnessState, mood: Mood, random: Random): Draft | undef
     const founds = record === undefined && config.founding !== "patient";
     return founds ? { found: anySet(self, mood, random) } : "blank";
   }
+  if (base.notice && stoodFor(recorded) > (recorded.stood ?? 0) && random.chance(0.1)) return "stood";
   if ((base !== record && base.sets.length > 0) || random.chance(mood.blank)) return "blank";
   if (base !== record) return now >= blankEnds(recorded) && random.chance(0.7) ? append([]) : undefined;
   const current = currentOf(record);
