@@ -16,6 +16,8 @@ const witness = ({ settings }) => settings.witness !== undefined;
 const discovery = ({ settings }) => settings.witness?.isOnlyDiscovery === false;
 const machines = ({ isOneMachine }) => !isOneMachine;
 const twoMachines = ({ machines }) => new Set(machines).size > 1;
+/** For long events whose cost does not depend on the number of replicas. It saves time. */
+const few = ({ machines }) => machines.length <= 3;
 const udp = ({ loss }) => loss !== 1;
 
 function restartAfterCrash(it, pods) {
@@ -97,6 +99,36 @@ function loseAllButNewcomer(it, meanwhile) {
   it.cutOff([newcomer]);
   meanwhile();
   it.crash(it.pods.filter((pod) => pod !== newcomer));
+}
+
+/** Deletes pods with their machines. Their successors begin the long wait. */
+function loseForGood(it, pods) {
+  it.kill(pods);
+  it.run(RESTART);
+  it.replace(pods, spareFor);
+}
+
+function leaderAndVoterElsewhere(it) {
+  const { leader } = it;
+  return [leader, it.followers.find((pod) => it.machineOf(pod) !== it.machineOf(leader))];
+}
+
+/** Does something after each pause of `ms`, as an operator or a probe would, until somebody leads. */
+function whileLeaderless(it, ms, times, act) {
+  for (let round = 0; round < times; round++) {
+    const end = it.world.now + ms;
+    it.until(() => it.leader !== undefined || it.world.now >= end);
+    if (it.leader !== undefined) return;
+    act(round);
+  }
+}
+
+/** All replicas are lost, and `act` disturbs their successors. */
+function disturbedWait(name, ms, times, act) {
+  return row(name, [witness, machines, few], (it) => {
+    loseForGood(it, it.pods);
+    whileLeaderless(it, ms, times, (round) => act(it, round));
+  });
 }
 
 function row(name, needs, play) {
@@ -202,14 +234,24 @@ export const EVENTS = [
   }),
   row("The zone of machines a and b is lost", [machines, udp], (it) => loseWithMachines(it, it.podsOn("ab"))),
   row("The leader and a voter elsewhere are lost", [twoMachines], (it) => {
-    const { leader } = it;
-    loseWithMachines(it, [leader, it.followers.find((pod) => it.machineOf(pod) !== it.machineOf(leader))]);
+    loseWithMachines(it, leaderAndVoterElsewhere(it));
+  }),
+  row("The same, and the last voter restarts after 100 s", [witness, twoMachines, few], (it) => {
+    loseForGood(it, leaderAndVoterElsewhere(it));
+    whileLeaderless(it, 100 * SECOND, 1, () => restartAfterCrash(it, it.pods.slice(0, 1)));
   }),
   row("All but one follower freeze for 3 min", [followers], (it) => {
     pause(it, [it.leader, ...it.followers.slice(1)], 3 * MINUTE);
   }),
   row("All are killed, and restart in place", [], (it) => restartAfterCrash(it, it.pods)),
   row("All are lost, and restart elsewhere", [witness, machines], (it) => loseWithMachines(it, it.pods)),
+  disturbedWait("All are lost, and a rollout follows after 90 s", 90 * SECOND, 1, rollOut),
+  disturbedWait("All are lost, and a rollout follows every 60 s", MINUTE, 4, rollOut),
+  disturbedWait("All are lost, and one in turn restarts every 30 s", 30 * SECOND, 10, (it, round) => {
+    restartAfterCrash(it, [it.pods[round % it.pods.length]]);
+  }),
+  disturbedWait("All are lost, and all restart every 100 s", 100 * SECOND, 3, (it) => restartAfterCrash(it, it.pods)),
+  disturbedWait("All are lost, and all restart every 30 s", 30 * SECOND, 10, (it) => restartAfterCrash(it, it.pods)),
   row("All are lost after scaling up and down twice", [witness, machines], (it) => {
     scaleTwice(it);
     loseWithMachines(it, it.pods);
@@ -266,6 +308,12 @@ export const EVENTS = [
   row("The store loses the record", [witness], (it) => {
     it.world.register.erase();
     it.run(2 * MINUTE);
+  }),
+  row("The same, and a rollout follows after 90 s", [witness, few], (it) => {
+    it.world.register.erase();
+    it.run(90 * SECOND);
+    rollOut(it);
+    it.run(30 * SECOND);
   }),
 ];
 
