@@ -1,7 +1,7 @@
 /** The wait for silent voters, while the members that wait restart. */
 
 import { assert, assertEquals, assertGreater, assertLess, assertLessOrEqual } from "@std/assert";
-import { CLUSTER, settled, TIMEOUT } from "./fleet.ts";
+import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const OUTAGE = 120 * TIMEOUT;
 /** A member watches the last fifth of an outage itself. */
@@ -67,27 +67,55 @@ Deno.test("the wait goes on after the last voter has recorded its end", async ()
   await scene.kill(scene.members().filter((member) => member !== survivor));
   scene.add(2);
   await scene.run(100 * TIMEOUT);
+  const promised = survivor.quorum().witness.waitsUntil;
   await scene.close([survivor]);
   assertEquals((await scene.record()).ended.length, 1);
+  await scene.run(TIMEOUT);
+  for (const member of scene.members()) assertLess(member.quorum().witness.waitsUntil - promised, OUTAGE / 5);
   await scene.until(scene.leader);
   assertLess(scene.vacancy(), LATEST);
 });
 
-Deno.test("the wait for a lost record goes on after a restart", async () => {
+for (const [outage, isRunning] of [[OUTAGE, false], [OUTAGE, true], [OUTAGE / 8, true]]) {
+  const who = `${isRunning ? "running" : "new"} members with an outage of ${outage} ms`;
+  Deno.test(`the wait for a lost record, which ${who} begin, goes on after a restart`, async () => {
+    await using scene = await settled(3, { outage });
+    const startAll = () => [1, 2, 3].forEach(() => scene.start({ outage: OUTAGE, patient: true }));
+    scene.witness.clear();
+    if (isRunning) await scene.run(outage / 5);
+    if (outage !== OUTAGE || !isRunning) await scene.kill(scene.members()).then(startAll);
+    await scene.run(90 * TIMEOUT);
+    await scene.kill(scene.members());
+    startAll();
+    await scene.until(scene.leader, OUTAGE / 2);
+  });
+}
+
+Deno.test("the wait goes on across restarts although the first member in turn cannot write", async () => {
   await using scene = await settled(3, { outage: OUTAGE });
-  await scene.kill(scene.members());
-  scene.witness.clear();
-  scene.start({ patient: true });
-  await scene.run(90 * TIMEOUT);
-  await scene.kill(scene.members());
-  scene.start({ patient: true });
-  await scene.until(scene.leader);
-  const vacant = scene.vacancy();
-  assertGreater(vacant, OUTAGE);
-  assertLess(vacant, LATEST);
+  async function restart() {
+    await scene.kill(scene.members());
+    scene.start({ source: "10.0.0.0:7000", witness: scene.through((call) => call === "read") });
+    scene.add(2);
+  }
+  await restart();
+  assertLess(await waitWith(scene, 100 * TIMEOUT, restart), 1.5 * OUTAGE);
 });
 
-for (const [outage, timeout, most] of [[15_000, 1000, 0], [OUTAGE, 1000, 10], [OUTAGE, 200, 10]]) {
+Deno.test("a store that refuses the wait's progress does not hide what the members wait for", async () => {
+  await using scene = await settled(1, { outage: OUTAGE });
+  await scene.kill(scene.members());
+  let isWritable = true;
+  const member = scene.start({ witness: scene.through((call) => isWritable || call === "read") });
+  await scene.run(5 * TIMEOUT);
+  const { waitsFor, waitsUntil } = member.quorum().witness;
+  isWritable = false;
+  await scene.run(80 * TIMEOUT);
+  assertEquals(member.quorum().witness.waitsFor, waitsFor);
+  assertLess(Math.abs(member.quorum().witness.waitsUntil - waitsUntil), TIMEOUT);
+});
+
+for (const [outage, timeout, most] of [[15_000, 1000, 0], [OUTAGE, 1000, 5], [OUTAGE, 200, 5]]) {
   Deno.test(`a wait of ${outage} ms with a timeout of ${timeout} ms costs at most ${most} more writes`, async () => {
     await using scene = await settled(3, { outage, timeout, interval: timeout / 4 });
     await scene.kill(scene.members());
@@ -103,20 +131,30 @@ for (const [outage, timeout, most] of [[15_000, 1000, 0], [OUTAGE, 1000, 10], [O
   });
 }
 
-Deno.test("a leader with a slow store removes each notice of a member that is cut off", async () => {
-  await using scene = await settled(3, { outage: OUTAGE });
-  const leader = scene.leader();
-  const stored = [];
-  await scene.close(scene.followers());
-  await scene.run(5 * TIMEOUT);
-  const newcomer = scene.start({ witness: recording(scene, stored) });
-  scene.network.partition([newcomer]);
-  scene.witness.set({ delay: 2 * TIMEOUT });
-  scene.vacancy();
-  await scene.run(4 * OUTAGE);
-  assert(stored.some(({ stood }) => stood !== undefined));
-  assertEquals([scene.leader(), scene.vacancy()], [leader, 0]);
-});
+for (const call of [5000, 8000]) {
+  Deno.test(`a leader whose calls take ${call} ms removes each notice of a member that is cut off`, async () => {
+    const stored = [];
+    for (const phase of [0, 4000, 8000, 12_000, 16_000]) {
+      await using scene = fleet({ outage: OUTAGE });
+      let way = 0;
+      const slow = (name) => async (...args) => {
+        await scene.network.sleep(way);
+        const answer = await scene.witness[name](...args);
+        await scene.network.sleep(way);
+        return answer;
+      };
+      const leader = scene.start({ witness: { read: slow("read"), swap: slow("swap") } });
+      await scene.until(scene.leader);
+      way = call / 2;
+      await scene.run(30 * TIMEOUT + phase);
+      scene.network.partition([scene.start({ witness: recording(scene, stored) })]);
+      scene.vacancy();
+      await scene.run(1.5 * OUTAGE);
+      assertEquals([scene.leader() === leader, scene.vacancy()], [true, 0]);
+    }
+    assert(stored.some(({ stood }) => stood !== undefined));
+  });
+}
 
 for (const later of [30, 36, 42]) {
   Deno.test(`a backup from a wait's end, restored ${later} s later, gives a newcomer no lead beside the voters`, async () => {
@@ -133,3 +171,16 @@ for (const later of [30, 36, 42]) {
     assert(scene.leader());
   });
 }
+
+Deno.test("a blank from a backup gives a newcomer no lead beside the voters", async () => {
+  await using scene = fleet({ outage: OUTAGE, patient: true });
+  scene.add(3);
+  await scene.run(110 * TIMEOUT);
+  const backup = await scene.text();
+  await scene.run(30 * TIMEOUT);
+  assert(scene.leader());
+  await scene.store(backup);
+  scene.network.partition([scene.start()]);
+  await scene.run(2 * OUTAGE);
+  assert(scene.leader());
+});

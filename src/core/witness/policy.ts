@@ -37,7 +37,7 @@ import {
 import { chooseSet, decidesDurations, isGoing, isSameChoice, reaches, reachesAll, reachesPeer } from "./choice.ts";
 import { isLosingQuorum, isOutstayingVoters } from "./holders.ts";
 import { followsPlatform } from "./platform.ts";
-import { isProgressDue } from "./progress.ts";
+import { isProgressDue, isProgressFalse } from "./progress.ts";
 import { isLeaving, statusOf, type WitnessState } from "./state.ts";
 
 /** Timeouts for which a member without a witness counts as heard. It pings an absent peer twice in a timeout. */
@@ -131,6 +131,7 @@ export function awaitsBlank({ config, recorded }: WitnessState): boolean {
 function chooseStart(self: WitnessState): Draft | undefined {
   const { config, recorded, recorded: { record }, context: { now } } = self;
   if (awaitsBlank(self)) {
+    if (isProgressFalse(self)) return "blank";
     if (now < blankEnds(recorded) || hearsRival(self)) return undefined;
     return { keep: [], append: chooseSet(self), notice: false };
   }

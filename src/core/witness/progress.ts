@@ -4,28 +4,43 @@
  * @module
  */
 
-import { OWN_SHARE, stoodFor } from "../voters/mod.ts";
+import { LIMITS } from "../../base/limits.ts";
+import { leaseLength } from "../lease/mod.ts";
+import { ageOf, OWN_SHARE, stoodFor } from "../voters/mod.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { periodOf } from "./reads.ts";
 import type { WitnessState } from "./state.ts";
 
 /**
- * Two writes are at least this many timeouts, and this share of the outage, apart. Each one makes a running voter's
- * removal of the notice fail if that is under way, so the voter needs time to try again.
+ * Two writes are as far apart as two of a leader's reads, and at least this many timeouts. Each one makes a running
+ * voter's removal of the notice fail if that is under way, so the voter needs time to read and to try again.
  */
-const STEP = { timeouts: 10, outages: 1 / 12 };
+const LEAST_STEP = 10;
+/** The steps without a write after which the others take over from the first in turn, which may lack the witness. */
+const OVERDUE = 1.5;
 
-/** Whether to write the wait's progress now. Only the member that is first in turn does. */
+/** Whether to write the wait's progress now. */
 export function isProgressDue(self: WitnessState): boolean {
-  const { recorded, recorded: { base, stood = 0 }, election, context: { config: { timeout } } } = self;
-  if (base?.notice !== true || self.hasQuorum) return false;
-  const outage = base.sets.length === 0 ? base.outage : Math.max(...base.sets.map((set) => set.outage));
-  const step = Math.max(STEP.timeouts * timeout, STEP.outages * outage);
+  const { config, recorded, recorded: { base, stood = 0 }, election, context: { config: { timeout } } } = self;
+  if (base?.notice !== true) return false;
+  const isBlank = base.sets.length === 0;
+  if (self.hasQuorum && !isBlank) return false;
+  const outage = isBlank ? Math.max(config.outage, base.outage) : Math.max(...base.sets.map((set) => set.outage));
+  const step = Math.max(LEAST_STEP * timeout, outage / LIMITS.readsPerOutage);
   const age = stoodFor(recorded);
   if (age < stood + step) return false;
   // More progress would save a new member nothing, or the write could hold up the one that ends the wait.
   if (stood >= (1 - OWN_SHARE) * outage || age + step / 2 >= outage) return false;
   // Voters that are known to run will remove the notice after their next read.
   if (election.witnessNews.isCutOff && age <= 2 * periodOf(self)) return false;
-  return turnAmongPeers(self) === 0;
+  return self.answeredAsOf - recorded.noticeSince >= stood + OVERDUE * step || turnAmongPeers(self) === 0;
+}
+
+/**
+ * Whether the base's `stood` covers a time at which the witness confirmed this member's record. The base then comes
+ * from a backup, and a new member that believes it would not outwait this member's leases.
+ */
+export function isProgressFalse({ recorded, recorded: { confirmedAt, baseAt }, context }: WitnessState): boolean {
+  if (confirmedAt === undefined || confirmedAt.now > baseAt || recorded.stood === undefined) return false;
+  return ageOf(confirmedAt, context) < leaseLength(stoodFor(recorded), context.config.drift);
 }

@@ -12,6 +12,7 @@ import { currentOf, type RecordedSet, type RecordedVoter } from "../message/reco
 import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.ts";
 import { explainOutage, type OutageCause, reaches, reachesAll } from "./choice.ts";
 import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
+import { isProgressDue } from "./progress.ts";
 import { periodOf } from "./reads.ts";
 import { isSilent, type WitnessState } from "./state.ts";
 
@@ -148,7 +149,7 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   const blank = { reason: "blank", isLost: !knowsNoCluster(recorded) } as const;
   if (blankEnd !== undefined && now < blankEnd) return [blank, blankEnd];
   if (now < self.otherRecordUntil && !self.hasQuorum) return [{ reason: "other-record" }];
-  if (self.failedWrites > 1 && !self.hasQuorum) return [{ reason: "unwritten" }];
+  if (self.failedWrites > 1 && !self.hasQuorum && !isProgressDue(self)) return [{ reason: "unwritten" }];
   if (blankEnd !== undefined) return [blank, blankEnd];
   if (record === undefined) {
     const addresses = config.founding === "when-heard" ? unheard(self) : [];
