@@ -92,7 +92,8 @@ against Kubernetes' own schemas. With npm, first run "npm install --no-save kube
 A Deployment needs Kubernetes 1.21, a StatefulSet 1.23, --witness 1.27, and --sidecar 1.29.
 
 With --witness the workload is an ordinary Deployment that you can scale to any size. Without it the voters are fixed:
-run three or more, and change their number only with --replicas.
+run three or more, and change their number only with --replicas. A warning says so, unless you choose fixed voters with
+--witness=false or --voters. If a workload already runs, stop all its pods before you switch to or from --witness.
 
 Network policies add up, so choose --network-policy by what the namespace already denies:
   open-namespace        nothing. Opens every TCP port to everybody, which would cancel a default-deny.
@@ -101,9 +102,9 @@ Network policies add up, so choose --network-policy by what the namespace alread
 
 Examples:
   democracy manifests --name app --image registry.example/app:1 --witness --replicas 1 --max-replicas 10
-  democracy manifests --name app --image registry.example/app:1 --lease | kubectl apply -f -
+  democracy manifests --name app --image registry.example/app:1 --witness=false --lease | kubectl apply -f -
   kubectl create secret generic app-secret --from-literal=secret="$(openssl rand -base64 32)"
-  democracy manifests --name app --image registry.example/app:1 --secret-name app-secret --discovery dns`,
+  democracy manifests --name app --image registry.example/app:1 --witness=false --secret-name app-secret --discovery dns`,
   ui: `
 The page has no login. It runs until SIGTERM or Ctrl-C, and then exits with 0.
 

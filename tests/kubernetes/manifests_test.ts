@@ -80,7 +80,7 @@ Deno.test("an unprotected election causes a warning, and so does a policy that s
     [["--network-policy=default-deny-all", "--discovery=dns", "--lease"], /reach DNS and the API server\n$/],
   ];
   await Promise.all(cases.map(async ([flags, warning]) => {
-    const { code, stderr } = await runCli(["manifests", "--name=app", "--image=app:1", ...flags]);
+    const { code, stderr } = await runCli(["manifests", "--name=app", "--image=app:1", "--witness=false", ...flags]);
     assertEquals(code, 0);
     assertMatch(stderr, warning);
   }));
@@ -265,6 +265,29 @@ Deno.test("a Deployment's pods are never evicted from a node that may only be cu
   );
 });
 
+Deno.test("fixed voters cause a warning unless they are chosen, and the manifests are the same", async () => {
+  const run = (flags: readonly string[], variables = {}) =>
+    runCli(["manifests", "--name=app", "--image=app:1", "--secret-name=s", ...flags], variables);
+  const [unchosen, byFlag, byVariable, byVoters] = await Promise.all([
+    run([]),
+    run(["--witness=false"]),
+    run([], { DEMOCRACY_WITNESS: "false" }),
+    run(["--voters=3"]),
+  ]);
+  assertMatch(
+    unchosen.stderr,
+    /^democracy: The voters are fixed.* add --witness .* --witness=false .* stop all its pods.*\n$/,
+  );
+  assertEquals([unchosen.code, unchosen.stdout], [0, byFlag.stdout]);
+  for (const { code, stderr } of [byFlag, byVariable, byVoters]) assertEquals([code, stderr], [0, ""]);
+});
+
+Deno.test("an error that advises --witness says to stop a running workload", () => {
+  for (const values of [{ maxReplicas: 5 }, { workload: "deployment", replicas: 10 }]) {
+    assertThrows(() => manifestOptions({ ...FINE, ...values }), UsageError, "stop all its pods before you switch");
+  }
+});
+
 Deno.test("too few replicas cause a warning, and incomplete options for a base are refused", async () => {
   const base = ["manifests", "--name", "app", "--image", "registry.example/app:1"];
   for (
@@ -276,6 +299,7 @@ Deno.test("too few replicas cause a warning, and incomplete options for a base a
     const { code, stderr } = await runCli([...base, "--replicas", replicas]);
     assertEquals(code, 0);
     assertMatch(stderr, warning);
+    assertEquals(stderr.match(/stop all its pods before you switch to --witness/gu)?.length, 1);
   }
   const { code, stderr } = await runCli([...base, "--format", "kustomize"]);
   assertEquals(code, 2);
@@ -318,7 +342,7 @@ Deno.test("democracy manifests prints them, by flag, variable and file", async (
   const config = await Deno.makeTempFile({ prefix: "democracy_", suffix: ".yaml" });
   try {
     // A member's config file works too. Its `secret` must not be mistaken for the name of a Secret.
-    await Deno.writeTextFile(config, 'name: app\nsecret: "a-secret"\nreplicas: 5\nlease: jobs\n');
+    await Deno.writeTextFile(config, 'name: app\nsecret: "a-secret"\nreplicas: 5\nlease: jobs\nwitness: false\n');
     const { code, stdout, stderr } = await runCli(["manifests", "--config", config, "--workload", "deployment"], {
       DEMOCRACY_IMAGE: "registry.example/app:2",
       DEMOCRACY_NETWORK_POLICY: "open-namespace",

@@ -56,6 +56,9 @@ const SUBDOMAIN: NameRule = {
 /** The largest cluster that the library supports. */
 const MOST_REPLICAS = 1025;
 
+/** Follows every advice to add `--witness`, because fixed voters and members with a witness cannot elect together. */
+const STOP_FIRST = "If the workload already runs with fixed voters, stop all its pods before you switch to --witness";
+
 /** Prints the manifests that the settings describe, or writes them into files; resolves with the exit code. */
 export async function printManifests(values: Values): Promise<number> {
   const options = manifestOptions(values);
@@ -67,22 +70,33 @@ export async function printManifests(values: Values): Promise<number> {
   }
   if (typeof output === "string") await writeKustomization(options, output);
   else say(...(await manifestYaml(options)).trimEnd().split("\n"));
-  for (const advice of adviceOn(options, format === "kustomize")) complain(advice);
+  for (const advice of [...adviceOnVoters(options, values), ...adviceOn(options, format === "kustomize")]) {
+    complain(advice);
+  }
   // This is only a warning, because the configuration file or DEMOCRACY_CHECK may hold a check that is meant for
   // another command.
   if (values.check !== options.check) complain("--check has no effect without --sidecar or --exec");
   return 0;
 }
 
-/** Returns warnings for settings that are valid but risky or incomplete. */
-function adviceOn(options: ManifestOptions, isBase: boolean): readonly string[] {
-  const { replicas, secretName, networkPolicy, port, discovery, witness, leaderService, sidecar, check, formerLock } =
-    options;
-  const advice: string[] = [];
-  if (witness === undefined && replicas < 3) {
+/** Returns a warning if the voters are fixed, and are either too few or fixed only by default. */
+function adviceOnVoters({ witness, replicas }: ManifestOptions, given: Values): readonly string[] {
+  if (witness !== undefined) return [];
+  if (replicas < 3) {
     const risk = replicas === 1 ? "1 replica no other pod can take over" : "2 replicas both are needed for a leader";
-    advice.push(`With ${risk}: 3 survive the loss of one, and --witness suits any number`);
+    return [`With ${risk}: 3 survive the loss of one, and --witness suits any number. ${STOP_FIRST}`];
   }
+  if (given.witness === false || given.voters !== undefined) return [];
+  return [
+    "The voters are fixed, so nobody leads if kubectl scale or an autoscaler leaves too few pods, such as one: add " +
+    `--witness to run any number, or --witness=false to keep fixed voters without this warning. ${STOP_FIRST}`,
+  ];
+}
+
+/** Returns warnings for other settings that are valid but risky or incomplete. */
+function adviceOn(options: ManifestOptions, isBase: boolean): readonly string[] {
+  const { secretName, networkPolicy, port, discovery, witness, leaderService, sidecar, check, formerLock } = options;
+  const advice: string[] = [];
   if (secretName === undefined && networkPolicy === "none") {
     advice.push(
       `Nothing here protects the election from other pods that can reach UDP port ${port}: ` +
@@ -277,7 +291,7 @@ function witnessOf(
     const stray = ["outage", "patient", "maxReplicas", "exec", "formerLock"].find((each) =>
       values[each] !== undefined && values[each] !== false
     );
-    if (stray !== undefined) throw new UsageError(`${flagOf(stray)} needs --witness`);
+    if (stray !== undefined) throw new UsageError(`${flagOf(stray)} needs --witness. ${STOP_FIRST}`);
     return { witness: undefined, outage: undefined, patient: false, maxReplicas: undefined, exec: false };
   }
   if (isStore(witness)) {
@@ -322,7 +336,8 @@ function votersOf(given: unknown, replicas: number, workload: string): number | 
     `A Deployment could never start: of ${replicas} replicas ${
       voters ?? CHOSEN
     } would vote, chosen by lowest ordinal, but ` +
-      `its pods have no ordinals; use --witness, or use --workload statefulset, or --voters ${replicas}, so that all vote`,
+      `its pods have no ordinals; use --witness, or use --workload statefulset, or --voters ${replicas}, so that all vote. ` +
+      STOP_FIRST,
   );
 }
 

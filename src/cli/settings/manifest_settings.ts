@@ -22,7 +22,8 @@ export const MANIFEST_SETTINGS: readonly Setting[] = [
   { name: "namespace", value: "<name>", help: "namespace of every object; default: chosen when you apply them" },
   ...witnessSettings({
     witness:
-      "lets any number of pods elect, with a Lease that records the voters; kubernetes:NAME names it, default --name",
+      "lets any number of pods elect, with a Lease that records the voters; kubernetes:NAME names it, default --name; " +
+      "false chooses fixed voters; stop a running workload before you switch",
     outage: "with --witness: how long the pods outlive the API server, and wait when most vanish",
     patient: "with --witness: wait one outage whenever the Lease is missing, also at the first start",
   }),

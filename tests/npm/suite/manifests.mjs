@@ -17,7 +17,8 @@ function run(folder, ...args) {
 
 for (const major of [4, 5]) {
   test(`manifests are printed where kubernetes-models ${major} is installed`, async () => {
-    const { code, stdout, stderr } = await run(`operator${major}`, ...ARGS, "--lease", "--secret-name", "app-secret");
+    const flags = ["--witness=false", "--lease", "--secret-name", "app-secret"];
+    const { code, stdout, stderr } = await run(`operator${major}`, ...ARGS, ...flags);
     assert.equal(code, 0, stderr);
     assert.deepEqual([...stdout.matchAll(/^kind: (.*)$/gm)].map(([, kind]) => kind), [
       "ServiceAccount",
