@@ -58,6 +58,7 @@ import { speak } from "./speak.ts";
 import type { MemberState } from "./state.ts";
 import { noteDiscovered, storedBase, takeFromWitness, takeVoters } from "./voters/mod.ts";
 import { removeGone } from "./witness/ends.ts";
+import { seemsLeftOut } from "./witness/left_out.ts";
 import { noteResignation } from "./witness/pardon.ts";
 import { takeAnswer } from "./witness/requests.ts";
 import { applyRecord, noteAsked, notePlatform, noteRefusal, reviewWitness } from "./witness/review.ts";
@@ -277,6 +278,11 @@ export function isNamed(self: MemberState, address: string): boolean {
  */
 export function heedsMismatch(self: MemberState, address: string): boolean {
   return self.witness !== undefined && !self.election.joined && isNamed(self, address);
+}
+
+/** Whether this member has a witness, and seems to be an observer only because discovery has never listed it. */
+export function isLeftOut({ witness }: MemberState): boolean {
+  return witness !== undefined && seemsLeftOut(witness);
 }
 
 /** Whether the peer at that address votes. */

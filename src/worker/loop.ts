@@ -12,6 +12,7 @@ import {
   createMember,
   hasClockJumped,
   hasHandedOver,
+  isLeftOut,
   leaveAddressees,
   type MemberState,
   obstacleTo,
@@ -358,6 +359,7 @@ export class Loop {
   }
 
   #reviewQuorumStatus(now: number, wall: number): void {
+    this.#warnings.leftOut.look(isLeftOut(this.#member), now);
     const status = quorumStatusOf(this.#member);
     if (status.witness?.failedWrites === 0) this.#link.forgetWrite();
     const { failure } = this.#link;

@@ -15,6 +15,7 @@ import { awayText, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness
 import { OTHER_KEY, OVERFLOW_TEXTS } from "./drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "./hints.ts";
 import { IgnoredVoters } from "./ignored_voters.ts";
+import { LeftOutWatch } from "./left_out_watch.ts";
 import { mismatchText, noticeText, type OwnSettings, refusalText } from "./mismatches.ts";
 import { QuorumWatch } from "./quorum_watch.ts";
 import { QuorumReporter } from "./quorum_reporter.ts";
@@ -37,6 +38,7 @@ export type WarningReport =
 /** Emits a member's warnings, and limits their repetition. Times are monotonic ms. */
 export class Warnings {
   readonly starvation: Starvation = new Starvation();
+  readonly leftOut: LeftOutWatch;
   readonly #own: OwnSettings;
   readonly #problems: WarningLimiter;
   readonly #quorum: QuorumWatch;
@@ -51,6 +53,7 @@ export class Warnings {
   constructor(own: OwnSettings & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
     this.#own = own;
     this.#log = (...line) => report({ type: "log", line });
+    this.leftOut = new LeftOutWatch(this.#log);
     this.#quorum = new QuorumWatch(own.timeout, this.#log);
     this.#ignored = new IgnoredVoters(own.timeout);
     this.#reporter = new QuorumReporter(this.#ignored, (quorum) => report({ type: "quorum", quorum }));
