@@ -31,7 +31,6 @@ export function periodOf({ config, recorded: { record } }: WitnessState): number
 /** Whether this member should read now. */
 export function isReadDue(self: WitnessState): boolean {
   if (self.recorded.base === undefined || self.unanswered > 0 || doubtsLineage(self) || isInquiryDue(self)) return true;
-  if (lacksProgress(self)) return true;
   if (!needsRecord(self)) return missesReports(self);
   return (isOnItsOwn(self) || isTurnToRead(self)) && mayReadAgain(self);
 }
@@ -43,14 +42,6 @@ export function isReadDue(self: WitnessState): boolean {
 function doubtsLineage(self: WitnessState): boolean {
   const { otherLineageAt, askedAt, context: { now, config } } = self;
   return otherLineageAt > askedAt && now - askedAt >= Math.min(periodOf(self), config.timeout);
-}
-
-/**
- * Whether a peer has just sent a version that records an end while a notice stands. That version carries on the wait's
- * progress, which only the witness tells.
- */
-function lacksProgress({ recorded: { base, baseAt }, askedAt, answeredAt }: WitnessState): boolean {
-  return base?.notice === true && base.ended.length > 0 && Math.max(askedAt, answeredAt) < baseAt;
 }
 
 /** Whether this member needs a fresh record: it votes, leads, or is on its own and has had no leader for a timeout. */
