@@ -23,7 +23,7 @@ const jobRuns = await parse("jobs_runs", "jobs");
 const EARLIER = "(original, ...args) => original(...args) - 1000";
 const LATER = "(original, ...args) => original(...args) + 1000";
 
-/** Differences in the kernel. The last two keep it safe, and must fail the replay all the same. */
+/** Differences in the kernel. The last three keep it safe, and must fail the replay all the same. */
 const DIFFERENCES: Readonly<Record<string, readonly Change[]>> = {
   "3: a vote need not be free": [{ of: "isHeldAgainst", instead: "() => false" }],
   "18: a voter that has ended votes": [
@@ -42,6 +42,8 @@ const DIFFERENCES: Readonly<Record<string, readonly Change[]>> = {
     of: "freeGone",
     instead: "(original, self, ends) => original(self, { ...ends, gone: [...ends.gone, ...ends.ended] })",
   }],
+  "25: stood is overstated": [{ of: "stoodFor", instead: LATER }],
+  "25: a newcomer watches nothing itself": [{ of: "waitEnds", swap: ["OWN_SHARE", "0"] }],
   "26: a longer wait": [{ of: "blankEnds", instead: LATER }],
   "29: no set lapses at once": [{ of: "isOfPredecessors", instead: "() => false" }],
 };

@@ -20,6 +20,7 @@ import type { Change, Event, Trace } from "./trace.ts";
 const PROCESSES = [1, 2, 3, 4, 5];
 const TIMEOUT = 3;
 const OUTAGE = 5;
+const OLD = [2];
 const TICK = 1000;
 /** Terms are at least the wall clock. The model has none, so this one stays below zero. */
 const WALL_BEHIND = 1e9;
@@ -40,6 +41,8 @@ interface Member {
   request?: { readonly request: Request; readonly status: RecordStatus };
   readonly answers: Map<number, { readonly answer: Answer; readonly status: RecordStatus }>;
   reply?: { readonly stored: WitnessRecord | null; readonly ticket: Ticket };
+  /** The record in the last answer that it has taken. */
+  lastRead?: WitnessRecord | null;
 }
 
 interface Cluster {
@@ -59,13 +62,14 @@ export function replay({ name, steps }: Trace): void {
       settle(cluster);
     }
     settle(cluster);
-    const { version = 0, notice = false, floor = 0, sets = [] } = cluster.store ?? {};
+    const { version = 0, notice = false, stood = 0, floor = 0, sets = [] } = cluster.store ?? {};
     assertEquals(
-      { leaders: leadersOf(cluster), version, notice, floor, sets: sets.map(({ number }) => number) },
+      { leaders: leadersOf(cluster), version, notice, stood, floor, sets: sets.map(({ number }) => number) },
       {
         leaders: leaders.toSorted(),
         version: store.version,
         notice: store.notice,
+        stood: store.stood * TICK,
         floor: store.floor,
         sets: store.sets.map(({ number }) => number),
       },
@@ -93,10 +97,24 @@ function settle(cluster: Cluster): void {
       if (effect.kind === "lead") member.isLeading = effect.leading;
       if (effect.kind === "lease") member.deadline = effect.deadline;
       if (effect.kind !== "witness") continue;
-      if (effect.swap !== undefined && isSameRecord(effect.swap.base, cluster.store)) cluster.store = effect.swap.next;
+      if (effect.swap !== undefined) swap(cluster, member, effect.swap.base, effect.swap.next);
       member.reply = { stored: cluster.store, ticket: effect.ticket };
     }
   }
+}
+
+/** The witness compares texts. An old member expects the text that it has read, with the field that it ignores. */
+function swap(cluster: Cluster, member: Member, base: WitnessRecord | null, next: WitnessRecord): void {
+  const { store } = cluster;
+  const isOld = OLD.includes(member.id);
+  const expected = isOld && isSameRecord(base, member.lastRead) ? member.lastRead : base;
+  if (!isSameRecord(expected, store) || (expected?.stood ?? 0) !== (store?.stood ?? 0)) return;
+  cluster.store = isOld ? withoutStood(next) : next;
+}
+
+/** Returns a record as the wire carries it, and as an old member reads and writes it. */
+function withoutStood({ stood: _, ...record }: WitnessRecord): WitnessRecord {
+  return record;
 }
 
 function handle(cluster: Cluster, { tag, value }: Event): void {
@@ -135,6 +153,10 @@ function handle(cluster: Cluster, { tag, value }: Event): void {
       return write(member(value[0]), value[1]);
     case "Blank":
       return void lease.writeRecord(member(value).kernel, "blank");
+    case "Stood":
+      return void lease.writeRecord(member(value).kernel, "stood");
+    case "Reread":
+      return void (member(value).reply = { ...member(value).reply!, stored: cluster.store });
     case "Take":
       return take(member(value));
     case "Erase":
@@ -234,7 +256,7 @@ function release({ kernel }: Member, peer: Member): void {
 
 function hear(member: Member, peer: Member): void {
   const { kernel, recorded } = member;
-  if (peer.recorded.record !== undefined) voters.takeFromPeer(recorded, peer.recorded.record);
+  if (peer.recorded.record !== undefined) voters.takeFromPeer(recorded, withoutStood(peer.recorded.record));
   takeStatus(member, peer.id, statusOf(peer));
   if (!peer.kernel.hasLeft) return;
   voters.noteLeave(kernel.context.voters, processOf(peer.id), false);
@@ -256,6 +278,8 @@ function write({ kernel, recorded }: Member, change: Change): void {
   }
 }
 
-function take({ recorded, reply }: Member): void {
-  voters.takeFromWitness(recorded, reply!.stored, reply!.ticket);
+function take(member: Member): void {
+  const { stored, ticket } = member.reply!;
+  member.lastRead = stored;
+  voters.takeFromWitness(member.recorded, stored && OLD.includes(member.id) ? withoutStood(stored) : stored, ticket);
 }

@@ -20,7 +20,8 @@ export type Tagged<Tag extends string, Value> = Tag extends string ? { readonly 
 
 /** The model's type of that name. */
 export type Event =
-  | Tagged<"Start" | "Leave" | "Crash" | "Vanish" | "Stand" | "Ask" | "Resign" | "Read" | "Blank" | "Take", number>
+  | Tagged<"Start" | "Leave" | "Crash" | "Vanish" | "Stand" | "Ask" | "Resign", number>
+  | Tagged<"Read" | "Blank" | "Stood" | "Reread" | "Take", number>
   | Tagged<"Prove" | "Vote" | "Count" | "Release" | "Hear", readonly [number, number]>
   | Tagged<"Found" | "Write", readonly [number, Change]>
   | Tagged<"Erase", unknown>;
@@ -30,6 +31,7 @@ export interface Stored {
   readonly lineage: number;
   readonly version: number;
   readonly notice: boolean;
+  readonly stood: number;
   readonly floor: number;
   readonly sets: readonly { readonly number: number; readonly voters: readonly number[] }[];
 }

@@ -5,7 +5,10 @@
 module witness {
   type Process = int
   type VoterSet = { number: int, voters: Set[Process], timeout: int, outage: int }
-  type Record = { lineage: int, version: int, sets: List[VoterSet], notice: bool, ended: Set[Process], floor: int }
+  /// `stood` is for how long the notice had stood at least, or 0. Only it may change under the same version.
+  type Record = {
+    lineage: int, version: int, sets: List[VoterSet], notice: bool, stood: int, ended: Set[Process], floor: int,
+  }
 
   /// What every message says about its sender.
   type Status = { lineage: int, version: int, age: int, highestTerm: int }
@@ -29,7 +32,8 @@ module witness {
     // As a voter and as a candidate.
     vote: Ballot, promised: int, released: (Process, int), candidacy: Candidacy, lastTerm: int,
     // What it knows of the record. `base` is what its next write replaces, and it first saw that at `baseAt`.
-    record: Record, adoptions: int, base: Record, baseAt: int, confirmedAt: int,
+    // It counts the base's notice from `noticeSince`.
+    record: Record, adoptions: int, base: Record, baseAt: int, noticeSince: int, confirmedAt: int,
     // What it knows of the voters: the versions that they have shown, and since when half of each set has moved on.
     shown: Process -> int, ended: Set[Process], movedAt: int -> int, predecessors: Set[Process],
     // What is on its way to it. A later message of the same sender and kind replaces an earlier one.
@@ -44,7 +48,8 @@ module witness {
     | Start(Process) | Leave(Process) | Crash(Process) | Vanish(Process) | Prove((Process, Process))
     | Stand(Process) | Ask(Process) | Vote((Process, Process)) | Count((Process, Process))
     | Resign(Process) | Release((Process, Process)) | Hear((Process, Process))
-    | Read(Process) | Found((Process, Change)) | Write((Process, Change)) | Blank(Process) | Take(Process) | Erase
+    | Read(Process) | Found((Process, Change)) | Write((Process, Change)) | Blank(Process) | Stood(Process)
+    | Reread(Process) | Take(Process) | Erase
 
   /// Only the invariants read `latest`, the last stored record with sets, and the last three fields.
   type World = {
@@ -67,8 +72,10 @@ module witness {
   pure val TIMEOUT = 3
   pure val OUTAGE = 5
   pure val NEVER = -1000
+  /// These run a release that neither reads nor writes `stood`.
+  pure val OLD = Set(2)
 
-  pure val MISSING: Record = { lineage: 0, version: 0, sets: [], notice: false, ended: Set(), floor: 0 }
+  pure val MISSING: Record = { lineage: 0, version: 0, sets: [], notice: false, stood: 0, ended: Set(), floor: 0 }
   pure val UNREAD: Record = { ...MISSING, lineage: -1 }
   pure val FREE: Ballot = { holder: 0, term: 0, until: NEVER }
   pure val IDLE: Candidacy =
@@ -76,7 +83,7 @@ module witness {
 
   pure def newMember(id: Process): Member = {
     id: id, life: Unborn, highestTerm: 0, vote: FREE, promised: 0, released: (0, 0), candidacy: IDLE, lastTerm: 0,
-    record: MISSING, adoptions: 0, base: UNREAD, baseAt: NEVER, confirmedAt: NEVER,
+    record: MISSING, adoptions: 0, base: UNREAD, baseAt: NEVER, noticeSince: NEVER, confirmedAt: NEVER,
     shown: Map(), ended: Set(), movedAt: Map(), predecessors: Set(), claims: Map(), answers: Map(), replies: [],
   }
 
@@ -109,26 +116,32 @@ module witness {
 
   def examine(m: Member, r: Record): Member = {
     val keepsTime = isSame(m.base, r) or (weak("25 the wait outlives its version") and m.base.notice and r.notice)
-    { ...m, base: r, baseAt: if (keepsTime) m.baseAt else now, highestTerm: max(m.highestTerm, r.floor) }
+    val after = { ...m, base: r, highestTerm: max(m.highestTerm, r.floor) }
+    if (keepsTime) after else { ...after, baseAt: now, noticeSince: now }
   }
+
+  /// Rule 25: takes the base's `stood` as of the time `at`.
+  pure def inherit(m: Member, at: int): Member =
+    if (OLD.contains(m.id) or m.base.stood == 0) m else { ...m, noticeSince: min(m.noticeSince, at - m.base.stood) }
 
   def adopt(m: Member, r: Record): Member = {
     val isOfLineage = r.lineage == m.record.lineage
     val voters = listed(r.sets)
-    { ...m.examine(r), record: r, adoptions: m.adoptions + 1, ended: m.ended.union(r.ended),
+    { ...m.examine(r), record: { ...r, stood: 0 }, adoptions: m.adoptions + 1, ended: m.ended.union(r.ended),
       shown: if (isOfLineage) m.shown.only(voters) else Map(),
       movedAt: if (isOfLineage) m.movedAt.only(r.numbers()) else Map(),
       candidacy: { ...m.candidacy, votes: m.candidacy.votes.only(voters.union(Set(m.id))) } }
   }
 
-  /// Rules 19, 20 and 22. An answer may be older than what the member has adopted since it asked.
+  /// Rules 19, 20, 22 and 25. An answer may be older than what the member has adopted since it asked.
   def takeReply(m: Member, reply: Reply): Member = {
     val r = reply.stored
+    val receivedAt = if (weak("25 stood counts from the request")) reply.sentAt else now
     val after =
-      if (r.hasSets() and m.isNewer(r)) m.adopt(r)
+      if (r.hasSets() and m.isNewer(r)) m.adopt(r).inherit(receivedAt)
       else if (reply.adoptions != m.adoptions and not(weak("20 a late answer changes the lineage"))) m
-      else if (r.hasSets() and r.lineage != m.record.lineage) m.adopt(r)
-      else m.examine(r)
+      else if (r.hasSets() and r.lineage != m.record.lineage) m.adopt(r).inherit(receivedAt)
+      else m.examine(r).inherit(receivedAt)
     val confirms = r.hasSets() and isSame(r, after.record) and (not(r.notice) or weak("22 a notice confirms"))
     val at = if (weak("22 a read counts from its answer")) now else reply.sentAt
     if (confirms) { ...after, confirmedAt: max(after.confirmedAt, at) } else after
@@ -245,9 +258,14 @@ module witness {
   def isOutvoted(m: Member, s: VoterSet): bool = m.movedAt.has(s.number) and
     now >= m.movedAt.get(s.number) + s.timeout - (if (weak("24 a shorter wait")) 1 else 0)
 
+  def stoodFor(m: Member): int = now - m.noticeSince
+
+  /// Rules 25 and 26. The member has watched a fifth of that time itself.
+  def hasWaited(m: Member, time: int): bool = m.stoodFor() >= time and 5 * (now - m.baseAt) >= time
+
   /// Rule 25.
   def isNoticeOver(m: Member, s: VoterSet): bool =
-    m.base.notice and now >= m.baseAt + s.outage - (if (weak("25 a shorter wait")) 1 else 0)
+    m.base.notice and m.hasWaited(s.outage - (if (weak("25 a shorter wait")) 1 else 0))
 
   /// Rules 24, 25 and 29.
   def hasLapsed(m: Member, s: VoterSet): bool =
@@ -260,7 +278,7 @@ module witness {
     val appends = change.voters != Set()
     if (not(m.base.hasSets())) and {
       m.base.notice, appends, not(change.renews),
-      now >= m.baseAt + OUTAGE - (if (weak("26 a shorter wait")) 1 else 0),
+      m.hasWaited(OUTAGE - (if (weak("26 a shorter wait")) 1 else 0)),
     } else and {
       isSame(m.base, m.record),
       m.base.sets.select(s => change.drop.contains(s.number) and not(m.hasLapsed(s))) == [],
@@ -269,11 +287,22 @@ module witness {
     }
   }
 
+  /// Rule 25: the `stood` of the next version. A new lineage always appends a set.
+  def carried(m: Member, base: Record, change: Change): int =
+    if (OLD.contains(m.id)) 0
+    else if (base.notice and change.notice and change.voters == Set()) m.stoodFor()
+    else if (weak("25 stood outlives its notice")) base.stood
+    else 0
+
+  /// Rule 25: the base under the same version, with this member's count.
+  def withStood(m: Member): Record =
+    { ...m.base, stood: m.stoodFor() + (if (weak("25 stood is overstated")) 1 else 0) }
+
   /// The version that follows `base`. Rule 27 gives its floor.
   def following(m: Member, base: Record, change: Change, lineage: int): Record = {
     val added = { number: base.version + 1, voters: change.voters, timeout: change.timeout, outage: change.outage }
     val sets = if (change.voters == Set()) base.kept(change) else base.kept(change).append(added)
-    { lineage: lineage, version: base.version + 1, sets: sets, notice: change.notice,
+    { lineage: lineage, version: base.version + 1, sets: sets, notice: change.notice, stood: m.carried(base, change),
       ended: m.ended.intersect(listed(sets)), floor: if (weak("27 no floor")) 0 else m.highestTerm }
   }
 
@@ -300,9 +329,17 @@ module witness {
   def read(w: World, m: Member): World =
     w.update({ ...m, replies: [{ stored: w.store, sentAt: now, adoptions: m.adoptions }] })
 
-  /// Rules 19 and 23.
+  /// A request may reach the witness late, and a refused write is followed by a read. So an answer may show what the
+  /// witness held at any time since the member asked.
+  pure def reread(w: World, m: Member): World = w.update({ ...m, replies: [{ ...m.replies[0], stored: w.store }] })
+
+  /// Rules 19 and 23. The witness compares texts, so `stood` counts even for a member that ignores it.
   def swap(w: World, m: Member, r: Record): World = {
-    val isStored = isSame(w.store, m.base) or weak("23 a write does not compare")
+    val isStored = or {
+      isSame(w.store, m.base) and w.store.stood == m.base.stood,
+      weak("23 a write does not compare"),
+      weak("23 a write of stood does not compare") and isSame(r, m.base),
+    }
     val forgets = not(r.hasSets()) or
       m.base.sets.select(s => not(r.numbers().contains(s.number) or m.isOutvoted(s))) != []
     val after = if (not(isStored)) w else
@@ -399,6 +436,9 @@ module witness {
       | Write(write) => runs(write._1) and w.member(write._1).base.lineage > 0 and
         w.member(write._1).base.kept(write._2).length() < 3
       | Blank(p) => runs(p) and w.member(p).base != UNREAD
+      | Stood(p) => runs(p) and w.member(p).base.notice and not(OLD.contains(p)) and
+        w.member(p).stoodFor() > w.member(p).base.stood
+      | Reread(p) => runs(p) and w.member(p).replies.length() > 0
       | Take(p) => runs(p) and w.member(p).replies.length() > 0
       | Erase => true
     }
@@ -428,6 +468,8 @@ module witness {
       if (m.mayWrite(write._2)) w.swap(m, m.following(m.base, write._2, lineage)) else w
     }
     | Blank(p) => w.swap(w.member(p), w.member(p).blank(w.lineages + 1))
+    | Stood(p) => w.swap(w.member(p), w.member(p).withStood())
+    | Reread(p) => w.reread(w.member(p))
     | Take(p) => w.settle({ ...w.member(p), replies: [] }.takeReply(w.member(p).replies[0]))
     | Erase => { ...w, store: MISSING }
   }
@@ -470,5 +512,8 @@ module witness {
   /// clock keeps terms growing, and the model has none.
   val termsGrow = world.termFell implies world.mayForgetTerms
 
-  val safety = atMostOneLeader and leasesAreListed and termsGrow
+  /// The reason why a member may inherit `stood`: nobody has a confirmation from the time that it covers.
+  val stoodIsTrue = PROCESSES.forall(p => now - world.member(p).confirmedAt >= world.store.stood)
+
+  val safety = atMostOneLeader and leasesAreListed and termsGrow and stoodIsTrue
 }

@@ -32,6 +32,7 @@ module witness_runs {
     val m = world.member(p)
     val leader = leaders.fold(p, (_, q) => q)
     val lapsed = m.base.sets.select(s => m.hasLapsed(s)).foldl(Set(), (found, s) => found.union(Set(s.number)))
+    val waiting = PROCESSES.filter(q => world.isEnabled(Stood(q)))
     val newcomer = world.those(Set(Unborn)).fold(PROCESSES.size(), min)
     val givesUp = if (m.candidacy.isElected) [] else [Resign(p)]
     if (world.lineages == 0) founds(change)
@@ -40,13 +41,14 @@ module witness_runs {
     else if (kind == "renew") campaigns(leader, others)
     else if (kind == "hand over")
       [Resign(leader)].concat(others.each(v => [Release((v, leader))])).concat(campaigns(p, PROCESSES))
-    else if (kind == "read") reads(p).concat(reads(leader))
+    else if (kind == "read") reads(p).concat(reads(leader)).concat(others.intersect(waiting).each(writesStood))
     else if (kind == "hear") others.each(q => [Hear((p, q))])
     else if (kind == "gossip") others.each(q => [Hear((q, p)), Hear((p, q))])
     else if (kind == "late claim") claims(p, Set())
     else if (kind == "late answer") givesUp.concat(claims(p, others))
     else if (kind == "late read") [Read(p)]
-    else if (kind == "deliver") [Take(p)].concat(others.each(v => [Vote((v, p))])).concat(counts(p, PROCESSES))
+    else if (kind == "deliver") (if (change.timeout == TIMEOUT) [Take(p)] else [Reread(p), Take(p)])
+      .concat(others.each(v => [Vote((v, p))])).concat(counts(p, PROCESSES))
     else if (kind == "append") writes(p, { ...change, drop: lapsed })
     else if (kind == "notice") writes(p, { ...KEEP, notice: change.notice or not(m.base.notice) })
     // These two try even if the sets have not lapsed, so that the replay sees the kernel refuse.

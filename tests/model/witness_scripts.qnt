@@ -17,6 +17,8 @@ module witness_scripts {
 
   pure def reads(p: Process): List[Event] = [Read(p), Take(p)]
   pure def writes(p: Process, change: Change): List[Event] = [Write((p, change)), Take(p)]
+  pure def writesStood(p: Process): List[Event] = [Stood(p), Take(p)]
+  pure def joins(p: Process): List[Event] = [Start(p)].concat(reads(p))
   pure def blanks(p: Process): List[Event] = reads(p).concat([Blank(p), Take(p)])
   pure def claims(p: Process, voters: Set[Process]): List[Event] =
     [Stand(p), Ask(p)].concat(voters.each(v => [Vote((v, p))]))
@@ -39,6 +41,9 @@ module witness_scripts {
   /// Process 3 makes itself the only voter, and stands.
   pure val BY_DROP = [stores(3, DROP), stands(3)]
   pure val BY_REPLACING = [stores(3, replacing(3)), stands(3)]
+  /// The same for process 4, which has not watched the notice from its start.
+  pure val BY_NEWCOMER = [stores(4, replacing(4)), stands(4)]
+  pure val STOOD_FOR_2 = [stores(3, NOTICE), Wait(2), Do(writesStood(3))]
   pure val MOVED_FROM_2 = [founded(2), APPENDS_3, meet(2, 3), Wait(TIMEOUT)].concat(BY_DROP)
   pure val UNHEARD_1 = [founded(1), APPENDS_3, Wait(TIMEOUT), stands(1)].concat(BY_DROP)
 
@@ -78,6 +83,12 @@ module witness_scripts {
     "23 a write does not compare" ->
       [founded(1), APPENDS_3, meet(1, 3), Wait(TIMEOUT)].concat(BY_DROP)
         .concat([stores(2, adding(Set(2))), asks(2, 1)]),
+    "23 a write of stood does not compare" -> [
+      founded(1), stores(3, NOTICE), Wait(OUTAGE - 1), Do(reads(1)), stores(1, KEEP), Do(writesStood(3)), Wait(1),
+      stands(1),
+    ].concat(BY_REPLACING)
+      // An old member's write fails on a text that it has not read. Its next one succeeds, and drops the count.
+      .concat(STOOD_FOR_2).concat([Do(reads(2)), Wait(1), Do(writesStood(3)), stores(2, NOTICE), stores(2, NOTICE)]),
     "24 less than half has moved" -> UNHEARD_1,
     "24 silence is an end" -> UNHEARD_1,
     "24 a shorter wait" -> [founded(2), asks(1, 2), APPENDS_3, meet(2, 3), Wait(TIMEOUT - 1)].concat(twice(BY_DROP)),
@@ -86,6 +97,18 @@ module witness_scripts {
       founded(1), stores(3, NOTICE), Wait(OUTAGE - 1), Do(reads(1)), stores(1, KEEP), stores(1, NOTICE), Do(reads(3)),
       Wait(1), stands(1),
     ].concat(BY_REPLACING),
+    "25 stood is overstated" ->
+      [founded(1)].concat(STOOD_FOR_2).concat([Do(joins(4)), Wait(2), stands(1)]).concat(twice(BY_NEWCOMER))
+        // A newcomer inherits the wait for a blank too, but for its last fifth.
+        .concat([ERASED, Wait(OUTAGE), Do(writesStood(3).concat(joins(5)))])
+        .concat(twice([stores(5, adding(Set(5))), stands(5)])),
+    "25 stood counts from the request" -> [founded(1), Do([Start(4), Read(4)])].concat(STOOD_FOR_2)
+      .concat([Do([Reread(4), Take(4)]), Wait(2), stands(1)]).concat(twice(BY_NEWCOMER)),
+    "25 stood outlives its notice" -> [founded(1)].concat(STOOD_FOR_2).concat([
+      Do(reads(1)), stores(1, KEEP), stores(1, NOTICE), Do(reads(3)), Wait(OUTAGE - 1), stands(1),
+    ]).concat(BY_REPLACING)
+      // A write that keeps the notice carries the count on.
+      .concat([stores(3, NOTICE), Do(joins(4)), Wait(1)]).concat(BY_NEWCOMER),
     "26 a shorter wait" -> [founded(1), ERASED, Wait(OUTAGE - 1), stands(1)].concat(twice([APPENDS_3, stands(3)])),
     "27 no floor" -> [
       founded(1), stands(1), Do([Resign(1)]), stores(1, adding(Set(2))), Wait(TIMEOUT), stores(1, DROP), Do(reads(2)),
