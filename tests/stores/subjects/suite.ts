@@ -10,6 +10,7 @@ import { runCli } from "../../support/harness/command.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
 import { eventually, NEVER } from "../support.ts";
 import { Fleet } from "./fleet.ts";
+import { keepsWait } from "./long_wait.ts";
 import type { RunningStore, Subject } from "./subject.ts";
 
 /** Registers the suite for a store, or skips it with the reason. */
@@ -30,6 +31,7 @@ export async function testStore(subject: Subject): Promise<void> {
         await checkWitness(await store.byUrl(), { second: client.witness });
       });
       await step("keys that look alike stay apart", () => keepsKeysApart(store));
+      await step("the wait for lost voters survives a restart", async () => keepsWait(await store.byUrl()));
       await using fleet = new Fleet(store);
       await step("a fleet grows, with one migration and one run of each firing", async () => {
         for (const count of [2, 2]) await fleet.grow(count).then(() => fleet.works());
