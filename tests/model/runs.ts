@@ -23,9 +23,12 @@ export const WITNESS_SEEDS: Readonly<Record<string, number>> = {
   "22 a lease needs no confirmation": 20,
   "22 a notice confirms": 45,
   "23 a write does not compare": 1,
+  "23 a write of stood does not compare": 8,
   "24 less than half has moved": 16,
   "24 silence is an end": 11,
   "25 a shorter wait": 135,
+  "25 stood is overstated": 5,
+  "25 stood outlives its notice": 2,
   "26 a shorter wait": 36,
   "29 the writer was not alone": 22,
 };
@@ -70,7 +73,7 @@ export async function withFolder(use: (folder: string) => Promise<void>): Promis
 }
 
 /** What makes a trace worth replaying. All but the first two count only if a lead begins afterwards. */
-type Feature = "leader" | "hand-over" | "move of the voters" | "notice" | "blank" | "proof of an end";
+type Feature = "leader" | "hand-over" | "move of the voters" | "notice" | "blank" | "stood" | "proof of an end";
 
 function featuresOf({ steps }: Trace): Set<Feature> {
   const [found, begun] = [new Set<Feature>(), new Set<Feature>()];
@@ -79,6 +82,7 @@ function featuresOf({ steps }: Trace): Set<Feature> {
     const isDropped = before.sets.some(({ number }) => !store.sets.some((set) => set.number === number));
     if (isDropped && store.sets.length > 0) begun.add("move of the voters");
     if (store.notice) begun.add(store.sets.length > 0 ? "notice" : "blank");
+    if (store.stood > 0) begun.add("stood");
     if (events.some(({ tag }) => tag === "Prove")) begun.add("proof of an end");
     if (leader === undefined || leader === former) return;
     found.add("leader");
@@ -96,6 +100,7 @@ export function assertFeatures(traces: readonly Trace[], least: number): void {
     "move of the voters": 0,
     "notice": 0,
     "blank": 0,
+    "stood": 0,
     "proof of an end": 0,
   };
   for (const trace of traces) for (const feature of featuresOf(trace)) counts[feature] += 1;
