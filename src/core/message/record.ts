@@ -41,7 +41,7 @@ export interface WitnessRecord {
   readonly notice: boolean;
   /**
    * For how long the notice had stood at least when the witness stored this text, so that a new process need not begin
-   * the wait again. It is the only field that may change within a version, and then it grows. Peers do not pass it on.
+   * the wait again. It may grow within a version, unlike the other fields here. Peers do not pass it on.
    */
   readonly stood?: number;
   /** The boots of listed voters that will never vote again. */
