@@ -189,6 +189,7 @@ export class LocalMember {
       token: () => this.handle.token,
       knowsLeader: () => this.handle.leader() !== null,
       isLastToLeave: () => this.isLeaving() && !this.roster.hasEligiblePeer(),
+      setObstacle: (hasObstacle) => this.handle.setObstacle(hasObstacle),
     };
   }
 

@@ -26,6 +26,11 @@ export interface Found {
   readonly names: ReadonlyMap<string, string>;
   /** The addresses of the pods that are being deleted. Empty for Endpoints, which lack this information. */
   readonly terminating: ReadonlySet<string>;
+  /**
+   * Whether each pod passes its readiness probe, by address, if its endpoint has the condition `serving`. The condition
+   * `ready` cannot tell, because `publishNotReadyAddresses` makes it always true. Empty for Endpoints.
+   */
+  readonly serving: ReadonlyMap<string, boolean>;
   /** The zones of the pods' nodes by address. Empty for Endpoints, which lack this information. */
   readonly zones: ReadonlyMap<string, string>;
   /**
@@ -42,6 +47,7 @@ interface Collector {
   readonly ipv6: Set<string>;
   readonly names: Map<string, string>;
   readonly terminating: Set<string>;
+  readonly serving: Map<string, boolean>;
   readonly zones: Map<string, string>;
   readonly withPort: Set<string>;
   size: number | undefined;
@@ -53,6 +59,7 @@ function collector(): Collector {
     ipv6: new Set(),
     names: new Map(),
     terminating: new Set(),
+    serving: new Map(),
     zones: new Map(),
     withPort: new Set(),
     size: undefined,
@@ -66,9 +73,10 @@ interface Endpoint {
   readonly hasPort: boolean;
   readonly zone?: string;
   readonly isTerminating?: boolean;
+  readonly serving?: unknown;
 }
 
-function collect(found: Collector, { ip, name, hasPort, zone, isTerminating }: Endpoint, port: number): void {
+function collect(found: Collector, { ip, name, hasPort, zone, isTerminating, serving }: Endpoint, port: number): void {
   const host = typeof ip === "string" ? canonicalHost(ip) : undefined;
   if (host === undefined) return;
   const address = formatAddress({ ...host, port });
@@ -77,6 +85,7 @@ function collect(found: Collector, { ip, name, hasPort, zone, isTerminating }: E
   if (hasPort) found.withPort.add(address);
   if (zone) found.zones.set(address, zone);
   if (isTerminating) found.terminating.add(address);
+  if (typeof serving === "boolean") found.serving.set(address, serving);
 }
 
 /** Whether a slice or a subset has the port. */
@@ -130,6 +139,7 @@ export function readSlices(slices: Iterable<unknown>, rules: EndpointRules): Fou
         hasPort,
         zone: textAt(endpoint, "zone"),
         isTerminating: at(endpoint, "conditions", "terminating") === true,
+        serving: at(endpoint, "conditions", "serving"),
       }, rules.port);
     }
   }

@@ -36,7 +36,7 @@ import {
 import { podLeaderService } from "./leader_service/choice.ts";
 import { kubernetesLease } from "./lease.ts";
 import { podWitness } from "./pod_witness.ts";
-import { endpointsPeers, kubernetesPeers } from "./service_peers.ts";
+import { endpointsPeers, type ListListener, slicePeers } from "./service_peers.ts";
 
 /** Options for {@linkcode kubernetes}. All can be omitted if the environment is set up. */
 export interface KubernetesOptions extends ApiOptions {
@@ -83,6 +83,9 @@ export interface KubernetesOptions extends ApiOptions {
    * A Service without a selector, which the leader of the default election points at its own pod. The members need `get`
    * on that Service, and `get`, `create`, `patch` and `update` on the EndpointSlice of the same name. A request can reach
    * a former leader for a moment, so its handler must check `isLeader()`. `false` ignores the variable.
+   *
+   * With `"api"` discovery, a pod that is terminating, or has not been ready yet, then leaves that election to a pod
+   * that is ready.
    *
    * @default `DEMOCRACY_LEADER_SERVICE`, or none
    */
@@ -217,7 +220,7 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
   const secret = readSecret(variables);
   const lease = options.lease ?? textOf(variables, "DEMOCRACY_LEASE");
   const service = readService(options, variables);
-  const topology = { pod, service, port };
+  const topology = { pod, service, port, listeners: new Set<ListListener>() };
   const api = { namespace: pod.namespace, ...apiOf(options) };
   const tokens = lease ? { fencing: kubernetesLease({ name: lease, ...api }) } : {};
   const recorded = podWitness({ ...options, ...tokens }, variables, { name: service, ...api });
@@ -233,7 +236,7 @@ export function kubernetes(options: KubernetesOptions = {}): KubernetesMember {
     ...electorate,
     ...secret,
     ...tokens,
-    ...podLeaderService(options, variables, pod, service),
+    ...podLeaderService(options, variables, topology),
   };
 }
 
@@ -320,6 +323,8 @@ interface Topology {
   readonly pod: PodIdentity;
   readonly service: string;
   readonly port: number;
+  /** Those who follow the Service's EndpointSlices. */
+  readonly listeners: Iterable<ListListener>;
   readonly voters: number | undefined;
   /** The number of voters, or undefined if it must come from the Service. */
   readonly size: number | undefined;
@@ -328,14 +333,14 @@ interface Topology {
 function electorateOf(
   options: KubernetesOptions,
   variables: Environment,
-  { pod, service, port, voters, size }: Topology,
+  { pod, service, port, listeners, voters, size }: Topology,
 ): Pick<KubernetesMember, "peers" | "voters"> {
   const discovery = discoveryOf(options, variables);
   const sized = (peers: Discovery): Discovery => size === undefined ? new SizedByService(peers, service) : peers;
   const api = { service, port, namespace: pod.namespace, voters, ...apiOf(options) };
   switch (discovery) {
     case "api":
-      return { peers: sized(kubernetesPeers(api)) };
+      return { peers: sized(slicePeers(api, listeners)) };
     case "endpoints":
       return { peers: sized(endpointsPeers(api)) };
     case "dns": {

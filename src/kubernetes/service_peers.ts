@@ -86,13 +86,21 @@ const SERVICE_OPTIONS = ["service", "namespace", "port", "including", "voters", 
  * ```
  */
 export function kubernetesPeers(options: ServicePeersOptions): Discovery {
+  return slicePeers(options, []);
+}
+
+/** Takes each list of a Service's pods, and the address of the member whose discovery has read it. */
+export type ListListener = (found: Found, source: string) => void;
+
+/** Like {@linkcode kubernetesPeers}, but also gives each list to those who are among the `listeners` at that time. */
+export function slicePeers(options: ServicePeersOptions, listeners: Iterable<ListListener>): Discovery {
   return new ServicePeers(options, {
     what: "EndpointSlices",
     rule: 'apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list", "watch"]',
     path: (namespace) => `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`,
     query: (service) => ({ labelSelector: `kubernetes.io/service-name=${service}` }),
     read: readSlices,
-  });
+  }, listeners);
 }
 
 /**
@@ -136,8 +144,9 @@ class ServicePeers implements Discovery {
   readonly #rules: EndpointRules;
   readonly #client: ApiClient;
   readonly #kind: Kind;
+  readonly #listeners: Iterable<ListListener>;
 
-  constructor(options: ServicePeersOptions, kind: Kind) {
+  constructor(options: ServicePeersOptions, kind: Kind, listeners: Iterable<ListListener> = []) {
     new Checks("find a Service's peers").known(options, SERVICE_OPTIONS);
     checkName("service", options.service);
     if (options.namespace !== undefined) checkName("namespace", options.namespace);
@@ -153,6 +162,7 @@ class ServicePeers implements Discovery {
     this.#rules = { port: checkPort("port", options.port), including };
     this.#client = new ApiClient(options);
     this.#kind = kind;
+    this.#listeners = listeners;
   }
 
   async *watch(context: DiscoveryContext): AsyncGenerator<DiscoveryUpdate, void, void> {
@@ -165,6 +175,7 @@ class ServicePeers implements Discovery {
     for await (const objects of listWatch(this.#listWatchOptions(context, namespace, what))) {
       if (signal.aborted) return;
       const found = this.#kind.read(objects.values(), this.#rules);
+      for (const listener of this.#listeners) listener(found, context.source);
       const peers = choose(found, context, what);
       // Whether the Service does not select this pod. That can be told only if the list includes unready pods:
       // otherwise this pod may be missing just because it is not ready.

@@ -19,6 +19,8 @@ export interface ObservedMember {
   knowsLeader(): boolean;
   /** Whether the member has begun to close, and knows of no other member that is willing to lead. */
   isLastToLeave(): boolean;
+  /** Sets whether the member leads the default election only while no other member can. */
+  setObstacle(hasObstacle: boolean): void;
 }
 
 /** Observes one member. Neither method throws. */

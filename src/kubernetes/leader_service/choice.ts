@@ -9,18 +9,27 @@ import { observedBy } from "../../options/lead_observer.ts";
 import { ApiClient, type ApiOptions } from "../api_client.ts";
 import { type Environment, isName, type PodIdentity, textOf } from "../environment.ts";
 import { formerLockIn } from "../former_lock/choice.ts";
+import type { ListListener } from "../service_peers.ts";
+import { OwnReadiness } from "./readiness.ts";
 import { LeaderRoute } from "./route.ts";
 
 /** The options of `kubernetes()` that choose the Service, or can conflict with it. */
 type Given = ApiOptions & { readonly leaderService?: unknown; readonly formerLock?: unknown };
 
+/** This pod, the name of the members' headless Service, and those whom the discovery gives that Service's lists. */
+interface Members {
+  readonly pod: PodIdentity;
+  readonly service: string;
+  readonly listeners: Set<ListListener>;
+}
+
 const LONGEST_SERVICE_NAME = 63;
 
 /**
- * If `leaderService` is set, returns the options that make a member point that Service at its pod while it leads.
- * `service` is the name of the members' headless Service. Throws a TypeError if the setting is invalid.
+ * If `leaderService` is set, returns the options that make a member point that Service at its pod while it leads,
+ * and leave the lead to others while its pod does not serve. Throws a TypeError if the setting is invalid.
  */
-export function podLeaderService(given: Given, variables: Environment, pod: PodIdentity, service: string): object {
+export function podLeaderService(given: Given, variables: Environment, { pod, service, listeners }: Members): object {
   const name = given.leaderService ?? textOf(variables, "DEMOCRACY_LEADER_SERVICE") ?? false;
   if (name === false) return {};
   const label = '"leaderService", or DEMOCRACY_LEADER_SERVICE,';
@@ -39,7 +48,19 @@ export function podLeaderService(given: Given, variables: Environment, pod: PodI
   }
   const client = new ApiClient(given);
   const endpoint = { ...pod, uid: textOf(variables, "POD_UID"), node: textOf(variables, "NODE_NAME") };
-  return observedBy((member) => new LeaderRoute({ client, name, pod: endpoint }, member));
+  return observedBy((member) => {
+    const route = new LeaderRoute({ client, name, pod: endpoint }, member);
+    const readiness = new OwnReadiness();
+    const listener: ListListener = (found, source) => member.setObstacle(readiness.isLastResortIn(found, source));
+    listeners.add(listener);
+    return {
+      review: () => route.review(),
+      stop: () => {
+        listeners.delete(listener);
+        route.stop();
+      },
+    };
+  });
 }
 
 /**

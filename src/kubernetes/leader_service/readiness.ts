@@ -1,0 +1,28 @@
+/**
+ * Keeps the lead, and with it the traffic of the leader's Service, away from a pod that does not serve.
+ *
+ * @module
+ */
+
+import type { Found } from "../endpoints.ts";
+
+/** Follows the conditions of this pod for the life of one member. */
+export class OwnReadiness {
+  /**
+   * Never reset. A leader can fail its probe under the Service's load, and if that cost the lead, the load would chase
+   * the lead from pod to pod.
+   */
+  #hasBeenReady = false;
+
+  /**
+   * Takes the next list of the members' Service, and returns whether the member at `source` should be a last resort:
+   * its pod is terminating or has never been ready, while another pod is ready and stays.
+   */
+  isLastResortIn({ serving, terminating }: Pick<Found, "serving" | "terminating">, source: string): boolean {
+    const isReady = (address: string): boolean => serving.get(address) === true && !terminating.has(address);
+    this.#hasBeenReady ||= isReady(source);
+    // A pod that the list lacks, or lists without conditions, may well serve.
+    const isStarting = serving.get(source) === false && !this.#hasBeenReady;
+    return (isStarting || terminating.has(source)) && [...serving.keys()].some(isReady);
+  }
+}
