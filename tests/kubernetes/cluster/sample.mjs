@@ -7,6 +7,7 @@
 
 import { createServer } from "node:http";
 import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Democracy } from "@polis/democracy";
 
 /** The time between samples, in ms. */
@@ -50,6 +51,18 @@ function stallReporter(democracy) {
   };
 }
 
+/** Answers the leader's Service. With `SAMPLE_DRAIN`, this port closes that many ms before the member does. */
+function serveToken(democracy) {
+  const server = createServer((_, response) => response.end(JSON.stringify(democracy.token))).listen(8080);
+  if (!process.env.SAMPLE_DRAIN) return;
+  const close = democracy.close.bind(democracy);
+  democracy.close = async (options) => {
+    server.close();
+    await sleep(Number(process.env.SAMPLE_DRAIN));
+    await close(options);
+  };
+}
+
 /** Creates a member and samples it. */
 export function sampled(options) {
   tell("start");
@@ -66,9 +79,7 @@ export function sampled(options) {
     reportStalls();
   };
   setInterval(look, PACE);
-  if (process.env.DEMOCRACY_LEADER_SERVICE) {
-    createServer((_, response) => response.end(JSON.stringify(democracy.token))).listen(8080);
-  }
+  if (process.env.DEMOCRACY_LEADER_SERVICE && !process.env.SAMPLE_HANGS) serveToken(democracy);
   democracy.on("resigned", ({ reason }) => tell("resigned", { text: reason }));
   process.once("SIGTERM", () => tell("SIGTERM"));
   process.once("exit", reportStalls);

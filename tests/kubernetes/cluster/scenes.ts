@@ -19,7 +19,7 @@ import {
 } from "./disruptions.ts";
 import { IMAGES } from "./images.ts";
 import type { Expectation } from "./judge.ts";
-import { LEADER_SERVICE_SCENE } from "./leader_service_scene.ts";
+import { LEADER_SERVICE_ROLLOUT_SCENE, LEADER_SERVICE_SCENE } from "./leader_service_scene.ts";
 import { PAUSE } from "./node.ts";
 import { applyWithPrefix, changeSecret, forwardToPage, replaceElector, rollOutByEviction } from "./recipes.ts";
 import { CRASH, GRACEFUL, type Scene, UNTOUCHED } from "./scene.ts";
@@ -62,6 +62,7 @@ export const SCENES: readonly Scene[] = [
   { name: "kustomize with a name prefix", short: true, values: { name: "eu-app" }, start: applyWithPrefix },
   { name: "the leader's node cut off and healed", short: true, alone: true, play: cutOffLeader, expected: CRASH },
   LEADER_SERVICE_SCENE,
+  LEADER_SERVICE_ROLLOUT_SCENE,
   { name: "a dead node under a StatefulSet", alone: true, play: loseNode, expected: CRASH },
   { name: "most of a Deployment cut off", alone: true, values: DEPLOYMENT, play: cutOffMajority, expected: UNTOUCHED },
   { name: "the API server away for a minute", alone: true, play: stopApiServer, expected: UNTOUCHED },
