@@ -66,7 +66,8 @@ function serveToken(democracy) {
 /** Creates a member and samples it. */
 export function sampled(options) {
   tell("start");
-  const democracy = new Democracy(observed(options));
+  // By default the member closes at the signal, and would not wait for the drain.
+  const democracy = new Democracy({ ...observed(options), ...process.env.SAMPLE_DRAIN && { signals: [] } });
   const reportStalls = stallReporter(democracy);
   let led = false;
   const look = () => {
