@@ -100,3 +100,39 @@ Deno.test("with a witness, a handshake that has waited for the store slows no re
   }
   assertEquals(membership.roundTrips.mean, 2);
 });
+
+Deno.test("with a witness, a late handshake with a process that has been admitted before slows the retries", () => {
+  const cluster = new Cluster([{}, {}], { ...TIMING, witness: WITNESS });
+  cluster.start();
+  cluster.run(1000);
+  // An exact sample, which an upper bound would not replace.
+  for (let lists = 0; lists < 2; lists++) {
+    cluster.tell(1);
+    cluster.run(10);
+  }
+  const { membership } = cluster.state(1);
+  const [peer] = membership.peers.values();
+  cluster.cut(1, 2);
+  cluster.run(3000);
+  assertEquals([peer.alive, membership.roundTrips.latest], [false, 2]);
+  cluster.delay = 150;
+  cluster.heal();
+  cluster.runUntil(() => peer.alive, 3000);
+  assertEquals([membership.roundTrips.latest, isSlow(membership, peer)], [300, true]);
+});
+
+Deno.test("with a witness, the handshake with a restarted peer may have waited for the store again", () => {
+  const cluster = new Cluster([{}, {}], { ...TIMING, witness: WITNESS });
+  cluster.start();
+  cluster.run(1000);
+  const { membership } = cluster.state(1);
+  const [peer] = membership.peers.values();
+  cluster.crash(2);
+  cluster.run(3000);
+  cluster.delay = 150;
+  // The new process lists only itself, so the handshake begins with a ping of m1.
+  cluster.reconfigure(2, {}, [2]);
+  cluster.start(2);
+  cluster.runUntil(() => peer.alive, 3000);
+  assertEquals([membership.roundTrips.latest, membership.roundTrips.isUpperBound], [300, true]);
+});

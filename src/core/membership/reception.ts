@@ -165,10 +165,7 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   const known = sender === "stranger" ? undefined : sender;
   const expected = expectedOf(self, status.address, from, known);
   const shows = cookie === expected;
-  // With a witness, a handshake may have waited while one side checked in the store that the other belongs to the
-  // cluster. That delay says nothing about the network or the peer's load.
-  const mayHaveWaited = message.cookie !== NO_COOKIE && self.context.voters.recorded !== undefined;
-  const matched = known !== undefined && matchAck(self, known, nonce, mayHaveWaited);
+  const matched = known !== undefined && matchAck(self, known, nonce, mayHaveAwaitedAdmission(self, known, from));
   // An ack that presents the right cookie may be a replay, unless this member has sent that cookie recently.
   const isAsked = known === undefined || self.context.now - known.challengedAt <= self.context.config.timeout;
   if (!matched && !(shows && isAsked) && !(known !== undefined && isVerified(known, from, cookie))) {
@@ -196,6 +193,15 @@ function takeAck(self: Membership, packet: Packet, message: Ack): Heard | undefi
   if (isAnswer || isNews) noteSign(self, peer);
   const leaderHint = hear(self, peer, message.gossip);
   return result(self, peer, from, message, isNews, leaderHint, false);
+}
+
+/**
+ * Whether an ack may have waited while one side checked in the witness's store that the other belongs to the cluster.
+ * That delay says nothing about the network or the peer's load. A process is checked only once, and its cookie shows
+ * that both sides have passed. So a later handshake counts in full: after a pause it may be the only sign of overload.
+ */
+function mayHaveAwaitedAdmission(self: Membership, peer: Peer, from: Boot): boolean {
+  return self.context.voters.recorded !== undefined && peer.givenBy !== from;
 }
 
 /**

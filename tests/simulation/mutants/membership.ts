@@ -140,6 +140,11 @@ export const MEMBERSHIP: readonly Mutant[] = [
     byTests: "tests/core/last_rounds_test.ts",
   },
   {
+    bug: "no handshake under a witness counts as a round trip",
+    changes: [{ of: "mayHaveAwaitedAdmission", instead: "(real, self, peer) => real(self, peer, undefined)" }],
+    byTests: "tests/core/last_rounds_test.ts",
+  },
+  {
     bug: "a probe is used again without a reset",
     changes: [{ of: "PendingProbes.begin", without: ["probe", "asked", "undefined"] }],
     byTests: "tests/core/leftovers_test.ts",
