@@ -1,6 +1,7 @@
 /** The rows of the table: ordinary events, each played on a `Service`. Times are in ms. */
 
 import { spareFor } from "./plan.ts";
+import { Processor } from "./processor.ts";
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -146,6 +147,11 @@ export const EVENTS = [
   row("The leader crashes", [], (it) => restartAfterCrash(it, [it.leader])),
   row("The leader freezes for 30 s", [], (it) => pause(it, [it.leader], 30 * SECOND)),
   row("The leader pauses for 2 s, as under a CPU limit", [], (it) => pause(it, [it.leader], 2 * SECOND)),
+  row("A shared processor at 20 % load stalls for 2 s", [followers, udp], (it) => {
+    const processor = new Processor(it, 0.2);
+    processor.stall(2 * SECOND);
+    processor.run(30 * SECOND);
+  }),
   row("A follower crashes", [followers], (it) => restartAfterCrash(it, it.followers.slice(0, 1))),
   row("A follower pauses for 1 s", [followers], (it) => pause(it, it.followers.slice(0, 1), SECOND)),
   row("A follower is terminating, and is killed", [followers, discovery], (it) => {
