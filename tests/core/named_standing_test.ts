@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";
-import { TIMEOUT } from "./harness.ts";
+import { INTERVAL, TIMEOUT } from "./harness.ts";
 
 const ENTER = { kind: "enter", election: "job", byWeight: true, rebalances: true } as const;
 
@@ -22,6 +22,17 @@ Deno.test("a member that stands aside in the default election wins a named one",
   cluster.run(TIMEOUT);
   assertEquals([cluster.leaders, cluster.leadersOf("job")], [["m2"], [1]]);
 });
+
+for (const [kind, entry] of Object.entries({ election: ENTER, shard: { ...ENTER, isShard: true } })) {
+  Deno.test(`members that enter a new ${kind} at one moment settle their split vote within two intervals`, () => {
+    const cluster = started();
+    const claimants = new Set<number>();
+    cluster.onSend = (from, _to, { kind }) => void (kind === "claims" && claimants.add(from));
+    for (const n of [1, 2, 3]) cluster.command(n, entry);
+    cluster.run(2 * INTERVAL);
+    assertEquals([claimants.size, cluster.leadersOf("job").length], [3, 1]);
+  });
+}
 
 Deno.test("a lead that was won out of turn moves to the member that ranks first", () => {
   const cluster = started();

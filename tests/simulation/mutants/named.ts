@@ -115,6 +115,11 @@ export const NAMED: readonly Mutant[] = [
     byTests: "tests/simulation/split_votes_test.ts",
   },
   {
+    bug: "a split vote is settled by the ranks from before the rivals' lists",
+    changes: [{ of: "reviewRank", instead: "() => {}" }],
+    byTests: "tests/core/named_standing_test.ts",
+  },
+  {
     bug: "all ranks stand again at once after a split vote",
     changes: [{ of: "retryAt", instead: "(real, self, participation) => participation.notBefore" }],
     byTests: "tests/simulation/split_votes_test.ts",
