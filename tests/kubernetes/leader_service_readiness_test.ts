@@ -104,6 +104,17 @@ Deno.test("a pod that has been ready keeps the lead when it fails its probe", as
   await assertLeaders(pods, "a");
 });
 
+for (const [what, conditions] of Object.entries({ stuck: UNREADY, terminating: TERMINATING })) {
+  Deno.test(`a heavier pod that is ${what} does not preempt a leader that fails its probe`, async () => {
+    await using pods = await VirtualPods.start({ b: READY }, { preempt: true });
+    await pods.add({ a: conditions });
+    await pods.set({ b: UNREADY });
+    await assertLeaders(pods, "b");
+    await pods.set({ b: TERMINATING });
+    await assertLeaders(pods, "b", "a");
+  });
+}
+
 Deno.test("resign({ to }) reaches a pod that fails its probe", async () => {
   await using pods = await VirtualPods.start({ a: READY, b: READY, c: READY });
   await pods.set({ c: UNREADY });

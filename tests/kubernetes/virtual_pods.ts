@@ -22,6 +22,8 @@ export const READY: Conditions = { serving: true, terminating: false };
 export const UNREADY: Conditions = { serving: false, terminating: false };
 export const TERMINATING: Conditions = { serving: true, terminating: true };
 
+type Setting = KubernetesOptions & { readonly preempt?: boolean };
+
 /** Pods with one-letter names. Of two pods, the earlier letter is the heavier. */
 export class VirtualPods implements AsyncDisposable {
   readonly network = memoryNetwork();
@@ -29,20 +31,20 @@ export class VirtualPods implements AsyncDisposable {
   /** The winner of each default election so far. */
   readonly leaders: string[] = [];
   readonly api: FakeApiServer;
-  readonly #options: KubernetesOptions;
+  readonly #options: Setting;
   readonly #witness = this.network.witness();
   readonly #conditions: Record<string, Conditions> = {};
   /** The version of the last list that each running member has read. */
   readonly #read = new Map<string, number>();
   #version = 0;
 
-  private constructor(api: FakeApiServer, options: KubernetesOptions) {
+  private constructor(api: FakeApiServer, options: Setting) {
     this.api = api;
     this.#options = options;
   }
 
   /** Starts these pods together, and lets them settle. */
-  static async start(pods: Record<string, Conditions>, options: KubernetesOptions = {}): Promise<VirtualPods> {
+  static async start(pods: Record<string, Conditions>, options: Setting = {}): Promise<VirtualPods> {
     const started = new VirtualPods(await FakeApiServer.start(), options);
     started.api.put(SERVICE, { metadata: { name: "leader" }, spec: { ports: [{ port: 80 }] } });
     await started.add(pods);
@@ -111,11 +113,12 @@ export class VirtualPods implements AsyncDisposable {
     const { server, serviceAccount } = this.api.options;
     const environment = { POD_NAME: name, POD_IP: ipOf(name), POD_NAMESPACE: "shop" };
     const common = { server, serviceAccount, environment, service: "app", witness: true, leaderService: "leader" };
-    const options = kubernetes({ ...common, ...this.#options });
+    const { preempt, ...own } = this.#options;
+    const options = kubernetes({ ...common, ...own });
     const peers = noting(options.peers, (version) => this.#read.has(name) && this.#read.set(name, version));
     this.#read.set(name, 0);
     const weight = 200 - name.charCodeAt(0);
-    this.members[name] = this.network.join({ ...options, peers, weight, witness: this.#witness });
+    this.members[name] = this.network.join({ ...options, peers, weight, preempt, witness: this.#witness });
     this.members[name].on("elected", () => this.leaders.push(name));
   }
 }

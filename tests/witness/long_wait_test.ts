@@ -1,6 +1,6 @@
 /** The wait for silent voters, while the members that wait restart. */
 
-import { assert, assertEquals, assertGreater, assertLess, assertLessOrEqual } from "@std/assert";
+import { assert, assertEquals, assertGreater, assertLess, assertLessOrEqual, assertNotEquals } from "@std/assert";
 import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const OUTAGE = 120 * TIMEOUT;
@@ -169,15 +169,24 @@ for (const later of [30, 36, 42]) {
   });
 }
 
-Deno.test("a blank from a backup gives a newcomer no lead beside the voters", async () => {
-  await using scene = fleet({ outage: OUTAGE, patient: true });
-  scene.add(3);
-  await scene.run(110 * TIMEOUT);
-  const backup = await scene.text();
-  await scene.run(30 * TIMEOUT);
-  assert(scene.leader());
-  await scene.store(backup);
-  scene.network.partition([scene.start()]);
-  await scene.run(2 * OUTAGE);
-  assert(scene.leader());
-});
+for (const [stood, isOlder] of [[OUTAGE / 6, false], [OUTAGE, false], [OUTAGE, true]]) {
+  const what = `${isOlder ? "an older" : "their own"} blank that has stood for ${stood} ms`;
+  Deno.test(`running voters replace a backup of ${what}, and a newcomer does not lead beside them`, async () => {
+    await using scene = fleet({ outage: OUTAGE, patient: true });
+    scene.start();
+    await scene.run(5 * TIMEOUT);
+    const blank = { ...await scene.record(), stood, ...isOlder && { lineage: "00000000000000aa" } };
+    await scene.until(scene.leader);
+    await scene.run(5 * TIMEOUT);
+    // Just after a read, the leader learns of the backup as late as it can.
+    const { reads } = scene.witness;
+    await scene.until(() => scene.witness.reads > reads);
+    await scene.run(TIMEOUT / 10);
+    await scene.store(JSON.stringify(blank));
+    scene.network.partition([scene.start()]);
+    await scene.run(OUTAGE / 5);
+    assertNotEquals((await scene.record()).lineage, blank.lineage);
+    await scene.run(2 * OUTAGE);
+    assert(scene.leader());
+  });
+}

@@ -37,10 +37,12 @@ export function isProgressDue(self: WitnessState): boolean {
 }
 
 /**
- * Whether the base's `stood` covers a time at which the witness confirmed this member's record. The base then comes
- * from a backup, and a new member that believes it would not outwait this member's leases.
+ * Whether the blank that is the base comes from a backup, so that a new member which believes its `stood` would not
+ * outwait this member's leases. Either this member's record has followed that blank, or `stood` covers a confirmation.
  */
-export function isProgressFalse({ recorded, recorded: { confirmedAt, baseAt }, context }: WitnessState): boolean {
-  if (confirmedAt === undefined || confirmedAt.now > baseAt || recorded.stood === undefined) return false;
+export function isProgressFalse({ recorded, context }: WitnessState): boolean {
+  const { base, baseAt, record, confirmedAt, stood } = recorded;
+  if (stood === undefined || confirmedAt === undefined || confirmedAt.now > baseAt) return false;
+  if (base!.lineage === record?.lineage) return true;
   return ageOf(confirmedAt, context) < leaseLength(stoodFor(recorded), context.config.drift);
 }

@@ -13,6 +13,11 @@ export class OwnReadiness {
    * the lead from pod to pod.
    */
   #hasBeenReady = false;
+  /**
+   * While this member is a last resort: the pods that it gives way to. They stay here when they fail a probe. With
+   * `preempt`, this member would otherwise take the lead from them each time.
+   */
+  #preferred: ReadonlySet<string> = new Set();
 
   /**
    * Takes the next list of the members' Service, and returns whether the member at `source` should be a last resort:
@@ -23,6 +28,9 @@ export class OwnReadiness {
     this.#hasBeenReady ||= isReady(source);
     // A pod that the list lacks, or lists without conditions, may well serve.
     const isStarting = serving.get(source) === false && !this.#hasBeenReady;
-    return (isStarting || terminating.has(source)) && [...serving.keys()].some(isReady);
+    const isPreferred = (address: string): boolean =>
+      isReady(address) || (this.#preferred.has(address) && !terminating.has(address));
+    this.#preferred = new Set(isStarting || terminating.has(source) ? [...serving.keys()].filter(isPreferred) : []);
+    return this.#preferred.size > 0;
   }
 }

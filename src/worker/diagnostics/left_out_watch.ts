@@ -12,7 +12,8 @@ import type { Log } from "../../base/log/events.ts";
  */
 const LISTED_WITHIN = 45_000;
 
-const TEXT = 'This member is only an observer, because discovery does not list it and it has no "secret": it does ' +
+const TEXT =
+  'This member is only an observer, probably because discovery does not list it and it has no "secret": it does ' +
   "not vote or lead, and can stay unready. In Kubernetes, the members' Service does not select this pod, as under " +
   'Flagger. Give all members a secret, or have discovery list this one. To observe on purpose, set "eligible" to false';
 
