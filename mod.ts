@@ -86,14 +86,14 @@ export {
   type MessageHandler,
   TypedEvents,
 } from "./src/host/events/events.ts";
-export type { Fencing, MintRequest } from "./src/host/fencing.ts";
+export type { Fencing, MintRequest } from "./src/contracts/fencing.ts";
 export type { QuorumInfo, VoterInfo, WitnessInfo } from "./src/ipc/quorum.ts";
 export type { NodeInfo } from "./src/host/roster.ts";
 export type { LeadContext } from "./src/host/work/lead_tasks.ts";
 export type { ViewHandle } from "./src/ipc/view_handle.ts";
 export type { LeadWork, WhileLeadingOptions } from "./src/host/work/work.ts";
 export type { Logger } from "./src/base/logger.ts";
-export type { Witness } from "./src/host/witness.ts";
+export type { Witness } from "./src/contracts/witness.ts";
 export type { Options, WitnessOptions } from "./src/options/options.ts";
 export type { UpdateOptions } from "./src/options/update.ts";
 export type { JsonValue, Metadata } from "./src/core/message/metadata.ts";

@@ -8,7 +8,7 @@ import ts from "typescript";
 import { ROOT } from "./support/harness/process.ts";
 
 /**
- * An addition to the interface `to` in `file`. `wanted` lists the files in which the compiler must report it as
+ * An addition to the interface or constant `to` in `file`. `wanted` lists the files in which the compiler must report it as
  * missing.
  */
 interface Addition {
@@ -24,13 +24,11 @@ const ADDITIONS: readonly Addition[] = [
   {
     file: "src/host/events/events.ts",
     to: "LifecycleEvents",
-    wanted: [
-      ...["src/cli/report.ts", "src/host/events/events.ts", "src/sidecar/sidecar.ts", "src/ui/member_page.ts"],
-      "src/worker/announcer.ts",
-    ],
+    wanted: ["src/cli/report.ts", "src/host/events/events.ts", "src/sidecar/sidecar.ts", "src/ui/member_page.ts"],
   },
+  { file: "src/base/message_name.ts", to: "EVENT_NAMES", wanted: ["src/worker/announcer.ts"] },
   { file: "src/options/options.ts", to: "Options", wanted: ["src/cli/settings/settings.ts", "src/options/options.ts"] },
-  { file: "src/options/settings.ts", to: "Settings", wanted: ["src/options/options.ts"] },
+  { file: "src/ipc/settings.ts", to: "Settings", wanted: ["src/options/options.ts"] },
 ];
 
 /** A compiler error. */
@@ -100,7 +98,9 @@ function complaints(): Complaint[] {
   const { fileExists, readFile, getSourceFile } = host;
   const text = `${plants.join("\n")}\nexport {};\n`;
   host.fileExists = (name) => name === planted || fileExists(name);
-  host.readFile = (name) => name === planted ? text : readFile(name);
+  // A declaration elsewhere can extend an interface, but not a constant.
+  const extended = (source?: string) => source?.replace("const EVENT_NAMES = {", `$& ${plantIn("EVENT_NAMES")}: true,`);
+  host.readFile = (name) => name === planted ? text : extended(readFile(name));
   host.getSourceFile = (name, version, ...others) =>
     name === planted ? ts.createSourceFile(name, text, version) : getSourceFile(name, version, ...others);
   const program = ts.createProgram([...ENTRIES.map((entry) => `${root}/${entry}`), planted], options, host);

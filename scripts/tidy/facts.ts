@@ -16,8 +16,8 @@ export interface SourceText {
 export interface Import {
   readonly specifier: string;
   readonly line: number;
-  /** `static` imports load a module; `type` ones vanish; `dynamic` ones may never run. */
-  readonly kind: "static" | "type" | "dynamic";
+  /** A `dynamic` import may never run. That of a type counts as `static`. */
+  readonly kind: "static" | "dynamic";
 }
 
 /** A name and its line number. */
@@ -74,11 +74,10 @@ function functionName(node: FunctionNode): string {
 function importOf(node: ts.Node): Omit<Import, "line"> | undefined {
   if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) {
     if (node.moduleSpecifier === undefined || !ts.isStringLiteral(node.moduleSpecifier)) return undefined;
-    const typeOnly = ts.isImportDeclaration(node) ? node.importClause?.isTypeOnly === true : node.isTypeOnly;
-    return { specifier: node.moduleSpecifier.text, kind: typeOnly ? "type" : "static" };
+    return { specifier: node.moduleSpecifier.text, kind: "static" };
   }
   if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument) && ts.isStringLiteral(node.argument.literal)) {
-    return { specifier: node.argument.literal.text, kind: "type" };
+    return { specifier: node.argument.literal.text, kind: "static" };
   }
   if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
     const argument = node.arguments[0];

@@ -1,7 +1,5 @@
 /**
- * Import rules. Imports follow the library's flow: api -> host -> options -> discovery -> worker -> transport ->
- * ipc -> wire -> core. A module may import the type of a value that it receives from any layer, because types are
- * erased. The rule against cycles still applies to type imports.
+ * Import rules. Imports follow the order of the layers, and form no cycle. That holds for types too.
  *
  * @module
  */
@@ -9,7 +7,20 @@
 import type { Facts, Import } from "./facts.ts";
 
 /** From first to last; a module imports from its own layer and those after it. */
-const LAYERS = ["entry", "api", "host", "options", "discovery", "worker", "transport", "ipc", "wire", "core", "base"];
+const LAYERS = [
+  "entry",
+  "api",
+  "host",
+  "options",
+  "discovery",
+  "worker",
+  "transport",
+  "ipc",
+  "wire",
+  "contracts",
+  "core",
+  "base",
+];
 
 /** Packages that published code may import, in addition to `node:` modules. */
 const DEPENDENCIES = ["@logtape/logtape", "devalue"];
@@ -92,7 +103,7 @@ export function targetOf(path: string, specifier: string): string | undefined {
   return new URL(specifier, `file:///${path}`).pathname.slice(1);
 }
 
-function layerProblem(path: string, imported: Import, target: string): string | undefined {
+function layerProblem(path: string, target: string): string | undefined {
   if (!isPublished(target)) return `published code imports ${target}, which is not published`;
   if (path.startsWith("src/core/") && !target.startsWith("src/core/") && target !== "src/base/limits.ts") {
     return `the core imports ${target}: it may import only itself and src/base/limits.ts`;
@@ -104,7 +115,6 @@ function layerProblem(path: string, imported: Import, target: string): string | 
   }
   const from = layerOf(path);
   const to = layerOf(target);
-  if (imported.kind === "type" && LAYERS[from] !== "base" && to > LAYERS.indexOf("api")) return undefined;
   return to >= from ? undefined : `imports ${target}: ${LAYERS[from]} comes after ${LAYERS[to]}`;
 }
 
@@ -121,7 +131,7 @@ export function importProblem(path: string, imported: Import): string | undefine
   const target = targetOf(path, imported.specifier);
   if (!isPublished(path)) return undefined;
   if (target === undefined) return packageProblem(path, imported.specifier);
-  return jobsProblem(path, target) ?? layerProblem(path, imported, target);
+  return jobsProblem(path, target) ?? layerProblem(path, target);
 }
 
 /** Returns each import cycle once, as a list of paths. */

@@ -11,7 +11,7 @@ import { warnOfProcessOne } from "../host/process/process_one.ts";
 import type { Options } from "../options/options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
-import { withTraits } from "../options/store_traits.ts";
+import { withTraits } from "../contracts/store_traits.ts";
 import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";

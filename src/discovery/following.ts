@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import type { Discovery } from "./discovery.ts";
 import { MISCONFIGURED } from "./discovery_logger.ts";
 import { followDiscovery, type FollowOptions, type Voters } from "./follow.ts";

@@ -7,7 +7,7 @@
  */
 
 import { describe } from "../base/errors.ts";
-import { type CheckedStore, WITNESS_FIELD } from "../base/store_calls.ts";
+import { type CheckedStore, WITNESS_FIELD } from "../contracts/store_calls.ts";
 import type { NonceOutcome } from "../ipc/protocol.ts";
 
 const NONCES_FIELD = "democracy-admission";

@@ -28,13 +28,13 @@ import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Roster } from "./roster.ts";
 import { RunningWork } from "./work/running_work.ts";
-import type { Witness } from "./witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { LastWrite } from "../ipc/exit.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import { Work } from "./work/work.ts";
 import type { Log } from "../base/log/events.ts";
 import { EVENT_TEXTS } from "./events/event_lines.ts";
-import { JOB_PREFIX } from "./seams.ts";
+import { JOB_PREFIX } from "../contracts/job_prefix.ts";
 import { StandAside } from "./stand_aside.ts";
 
 /** Reports whether the member leads. */

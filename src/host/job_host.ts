@@ -8,18 +8,18 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { traitsOf } from "../options/store_traits.ts";
+import { traitsOf } from "../contracts/store_traits.ts";
 import type { Options } from "../options/options.ts";
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import { decodeValue, encodeValue } from "../wire/value.ts";
 import type { Runs } from "./election_handle.ts";
 import type { EventSink } from "./events/events.ts";
 import type { LocalMember } from "./local_member.ts";
 import type { NamedHandle } from "./named_handles.ts";
-import type { StoreUser } from "../base/store_calls.ts";
-import { type Platform, platformOf } from "./seams.ts";
+import type { StoreUser } from "../contracts/store_calls.ts";
+import { type Platform, platformOf } from "./platform.ts";
 import type { Roster } from "./roster.ts";
-import type { Witness } from "./witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { Log } from "../base/log/events.ts";
 
 /** What jobs need of their member. */

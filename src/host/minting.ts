@@ -13,7 +13,7 @@ import { describe } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import { Semaphore } from "../base/semaphore.ts";
 import { unlessAborted } from "../base/waits.ts";
-import type { Fencing, MintRequest } from "./fencing.ts";
+import type { Fencing, MintRequest } from "../contracts/fencing.ts";
 import { StandAside } from "./stand_aside.ts";
 import { TroubleLog } from "../base/log/trouble.ts";
 import type { Log } from "../base/log/events.ts";

@@ -7,14 +7,20 @@
  */
 
 import type { Clock } from "../base/clock.ts";
-import { type Failure, kindOf } from "../base/failure_kind.ts";
-import { type CallLimits, callStore, type CheckedStore, describeFailure, type StoreUser } from "../base/store_calls.ts";
+import { type Failure, kindOf } from "../contracts/failure_kind.ts";
+import {
+  type CallLimits,
+  callStore,
+  type CheckedStore,
+  describeFailure,
+  type StoreUser,
+} from "../contracts/store_calls.ts";
 import { runningTime } from "../base/waits.ts";
 import type { LastWrite } from "../ipc/exit.ts";
 import type { NonceCall, NonceResult, RelayAnswer, RelayCall, WitnessCall, WitnessResult } from "../ipc/protocol.ts";
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import { findNonce, storeNonce } from "./admission_nonces.ts";
-import type { Witness } from "./witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 
 type Kind = "read" | "swap" | "nonce";
 

@@ -10,6 +10,7 @@ import type { Transferable as NodeTransferable, Worker as NodeWorker } from "nod
 import { builtin } from "../base/builtin.ts";
 import { codeOf } from "../base/error_code.ts";
 import { soon } from "../base/soon.ts";
+import type { MessagePortLike } from "../contracts/thread_wiring.ts";
 import { threadFlags } from "./thread_flags.ts";
 
 /** One end of a channel between two threads. This library owns both ends, so messages match their types. */
@@ -18,12 +19,6 @@ export interface Port<Sent, Received> {
   post(message: Sent, transfer?: readonly object[]): void;
   /** Sets the handler for messages from the other end. */
   receive(handler: (message: Received) => void): void;
-}
-
-/** Stands in for the type `MessagePort`, which a project without the DOM's types lacks. */
-export interface MessagePortLike {
-  onmessage: ((event: never) => void) | null;
-  postMessage(message: unknown): void;
 }
 
 /** A child thread. */

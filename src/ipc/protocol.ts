@@ -11,14 +11,14 @@
 import type { LeaderInfo, MemberInfo, ResignReason } from "../core/effect.ts";
 import type { Ends, Kept, Ranking, Resignation, Ticket } from "../core/input.ts";
 import { type ErrorData, errorToData } from "../base/errors.ts";
-import type { Failure } from "../base/failure_kind.ts";
+import type { Failure } from "../contracts/failure_kind.ts";
 import type { QuorumReport } from "./quorum.ts";
-import type { Settings } from "../options/settings.ts";
-import type { SettingsUpdate } from "../options/update.ts";
+import type { Settings, SettingsUpdate } from "./settings.ts";
 import type { Entropy } from "./entropy.ts";
 import type { ExitCommand } from "./exit.ts";
-import type { ThreadWiring } from "./thread_wiring.ts";
+import type { ThreadWiring } from "../contracts/thread_wiring.ts";
 import type { PreparedLeave } from "./prepared_leave.ts";
+import type { EVENT_NAMES } from "../base/message_name.ts";
 import type { Line } from "../base/log/events.ts";
 
 /** A custom message with an encoded value, which is opaque to the loop. */
@@ -170,6 +170,9 @@ export interface CommandBatch {
   readonly type: "batch";
   readonly commands: readonly ElectionCommand[];
 }
+
+/** The events that come from the loop. The application's thread raises `error` itself. */
+export type LoopEvent = Exclude<keyof typeof EVENT_NAMES, "error">;
 
 /** From the loop to the application's thread. */
 export type LoopReport =

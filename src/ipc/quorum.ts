@@ -5,7 +5,7 @@
  */
 
 import type { Wait } from "../core/witness/status.ts";
-import type { FailureKind } from "../base/failure_kind.ts";
+import type { FailureKind } from "../contracts/failure_kind.ts";
 import { waitText } from "./witness_text.ts";
 import { secondsOf } from "../base/log/events.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import type { Wait } from "../core/witness/status.ts";
-import type { Failure, FailureKind } from "../base/failure_kind.ts";
+import type { Failure, FailureKind } from "../contracts/failure_kind.ts";
 import { secondsOf } from "../base/log/events.ts";
 
 /** Maximum number of addresses in a text. */

@@ -8,7 +8,7 @@
 
 import type { LastWrite } from "./exit.ts";
 import type { RelayAnswer, RelayCall, StoreWarning } from "./protocol.ts";
-import type { ThreadRecipe } from "./thread_wiring.ts";
+import type { ThreadRecipe } from "../contracts/thread_wiring.ts";
 
 /**
  * From a member to the keeper. The `need` of a `join` is `"lasting"` if the member's options call for the thread all

@@ -10,10 +10,10 @@ import { closestTo } from "../base/closest.ts";
 import { describe, JobError } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { isPrintable } from "../base/printable.ts";
-import { describeFailure } from "../base/store_calls.ts";
+import { describeFailure } from "../contracts/store_calls.ts";
 import { textBytes } from "../core/message/size.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import {
   CommandStore,
   type Control,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { RunInfo } from "./records/record.ts";
 import type { GivenUpFiring, JobStatus } from "./status.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { type Caller, StoreClient } from "./records/client.ts";
 import { CommandStore, type Control, pendingRetries, pendingTrigger, runIdOf } from "./records/commands.ts";
 import type { Timetable } from "./rules/calendar.ts";

@@ -8,7 +8,7 @@ import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 
 /** Options for every job. All members should use the same values. */
 export interface JobOptions {

@@ -6,7 +6,7 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { type JobHost, jobHostOf } from "../host/job_host.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { RunInfo } from "./records/record.ts";
 
 /** The state of one job. Times are in ms since the Unix epoch. */

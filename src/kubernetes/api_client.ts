@@ -11,7 +11,7 @@
 import { LinkedController } from "../base/abort.ts";
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
-import type { StoreUser } from "../base/store_calls.ts";
+import type { StoreUser } from "../contracts/store_calls.ts";
 import { runningTime } from "../base/waits.ts";
 import { type ConnectionOptions, PooledCalls } from "../witness/connection/pooled_calls.ts";
 import { ApiError, errorOfAnswer, hasStatus, retryAfterOf } from "./api_error.ts";

@@ -7,7 +7,7 @@
  */
 
 import { PermissionError, WitnessError } from "../base/errors.ts";
-import { JOB_PREFIX } from "../host/seams.ts";
+import { JOB_PREFIX } from "../contracts/job_prefix.ts";
 import type { ApiClient } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { textAt } from "./json.ts";

@@ -9,7 +9,7 @@ import { LinkedController } from "../base/abort.ts";
 import { sleep } from "../base/waits.ts";
 import { Checks } from "../base/checks.ts";
 import { describe, DiscoveryError, PermissionError } from "../base/errors.ts";
-import type { Fencing, MintRequest } from "../host/fencing.ts";
+import type { Fencing, MintRequest } from "../contracts/fencing.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
 import { isConflict, remedyFor } from "./api_object.ts";

@@ -5,7 +5,7 @@
  */
 
 import { sleep } from "../base/waits.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { ApiClient, type ApiOptions } from "./api_client.ts";
 import type { JsonObject } from "./json.ts";
 import { LeaseStore } from "./lease_store.ts";

@@ -20,8 +20,8 @@
 
 export { dnsPeers, type DnsPeersOptions, type DnsResolver } from "../discovery/dns_peers.ts";
 export type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../discovery/discovery.ts";
-export type { Fencing, MintRequest } from "../host/fencing.ts";
-export type { Witness } from "../host/witness.ts";
+export type { Fencing, MintRequest } from "../contracts/fencing.ts";
+export type { Witness } from "../contracts/witness.ts";
 export type { Logger } from "../base/logger.ts";
 export type { ApiOptions } from "./api_client.ts";
 export type { Including } from "./endpoints.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { ConnectionOptions } from "../witness/connection/pooled_calls.ts";
 import { ApiClient } from "./api_client.ts";
 import type { LockChoice } from "./former_lock/choice.ts";

@@ -16,7 +16,7 @@ import type { LeaseWitnessOptions } from "./lease_witness.ts";
 import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 import { withFormerLock } from "../options/former_lock.ts";
 import { witnessIn } from "./witness_choice.ts";
-import { withTraits } from "../options/store_traits.ts";
+import { withTraits } from "../contracts/store_traits.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import { serverOf } from "./api_client.ts";

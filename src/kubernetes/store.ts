@@ -5,7 +5,7 @@
  */
 
 import { Checks } from "../base/checks.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { API_OPTIONS, ApiClient, type ApiOptions } from "./api_client.ts";
 import { checkName, environment, textOf } from "./environment.ts";
 import { jobsLeaseIn, jobsLeaseOf } from "./jobs_lease.ts";

@@ -8,7 +8,7 @@ import { resolve } from "node:path";
 import { builtin, OWN_PID } from "../base/builtin.ts";
 import { type Checks, JOIN } from "../base/checks.ts";
 import { isOnMainThread } from "../base/main_thread.ts";
-import type { Fencing } from "../host/fencing.ts";
+import type { Fencing } from "../contracts/fencing.ts";
 import { checkMessageName } from "../base/message_name.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { isLogger, type Logger } from "../base/logger.ts";

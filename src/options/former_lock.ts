@@ -9,8 +9,8 @@
 
 import { JOIN } from "../base/checks.ts";
 import { BOUNDS } from "../base/limits.ts";
-import type { Witness } from "../host/witness.ts";
-import { type FormerLockTraits, traitsOf, withTraits } from "./store_traits.ts";
+import type { Witness } from "../contracts/witness.ts";
+import { type FormerLockTraits, traitsOf, withTraits } from "../contracts/store_traits.ts";
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const NEEDS_LOCK = Symbol.for("@polis/democracy/former-lock");

@@ -7,7 +7,7 @@
 import { formatAddress } from "../base/address.ts";
 import type { Metadata } from "../core/message/metadata.ts";
 import type { Discovery } from "../discovery/discovery.ts";
-import type { Fencing } from "../host/fencing.ts";
+import type { Fencing } from "../contracts/fencing.ts";
 import type { Logger } from "../base/logger.ts";
 import { JOIN } from "../base/checks.ts";
 import { readWaits } from "./election_options.ts";
@@ -27,9 +27,9 @@ import {
 } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";
 import type { ResolvedOptions } from "./resolved_options.ts";
-import type { Settings } from "./settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import { choosesSource, readWitness, readWitnessSettings } from "./witness_options.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 
 /** A member's configuration. Durations are in ms and sizes in bytes. Only `peers` is required, or a `witness`. */
 export interface Options {

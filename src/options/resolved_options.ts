@@ -7,10 +7,10 @@
 import type { Logger } from "../base/logger.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { SourceSearch } from "../discovery/find_source.ts";
-import type { Fencing } from "../host/fencing.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Fencing } from "../contracts/fencing.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { Waits } from "./election_options.ts";
-import type { Settings } from "./settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 
 /** All options after validation. */
 export interface ResolvedOptions {

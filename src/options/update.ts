@@ -6,7 +6,7 @@
 
 import type { Metadata } from "../core/message/metadata.ts";
 import { describe } from "../base/errors.ts";
-import type { Settings } from "./settings.ts";
+import type { SettingsUpdate } from "../ipc/settings.ts";
 import { Checks } from "../base/checks.ts";
 import { readSeal, readWeight } from "./fields.ts";
 import { readMetadata } from "./metadata.ts";
@@ -33,9 +33,6 @@ export interface UpdateOptions {
    */
   readonly secret?: string | readonly (string | null)[];
 }
-
-/** Validated {@linkcode UpdateOptions}. */
-export type SettingsUpdate = Partial<Pick<Settings, "weight" | "eligible" | "metadata" | "secrets">>;
 
 /** Checks an update by the rules of the constructor's options. Throws a TypeError or a RangeError. */
 export function readUpdate(options: UpdateOptions, maxPacketSize: number, hasWitness = false): SettingsUpdate {

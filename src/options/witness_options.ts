@@ -9,10 +9,10 @@
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import type { OutageFixedBy, WitnessConfig } from "../core/input.ts";
 import { StaticPeers } from "../discovery/static_peers.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { JOIN } from "../base/checks.ts";
 import { checkFormerLock, outageCapOf } from "./former_lock.ts";
-import type { WitnessSettings } from "./settings.ts";
+import type { WitnessSettings } from "../ipc/settings.ts";
 
 type Given = Readonly<Record<string, unknown>>;
 

@@ -8,7 +8,7 @@
 import { Checks } from "../base/checks.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS, LIMITS } from "../base/limits.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { checkRange, LONGEST_SPAN } from "./ranges.ts";
 
 /** Options for {@linkcode checkWitness}. */

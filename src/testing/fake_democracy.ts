@@ -17,7 +17,7 @@ import { readUpdate, type UpdateOptions } from "../options/update.ts";
 import type { Spread, SpreadHandlers, SpreadOptions } from "../api/spread.ts";
 import { decodeValue, encodeValue } from "../wire/value.ts";
 import { jobHostOf } from "../host/job_host.ts";
-import { onPlatform } from "../host/seams.ts";
+import { onPlatform } from "../host/platform.ts";
 import { localPorts } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import type { WitnessInfo } from "../ipc/quorum.ts";

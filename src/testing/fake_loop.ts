@@ -17,7 +17,7 @@ import { quorumOf } from "../core/voters/mod.ts";
 import { Backlog } from "../ipc/backlog.ts";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import { NO_CONTACT, type VoterInfo, type WitnessInfo } from "../ipc/quorum.ts";
-import type { SettingsUpdate } from "../options/update.ts";
+import type { SettingsUpdate } from "../ipc/settings.ts";
 import type { Port } from "../ipc/port.ts";
 import type { EncodedMessage, LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import { randomBoot } from "../ipc/random_boot.ts";

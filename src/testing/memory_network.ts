@@ -11,7 +11,7 @@ import type { Logger } from "../base/logger.ts";
 import type { Options, WitnessOptions } from "../options/options.ts";
 import { serve } from "../worker/serve.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
-import { onPlatform } from "../host/seams.ts";
+import { onPlatform } from "../host/platform.ts";
 import { localPorts, type Thread } from "../ipc/port.ts";
 import type { LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import { checkRange, LONGEST_SPAN } from "./ranges.ts";

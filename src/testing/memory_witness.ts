@@ -6,7 +6,7 @@
 
 import type { Clock } from "../base/clock.ts";
 import { describe } from "../base/errors.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { checkRange, LONGEST_SPAN } from "./ranges.ts";
 
 /** How a witness in memory treats requests. */

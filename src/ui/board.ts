@@ -6,10 +6,10 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { jobHostOf } from "../host/job_host.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { JobOperations } from "../jobs/controls.ts";
 import { wordsOf } from "../jobs/patterns/words.ts";
-import { readVotersText } from "../base/store_calls.ts";
+import { readVotersText } from "../contracts/store_calls.ts";
 import type { LoggedCommand } from "../jobs/records/commands.ts";
 import type { RunInfo } from "../jobs/records/record.ts";
 import { parseRecord } from "../wire/record_text.ts";

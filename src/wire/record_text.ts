@@ -8,7 +8,7 @@
 import { canonicalAddress } from "../base/address.ts";
 import { WitnessError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
-import { WITNESS_FIELD } from "../base/store_calls.ts";
+import { WITNESS_FIELD } from "../contracts/store_calls.ts";
 import type { RecordedSet, RecordedVoter, WitnessRecord } from "../core/message/record.ts";
 import { textBytes } from "../core/message/size.ts";
 import { flawIn } from "./record.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { clientError, hasMethods } from "./clients.ts";
 import type { DenoKvClient } from "./deno_kv/client.ts";
 import { entryLink } from "./deno_kv/entries.ts";

@@ -5,8 +5,8 @@
  */
 
 import { BOUNDS } from "../base/limits.ts";
-import { withTraits } from "../options/store_traits.ts";
-import type { Witness } from "../host/witness.ts";
+import { withTraits } from "../contracts/store_traits.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { JOIN } from "../base/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";
 import { attach } from "./local/attach.ts";

@@ -15,7 +15,7 @@
  * @module
  */
 
-export type { Witness } from "../host/witness.ts";
+export type { Witness } from "../contracts/witness.ts";
 export { denoKv, type DenoKvAtomic, type DenoKvClient } from "./deno_kv.ts";
 export { local, type LocalOptions } from "./local.ts";
 export { mongodb, type MongodbClient, type MongodbDatabase, type MongodbOptions } from "./mongodb.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { type MongodbClient, mongodbCopies, type MongodbDatabase, withoutMongoose } from "./mongodb/client.ts";
 import { checkCollectionName, checkDatabaseName } from "./mongodb/names.ts";
 import { storeWitness } from "./store_witness.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { type MysqlClient, mysqlClientSource } from "./mysql/driver.ts";
 import { mysqlConnector, readMysqlTable } from "./mysql/table.ts";
 import { storeWitness } from "./store_witness.ts";

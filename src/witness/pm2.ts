@@ -7,7 +7,7 @@
 import { env } from "node:process";
 import { DEFAULTS } from "../base/limits.ts";
 import { isGranted } from "../base/permission.ts";
-import type { Attachment } from "../host/seams.ts";
+import type { Attachment } from "../contracts/attachment.ts";
 
 /** PM2's default `kill_timeout` in ms. See https://pm2.keymetrics.io/docs/usage/signals-clean-restart/ */
 const PM2_KILL_TIMEOUT = 1600;

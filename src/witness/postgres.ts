@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { postgresCopies } from "./postgres/copies.ts";
 import type { PostgresClient } from "./postgres/client.ts";
 import { storeWitness } from "./store_witness.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import type { RedisClient } from "./redis/client.ts";
 import { redisCopies } from "./redis/copies.ts";
 import { storeWitness } from "./store_witness.ts";

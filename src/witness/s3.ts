@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { clientError, hasMethods } from "./clients.ts";
 import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Client, type S3Driver } from "./s3/bucket.ts";
 import { objectLink } from "./s3/objects.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../host/witness.ts";
+import type { Witness } from "../contracts/witness.ts";
 import { cleaned } from "../base/typed_text.ts";
 import type { StoreOptions } from "./proofs/store_options.ts";
 import { withProofs } from "./proofs/with_proofs.ts";
@@ -15,7 +15,7 @@ import type { Connector } from "./connection/link.ts";
 import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 import { shareBeside } from "./connection/shares.ts";
-import { withTraits } from "../options/store_traits.ts";
+import { withTraits } from "../contracts/store_traits.ts";
 import { WitnessThread } from "../host/witness_thread/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import type { ThreadStore } from "./thread_main.ts";

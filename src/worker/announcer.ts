@@ -8,10 +8,9 @@ import type { Clock } from "../base/clock.ts";
 import { electionsOf, leaderOf, type MemberState, peersOf, termLed } from "../core/step.ts";
 import type { Effect, LeaderInfo } from "../core/effect.ts";
 import { Broadcast, type BroadcastChange, type BroadcastState } from "../ipc/broadcast.ts";
-import type { LoopEvent } from "../host/events/events.ts";
-import type { Settings } from "../options/settings.ts";
+import type { LoopEvent, LoopReport } from "../ipc/protocol.ts";
+import type { Settings } from "../ipc/settings.ts";
 import type { MintGate } from "./mint_gate.ts";
-import type { LoopReport } from "../ipc/protocol.ts";
 
 /** The effects that are reported as events. */
 export type Told = Extract<Effect, { kind: LoopEvent }>;

@@ -11,7 +11,7 @@ import { type Boot, type Message, NO_COOKIE, UNKNOWN_BOOT } from "../core/messag
 import { heedsMismatch, isKnownProcess, type MemberState, peersOf } from "../core/step.ts";
 import type { Counters, DropReason } from "../ipc/counters.ts";
 import type { NonceResult } from "../ipc/protocol.ts";
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import { ADMISSION_MINOR, type AdmissionMessage } from "../wire/admission.ts";
 import { MINOR_AT } from "../wire/header.ts";
 import { readOrigin } from "../wire/notice.ts";

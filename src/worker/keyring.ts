@@ -5,7 +5,7 @@
  */
 
 import { isRenewal, type WitnessRecord } from "../core/message/record.ts";
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import type { Secrets } from "../wire/wire.ts";
 
 /**

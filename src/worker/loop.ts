@@ -25,7 +25,7 @@ import { type Boot, type Cookie, NO_COOKIE } from "../core/message/message.ts";
 import { ClockOffset } from "./clock_offset.ts";
 import { Counters } from "../ipc/counters.ts";
 import { Stamp } from "../ipc/stamp.ts";
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import type { Datagram } from "../transport/datagram.ts";
 import type { Payload } from "../wire/codec.ts";
 import { createWire, type Wire } from "../wire/wire.ts";

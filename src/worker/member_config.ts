@@ -7,7 +7,7 @@
 import type { Clock } from "../base/clock.ts";
 import type { MemberConfig } from "../core/input.ts";
 import { RECORD_STATUS_BYTES } from "../core/message/size.ts";
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import { isSealedOnly, type Secrets, type Wire } from "../wire/wire.ts";
 
 /** Adds the values that are known only at startup, including a seed for jitter. */

@@ -13,7 +13,7 @@ import type { SavedState, Storage } from "../core/saved_state.ts";
 import { describe, PermissionError, StateError } from "../base/errors.ts";
 import { isDeniedByNode } from "../base/permission.ts";
 import { LIMITS } from "../base/limits.ts";
-import type { Settings } from "../options/settings.ts";
+import type { Settings } from "../ipc/settings.ts";
 import { crc32 } from "../wire/checksum.ts";
 import { replaceFile } from "./replace_file.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Failure } from "../base/failure_kind.ts";
+import type { Failure } from "../contracts/failure_kind.ts";
 import type { Effect } from "../core/effect.ts";
 import type { InputEvent, Ticket } from "../core/input.ts";
 import { isSameStored, type WitnessRecord } from "../core/message/record.ts";

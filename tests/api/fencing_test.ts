@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreater, assertThrows } from "@std/assert";
 import { Democracy, type Election } from "../../mod.ts";
-import type { MintRequest } from "../../src/host/fencing.ts";
+import type { MintRequest } from "../../src/contracts/fencing.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { MintGate } from "../../src/worker/mint_gate.ts";

@@ -8,7 +8,7 @@ import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } 
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
-import { kindOf } from "../../src/base/failure_kind.ts";
+import { kindOf } from "../../src/contracts/failure_kind.ts";
 import { listEntries } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";
 import { STORES_SECTION } from "../../src/witness/proofs/store_attach.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { withTraits } from "../../src/options/store_traits.ts";
+import { withTraits } from "../../src/contracts/store_traits.ts";
 import { WitnessThread } from "../../src/host/witness_thread/thread.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { ApiClient } from "../../src/kubernetes/api_client.ts";

@@ -4,7 +4,7 @@ import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { capture, NPM_IMPORTS, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
-import { withTraits } from "../../src/options/store_traits.ts";
+import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 

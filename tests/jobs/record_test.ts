@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertLess, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { readdirSync } from "node:fs";
-import { withTraits } from "../../src/options/store_traits.ts";
+import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { readJobs } from "../../src/jobs/listing.ts";
 import { jobAdmin, JobError, runOnce, schedule } from "../../src/jobs/mod.ts";

@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { holderOf } from "../../src/host/holder.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
-import { withTraits } from "../../src/options/store_traits.ts";
+import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { lastFiring } from "../../src/jobs/records/firing.ts";

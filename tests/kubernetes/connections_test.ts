@@ -2,8 +2,8 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
-import { callStore, type Priority } from "../../src/base/store_calls.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import { callStore, type Priority } from "../../src/contracts/store_calls.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { ApiClient } from "../../src/kubernetes/api_client.ts";
 import { ApiError } from "../../src/kubernetes/api_error.ts";
 import { LeaseWitness } from "../../src/kubernetes/lease_witness.ts";

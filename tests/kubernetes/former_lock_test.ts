@@ -3,7 +3,7 @@ import { Democracy } from "../../mod.ts";
 import { startMember } from "../../src/cli/member.ts";
 import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
-import { traitsOf } from "../../src/options/store_traits.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { localPorts } from "../../src/ipc/port.ts";
 import { formatFormerLock, formerLockIn } from "../../src/kubernetes/former_lock/choice.ts";
 import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";

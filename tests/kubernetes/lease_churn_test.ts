@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { withTraits } from "../../src/options/store_traits.ts";
+import { withTraits } from "../../src/contracts/store_traits.ts";
 import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, runOnce } from "../../src/jobs/mod.ts";
 import { LeaseDraft } from "../../src/kubernetes/lease_draft.ts";

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { Democracy } from "../../mod.ts";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
-import { traitsOf, withTraits } from "../../src/options/store_traits.ts";
+import { traitsOf, withTraits } from "../../src/contracts/store_traits.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { local } from "../../src/witness/mod.ts";
 import { withProofs } from "../../src/witness/proofs/with_proofs.ts";

@@ -6,7 +6,7 @@ import { existsSync, readdirSync } from "node:fs";
 import type { Socket } from "node:net";
 import { sleep, until } from "../support/harness/waiting.ts";
 import type { Ends } from "../../src/core/input.ts";
-import { traitsOf } from "../../src/options/store_traits.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { localWitness } from "../../src/witness/local.ts";
 import { entryName, listEntries, type Member, socketName } from "../../src/witness/proofs/entries.ts";
 import { Folder } from "../../src/witness/proofs/folder.ts";

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { type Options, resolveOptions } from "../../src/options/options.ts";
-import type { Settings } from "../../src/options/settings.ts";
+import type { Settings } from "../../src/ipc/settings.ts";
 
 function settingsOf(changes: Record<string, unknown>): Settings {
   return resolveOptions({ source: "10.0.0.7:12345", peers: [], ...changes } as Options).settings;

@@ -5,7 +5,7 @@ import { Democracy } from "../../mod.ts";
 import { Switchboard } from "../../src/testing/switchboard.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { readOrigin } from "../../src/wire/notice.ts";
-import { onPlatform } from "../../src/host/seams.ts";
+import { onPlatform } from "../../src/host/platform.ts";
 import { localPorts } from "../../src/ipc/port.ts";
 import { serve } from "../../src/worker/serve.ts";
 import { collecting, TIMEOUT } from "./kinds.ts";

@@ -4,12 +4,12 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { kindOf, withKind } from "../../src/base/failure_kind.ts";
+import { kindOf, withKind } from "../../src/contracts/failure_kind.ts";
 import { fence } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/holder.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { outageCapOf } from "../../src/options/former_lock.ts";
-import { traitsOf, withTraits } from "../../src/options/store_traits.ts";
+import { traitsOf, withTraits } from "../../src/contracts/store_traits.ts";
 import { altered, leads, openDatabase } from "../fence/support.ts";
 import { FakeApiServer } from "../kubernetes/fake/api_server.ts";
 import { SERVICE, SLICE, SteppedRoute } from "../kubernetes/stepped_route.ts";

@@ -6,7 +6,7 @@
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { Democracy } from "../../src/api/democracy.ts";
-import { onPlatform } from "../../src/host/seams.ts";
+import { onPlatform } from "../../src/host/platform.ts";
 import { localPorts } from "../../src/ipc/port.ts";
 import { MemoryWitness } from "../../src/testing/memory_witness.ts";
 import { Switchboard } from "../../src/testing/switchboard.ts";

@@ -24,7 +24,8 @@ Deno.test("tidy: imports that follow the layering pass", () => {
       "src/transport/udp.ts": `import "../wire/codec.ts";\nimport "../base/errors.ts";\nimport "@logtape/logtape";`,
       "src/wire/codec.ts": `import type { Message } from "../core/message.ts";\nimport { parse } from "devalue";`,
       "src/core/step.ts": `import "../base/limits.ts";\nimport "./message.ts";`,
-      "src/worker/loop.ts": `import type { Settings } from "../options/settings.ts";`,
+      "src/worker/loop.ts": `import type { Settings } from "../ipc/settings.ts";`,
+      "src/contracts/attachment.ts": `import type { Ends } from "../core/input.ts";`,
       "src/ipc/view.ts": `import type { Effect } from "../core/effect.ts";`,
     }),
     [],
@@ -36,8 +37,8 @@ Deno.test("tidy: an import against the layering is found", () => {
   assertEquals(found({ "src/worker/main.ts": `\nimport "../api/democracy.ts";` }), ["layers src/worker/main.ts:2"]);
   assertEquals(found({ "src/base/errors.ts": `import "../options/options.ts";` }), ["layers src/base/errors.ts:1"]);
   assertEquals(found({ "src/worker/a.ts": `import "../host/host.ts";` }), ["layers src/worker/a.ts:1"]);
-  assertEquals(found({ "src/base/errors.ts": `import type { Options } from "../options/options.ts";` }), [
-    "layers src/base/errors.ts:1",
+  assertEquals(found({ "src/worker/loop.ts": `import type { Options } from "../options/options.ts";` }), [
+    "layers src/worker/loop.ts:1",
   ]);
   assertEquals(found({ "src/wire/a.ts": `import type { Democracy } from "../api/democracy.ts";` }), [
     "layers src/wire/a.ts:1",

@@ -5,7 +5,7 @@
  */
 
 import { MongoClient, type MongoClientOptions } from "npm:mongodb@^7";
-import type { Witness } from "../../src/host/witness.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { mongodb, type MongodbOptions } from "../../src/witness/mongodb.ts";
 
 /** Opens a client that connects at its first call. Disposing of it closes it. */

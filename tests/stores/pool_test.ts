@@ -1,10 +1,10 @@
 /** The rules for connections and calls that all stores share, in virtual time. */
 
 import { assert, assertEquals, assertLessOrEqual, assertMatch } from "@std/assert";
-import { callStore } from "../../src/base/store_calls.ts";
+import { callStore } from "../../src/contracts/store_calls.ts";
 import { sleep } from "../../src/base/waits.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
-import { traitsOf } from "../../src/options/store_traits.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";

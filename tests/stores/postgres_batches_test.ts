@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { type Server, startPostgres } from "../support/harness/servers.ts";
-import { kindOf } from "../../src/base/failure_kind.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import { kindOf } from "../../src/contracts/failure_kind.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { administer, openClient, openPool, POSTGRES_CLIENTS, watching } from "./postgres_clients.ts";
 import { attach, eventually, NEVER, serverTest } from "./support.ts";

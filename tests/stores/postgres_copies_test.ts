@@ -2,7 +2,7 @@ import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { block } from "../support/harness/blocked.ts";
 import { capture } from "../support/harness/process.ts";
 import { freePort, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { ending, oldPg, openClient, openPool, pg, postgres3, postgres4 } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";

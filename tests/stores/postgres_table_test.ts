@@ -2,8 +2,8 @@
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
-import { kindOf } from "../../src/base/failure_kind.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import { kindOf } from "../../src/contracts/failure_kind.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
 import { readTableOptions, type TableOptions } from "../../src/witness/connection/table_options.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { traitsOf } from "../../src/options/store_traits.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { redis } from "../../src/witness/redis.ts";
 

@@ -2,7 +2,7 @@ import { assert, assertEquals, assertLessOrEqual, assertMatch, assertRejects } f
 import { inspect } from "node:util";
 import { capture, mustRun, NPM_IMPORTS } from "../support/harness/process.ts";
 import { BUCKET, S3_LOGIN, s3Url, startMinio } from "../support/harness/s3_servers.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
 import { objectNameOf } from "../../src/witness/s3/objects.ts";

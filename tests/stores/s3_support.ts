@@ -10,7 +10,7 @@ import type { AddressInfo } from "node:net";
 import type { S3Client, S3ClientConfig } from "npm:@aws-sdk/client-s3@^3";
 import { BUCKET, S3_LOGIN, s3Url } from "../support/harness/s3_servers.ts";
 import type { Server } from "../support/harness/servers.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { s3 } from "../../src/witness/s3.ts";
 
 export const driver = await import("npm:@aws-sdk/client-s3@^3");

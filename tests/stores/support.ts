@@ -6,8 +6,8 @@
 
 import { missingServer, type SERVER_TOOLS } from "../support/harness/servers.ts";
 import { sleep } from "../support/harness/waiting.ts";
-import { traitsOf } from "../../src/options/store_traits.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 
 /** A signal that never aborts. */
 export const NEVER: AbortSignal = new AbortController().signal;

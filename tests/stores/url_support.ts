@@ -4,8 +4,8 @@
  * @module
  */
 
-import { traitsOf } from "../../src/options/store_traits.ts";
-import type { Witness } from "../../src/host/witness.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
+import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
 import { NEVER } from "./support.ts";
 

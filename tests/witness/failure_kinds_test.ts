@@ -1,7 +1,7 @@
 /** A member goes by the kind of its witness's failure, and not by the words. */
 
 import { assertEquals } from "@std/assert";
-import { withKind } from "../../src/base/failure_kind.ts";
+import { withKind } from "../../src/contracts/failure_kind.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { WitnessRelay } from "../../src/host/witness_relay.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";

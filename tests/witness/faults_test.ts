@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertGreater, assertInstanceOf, assertLess, assertMatch } from "@std/assert";
 import { WitnessError } from "../../mod.ts";
-import { withKind } from "../../src/base/failure_kind.ts";
+import { withKind } from "../../src/contracts/failure_kind.ts";
 import { fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const SHORT = { outage: 6 * TIMEOUT };

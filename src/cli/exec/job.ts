@@ -7,7 +7,7 @@
 import type { Democracy } from "../../api/democracy.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
-import type { Witness } from "../../host/witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import type { JobContext } from "../../jobs/context.ts";
 import { lastingDenial } from "../../jobs/records/denial.ts";
 import { Firings } from "../../jobs/rules/firings.ts";

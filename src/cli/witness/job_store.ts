@@ -5,7 +5,7 @@
  */
 
 import { isWildcard, parseAddress } from "../../base/address.ts";
-import type { Witness } from "../../host/witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
 import type { Environment, Values } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";

@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import type { Witness } from "../../host/witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { localWitness } from "../../witness/local.ts";
 import { readStoreOptions } from "../../witness/proofs/store_options.ts";
 import { withProofs } from "../../witness/proofs/with_proofs.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../../host/witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
 import type { Environment, Values } from "../settings/settings.ts";
 

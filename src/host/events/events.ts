@@ -34,9 +34,6 @@ export type LifecycleHandler<Name extends keyof LifecycleEvents> = (detail: Life
 /** A listener for `addEventListener`. */
 export type EventHandler<Handled> = ((event: Handled) => void) | { handleEvent(event: Handled): void };
 
-/** The events that come from the loop that runs the election. The application's thread raises `error` itself. */
-export type LoopEvent = Exclude<keyof LifecycleEvents, "error">;
-
 /** A handler for each event. Use undefined to ignore an event explicitly. */
 export type LifecycleHandlers = { readonly [Name in keyof LifecycleEvents]: LifecycleHandler<Name> | undefined };
 

@@ -13,7 +13,7 @@ import type { CloseCause } from "../../base/errors.ts";
 import type { ResolvedOptions } from "../../options/resolved_options.ts";
 import type { ElectionHandle } from "../election_handle.ts";
 import { Latch } from "../../ipc/latch.ts";
-import type { Witness } from "../witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { atExit, type Recording } from "./exit.ts";
 import type { Host } from "../host.ts";
 import { warnOfProcessOne } from "./process_one.ts";

@@ -7,11 +7,11 @@
 
 import { DEFAULTS, LIMITS } from "../../base/limits.ts";
 import type { Log } from "../../base/log/events.ts";
-import { describeFailure } from "../../base/store_calls.ts";
-import type { Settings } from "../../options/settings.ts";
-import type { ShareThread } from "../seams.ts";
-import { traitsOf } from "../../options/store_traits.ts";
-import type { Witness } from "../witness.ts";
+import { describeFailure } from "../../contracts/store_calls.ts";
+import type { Settings } from "../../ipc/settings.ts";
+import type { ShareThread } from "../../contracts/attachment.ts";
+import { traitsOf } from "../../contracts/store_traits.ts";
+import type { Witness } from "../../contracts/witness.ts";
 
 /** How a member gets access to its witness's thread. */
 export interface ThreadPlan {

@@ -6,12 +6,12 @@
  */
 
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { describeFailure } from "../../base/store_calls.ts";
+import { describeFailure } from "../../contracts/store_calls.ts";
 import { parentPort } from "../../ipc/port.ts";
 import type { RelayCall } from "../../ipc/protocol.ts";
 import type { ThreadAnswer, ThreadCall, ThreadCommand, ThreadReport } from "../../ipc/witness_thread.ts";
-import type { ThreadRecipe } from "../../ipc/thread_wiring.ts";
-import type { Witness } from "../witness.ts";
+import type { ThreadRecipe } from "../../contracts/thread_wiring.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { WitnessRelay } from "../witness_relay.ts";
 
 const ELSEWHERE = "the main thread is blocked, and the witness's thread connects to another address or database";

@@ -9,8 +9,9 @@
  */
 
 import { builtin } from "../../base/builtin.ts";
-import { flagsForThread, type MessagePortLike } from "../../ipc/port.ts";
-import type { ShareThread, ThreadUser } from "../seams.ts";
+import { flagsForThread } from "../../ipc/port.ts";
+import type { MessagePortLike } from "../../contracts/thread_wiring.ts";
+import type { ShareThread, ThreadUser } from "../../contracts/attachment.ts";
 
 /** Connects the workers of one witness object's members, so that they can start and share its thread by themselves. */
 export class WitnessThread<Store> {

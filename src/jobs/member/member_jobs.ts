@@ -5,7 +5,7 @@
  */
 
 import type { JobHost } from "../../host/job_host.ts";
-import type { Witness } from "../../host/witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { StoreClient } from "../records/client.ts";
 import { Throttle } from "../records/throttle.ts";
 import type { Declared, JobList } from "../status.ts";

@@ -6,8 +6,8 @@
 
 import { DEFAULTS } from "../../base/limits.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import { traitsOf } from "../../options/store_traits.ts";
-import type { Witness } from "../../host/witness.ts";
+import { traitsOf } from "../../contracts/store_traits.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { jobKey } from "../records/record.ts";
 import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../../witness/pm2.ts";
 import type { MemberJobs } from "./member_jobs.ts";

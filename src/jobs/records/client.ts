@@ -8,7 +8,7 @@
 import { Backoff } from "../../base/backoff.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { JobError } from "../../base/errors.ts";
-import { kindOf } from "../../base/failure_kind.ts";
+import { kindOf } from "../../contracts/failure_kind.ts";
 import { DEFAULTS } from "../../base/limits.ts";
 import { type Action, SharedBackoff } from "../../base/shared_backoff.ts";
 import {
@@ -17,11 +17,11 @@ import {
   type Priority,
   type QueuedStore,
   type StoreUser,
-} from "../../base/store_calls.ts";
+} from "../../contracts/store_calls.ts";
 import { sleep } from "../../base/waits.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import { type StoreTraits, traitsOf } from "../../options/store_traits.ts";
-import type { Witness } from "../../host/witness.ts";
+import { type StoreTraits, traitsOf } from "../../contracts/store_traits.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { type HealthListener, StoreHealth, WaitingJobs } from "./health.ts";
 import { WriteQueue } from "./write_queue.ts";
 

@@ -9,8 +9,8 @@
  * @module
  */
 
-import { traitsOf } from "../../options/store_traits.ts";
-import type { Witness } from "../../host/witness.ts";
+import { traitsOf } from "../../contracts/store_traits.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import {
   errorWithin,
   isRunning,

@@ -10,7 +10,7 @@ import { LIMITS } from "../../base/limits.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { unlessAborted } from "../../base/waits.ts";
 import { textBytes } from "../../core/message/size.ts";
-import type { Witness } from "../../host/witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import type { Caller, StoreClient } from "./client.ts";
 import { isText, listOf, parseStored } from "./format.ts";
 import { jobKey } from "./record.ts";

@@ -9,7 +9,7 @@
  */
 
 import { describe, JobError } from "../../base/errors.ts";
-import type { Priority } from "../../base/store_calls.ts";
+import type { Priority } from "../../contracts/store_calls.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { keepingCancel, withCancel } from "./cancel.ts";

@@ -13,7 +13,7 @@ import { describe, JobError } from "../../base/errors.ts";
 import type { ElectionHandle, Runs } from "../../host/election_handle.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import type { NamedHandle } from "../../host/named_handles.ts";
-import { JOB_PREFIX } from "../../host/seams.ts";
+import { JOB_PREFIX } from "../../contracts/job_prefix.ts";
 import { watchForStuck } from "../../host/work/stuck_work.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import type { StoreClient } from "../records/client.ts";

@@ -13,10 +13,10 @@
 
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { describe, WitnessError } from "../../base/errors.ts";
-import { callOptionsOf } from "../../base/store_calls.ts";
+import { callOptionsOf } from "../../contracts/store_calls.ts";
 import { endsWithin } from "../../base/waits.ts";
-import type { Witness } from "../../host/witness.ts";
-import { withKind } from "../../base/failure_kind.ts";
+import type { Witness } from "../../contracts/witness.ts";
+import { withKind } from "../../contracts/failure_kind.ts";
 import type { ApiClient } from "../api_client.ts";
 import type { LockChoice } from "./choice.ts";
 import { gapStartIn, type Lock, LockObject, timeIn } from "./lock_object.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Priority } from "../../base/store_calls.ts";
+import type { Priority } from "../../contracts/store_calls.ts";
 import type { PoolLink } from "./link.ts";
 
 /** The most calls that may wait. It allows for many jobs, each of which has about two calls open at a time. */

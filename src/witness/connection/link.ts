@@ -9,9 +9,9 @@ import type { Socket } from "node:net";
 import { clearTimeout, setTimeout } from "node:timers";
 import { LinkedController } from "../../base/abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
-import { withKind } from "../../base/failure_kind.ts";
+import { withKind } from "../../contracts/failure_kind.ts";
 import { endsWithin, runningTime } from "../../base/waits.ts";
-import type { Witness } from "../../host/witness.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import type { TableOptions } from "./table_options.ts";
 import type { StoreUrl } from "./store_url.ts";
 

@@ -16,7 +16,7 @@
 import { Backoff } from "../../base/backoff.ts";
 import type { Clock } from "../../base/clock.ts";
 import { SharedBackoff } from "../../base/shared_backoff.ts";
-import { noAnswer } from "../../base/store_calls.ts";
+import { noAnswer } from "../../contracts/store_calls.ts";
 import { type Call, CallQueue, isUrgent, type Lane, QUEUE_LENGTH } from "./call_queue.ts";
 import { CONNECTING_TIME, type Connector, ignore, LockedError, type PoolLink } from "./link.ts";
 import { ServerPauses } from "./server_pauses.ts";

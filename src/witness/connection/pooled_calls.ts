@@ -18,7 +18,7 @@ import {
   noAnswer,
   type Priority,
   type StoreUser,
-} from "../../base/store_calls.ts";
+} from "../../contracts/store_calls.ts";
 import { endsWithin, runningTime, unlessAborted } from "../../base/waits.ts";
 import type { Call } from "./call_queue.ts";
 import { type Connector, ignore, type PoolLink, UNHELD_CLOCK } from "./link.ts";

@@ -5,11 +5,11 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
-import type { QueuedStore } from "../../base/store_calls.ts";
-import type { Attachment } from "../../host/seams.ts";
+import type { QueuedStore } from "../../contracts/store_calls.ts";
+import type { Attachment } from "../../contracts/attachment.ts";
 import { sleep } from "../../base/waits.ts";
-import { withTraits } from "../../options/store_traits.ts";
-import type { Witness } from "../../host/witness.ts";
+import { withTraits } from "../../contracts/store_traits.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { warnOfKillTimeout } from "../pm2.ts";
 import { isDeniedBy, storeFailure, withoutLogin } from "./failures.ts";
 import { STORE_KINDS } from "./kinds.ts";

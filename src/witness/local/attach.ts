@@ -7,7 +7,7 @@
 
 import { onAbort } from "../../base/abort.ts";
 import { IS_WINDOWS } from "../../base/builtin.ts";
-import type { Attach, Attachment } from "../../host/seams.ts";
+import type { Attach, Attachment } from "../../contracts/attachment.ts";
 import { type Entry, listEntries } from "../proofs/entries.ts";
 import type { Folder } from "../proofs/folder.ts";
 import type { Machine } from "../proofs/machine.ts";

@@ -8,7 +8,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
-import { kindOf } from "../../base/failure_kind.ts";
+import { kindOf } from "../../contracts/failure_kind.ts";
 import { type Link, LockedError } from "../connection/link.ts";
 import { SQLSTATE } from "./errors.ts";
 import type { Action, Wanted } from "./statements.ts";

@@ -5,7 +5,7 @@
  */
 
 import { codeOf } from "../../base/error_code.ts";
-import { withKind } from "../../base/failure_kind.ts";
+import { withKind } from "../../contracts/failure_kind.ts";
 import type { Query } from "./client.ts";
 import { createIfMissing, definitionsFor } from "./creation.ts";
 import { identifier, nameOf, ofTable, OWN, RELEASED, schemaOid, type TableName } from "./names.ts";

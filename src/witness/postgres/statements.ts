@@ -6,7 +6,7 @@
  * @module
  */
 
-import { WITNESS_FIELD } from "../../base/store_calls.ts";
+import { WITNESS_FIELD } from "../../contracts/store_calls.ts";
 import { STATEMENT_TIME } from "../connection/link.ts";
 import { type Layout, layoutSql } from "./layout.ts";
 import { literal, nameOf, type Plan } from "./names.ts";

@@ -5,7 +5,7 @@
  */
 
 import { codeOf } from "../../base/error_code.ts";
-import { WITNESS_FIELD } from "../../base/store_calls.ts";
+import { WITNESS_FIELD } from "../../contracts/store_calls.ts";
 import { hungWriteCheck, statementTag } from "../connection/hung_writes.ts";
 import { type Connector, ignore } from "../connection/link.ts";
 import type { OpenQuery, Query, Row } from "./client.ts";

@@ -13,7 +13,7 @@ import { clearInterval, setInterval } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { onAbort } from "../../base/abort.ts";
 import { Backoff } from "../../base/backoff.ts";
-import type { Attachment } from "../../host/seams.ts";
+import type { Attachment } from "../../contracts/attachment.ts";
 import { type Entry, listEntries } from "./entries.ts";
 import { endsOf, type Evidence, knock, type Survey } from "./proof.ts";
 import type { Registration } from "./registration.ts";

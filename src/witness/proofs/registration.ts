@@ -11,7 +11,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { IS_WINDOWS } from "../../base/builtin.ts";
 import { isOnMainThread } from "../../base/main_thread.ts";
-import type { Attachment } from "../../host/seams.ts";
+import type { Attachment } from "../../contracts/attachment.ts";
 import { closedName, entryName, type Member, originName, socketName } from "./entries.ts";
 import { PRIVATE_FILE, touch } from "./files.ts";
 import type { Folder } from "./folder.ts";

@@ -11,7 +11,7 @@ import { dirname } from "node:path";
 import process from "node:process";
 import { onAbort } from "../../base/abort.ts";
 import { IS_WINDOWS } from "../../base/builtin.ts";
-import type { Attachment } from "../../host/seams.ts";
+import type { Attachment } from "../../contracts/attachment.ts";
 import { listEntries } from "./entries.ts";
 import { unlessMissing } from "./files.ts";
 import { Folder } from "./folder.ts";

@@ -6,8 +6,8 @@
 
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { endsWithin } from "../../base/waits.ts";
-import { traitsOf, withTraits } from "../../options/store_traits.ts";
-import type { Witness } from "../../host/witness.ts";
+import { traitsOf, withTraits } from "../../contracts/store_traits.ts";
+import type { Witness } from "../../contracts/witness.ts";
 import { attachNearby, type Presence } from "./store_attach.ts";
 import type { StoreOptions } from "./store_options.ts";
 

@@ -7,7 +7,7 @@
 
 import { setTimeout } from "node:timers";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { callOptionsOf } from "../../base/store_calls.ts";
+import { callOptionsOf } from "../../contracts/store_calls.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
 import { hasMethods } from "../clients.ts";
 import { BORROWING_TIME, type Connector, type Owner, sharingWarning, tryOpening } from "../connection/link.ts";

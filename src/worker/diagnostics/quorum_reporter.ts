@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Failure } from "../../base/failure_kind.ts";
+import type { Failure } from "../../contracts/failure_kind.ts";
 import { UNTOLD_SIZE } from "../../base/limits.ts";
 import type { QuorumStatus, VoterStatus } from "../../core/step.ts";
 import type { WitnessStatus } from "../../core/witness/status.ts";

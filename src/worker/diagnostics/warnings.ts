@@ -9,7 +9,7 @@ import type { Mismatch } from "../../core/effect.ts";
 import type { DropReason } from "../../ipc/counters.ts";
 import type { Notice } from "../../wire/notice.ts";
 import type { LoopCommand } from "../../ipc/protocol.ts";
-import type { Failure } from "../../base/failure_kind.ts";
+import type { Failure } from "../../contracts/failure_kind.ts";
 import type { QuorumReport } from "../../ipc/quorum.ts";
 import { awayText, LOST_RECORD_TEXT, refusedWritesText } from "../../ipc/witness_text.ts";
 import { OTHER_KEY, OVERFLOW_TEXTS } from "./drop_texts.ts";

@@ -17,7 +17,7 @@ import type { DataFragment } from "../../wire/fragments.ts";
 import type { Backlog } from "../../ipc/backlog.ts";
 import type { Messenger } from "./messenger.ts";
 import { type EncodedMessage, isOwnMessage } from "../../ipc/protocol.ts";
-import type { Settings } from "../../options/settings.ts";
+import type { Settings } from "../../ipc/settings.ts";
 import { Pacer, type PacerLink, type Sending } from "./pacer.ts";
 import { WaitingMessages } from "./waiting_messages.ts";
 

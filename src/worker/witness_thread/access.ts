@@ -20,7 +20,7 @@ import type { LastWrite } from "../../ipc/exit.ts";
 import { localPorts, type Port, portOf } from "../../ipc/port.ts";
 import type { StoreWarning } from "../../ipc/protocol.ts";
 import type { ThreadAnswer, ThreadCall, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
-import type { ThreadWiring } from "../../ipc/thread_wiring.ts";
+import type { ThreadWiring } from "../../contracts/thread_wiring.ts";
 import { ThreadKeeper } from "./keeper.ts";
 
 /** The member leaves the thread after it has not needed it for this many ms. */

@@ -8,7 +8,7 @@
 
 import { type Port, spawn, type Thread } from "../../ipc/port.ts";
 import type { ThreadCommand, ThreadReply, ThreadReport, ThreadRequest } from "../../ipc/witness_thread.ts";
-import type { ThreadRecipe } from "../../ipc/thread_wiring.ts";
+import type { ThreadRecipe } from "../../contracts/thread_wiring.ts";
 import { freeMemory } from "./free_memory.ts";
 
 /** The thread starts on demand only if this many MiB are free. With most drivers it takes about half of that. */

@@ -9,7 +9,7 @@
  * @module
  */
 
-import type { Failure } from "../../base/failure_kind.ts";
+import type { Failure } from "../../contracts/failure_kind.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import type { LoopReport, RelayAnswer, RelayCall } from "../../ipc/protocol.ts";
 import type { Stamp } from "../../ipc/stamp.ts";

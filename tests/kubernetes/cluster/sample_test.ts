@@ -1,7 +1,7 @@
 /** The sampled pods must run with the options of `kubernetes()`, or the scenes would judge another product. */
 
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
-import { traitsOf } from "../../../src/options/store_traits.ts";
+import { traitsOf } from "../../../src/contracts/store_traits.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
 import { resolveOptions } from "../../../src/options/options.ts";
 import { secretSourceOf } from "../../../src/options/secret_source.ts";

@@ -5,9 +5,9 @@
  */
 
 import { SYSTEM_CLOCK } from "../../../src/base/clock.ts";
-import { callStore } from "../../../src/base/store_calls.ts";
-import { withTraits } from "../../../src/options/store_traits.ts";
-import type { Witness } from "../../../src/host/witness.ts";
+import { callStore } from "../../../src/contracts/store_calls.ts";
+import { withTraits } from "../../../src/contracts/store_traits.ts";
+import type { Witness } from "../../../src/contracts/witness.ts";
 import { LeaseWitness } from "../../../src/kubernetes/lease_witness.ts";
 import { FakeApiServer, type Fault as Answer, statusOf } from "../../kubernetes/fake/api_server.ts";
 import type { Fault, Opened, Seat, Servers, Store } from "./store.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../../../src/host/witness.ts";
+import type { Witness } from "../../../src/contracts/witness.ts";
 import type { Server, SERVER_TOOLS } from "../../support/harness/servers.ts";
 import type { TcpRelay } from "./tcp_relay.ts";
 

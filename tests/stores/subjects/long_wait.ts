@@ -5,7 +5,7 @@
  */
 
 import { assert, assertEquals, assertGreaterOrEqual, assertLess } from "@std/assert";
-import type { Witness } from "../../../src/host/witness.ts";
+import type { Witness } from "../../../src/contracts/witness.ts";
 import { OUTAGE, SteppedCluster, TIMEOUT } from "./stepped_cluster.ts";
 
 /** Throws unless the store keeps the wait's progress, and the last members go on from there. */

@@ -8,8 +8,8 @@
 import { assert, assertLess } from "@std/assert";
 import { Democracy } from "../../../src/api/democracy.ts";
 import type { WitnessRecord } from "../../../src/core/message/record.ts";
-import { onPlatform } from "../../../src/host/seams.ts";
-import type { Witness } from "../../../src/host/witness.ts";
+import { onPlatform } from "../../../src/host/platform.ts";
+import type { Witness } from "../../../src/contracts/witness.ts";
 import { localPorts } from "../../../src/ipc/port.ts";
 import { VirtualClock } from "../../../src/testing/virtual_clock.ts";
 import type { Bind } from "../../../src/transport/datagram.ts";

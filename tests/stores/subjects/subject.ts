@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../../../src/host/witness.ts";
+import type { Witness } from "../../../src/contracts/witness.ts";
 
 /** A witness on a client of the application. Disposing of it closes the client. */
 export interface OwnClient extends AsyncDisposable {

@@ -6,9 +6,9 @@
 
 import type { Democracy } from "../../../../src/api/democracy.ts";
 import type { Logger } from "../../../../src/base/logger.ts";
-import type { Fencing } from "../../../../src/host/fencing.ts";
+import type { Fencing } from "../../../../src/contracts/fencing.ts";
 import { jobHostOf } from "../../../../src/host/job_host.ts";
-import type { Witness } from "../../../../src/host/witness.ts";
+import type { Witness } from "../../../../src/contracts/witness.ts";
 import { JobError, runOnce, schedule } from "../../../../src/jobs/mod.ts";
 import type { History } from "./history.ts";
 import { CLUSTER, patternOf, SECOND } from "./plan.ts";

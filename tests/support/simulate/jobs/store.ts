@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Witness } from "../../../../src/host/witness.ts";
+import type { Witness } from "../../../../src/contracts/witness.ts";
 import type { JobRecord } from "../../../../src/jobs/records/record.ts";
 import type { History } from "./history.ts";
 import { CLUSTER, type JobName, JOBS } from "./plan.ts";

@@ -6,14 +6,14 @@
  * @module
  */
 
-import { onAbort } from "./abort.ts";
-import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
-import { describe } from "./errors.ts";
-import { LIMITS } from "./limits.ts";
-import { unlessAborted } from "./waits.ts";
-import { messagesIn } from "./error_code.ts";
-import { untraced } from "./tracing.ts";
-import { withoutPasswords } from "./passwords.ts";
+import { onAbort } from "../base/abort.ts";
+import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
+import { describe } from "../base/errors.ts";
+import { LIMITS } from "../base/limits.ts";
+import { unlessAborted } from "../base/waits.ts";
+import { messagesIn } from "../base/error_code.ts";
+import { untraced } from "../base/tracing.ts";
+import { withoutPasswords } from "../base/passwords.ts";
 
 /** The name of the first JSON field in the record of the voters. It tells that record from other texts in a store. */
 export const WITNESS_FIELD = "democracy-witness";

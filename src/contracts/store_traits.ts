@@ -9,8 +9,8 @@
  * @module
  */
 
-import type { Attach, ThreadOffer } from "../host/seams.ts";
-import type { Witness } from "../host/witness.ts";
+import type { Attach, ThreadOffer } from "./attachment.ts";
+import type { Witness } from "./witness.ts";
 
 /** The traits of a store. A store that the application has written has none. */
 export interface StoreTraits {

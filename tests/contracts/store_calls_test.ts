@@ -1,5 +1,5 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { callStore } from "../../src/base/store_calls.ts";
+import { callStore } from "../../src/contracts/store_calls.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -59,3 +59,6 @@ export interface Settings {
   readonly broadcast: string | false;
   readonly isolation: "worker" | "none";
 }
+
+/** The validated options of a call to `update`. */
+export type SettingsUpdate = Partial<Pick<Settings, "weight" | "eligible" | "metadata" | "secrets">>;

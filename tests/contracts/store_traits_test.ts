@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
-import { traitsOf } from "../../src/options/store_traits.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { postgres } from "../../src/witness/mod.ts";
 
 const POD = {

@@ -6,7 +6,11 @@
  * @module
  */
 
-import type { MessagePortLike } from "./port.ts";
+/** Stands in for the type `MessagePort`, which a project without the DOM's types lacks. */
+export interface MessagePortLike {
+  onmessage: ((event: never) => void) | null;
+  postMessage(message: unknown): void;
+}
 
 /** How to start the thread. */
 export interface ThreadRecipe<Store = unknown> {
