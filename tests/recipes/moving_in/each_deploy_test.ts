@@ -1,4 +1,4 @@
-/** The job of docs/moving-in.md that also runs at each deploy, in virtual time. */
+/** The job of docs/recipes.md that also runs at each deploy, in virtual time. */
 
 import { assertEquals } from "@std/assert";
 import * as jobs from "../../../src/jobs/mod.ts";
