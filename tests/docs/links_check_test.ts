@@ -31,6 +31,15 @@ Deno.test("the table of contents links to every page", async () => {
   assertEquals(pages.filter((path) => !read(contents).includes(`](${path}`)), [], "these pages have no link");
 });
 
+Deno.test("each users' page begins with a link to the table of contents, and with its group there", () => {
+  for (const section of read("docs/README.md").split("\n## ").slice(1)) {
+    const line = `[Manual](README.md) › ${section.split("\n")[0]}`;
+    for (const [, page] of section.matchAll(/\]\(([\w-]+\.md)\)/gu)) {
+      assertEquals(read(`docs/${page}`).split("\n\n")[1], line, `put this line under the title of docs/${page}`);
+    }
+  }
+});
+
 Deno.test("the JSR package has every document, and its links resolve", async () => {
   const args = ["publish", "--dry-run", "--allow-dirty", "--no-check"];
   const { ok, stderr } = await capture(Deno.execPath(), args, { env: { NO_COLOR: "1" } });
