@@ -40,6 +40,17 @@ Deno.test("each users' page begins with a link to the table of contents, and wit
   }
 });
 
+/** What the messages of released programs tell their reader to look up. A release cannot change, so these must stay. */
+const PRINTED_TARGETS = [
+  { path: "docs/options.md", text: "\n## A blocked main thread\n" },
+  { path: "docs/options.md", text: "\n| `stallTimeout` " },
+  { path: "README.md", text: '"replace this with a random string"' },
+];
+
+Deno.test("the manual still has what released programs refer to", () => {
+  assertEquals(PRINTED_TARGETS.filter(({ path, text }) => !read(path).includes(text)), [], "keep these, or a pointer");
+});
+
 Deno.test("the JSR package has every document, and its links resolve", async () => {
   const args = ["publish", "--dry-run", "--allow-dirty", "--no-check"];
   const { ok, stderr } = await capture(Deno.execPath(), args, { env: { NO_COLOR: "1" } });
