@@ -14,6 +14,7 @@ const LAYERS = [
   "options",
   "discovery",
   "worker",
+  "relay",
   "transport",
   "ipc",
   "wire",

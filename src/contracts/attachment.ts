@@ -31,9 +31,7 @@ export interface Attachment extends StoreUser {
  */
 export type Attach = (attachment: Attachment) => Promise<void>;
 
-/**
- * The worker of a member that may use the _witness's thread_, which calls the witness while the main thread is blocked.
- */
+/** The worker of a member that may use the witness's thread. See `../relay/relay.ts`. */
 export interface ThreadUser {
   post(command: ThreadWiring, transfer?: readonly object[]): void;
 }

@@ -20,11 +20,11 @@ export type FailureKind =
   | "former-lock"
   /** Another transaction has locked the record or its table. Calls for other keys may work. */
   | "locked"
-  /** A time limit of the store's driver has passed. Only host/witness_relay.ts assigns this kind. */
+  /** A time limit of the store's driver has passed. Only relay/relay.ts assigns this kind. */
   | "timeout"
   /**
    * The call has missed a deadline that keeps running while the calling thread is blocked, so either the store or the
-   * thread may be at fault. Only host/witness_relay.ts assigns this kind.
+   * thread may be at fault. Only relay/relay.ts assigns this kind.
    */
   | "overdue"
   /** The worker has seen that the main thread was blocked for most of the call, so the store may be healthy. */

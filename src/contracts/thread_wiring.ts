@@ -1,7 +1,5 @@
 /**
- * How workers reach the _witness's thread_, which calls the witness while the application's thread is blocked. A
- * blocked application could not start that thread, so a worker does. All members that use one witness object share the
- * thread. The worker of the oldest member is the _keeper_, which runs it, and the other workers are its _guests_.
+ * How the application's thread connects workers to the witness's thread. `../relay/relay.ts` explains that thread.
  *
  * @module
  */

@@ -35,8 +35,8 @@ import { isLatched, type LoopCommand, type LoopReport } from "../ipc/protocol.ts
 import { randomBoot } from "../ipc/random_boot.ts";
 import type { Witness } from "../contracts/witness.ts";
 import type { StoreUser } from "../contracts/store_calls.ts";
-import { WitnessRelay } from "./witness_relay.ts";
-import { planThread, type ThreadPlan } from "./witness_thread/plan.ts";
+import { WitnessRelay } from "../relay/relay.ts";
+import { planThread, type ThreadPlan } from "../relay/main/plan.ts";
 import { explainWorkerFailure } from "./worker_failure.ts";
 import type { Log } from "../base/log/events.ts";
 import { warnOnceTo } from "../base/log/warning_limiter.ts";

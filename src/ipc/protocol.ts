@@ -3,7 +3,7 @@
  * go to the loop, and _reports_ come back.
  *
  * The loop does not call the witness itself. It sends each call to the application thread or, while that is blocked, to
- * the _witness's thread_, which has its own connection to the store.
+ * the witness's thread (see `../relay/relay.ts`).
  *
  * @module
  */

@@ -17,7 +17,7 @@ import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 import { withFormerLock } from "../options/former_lock.ts";
 import { witnessIn } from "./witness_choice.ts";
 import { withTraits } from "../contracts/store_traits.ts";
-import { WitnessThread } from "../host/witness_thread/thread.ts";
+import { WitnessThread } from "../relay/main/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import { serverOf } from "./api_client.ts";
 import { shareBeside } from "../witness/connection/shares.ts";

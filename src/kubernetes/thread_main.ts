@@ -4,7 +4,7 @@
  * @module
  */
 
-import { serveWitness } from "../host/witness_thread/serve.ts";
+import { serveWitness } from "../relay/thread/serve.ts";
 import { shareOfThread } from "../witness/connection/shares.ts";
 import { openWitness, type PodWitnessOptions } from "./open_witness.ts";
 

@@ -14,7 +14,7 @@ import { absoluteDirectory, checkDirectory, explained } from "./proofs/folder.ts
 import { inFewTurns } from "./proofs/disk.ts";
 import { isInContainer } from "./proofs/machine.ts";
 import { folderOf, folderWitness } from "./local/folder_witness.ts";
-import { WitnessThread } from "../host/witness_thread/thread.ts";
+import { WitnessThread } from "../relay/main/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import type { ThreadStore } from "./thread_main.ts";
 

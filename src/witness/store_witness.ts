@@ -16,7 +16,7 @@ import { StoreConnection } from "./connection/store_connection.ts";
 import type { StoreUrl } from "./connection/store_url.ts";
 import { shareBeside } from "./connection/shares.ts";
 import { withTraits } from "../contracts/store_traits.ts";
-import { WitnessThread } from "../host/witness_thread/thread.ts";
+import { WitnessThread } from "../relay/main/thread.ts";
 import { threadEntry } from "./thread_entry.ts";
 import type { ThreadStore } from "./thread_main.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { serveWitness } from "../host/witness_thread/serve.ts";
+import { serveWitness } from "../relay/thread/serve.ts";
 import { loadDriver } from "./connection/drivers.ts";
 import type { Connector } from "./connection/link.ts";
 import { shareOfThread } from "./connection/shares.ts";

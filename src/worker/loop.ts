@@ -58,9 +58,9 @@ import { StallWatch } from "./stall_watch.ts";
 import { openStateFile } from "./state_file.ts";
 import { Warnings } from "./diagnostics/warnings.ts";
 import { WitnessLink } from "./witness_link.ts";
-import { recordExit } from "./witness_thread/exit.ts";
-import { WitnessRoute } from "./witness_thread/route.ts";
-import { bearableLag } from "./witness_thread/bearable_lag.ts";
+import { recordExit } from "../relay/worker/exit.ts";
+import { WitnessRoute } from "../relay/worker/route.ts";
+import { bearableLag } from "../relay/worker/bearable_lag.ts";
 
 export type LoopPort = Port<LoopReport, LoopCommand | CommandBatch>;
 export type Start = Extract<LoopCommand, { type: "start" }>;

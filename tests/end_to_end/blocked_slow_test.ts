@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { withTraits } from "../../src/contracts/store_traits.ts";
-import { WitnessThread } from "../../src/host/witness_thread/thread.ts";
+import { WitnessThread } from "../../src/relay/main/thread.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { ApiClient } from "../../src/kubernetes/api_client.ts";
 import { API_LIMITS } from "../../src/kubernetes/limits.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
-import { WitnessRelay } from "../../src/host/witness_relay.ts";
+import { WitnessRelay } from "../../src/relay/relay.ts";
 import { capture, ROOT } from "../support/harness/process.ts";
 
 Deno.test("with a silent store, the members of all copies of the library wait 2 s together, and leave late", async () => {

@@ -10,7 +10,7 @@ import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";
 import { withFormerLock } from "../../src/options/former_lock.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { ThreadKeeper } from "../../src/worker/witness_thread/keeper.ts";
+import { ThreadKeeper } from "../../src/relay/worker/keeper.ts";
 import { runBlocked } from "../support/harness/blocked.ts";
 import { FakeApiServer } from "./fake/api_server.ts";
 

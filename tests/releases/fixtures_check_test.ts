@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
-import { findNonce } from "../../src/host/admission_nonces.ts";
+import { findNonce } from "../../src/relay/admission_nonces.ts";
 import { fenceFixtureOf } from "./fence_rows.ts";
 import { fixturePath, readFixture } from "./fixtures.ts";
 import { fixtureOf, scenesOf } from "./records.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertGreater } from "@std/assert";
 import { sleep } from "../../src/base/waits.ts";
-import { WitnessRelay } from "../../src/host/witness_relay.ts";
+import { WitnessRelay } from "../../src/relay/relay.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 

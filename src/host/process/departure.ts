@@ -3,7 +3,7 @@
  *
  * A voter with a witness should _record its end_ there, or its successors may have to wait for one `outage`. After a
  * signal, `close()` does that. If the application exits before `close()` has resolved, its thread runs no more
- * asynchronous code, so the last writes go through the _witness's thread_, which has its own connection to the store.
+ * asynchronous code, so the last writes go through the witness's thread (see `src/relay/relay.ts`).
  *
  * @module
  */

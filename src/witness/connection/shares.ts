@@ -6,7 +6,7 @@
  */
 
 import { LIMITS } from "../../base/limits.ts";
-import type { WitnessThread } from "../../host/witness_thread/thread.ts";
+import type { WitnessThread } from "../../relay/main/thread.ts";
 import type { ConnectionOptions } from "./pooled_calls.ts";
 
 /** Returns the share of the application's thread. */

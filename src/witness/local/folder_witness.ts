@@ -8,7 +8,7 @@ import { basename } from "node:path";
 import { Semaphore } from "../../base/semaphore.ts";
 import { callOptionsOf } from "../../contracts/store_calls.ts";
 import { unlessAborted } from "../../base/waits.ts";
-import { clusterOfNonces } from "../../host/admission_nonces.ts";
+import { clusterOfNonces } from "../../relay/admission_nonces.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { explained, Folder } from "../proofs/folder.ts";
 import { readText, swapText } from "./versions.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertGreaterOrEqual } from "@std/assert";
 import { Latch } from "../../../src/ipc/latch.ts";
-import { recordExit } from "../../../src/worker/witness_thread/exit.ts";
+import { recordExit } from "../../../src/relay/worker/exit.ts";
 import { Stage, TIMEOUT } from "./stage.ts";
 
 /** `a` leads, and the first `count` members vote. */

@@ -1,7 +1,5 @@
 /**
- * One member's use of the _witness's thread_, an extra thread that calls the store while the application's thread is
- * blocked. Several members can share that thread. One member's worker, the _keeper_, runs it, and the members that use
- * it are its _guests_ (see `keeper.ts`).
+ * One member's use of the witness's thread, as a guest of its keeper. See `../relay.ts`.
  *
  * The member is in one of these states:
  * - "resting": It does not use the thread. It joins when the need arises.
@@ -19,7 +17,7 @@ import type { Log } from "../../base/log/events.ts";
 import type { LastWrite } from "../../ipc/exit.ts";
 import { localPorts, type Port, portOf } from "../../ipc/port.ts";
 import type { StoreWarning } from "../../ipc/protocol.ts";
-import type { ThreadAnswer, ThreadCall, ThreadReply, ThreadRequest } from "../../ipc/witness_thread.ts";
+import type { ThreadAnswer, ThreadCall, ThreadReply, ThreadRequest } from "../messages.ts";
 import type { ThreadWiring } from "../../contracts/thread_wiring.ts";
 import { ThreadKeeper } from "./keeper.ts";
 

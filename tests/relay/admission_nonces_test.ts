@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { createHash } from "node:crypto";
-import { findNonce, storeNonce } from "../../src/host/admission_nonces.ts";
+import { findNonce, storeNonce } from "../../src/relay/admission_nonces.ts";
 
 function store(...entries) {
   const stored = new Map([["billing", "the record"], ...entries]);

@@ -1,13 +1,11 @@
 /**
- * Runs the _witness's thread_, an extra thread that calls the store while the application's thread is blocked. The
- * members that share a witness object share that thread too. They are the keeper's _guests_, and the thread runs for as
- * long as one of them needs it.
+ * Runs the witness's thread for as long as one of its guests needs it. See `../relay.ts`.
  *
  * @module
  */
 
 import { type Port, spawn, type Thread } from "../../ipc/port.ts";
-import type { ThreadCommand, ThreadReply, ThreadReport, ThreadRequest } from "../../ipc/witness_thread.ts";
+import type { ThreadCommand, ThreadReply, ThreadReport, ThreadRequest } from "../messages.ts";
 import type { ThreadRecipe } from "../../contracts/thread_wiring.ts";
 import { freeMemory } from "./free_memory.ts";
 

@@ -1,9 +1,5 @@
 /**
- * Sets up the _witness's thread_, which calls the witness while the application's thread is blocked. It is separate
- * from the worker that runs the election, so that a store's driver cannot delay a heartbeat or crash the member.
- *
- * All members that use one witness object share one such thread. The worker of the oldest member is the _keeper_, which
- * starts and stops the thread. The other workers are _guests_, and send their calls through the keeper.
+ * Makes one worker the keeper of the witness's thread, and connects the others to it. See `../relay.ts`.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
  * Handles an exit of the process, during which the application's thread runs no more tasks and so cannot call the
  * store. The store may still have to learn that this voter has ended, and how the jobs' runs have ended. Those writes
- * go through the _witness's thread_, an extra thread with its own connection.
+ * go through the witness's thread (see `../relay.ts`).
  *
  * The application's thread blocks on three latches, which this module opens: `mayLeave` lets it announce the member's
  * departure, `mayExit` lets the process end, and `recorded` says that nothing is left unrecorded.

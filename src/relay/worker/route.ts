@@ -1,7 +1,7 @@
 /**
  * Chooses the thread that makes each call to the witness. Calls normally go through the application's thread. While
- * that thread _lags_, which means that it is blocked with a call open, they also go through the _witness's thread_, an
- * extra thread with its own connection to the store.
+ * that thread _lags_, which means that it is blocked with a call open, they also go through the witness's thread (see
+ * `../relay.ts`).
  *
  * A call may thus be made twice. That is harmless: a record never has the same text twice, so only one of two equal
  * compare-and-swaps can succeed.
@@ -14,7 +14,7 @@ import type { LastWrite } from "../../ipc/exit.ts";
 import type { LoopReport, RelayAnswer, RelayCall } from "../../ipc/protocol.ts";
 import type { Stamp } from "../../ipc/stamp.ts";
 import { BLOCKED_THREAD } from "../../ipc/witness_text.ts";
-import type { ThreadAnswer } from "../../ipc/witness_thread.ts";
+import type { ThreadAnswer } from "../messages.ts";
 import { type AccessOwner, ThreadAccess } from "./access.ts";
 
 const OTHER_STORE = "the main thread is blocked, and the witness's thread does not find this cluster's record";

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { localPorts } from "../../src/ipc/port.ts";
-import { freeMemory } from "../../src/worker/witness_thread/free_memory.ts";
-import { ThreadKeeper } from "../../src/worker/witness_thread/keeper.ts";
+import { freeMemory } from "../../src/relay/worker/free_memory.ts";
+import { ThreadKeeper } from "../../src/relay/worker/keeper.ts";
 
 Deno.test("near the memory limit, only a member whose options ask for it starts the thread, which all then share", async () => {
   const running = new Int32Array(new SharedArrayBuffer(4));

@@ -1,7 +1,6 @@
 /**
  * Decides how long a call to the witness may wait for a blocked application thread before the member starts the
- * _witness's thread_, an extra thread that makes the call instead. That thread costs memory, so it starts only if
- * needed.
+ * witness's thread (see `../relay.ts`). That thread costs memory, so it starts only if needed.
  *
  * @module
  */

@@ -3,6 +3,18 @@
  * calls read or swap the cluster's record, or store or find the nonce by which a new member proves that it uses the
  * same store.
  *
+ * A relay normally runs on the application's thread. While that is blocked or exits, another runs on the _witness's
+ * thread_, which has its own connection to the store. That thread is separate from the worker, so that a store's driver
+ * cannot delay a heartbeat or crash the member. Each subfolder here is named after the thread that runs it.
+ *
+ * - When it starts: once a call has waited too long for the application (`worker/bearable_lag.ts`), or at an exit
+ *   (`worker/exit.ts`). It runs all the time if `stallTimeout` calls for that (`main/plan.ts`).
+ * - Who keeps it: a blocked application could not start it, so a worker does. All members that use one witness object
+ *   share it. The worker of the oldest is the _keeper_, which starts and stops it. The members that send calls through
+ *   the keeper are its _guests_.
+ * - When its answers are believed: only if it finds the record that the member already knows, because its own copy of
+ *   the driver could reach another database. `worker/route.ts` has the one exception, for a member's first record.
+ *
  * @module
  */
 

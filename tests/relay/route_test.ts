@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
-import { bearableLag } from "../../src/worker/witness_thread/bearable_lag.ts";
-import { WitnessRoute } from "../../src/worker/witness_thread/route.ts";
+import { bearableLag } from "../../src/relay/worker/bearable_lag.ts";
+import { WitnessRoute } from "../../src/relay/worker/route.ts";
 
 const READ = { type: "witness", ticket: { isWrite: false } };
 const NONCE = { type: "nonce", action: "find" };

@@ -1,6 +1,5 @@
 /**
- * The code of a _witness's thread_, which calls the witness for members whose application's thread is blocked. Several
- * members can share the thread. Each joins it as a _guest_ with a number of its own.
+ * The code that runs on the witness's thread (see `../relay.ts`). Each member joins it with a number of its own.
  *
  * @module
  */
@@ -9,10 +8,10 @@ import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { describeFailure } from "../../contracts/store_calls.ts";
 import { parentPort } from "../../ipc/port.ts";
 import type { RelayCall } from "../../ipc/protocol.ts";
-import type { ThreadAnswer, ThreadCall, ThreadCommand, ThreadReport } from "../../ipc/witness_thread.ts";
+import type { ThreadAnswer, ThreadCall, ThreadCommand, ThreadReport } from "../messages.ts";
 import type { ThreadRecipe } from "../../contracts/thread_wiring.ts";
 import type { Witness } from "../../contracts/witness.ts";
-import { WitnessRelay } from "../witness_relay.ts";
+import { WitnessRelay } from "../relay.ts";
 
 const ELSEWHERE = "the main thread is blocked, and the witness's thread connects to another address or database";
 

@@ -1,13 +1,12 @@
 /**
- * The messages of the _witness's thread_, which calls the witness while the application's thread is blocked. Several
- * members can share it. Each sends its requests to the _keeper_, the worker that runs the thread, which passes them on
- * with the member's number as a _guest_.
+ * The messages of the witness's thread (see `relay.ts`). Each guest sends its requests to the keeper, which passes them
+ * on with that guest's number.
  *
  * @module
  */
 
-import type { LastWrite } from "./exit.ts";
-import type { RelayAnswer, RelayCall, StoreWarning } from "./protocol.ts";
+import type { LastWrite } from "../ipc/exit.ts";
+import type { RelayAnswer, RelayCall, StoreWarning } from "../ipc/protocol.ts";
 import type { ThreadRecipe } from "../contracts/thread_wiring.ts";
 
 /**

@@ -1,6 +1,5 @@
 /**
- * Decides whether a member can have a _witness's thread_, and whether it needs one from its start. That is an extra
- * thread which calls the witness while the application's thread is blocked, so that the member keeps its leads.
+ * Decides whether a member can have a witness's thread (see `../relay.ts`), and whether it needs one from its start.
  *
  * @module
  */
