@@ -94,7 +94,7 @@ export class Democracy extends TypedEvents implements Election {
    * @returns `true` if this member leads at this instant.
    */
   isLeader(): boolean {
-    return this.#member.host.view.isLeader();
+    return this.#member.loop.view.isLeader();
   }
 
   /**
@@ -104,7 +104,7 @@ export class Democracy extends TypedEvents implements Election {
    * @returns The remaining time in ms, or 0 if this member is not the leader.
    */
   remaining(): number {
-    return this.#member.host.view.remaining();
+    return this.#member.loop.view.remaining();
   }
 
   /**
@@ -123,7 +123,7 @@ export class Democracy extends TypedEvents implements Election {
    * ```
    */
   share(): ViewHandle {
-    return this.#member.host.view.share();
+    return this.#member.loop.view.share();
   }
 
   /**
@@ -236,7 +236,7 @@ export class Democracy extends TypedEvents implements Election {
    * @returns Traffic counters, drop counts by reason and timing histograms.
    */
   stats(): Stats {
-    return this.#member.host.counters.read();
+    return this.#member.loop.counters.read();
   }
 
   /**

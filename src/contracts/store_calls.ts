@@ -83,7 +83,7 @@ export interface CallOptions extends Pick<CallLimits, "priority" | "user" | "onS
 }
 
 /**
- * A store with the trait `hasOwnDeadline` (see options/store_traits.ts). It enforces a deadline on each call and gives
+ * A store with the trait `hasOwnDeadline` (see store_traits.ts). It enforces a deadline on each call and gives
  * valid replies, so it can be called without {@linkcode callStore}. Many calls may then share one signal, so their
  * options are passed as the last argument and not on the signal.
  */

@@ -121,7 +121,7 @@ export function hostJobs(
   options: Pick<Options, "witness" | "fencing" | "cluster">,
 ): void {
   const { witness, fencing, cluster } = options;
-  const { settings, waits, over, host, named, roster } = member;
+  const { settings, waits, over, loop, named, roster } = member;
   const { formerLock } = traitsOf(witness);
   const hasRecordLeases = formerLock === undefined;
   const value: JobHost = {
@@ -132,9 +132,9 @@ export function hostJobs(
     roster,
     isFake: false,
     hasRecordLeases,
-    clock: host.clock,
+    clock: loop.clock,
     store: witness?.jobs ?? witness,
-    user: host.user,
+    user: loop.user,
     over,
     onWork: platformOf(options)?.onWork,
     isUnnamed: cluster === undefined,
@@ -152,11 +152,11 @@ export function hostJobs(
     },
     publish(value): void {
       if (over.aborted || roster.size === 1) return;
-      host.post({ type: "send", name: JOB_CHANNEL, channel: true, body: encodeValue(value) });
+      loop.post({ type: "send", name: JOB_CHANNEL, channel: true, body: encodeValue(value) });
     },
     subscribe(listener): void {
       member.channels.set(JOB_CHANNEL, (body, from) => listener(decodeValue(body)?.value, from));
-      if (!over.aborted) host.post({ type: "subscribe", channel: JOB_CHANNEL });
+      if (!over.aborted) loop.post({ type: "subscribe", channel: JOB_CHANNEL });
     },
     log: member.log,
   };

@@ -41,7 +41,7 @@ import { traitsOf } from "../contracts/store_traits.ts";
 import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
 import { closeWithProcess } from "./process/departure.ts";
-import { Host, type News } from "./host.ts";
+import { LoopClient, type News } from "./loop_client.ts";
 import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
 import { type Identity, newIdentity } from "./holder.ts";
@@ -61,7 +61,7 @@ export class LocalMember {
   /** The defaults for all elections: `settle`, the delay before work begins, and `patience`, the wait for it to end. */
   readonly waits: Waits;
   readonly log: Log;
-  readonly host: Host;
+  readonly loop: LoopClient;
   readonly roster: Roster;
   /** The handle in the default election. */
   readonly handle: ElectionHandle;
@@ -106,7 +106,7 @@ export class LocalMember {
       throw JOIN.wrongType("source", "an ip:port in a test", options.source);
     }
     const journal = logTo(logger, { cluster: settings.cluster, member: settings.id });
-    const log = this.log = foldWorkFailures(journal, () => this.host.clock.now());
+    const log = this.log = foldWorkFailures(journal, () => this.loop.clock.now());
     this.settings = settings;
     this.waits = waits;
     this.#listener = listener;
@@ -115,7 +115,7 @@ export class LocalMember {
       settings,
       isAlive: (peer) => this.roster.isAt(peer),
       onVoters: (found) => this.#noteVoters(found),
-      onStale: (isStale) => this.host.post({ type: "stale", isStale }),
+      onStale: (isStale) => this.loop.post({ type: "stale", isStale }),
     });
     this.#hasLogger = logger !== undefined;
     this.#takesCtrlC = resolved.signals.includes("SIGINT");
@@ -127,7 +127,7 @@ export class LocalMember {
     this.roster = new Roster({ id, source, weight, eligible, voter: !witness, ...metadataField(settings.metadata) });
     this.ready = new WatchedPromise((resolve, reject) => this.#settle = { resolve, reject });
     const start = { workerUrl, fenced: fencing !== undefined, platform, witness, search, log };
-    this.host = new Host(settings, start, {
+    this.loop = new LoopClient(settings, start, {
       onReport: (news) => {
         this.#hear(news);
         this.#observer?.review();
@@ -139,8 +139,8 @@ export class LocalMember {
     });
     const names = { cluster: settings.cluster, isUnnamed: options.cluster === undefined, scope: platform?.scope };
     this.#owner = this.#asOwner(newIdentity(names, log), fencing, platform);
-    this.handle = new ElectionHandle({ election: undefined, ...waits }, this.host.view, listener.target, this.#owner);
-    this.named = new NamedHandles(this.host, this.#owner);
+    this.handle = new ElectionHandle({ election: undefined, ...waits }, this.loop.view, listener.target, this.#owner);
+    this.named = new NamedHandles(this.loop, this.#owner);
     this.idleLeader = new IdleLeaderWatch(this, listener.target);
     this.#observer = observeLeadOf(options)?.(this.#asObserved());
     if (platform === undefined) warnOfReload(this, options);
@@ -151,7 +151,7 @@ export class LocalMember {
     });
     this.#callOffExit = closeWithProcess(
       {
-        host: this.host,
+        loop: this.loop,
         over: this.#over.signal,
         log,
         isVoter: () => this.roster.self.voter,
@@ -172,12 +172,12 @@ export class LocalMember {
       roster: this.roster,
       over: this.#over.signal,
       requests: this.#requests,
-      minter: fencing && new Minter(fencing, settings.timeout, this.host.clock, this.log),
-      clock: this.host.clock,
-      timers: platform?.timers ?? this.host.clock,
+      minter: fencing && new Minter(fencing, settings.timeout, this.loop.clock, this.log),
+      clock: this.loop.clock,
+      timers: platform?.timers ?? this.loop.clock,
       watch: platform?.watch,
       period: settings.interval,
-      post: (command) => this.host.post(command),
+      post: (command) => this.loop.post(command),
       log: this.log,
     };
   }
@@ -236,7 +236,7 @@ export class LocalMember {
     this.roster.updateSelf({ ...changes, metadata: metadata === undefined ? undefined : parseMetadata(metadata) });
     const handles = changes.eligible === false ? this.#handles() : [];
     const keep = keptBy(handles);
-    const applied = this.#requests.open((request) => this.host.post({ type: "update", request, keep, ...changes }));
+    const applied = this.#requests.open((request) => this.loop.post({ type: "update", request, keep, ...changes }));
     const handOvers = handles.map((handle) => handle.giveAway({ aside: 0 }));
     return this.awaitable(handles, Promise.all([applied, ...handOvers]).then(() => {}));
   }
@@ -276,7 +276,7 @@ export class LocalMember {
     if (signal.aborted) return signal.reason instanceof Error ? signal.reason.message : String(signal.reason);
     if (this.#closing !== undefined) return "This member is closing";
     if (!this.#joined) return "This member has not joined: its socket is not bound yet";
-    return this.#isDelisted ? DELISTED : this.handle.whyNobody(reasonOf(this.#quorumReport, this.host.clock.wall()));
+    return this.#isDelisted ? DELISTED : this.handle.whyNobody(reasonOf(this.#quorumReport, this.loop.clock.wall()));
   }
 
   #handles(): ElectionHandle[] {
@@ -286,14 +286,14 @@ export class LocalMember {
   /** Sends a custom message to all peers. A member whose close waits for work is still in the cluster, and may send. */
   spread(message: EncodedMessage): void {
     if (this.over.aborted) this.#wantMember(message.channel ? "publish" : "send");
-    this.host.post({ type: "send", ...message }, transferOf(message));
+    this.loop.post({ type: "send", ...message }, transferOf(message));
   }
 
   /** Subscribes to or unsubscribes from a channel. */
   listen(type: "subscribe" | "unsubscribe", channel: string): void {
     this.#wantMember(type);
     if (type === "subscribe") noteSubscription(this.#listener.target, channel);
-    this.host.post({ type, channel });
+    this.loop.post({ type, channel });
   }
 
   /** Throws if the member is closed or has failed. */
@@ -341,7 +341,7 @@ export class LocalMember {
    * list of peers until the loop has ended.
    */
   #leave(): Promise<void> {
-    const closed = this.host.close(this.#isGraceful);
+    const closed = this.loop.close(this.#isGraceful);
     if (!this.#isGraceful) this.#following.stop();
     return closed;
   }
@@ -349,7 +349,7 @@ export class LocalMember {
   async #close(signal: AbortSignal | undefined): Promise<void> {
     const { id } = this.settings;
     const ended = quitAll(this.#handles(), this.#owner, {
-      stepDown: (keep) => this.host.post({ type: "step-down", keep }),
+      stepDown: (keep) => this.loop.post({ type: "step-down", keep }),
       error: () => closedError("lead", id, signal),
     });
     this.#observer?.review();
@@ -420,7 +420,7 @@ export class LocalMember {
   }
 
   #noteVoters(found: Voters): void {
-    this.host.post({ type: "peers", ...found });
+    this.loop.post({ type: "peers", ...found });
     if (this.settings.witness !== undefined) return;
     this.#isVoter = found.voters?.includes(this.roster.self.source) ?? true;
     this.roster.self.voter = this.#isVoter && !this.#isDelisted;
@@ -467,7 +467,7 @@ export class LocalMember {
     const take = this.channels.get(message.name);
     if (take !== undefined) return take(message.body, message.from.id);
     const reason = deliver(this.#listener, message);
-    if (reason !== undefined) this.host.counters.dropped(reason);
+    if (reason !== undefined) this.loop.counters.dropped(reason);
   }
 
   #emit(name: "added" | "updated" | "removed", detail: MemberInfo): void {

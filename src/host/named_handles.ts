@@ -13,7 +13,7 @@ import { awaitable, ElectionHandle, type HandleOptions, type HandleOwner } from 
 import { LIMITS } from "../base/limits.ts";
 import type { ElectionTerms } from "../options/election_options.ts";
 import type { EventSink } from "./events/events.ts";
-import type { Host } from "./host.ts";
+import type { LoopClient } from "./loop_client.ts";
 import type { LoopCommand } from "../ipc/protocol.ts";
 
 /** A handle in a named election. */
@@ -31,13 +31,13 @@ export class NamedHandles {
    * election again meanwhile. The new handle's commands then wait in `held` until the old one has withdrawn.
    */
   readonly #leaving = new Map<string, { readonly handle: ElectionHandle; readonly held: LoopCommand[] }>();
-  readonly #host: Host;
+  readonly #loop: LoopClient;
   readonly #owner: HandleOwner;
   #advice: string | undefined;
   #hasAdvised = false;
 
-  constructor(host: Host, owner: HandleOwner) {
-    this.#host = host;
+  constructor(loop: LoopClient, owner: HandleOwner) {
+    this.#loop = loop;
     this.#owner = owner;
   }
 
@@ -86,10 +86,10 @@ export class NamedHandles {
     const { byWeight, rebalances } = terms;
     const post = (command: LoopCommand): void => {
       const leaving = this.#leaving.get(election);
-      if (leaving === undefined || leaving.handle === handle) this.#host.post(command);
+      if (leaving === undefined || leaving.handle === handle) this.#loop.post(command);
       else leaving.held.push(command);
     };
-    const view = new LeaseView(this.#host.leases, undefined, new LeaseClock(owner.clock));
+    const view = new LeaseView(this.#loop.leases, undefined, new LeaseClock(owner.clock));
     const handle: ElectionHandle = new ElectionHandle({ election, ...terms }, view, target, {
       ...owner,
       post,
@@ -127,7 +127,7 @@ export class NamedHandles {
       if (handle.hasSuccessor) handle.release("requested");
     }
     const done = over.aborted || requests.open((request) => post({ type: "withdraw", election, request }));
-    for (const command of held) this.#host.post(command);
+    for (const command of held) this.#loop.post(command);
     await done;
     handle.lose("requested");
     handle.hasWithdrawn = true;

@@ -89,7 +89,7 @@ export class ApiClient {
   }
 
   /**
-   * Sends a request, with the priority and other options that its signal carries (see base/store_calls.ts). Throws an
+   * Sends a request, with the priority and other options that its signal carries (see contracts/store_calls.ts). Throws an
    * ApiError if the server rejects it and a DiscoveryError if this pod has no token. Network errors propagate.
    */
   async request(request: ApiRequest): Promise<JsonObject> {

@@ -51,7 +51,7 @@ async function exitInRun({ isAnswered, lastWrite }) {
     JSON.stringify(lastWrite)
   }) };
     closeWithProcess({
-      host: { hasWitnessThread: true, post, finishMessages: nothing, flush: nothing, settle: nothing },
+      loop: { hasWitnessThread: true, post, finishMessages: nothing, flush: nothing, settle: nothing },
       over: new AbortController().signal,
       handles: () => [run],
       end: nothing,

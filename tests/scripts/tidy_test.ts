@@ -19,7 +19,7 @@ Deno.test("tidy: imports that follow the layering pass", () => {
     found({
       "mod.ts": `export * from "./src/api/democracy.ts";`,
       "src/api/democracy.ts": `import "../options/options.ts";\nimport { host } from "../host/host.ts";\nhost();`,
-      "src/host/host.ts": `import "../ipc/view.ts";\nimport "node:worker_threads";`,
+      "src/host/loop_client.ts": `import "../ipc/view.ts";\nimport "node:worker_threads";`,
       "src/worker/main.ts": `import "../transport/udp.ts";\nimport "../core/step.ts";`,
       "src/transport/udp.ts": `import "../wire/codec.ts";\nimport "../base/errors.ts";\nimport "@logtape/logtape";`,
       "src/wire/codec.ts": `import type { Message } from "../core/message.ts";\nimport { parse } from "devalue";`,

@@ -15,7 +15,7 @@ import type { ElectionHandle } from "../election_handle.ts";
 import { Latch } from "../../ipc/latch.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { atExit, type Recording } from "./exit.ts";
-import type { Host } from "../host.ts";
+import type { LoopClient } from "../loop_client.ts";
 import { warnOfProcessOne } from "./process_one.ts";
 import { closeOn, type Watch } from "./signals.ts";
 import type { Log } from "../../base/log/events.ts";
@@ -37,7 +37,7 @@ const ENDS_IN_DENO = "has closed this member, and now ends the process. If a lis
 
 /** What this module needs of a member. */
 export interface ClosableMember {
-  readonly host: Host;
+  readonly loop: LoopClient;
   /** Aborts when the member closes or fails. */
   readonly over: AbortSignal;
   handles(): ElectionHandle[];
@@ -107,11 +107,11 @@ function departAtExit(
   const warn = (text: string): void => {
     // Normally no warning is needed if a successor on this machine can prove that this process has ended. But SIGTERM
     // suggests a deploy, whose successor may run in a new container and lack that proof.
-    if (received.has(REPLACED) || !member.host.isEndProvable) member.log("warn", "end-unrecorded", text);
+    if (received.has(REPLACED) || !member.loop.isEndProvable) member.log("warn", "end-unrecorded", text);
   };
   const record = (): Recording | undefined => {
     if (witness === undefined) return;
-    if (received.size > 0 && handOverOnExit && member.host.hasWitnessThread) {
+    if (received.size > 0 && handOverOnExit && member.loop.hasWitnessThread) {
       return beginRecording(member, witness, () => warn(NO_ANSWER));
     }
     if (member.isVoter()) warn(received.size > 0 ? NO_THREAD : UNRECORDED);
@@ -122,7 +122,7 @@ function departAtExit(
       : atExit({ record, leave: nothing, handOver: nothing, flush: nothing, settle: nothing });
   }
   return atExit({
-    finishMessages: (ms) => member.host.finishMessages(ms),
+    finishMessages: (ms) => member.loop.finishMessages(ms),
     record,
     leave: () => {
       void member.end({ graceful: false });
@@ -130,8 +130,8 @@ function departAtExit(
       void member.leave();
     },
     handOver: () => member.handles().forEach((handle) => handle.abandon()),
-    flush: (ms) => member.host.flush(ms),
-    settle: (ms) => member.host.settle(ms),
+    flush: (ms) => member.loop.flush(ms),
+    settle: (ms) => member.loop.settle(ms),
   });
 }
 
@@ -148,7 +148,7 @@ function beginRecording(member: ClosableMember, witness: Witness, onFailure: () 
   // Whether every running job has a last write. A job with a `store` of its own has none.
   const coversRuns = handles.every((handle, index) => writes[index] !== undefined || !handle.isRunWorking());
   const [mayLeave, mayExit, recorded] = [new Latch(), new Latch(), new Latch()];
-  member.host.post({
+  member.loop.post({
     type: "exit",
     writes: writes.filter((write) => write !== undefined),
     hasRuns: !coversRuns || writes.some((write) => write !== undefined),

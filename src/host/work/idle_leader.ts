@@ -24,7 +24,7 @@ const PERIOD = 10_000;
 
 /** What the watch needs of its member. */
 interface WatchedMember {
-  readonly host: { readonly clock: Clock; post(command: LoopCommand): void };
+  readonly loop: { readonly clock: Clock; post(command: LoopCommand): void };
   readonly roster: Roster;
   readonly over: AbortSignal;
   readonly channels: Map<string, (body: Uint8Array, from: string) => void>;
@@ -37,7 +37,7 @@ export class IdleLeaderWatch {
   readonly #member: WatchedMember;
   readonly #democracy: object;
   /** The calls of `whileLeading` that have not ended, oldest first. */
-  readonly #loops = new Set<{ readonly since: number }>();
+  readonly #calls = new Set<{ readonly since: number }>();
   #hasHadWork = false;
   #hasWarned = false;
   #cancel: (() => void) | undefined;
@@ -56,15 +56,15 @@ export class IdleLeaderWatch {
 
   /** Records a call of `whileLeading`, and listens for idle leaders. Returns a function to call when that call ends. */
   noteLoop(): () => void {
-    const { host, channels, over } = this.#member;
+    const { loop, channels, over } = this.#member;
     this.noteWork();
     if (!channels.has(IDLE_CHANNEL) && !over.aborted) {
       channels.set(IDLE_CHANNEL, (_, from) => this.#hear(from));
-      host.post({ type: "subscribe", channel: IDLE_CHANNEL });
+      loop.post({ type: "subscribe", channel: IDLE_CHANNEL });
     }
-    const loop = { since: host.clock.now() };
-    this.#loops.add(loop);
-    return () => void this.#loops.delete(loop);
+    const call = { since: loop.clock.now() };
+    this.#calls.add(call);
+    return () => void this.#calls.delete(call);
   }
 
   /** Called when the leader has changed. */
@@ -74,19 +74,19 @@ export class IdleLeaderWatch {
   }
 
   #tellAfter(ms: number): void {
-    const { host, roster, over } = this.#member;
+    const { loop, roster, over } = this.#member;
     if (this.#hasHadWork || over.aborted || roster.leaderOf(undefined)?.id !== roster.self.id) return;
-    this.#cancel = host.clock.after(ms, () => {
+    this.#cancel = loop.clock.after(ms, () => {
       if (worksElsewhere(this.#democracy)) return;
-      if (roster.size > 1) host.post({ type: "send", name: IDLE_CHANNEL, channel: true, body: encodeValue(null) });
+      if (roster.size > 1) loop.post({ type: "send", name: IDLE_CHANNEL, channel: true, body: encodeValue(null) });
       this.#tellAfter(PERIOD);
     });
   }
 
   #hear(from: string): void {
     const member = this.#member;
-    const [oldest] = this.#loops;
-    if (this.#hasWarned || oldest === undefined || member.host.clock.now() - oldest.since < QUIET_TIME) return;
+    const [oldest] = this.#calls;
+    if (this.#hasWarned || oldest === undefined || member.loop.clock.now() - oldest.since < QUIET_TIME) return;
     if (member.roster.leaderOf(undefined)?.id !== from || !member.mayLead()) return;
     this.#hasWarned = true;
     member.advise(

@@ -42,14 +42,14 @@ import type { Log } from "../base/log/events.ts";
 import { warnOnceTo } from "../base/log/warning_limiter.ts";
 import { retraced } from "../base/tracing.ts";
 
-/** The loop's reports, excluding those that the host handles itself. */
+/** The loop's reports, excluding those that the client handles itself. */
 export type News = Exclude<
   LoopReport,
   { type: "batch" | "failed" | "closed" | "prepared-leave" | "witness" | "nonce" | "pulse" | "store-warning" }
 >;
 
 /** Options for starting the loop. */
-export interface HostStart {
+export interface LoopStart {
   /** The URL of the worker entry, if it is not next to this file. */
   readonly workerUrl: string | undefined;
   /** Whether leadership takes effect only once the option `fencing` has supplied its token. */
@@ -64,8 +64,8 @@ export interface HostStart {
 
 const REFUSED_LOGIN = "The store refuses this member until you correct the login, its rights or the store's name";
 
-/** The host's callbacks. */
-export interface HostHandlers extends Pick<StoreUser, "silentPeers" | "mayLead"> {
+/** The client's callbacks. */
+export interface LoopHandlers extends Pick<StoreUser, "silentPeers" | "mayLead"> {
   onReport(report: News): void;
   /** Called at most once, if the loop ends without being closed. No other handler is called afterwards. */
   onDeath(error: Error): void;
@@ -95,7 +95,7 @@ const HELD_BACK =
   "Deno does so while a program chains setImmediate(). Pause between chunks of work with setTimeout() instead";
 
 /** A loop and the memory that it shares with this thread. */
-export class Host {
+export class LoopClient {
   /** What the calls to a store need of this member, such as its timeout and where warnings go. */
   readonly user: StoreUser;
   readonly clock: Clock;
@@ -113,7 +113,7 @@ export class Host {
   readonly #lastRun = new Stamp();
   readonly #startWork = new StartWork();
   readonly #settings: Settings;
-  readonly #handlers: HostHandlers;
+  readonly #handlers: LoopHandlers;
   readonly #thread: Thread<LoopCommand, LoopReport>;
   /** When this object was created, in ms since 1970. */
   readonly #createdAt: number;
@@ -135,7 +135,7 @@ export class Host {
   #closed: (() => void) | undefined;
 
   /** Starts a loop. Failures are reported through `onDeath`, never before the constructor returns. */
-  constructor(settings: Settings, start: HostStart, handlers: HostHandlers) {
+  constructor(settings: Settings, start: LoopStart, handlers: LoopHandlers) {
     const { workerUrl, fenced, platform, search, witness } = start;
     this.clock = platform?.clock ?? SYSTEM_CLOCK;
     this.#createdAt = this.clock.wall();
@@ -177,7 +177,7 @@ export class Host {
    */
   async #prepare(
     given: Settings,
-    { search, log }: HostStart,
+    { search, log }: LoopStart,
     attach: Attach | undefined,
   ): Promise<Settings> {
     const { signal } = this.#ended;
