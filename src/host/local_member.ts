@@ -21,7 +21,7 @@ import { postResignations } from "./events/last_posts.ts";
 import type { Fencing } from "../contracts/fencing.ts";
 import { keptBy, quitAll } from "./hand_overs.ts";
 import { Minter } from "./minting.ts";
-import { type Platform, platformOf } from "./platform.ts";
+import type { Platform } from "./platform.ts";
 import { NO_CONTACT, NO_QUORUM, type QuorumInfo, reasonOf } from "../ipc/quorum.ts";
 import { Requests } from "./requests.ts";
 import { Roster } from "./roster.ts";
@@ -36,13 +36,12 @@ import type { Settings } from "../ipc/settings.ts";
 import { adviceOn, adviceOnElections } from "../options/advice.ts";
 import { JOIN } from "../base/checks.ts";
 import type { Waits } from "../options/election_options.ts";
-import { type LeadObserver, type ObservedMember, observeLeadOf } from "../options/lead_observer.ts";
+import type { LeadObserver, ObservedMember } from "../options/lead_observer.ts";
 import { traitsOf } from "../contracts/store_traits.ts";
-import { secretSourceOf } from "../options/secret_source.ts";
 import { readUpdate, type UpdateOptions } from "../options/update.ts";
 import { closeWithProcess } from "./process/departure.ts";
+import { hiddenOptionsOf } from "./hidden_options.ts";
 import { LoopClient, type News } from "./loop_client.ts";
-import { leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type EncodedMessage, transferOf } from "../ipc/protocol.ts";
 import { type Identity, newIdentity } from "./holder.ts";
 import { logCloseWait } from "./close_wait.ts";
@@ -101,7 +100,7 @@ export class LocalMember {
   constructor(options: Options | WitnessOptions, listener: Listener) {
     const resolved = resolveOptions(options);
     const { settings, discovery, witness, fencing, logger, workerUrl, waits, search } = resolved;
-    const platform = platformOf(options);
+    const { platform, observeLead, secretSource, onLeave } = hiddenOptionsOf(options);
     if (platform !== undefined && search !== undefined) {
       throw JOIN.wrongType("source", "an ip:port in a test", options.source);
     }
@@ -134,7 +133,7 @@ export class LocalMember {
       },
       mayLead: () => this.mayLead(),
       silentPeers: () => this.#following.silentPeers(),
-      onLeave: leaveListenerOf(options),
+      onLeave,
       onDeath: (error) => this.#die(error),
     });
     const names = { cluster: settings.cluster, isUnnamed: options.cluster === undefined, scope: platform?.scope };
@@ -142,9 +141,9 @@ export class LocalMember {
     this.handle = new ElectionHandle({ election: undefined, ...waits }, this.loop.view, listener.target, this.#owner);
     this.named = new NamedHandles(this.loop, this.#owner);
     this.idleLeader = new IdleLeaderWatch(this, listener.target);
-    this.#observer = observeLeadOf(options)?.(this.#asObserved());
+    this.#observer = observeLead?.(this.#asObserved());
     if (platform === undefined) warnOfReload(this, options);
-    secretSourceOf(options)?.follow({
+    secretSource?.follow({
       signal: this.#over.signal,
       update: (changes) => this.update(changes),
       log,
