@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { manifestOptions } from "../../src/cli/commands/manifests.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { FINE, objectsOf, workloadOf } from "./manifest_objects.ts";
 

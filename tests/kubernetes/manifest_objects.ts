@@ -6,7 +6,8 @@
 
 import { assert } from "@std/assert";
 import { parseAllDocuments } from "yaml";
-import { manifestOptions, manifestYaml } from "../../src/cli/commands/manifests.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestYaml } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 
 /** The least settings that are valid. */

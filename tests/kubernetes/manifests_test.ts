@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { parse } from "yaml";
-import { manifestOptions, manifestYaml } from "../../src/cli/commands/manifests.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestYaml } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { at, listAt } from "../../src/kubernetes/json.ts";

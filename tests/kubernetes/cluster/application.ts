@@ -8,7 +8,8 @@
 import { parseAllDocuments } from "yaml";
 import { capture } from "../../support/harness/process.ts";
 import type { AdminClient, Json } from "../../support/kubernetes/admin_client.ts";
-import { manifestOptions, manifestYaml } from "../../../src/cli/commands/manifests.ts";
+import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
+import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import type { Cluster } from "./cluster.ts";
 import { eventually, PATIENCE } from "./eventually.ts";
 import { IMAGES } from "./images.ts";

@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { manifestOptions, manifestYaml } from "../../../src/cli/commands/manifests.ts";
+import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
+import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import { capture } from "../../support/harness/process.ts";
 import { obtain } from "../../support/kubernetes/build.ts";
 import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
