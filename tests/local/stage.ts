@@ -8,10 +8,7 @@ import { assert } from "@std/assert";
 import { cpSync, existsSync } from "node:fs";
 import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../support/harness/process.ts";
 import { until } from "../support/harness/waiting.ts";
-import { bundle } from "../../scripts/npm/bundle.ts";
-import { sourcesWith } from "../../scripts/npm/modules.ts";
-import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
-import { installPackages } from "../support/harness/packages.ts";
+import { installBundle } from "../support/harness/bundled.ts";
 import type { Ends } from "../../src/core/input.ts";
 
 /** A runtime's name, and the command that runs a file in it. */
@@ -71,14 +68,7 @@ const POLL = 25;
 
 /** Bundles the library into a temporary folder beside the programs and `packages`. It is removed at exit. */
 export async function install(...packages: readonly string[]): Promise<string> {
-  const folder = await Deno.makeTempDir({ prefix: "local-" });
-  globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
-  const inlined = Object.entries(rangesOf(await readConfig(), ["@logtape/logtape", "devalue"]));
-  const wanted = [...inlined.map((each) => each.join("@")), ...packages];
-  await installPackages(folder, wanted);
-  const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./witness": "./src/witness/mod.ts" };
-  await bundle(entries, sourcesWith(`${folder}/node_modules`), `${folder}/package`);
-  await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
+  const folder = await installBundle("witness", packages);
   cpSync(`${ROOT}/tests/local/programs`, folder, { recursive: true });
   return folder;
 }

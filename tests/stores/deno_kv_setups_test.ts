@@ -3,10 +3,7 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
 import { capture, NPM_IMPORTS, ROOT, type RunResult } from "../support/harness/process.ts";
-import { bundle } from "../../scripts/npm/bundle.ts";
-import { sourcesWith } from "../../scripts/npm/modules.ts";
-import { rangesOf, readConfig } from "../../scripts/npm/manifest.ts";
-import { installPackages } from "../support/harness/packages.ts";
+import { installBundle } from "../support/harness/bundled.ts";
 import { until } from "../support/harness/waiting.ts";
 import { Democracy } from "../../mod.ts";
 import { denoKv } from "../../src/witness/deno_kv.ts";
@@ -16,22 +13,9 @@ import { NEVER, serverTest } from "./support.ts";
 import { skipIf } from "../tools.ts";
 
 const PLAIN = { proofs: false };
-const INSTALLED = await install();
+const INSTALLED = await installBundle("witness", ["@deno/kv@^0.14"]);
 const IN_DENO = [Deno.execPath(), "run", "-A", "--quiet", "--no-config", "--unstable-kv"];
 const IN_NODE = ["node"];
-
-/** Bundles the library into a temporary folder, beside `@deno/kv`. It is removed at exit. */
-async function install(): Promise<string> {
-  const folder = await Deno.makeTempDir({ prefix: "democracy_kv_" });
-  globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
-  const inlined = Object.entries(rangesOf(await readConfig(), ["@logtape/logtape", "devalue"]));
-  const packages = [...inlined.map((each) => each.join("@")), "@deno/kv@^0.14"];
-  await installPackages(folder, packages);
-  const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./witness": "./src/witness/mod.ts" };
-  await bundle(entries, sourcesWith(`${folder}/node_modules`), `${folder}/package`);
-  await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
-  return folder;
-}
 
 /** Runs a program that has `denoKv`, `Democracy` and `signal` of the bundled package. It must end by itself. */
 async function run(runtime: readonly string[], text: string, env: Record<string, string> = {}): Promise<RunResult> {

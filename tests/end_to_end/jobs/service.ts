@@ -11,10 +11,7 @@ import process from "node:process";
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { ROOT } from "../../support/harness/process.ts";
 import { Relay } from "../../support/harness/relay.ts";
-import { bundle } from "../../../scripts/npm/bundle.ts";
-import { sourcesWith } from "../../../scripts/npm/modules.ts";
-import { rangesOf, readConfig } from "../../../scripts/npm/manifest.ts";
-import { installPackages } from "../../support/harness/packages.ts";
+import { installBundle } from "../../support/harness/bundled.ts";
 import { Log } from "./log.ts";
 import { JOBS_CLUSTER, Server } from "./server.ts";
 
@@ -37,14 +34,7 @@ export interface Instance {
 
 /** Bundles the library into a temporary folder beside the programs. It is removed at exit. */
 export async function installService(): Promise<string> {
-  const folder = await Deno.makeTempDir({ prefix: "jobs-" });
-  globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
-  const ranges = rangesOf(await readConfig(), ["@logtape/logtape", "croner", "devalue"]);
-  const packages = Object.entries(ranges).map((each) => each.join("@"));
-  await installPackages(folder, packages);
-  const entries = { ".": "./mod.ts", "./worker": "./src/worker/main.ts", "./jobs": "./src/jobs/mod.ts" };
-  await bundle(entries, sourcesWith(`${folder}/node_modules`), `${folder}/package`);
-  await Deno.writeTextFile(`${folder}/package/package.json`, '{ "type": "module" }');
+  const folder = await installBundle("jobs");
   for (const file of ["member.mjs", "worker.mjs", "clock.cjs"]) {
     await Deno.copyFile(`${ROOT}/tests/end_to_end/jobs/${file}`, `${folder}/${file}`);
   }
