@@ -160,8 +160,8 @@ function answerWait({ context, membership }: MemberState, localHealth: number): 
 }
 
 /**
- * Sends one round of pings, to the peers in `membership.turns`. `all` means that those include every voter if this
- * member asks for votes, as in a heartbeat, and not only the voters that owe an answer.
+ * Sends one round of pings, to the peers in `membership.turns`. A candidate or leader adds its request for votes. `all`
+ * is true in a heartbeat, which asks every voter, and false in a retry, which asks only those that owe an answer.
  */
 function round(self: MemberState, all: boolean): void {
   const { membership, election, context: { now } } = self;

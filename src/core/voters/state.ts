@@ -103,7 +103,10 @@ export interface Recorded extends Genuine {
   readonly ended: Set<Boot>;
   /** The places whose end the host has proved, the oldest first. */
   readonly endedPlaces: Set<string>;
-  /** By `keyOf` a set: since when half of it is known to have adopted a later set, or to have ended. */
+  /**
+   * When this member learned that half of a set's voters have ended or adopted a later set. The set lapses a timeout
+   * after that. The key is `keyOf(set)`.
+   */
   readonly movedAt: Map<string, number>;
   /**
    * If the host proved that no other member ran when this one started: the places of the members that had gone by then.
