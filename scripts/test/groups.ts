@@ -9,21 +9,8 @@ import { ROOT } from "../../tests/support/harness/process.ts";
 /** When a file runs. It says so by its suffix, as in `sweep_nightly_test.ts`. */
 export type Group = "check" | "quick" | "slow" | "nightly";
 
-/** The places that differ from the rule: a quick test, which runs beside others. */
+/** The places that differ from the rule that a file runs beside any others. */
 export const PLACES = {
-  /** Slow without a suffix. */
-  slow: [
-    "tests/fence",
-    "tests/kubernetes/cluster",
-    "tests/kubernetes/control_plane",
-    "tests/netns",
-    "tests/recipes",
-    "tests/registry",
-    "tests/releases",
-    "tests/stores",
-    "tests/sweeps",
-    "tests/ui/browser",
-  ],
   /** They only compute: they open no port and wait for no real timer. So they can run at a low priority. */
   background: [
     "tests/api/unfit_members_slow_test.ts",
@@ -47,8 +34,8 @@ export const PLACES = {
   ],
   /** They spend most of their time in waits, so they share a lane of their own, in this order. */
   waiting: [
-    "tests/releases/stored_test.ts",
-    "tests/stores/every_store_test.ts",
+    "tests/releases/stored_slow_test.ts",
+    "tests/stores/every_store_slow_test.ts",
     "tests/cli/job_faults_slow_test.ts",
     "tests/cli/job_limits_slow_test.ts",
     "tests/cli/store_witness_slow_test.ts",
@@ -61,7 +48,7 @@ export const PLACES = {
     "tests/docs/benchmarks_nightly_test.ts",
     "tests/kubernetes/cluster",
     "tests/kubernetes/migration",
-    "tests/netns/netns_test.ts",
+    "tests/netns/netns_slow_test.ts",
   ],
   /** Nothing runs beside a flood: the sender needs one processor, and the member another to drain its socket. */
   alone: ["tests/end_to_end/flood_nightly_test.ts", "tests/end_to_end/flood_slow_test.ts"],
@@ -96,8 +83,7 @@ export function placeOf(file: string, list: keyof typeof PLACES): string | undef
 
 /** Returns when a test file runs. */
 export function groupOf(file: string): Group {
-  const named = (["check", "slow", "nightly"] as const).find((group) => file.endsWith(`_${group}_test.ts`));
-  return named ?? (placeOf(file, "slow") ? "slow" : "quick");
+  return (["check", "slow", "nightly"] as const).find((group) => file.endsWith(`_${group}_test.ts`)) ?? "quick";
 }
 
 /** The files in these folders, relative to the root and sorted. */

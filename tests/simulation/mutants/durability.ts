@@ -28,11 +28,11 @@ export const DURABILITY: readonly Mutant[] = [
   {
     bug: "a leader waits for a heartbeat before it asks a restarted voter",
     changes: [{ of: "noteVoting", instead: "() => {}" }],
-    byTests: "tests/sweeps/changeover_test.ts",
+    byTests: "tests/sweeps/changeover_slow_test.ts",
   },
   {
     bug: "a restarted voter gets only one batch of claims in each round",
     changes: [{ of: "hasClaimsToSend", instead: "() => false" }],
-    byTests: "tests/sweeps/changeover_test.ts",
+    byTests: "tests/sweeps/changeover_slow_test.ts",
   },
 ];

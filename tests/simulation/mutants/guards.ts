@@ -70,7 +70,7 @@ export const GUARDS: readonly Mutant[] = [
   {
     bug: "a successor names its predecessor by the term alone",
     changes: [{ of: "isReleasedTo", without: ["succeeds", "boot"] }],
-    byTests: "tests/sweeps/forgotten_promises_test.ts",
+    byTests: "tests/sweeps/forgotten_promises_slow_test.ts",
   },
   {
     bug: "a leader grants a successor the term that it still holds",

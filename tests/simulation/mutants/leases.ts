@@ -183,12 +183,12 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "no hold-off follows a preemption",
     changes: [{ of: "findHeavier", without: ["heldBackUntil"] }],
-    byTests: "tests/sweeps/preemption_test.ts",
+    byTests: "tests/sweeps/preemption_slow_test.ts",
   },
   {
     bug: "the lead is handed to a heavier member that has just joined",
     changes: [{ of: "findHeavier", without: ["aliveSince"] }],
-    byTests: "tests/sweeps/preemption_test.ts",
+    byTests: "tests/sweeps/preemption_slow_test.ts",
   },
   {
     bug: "nobody stands",
@@ -214,7 +214,7 @@ export const LEASES: readonly Mutant[] = [
       of: "owesAnswer",
       instead: "(real, self, peer) => leadIn(self) === undefined && real(self, peer)",
     }],
-    byTests: "tests/sweeps/scale_election_test.ts",
+    byTests: "tests/sweeps/scale_election_slow_test.ts",
   },
   {
     bug: "a leader with no voter to spare retries no faster before its lease ends",
@@ -247,7 +247,7 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "leader hints are not relayed",
     changes: [{ of: "sayLeader", instead: "() => undefined" }],
-    byTests: "tests/sweeps/scale_election_test.ts",
+    byTests: "tests/sweeps/scale_election_slow_test.ts",
   },
   {
     bug: "send times are never pruned",
@@ -266,7 +266,7 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "the same report of a leader counts repeatedly",
     changes: [{ of: "follow", without: ["leading", "beat", "term"] }],
-    byTests: "tests/sweeps/scale_election_test.ts",
+    byTests: "tests/sweeps/scale_election_slow_test.ts",
   },
   {
     bug: "a silent leader is never forgotten",

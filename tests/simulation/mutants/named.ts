@@ -70,7 +70,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a member that is gone still leads named elections",
     changes: [{ of: "forgetGone", instead: "() => {}" }],
-    byTests: "tests/sweeps/named_test.ts",
+    byTests: "tests/sweeps/named_slow_test.ts",
   },
   {
     bug: "missing parts of an election list are never requested",

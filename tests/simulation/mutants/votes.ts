@@ -98,7 +98,7 @@ export const VOTES: readonly Mutant[] = [
   {
     bug: "the quarantine ends when all voters are idle, though it is not until-idle",
     changes: [{ of: "shortenQuarantine", without: ["hasVotes", "until-idle", "isAll"] }],
-    byTests: "tests/sweeps/forgotten_promises_test.ts",
+    byTests: "tests/sweeps/forgotten_promises_slow_test.ts",
   },
   {
     bug: "the quarantine ends when a single voter is idle",
