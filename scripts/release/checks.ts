@@ -5,7 +5,7 @@
  */
 
 import { basename, dirname } from "node:path";
-import { RELEASES } from "../../tests/releases/releases.ts";
+import { RELEASES } from "../../tests/package/releases/releases.ts";
 import { capture } from "../../tests/support/harness/process.ts";
 import { type Config, REPOSITORY_VARIABLE } from "../npm/manifest.ts";
 

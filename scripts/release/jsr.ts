@@ -3,7 +3,7 @@
  *
  * JSR also makes an npm tarball of the package. For that it compiles only the modules that literal imports reach from the
  * entry points, and changes `.ts` to `.js` only in literal imports. So every module of ours needs a literal import, and
- * a URL of a module takes its extension from `import.meta.url`. tests/registry/jsr_tarball_slow_test.ts holds both rules.
+ * a URL of a module takes its extension from `import.meta.url`. tests/package/registry/jsr_tarball_slow_test.ts holds both rules.
  *
  * @module
  */

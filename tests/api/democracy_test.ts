@@ -162,7 +162,7 @@ test("a missing worker causes a WorkerError", async () => {
 });
 
 test("a worker's death reaches the onError of each schedule, unlike a stop or a close", async () => {
-  await using mortal = single({ workerUrl: new URL("../end_to_end/mortal_worker.ts", import.meta.url) });
+  await using mortal = single({ workerUrl: new URL("../system/end_to_end/mortal_worker.ts", import.meta.url) });
   const closed = single();
   const heard: unknown[] = [];
   const store = { read: () => Promise.resolve(undefined), swap: () => Promise.resolve(true) };
@@ -184,7 +184,7 @@ test("a worker's death reaches the onError of each schedule, unlike a stop or a 
 });
 
 test("a worker that dies takes the lead with it, and is reported", async () => {
-  const democracy = single({ workerUrl: new URL("../end_to_end/mortal_worker.ts", import.meta.url) });
+  const democracy = single({ workerUrl: new URL("../system/end_to_end/mortal_worker.ts", import.meta.url) });
   const heard: unknown[] = [];
   democracy.on("resigned", ({ reason }) => heard.push([reason, democracy.isLeader()]));
   democracy.on("leader", (leader) => heard.push(leader === null ? "nobody" : "somebody"));
@@ -212,7 +212,7 @@ test("the BroadcastChannel hears the end of each lead once, also if the worker d
   const [channel, killer] = [new BroadcastChannel("last posts"), new BroadcastChannel("mortal worker")];
   using _channels = { [Symbol.dispose]: () => [channel, killer].forEach((each) => each.close()) };
   for (const reason of ["worker-died", "closed"]) {
-    const workerUrl = new URL("../end_to_end/mortal_worker.ts", import.meta.url);
+    const workerUrl = new URL("../system/end_to_end/mortal_worker.ts", import.meta.url);
     await using democracy = single({ workerUrl, broadcast: channel.name, timeout: 5000, quarantine: "until-idle" });
     const posts = [];
     channel.onmessage = ({ data }) => posts.push(data);

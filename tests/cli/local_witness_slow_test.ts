@@ -1,4 +1,4 @@
-/** The commands with `--witness local:NAME`. `tests/npm/suite/witness.mjs` kills the leader of `exec`. */
+/** The commands with `--witness local:NAME`. `tests/package/npm/suite/witness.mjs` kills the leader of `exec`. */
 
 import { existsSync } from "node:fs";
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch, assertStringIncludes } from "@std/assert";

@@ -1,4 +1,4 @@
-/** Tests which requests follow the proxy variables in Deno. `tests/npm/suite/proxy.mjs` does so in Node and Bun. */
+/** Tests which requests follow the proxy variables in Deno. `tests/package/npm/suite/proxy.mjs` does so in Node and Bun. */
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { Command, runCli } from "../support/harness/command.ts";

@@ -1,4 +1,4 @@
-/** The choice of a set's outage. `tests/events/table.txt` shows what each rule costs and gains. */
+/** The choice of a set's outage. `tests/protocol/events/table.txt` shows what each rule costs and gains. */
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { chooseOutage } from "../../src/core/witness/outage.ts";

@@ -1,6 +1,6 @@
 /** The fence with the current release of each library, in Node. */
 
-import { Project } from "../recipes/project.ts";
+import { Project } from "../package/recipes/project.ts";
 import { serverTest } from "../stores/support.ts";
 import { startMariadb } from "../support/harness/mysql_servers.ts";
 import { startPostgres } from "../support/harness/servers.ts";

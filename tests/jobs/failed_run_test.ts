@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { runOnce } from "../../src/jobs/mod.ts";
-import { aborted } from "../promises/kinds.ts";
+import { aborted } from "../protocol/promises/kinds.ts";
 import { cluster, recordOf, refusal, SECOND, through, watched } from "./scene.ts";
 
 /** Runs a job whose first attempt throws. The store refuses that outcome for `awayFor` ms. Returns the steps. */

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { moving } from "../witness/old_pods.ts";
+import { moving } from "../protocol/witness/old_pods.ts";
 import { EVERY_MINUTE, EVERY_SECOND, said, SECOND, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;

@@ -30,7 +30,7 @@ Deno.test("records of format 1 open whole, and are written back as they were", a
 });
 
 Deno.test("each firing that a release has stored encodes back to itself", () => {
-  const fixtures = new URL("../releases/fixtures/", import.meta.url);
+  const fixtures = new URL("../package/releases/fixtures/", import.meta.url);
   const states = new Set();
   for (const file of readdirSync(fixtures, { recursive: true }).filter((name) => /records.*json$/.test(name))) {
     JSON.parse(Deno.readTextFileSync(new URL(file, fixtures)), (_, text) => {

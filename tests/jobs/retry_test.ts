@@ -8,7 +8,7 @@ import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { lastFiring } from "../../src/jobs/records/firing.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { fleet } from "../witness/fleet.ts";
+import { fleet } from "../protocol/witness/fleet.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;

@@ -1,7 +1,7 @@
 /** Members that run jobs in virtual time. */
 
 import { jobHostOf } from "../../src/host/job_host.ts";
-import { fleet } from "../witness/fleet.ts";
+import { fleet } from "../protocol/witness/fleet.ts";
 
 export const SECOND = 1000;
 export const EVERY_SECOND = "* * * * * *";

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOnce } from "../../src/jobs/mod.ts";
-import { fleet } from "../witness/fleet.ts";
+import { fleet } from "../protocol/witness/fleet.ts";
 import { logged, said, SECOND } from "./scene.ts";
 
 const CUT_OFF = /have cut it off/;

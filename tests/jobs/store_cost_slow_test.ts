@@ -4,7 +4,7 @@ import { assert, assertAlmostEquals, assertEquals, assertLess, assertLessOrEqual
 import { jobAdmin, jobsOf, schedule } from "../../src/jobs/mod.ts";
 import { cluster, EVERY_MINUTE, SECOND, through } from "./scene.ts";
 import { withEntropyOf } from "../support/harness/entropy.ts";
-import { fleet, settled } from "../witness/fleet.ts";
+import { fleet, settled } from "../protocol/witness/fleet.ts";
 
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;

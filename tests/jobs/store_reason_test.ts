@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
-import { fleet, TIMEOUT } from "../witness/fleet.ts";
+import { fleet, TIMEOUT } from "../protocol/witness/fleet.ts";
 import { EVERY_MINUTE, said } from "./scene.ts";
 
 Deno.test("the witness and the jobs each give the reason of one fault once, and again if it changes or lasts", async () => {

@@ -4,8 +4,8 @@ import { assertEquals, assertMatch } from "@std/assert";
 import type { ChildProcess } from "node:child_process";
 import { docBlock } from "../doc_pages.ts";
 import { copyExample } from "../examples.ts";
-import { Project } from "../recipes/project.ts";
-import { assertHandsOver } from "../recipes/shutdown.ts";
+import { Project } from "../package/recipes/project.ts";
+import { assertHandsOver } from "../package/recipes/shutdown.ts";
 
 const DATABASE = `// database.ts
   import { Injectable, Module } from "@nestjs/common";

@@ -46,7 +46,7 @@ Deno.test("every file that a test or script names exists", () => {
   // The tests of the scripts make up paths, and the npm suite runs in another folder. Elsewhere, a made-up file has
   // "example" or "no_such" in its name.
   const isOurs = ({ file, text }) =>
-    !isIn(file, "tests/scripts") && !(isIn(file, "tests/npm/suite") && !/^src.*\.ts$/u.test(text)) &&
+    !isIn(file, "tests/scripts") && !(isIn(file, "tests/package/npm/suite") && !/^src.*\.ts$/u.test(text)) &&
     !/example|no_such/u.test(text);
   assertEquals([...fromRoot, ...relative].filter(isOurs), []);
 });

@@ -122,7 +122,7 @@ Deno.test("task: each file is in one group, and paths and flags narrow it", () =
   assertEquals(grouped.sort(), testFiles().filter((file) => groupOf(file) !== "check"));
   const { files, flags } = select(["--filter", "tests", "./tests/simulation/", "--", "update"]);
   assertEquals(flags, ["--filter", "tests", "--", "update"]);
-  assert(files.every((file) => file.startsWith("tests/simulation/")));
+  assert(files.every((file) => file.startsWith("tests/protocol/simulation/")));
   assertEquals(new Set(files.map(groupOf)), new Set(["check", "quick", "slow"]));
   assertThrows(() => select(["tests/core", "tests/croe"]), RangeError, "tests/croe");
 });

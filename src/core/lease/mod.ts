@@ -4,7 +4,7 @@
  *
  * Policy may ask and decide in any order, and may drop, delay or repeat a message. What it sends must be what the
  * kernel has built, and it passes no `Fact`, an argument that the kernel cannot check. A decision that would break a
- * rule has no effect, or throws a `BrokenInvariant` before it changes anything. `tests/kernel` makes such calls at
+ * rule has no effect, or throws a `BrokenInvariant` before it changes anything. `tests/protocol/kernel` makes such calls at
  * random.
  *
  * @module

@@ -7,7 +7,7 @@
  * replaces it must wait for as long as it may go on leading. Recovery takes up to a third longer if the voters had just
  * come back from an earlier silence, because members pause between two attempts to replace them.
  *
- * Each rule here changes a cell of `tests/events/table.txt`.
+ * Each rule here changes a cell of `tests/protocol/events/table.txt`.
  *
  * @module
  */

@@ -1,0 +1,41 @@
+/** The recipes for node-cron and `Deno.cron`. The latter fires once a minute at most. */
+
+import { assertEquals } from "@std/assert";
+import { docBlock } from "../../doc_pages.ts";
+import { Project, withPattern } from "./project.ts";
+import { assertHandsOver, holdReport, terminateInReport } from "./shutdown.ts";
+
+const coordinator = await docBlock("js", "// coordinator.mjs");
+
+/** Runs a recipe, and logs once its member has joined another. */
+const mainOf = (recipe) =>
+  `${recipe}
+  const { logStep } = await import("./report.mjs");
+  while (!democracy.isReady() || democracy.quorum().reachable < 2) await new Promise((go) => setTimeout(go, 20));
+  logStep("joined");`;
+
+Deno.test("node-cron runs each firing on the leader, which finishes its run on SIGTERM", async () => {
+  await using project = new Project();
+  await project.install(["node-cron@^4.6"]);
+  project.add(coordinator, mainOf(withPattern(await docBlock("js", "// node_cron.mjs"))));
+  const processes = [0, 1].map(() => project.start(["node", "node_cron.mjs"]));
+  await project.until("both have joined", () => project.steps("joined").length === 2);
+  await assertHandsOver(project, processes);
+});
+
+Deno.test("Deno.cron runs a firing on the leader only, which finishes it on SIGTERM", async () => {
+  await using project = new Project();
+  await project.install([]);
+  const recipe = withPattern(await docBlock("js", "// deno_cron.mjs"), "* * * * *");
+  project.add(coordinator, mainOf(recipe));
+  project.edit("deno_cron.mjs", "if (!shouldRun())", 'logStep("fired");\n  if (!shouldRun())');
+  const command = [Deno.execPath(), "run", "-A", "--quiet", "--unstable-cron", "deno_cron.mjs"];
+  const processes = [0, 1].map(() => project.start(command));
+  await project.until("both have joined", () => project.steps("joined").length === 2);
+  // A minute may have begun while they started.
+  project.write("steps.log", "");
+  holdReport(project);
+  await project.until("both have fired", () => new Set(project.steps("fired").map(({ pid }) => pid)).size === 2);
+  await terminateInReport(project, processes);
+  assertEquals(project.steps("began").length, 1);
+});

@@ -1,0 +1,47 @@
+/** The job of docs/recipes.md that also runs at each deploy, in virtual time. */
+
+import { assertEquals } from "@std/assert";
+import * as jobs from "../../../../src/jobs/mod.ts";
+import { memoryNetwork } from "../../../../src/testing/mod.ts";
+import { docBlock } from "../../../doc_pages.ts";
+import { withPattern } from "../project.ts";
+
+const RECIPE = withPattern(await docBlock("js", "// RELEASE must be new"), "1 0 * * *");
+const AsyncFunction = (async () => {}).constructor;
+
+/** Deploys to an empty store, again during the only firing, and then restarts the replicas. */
+async function deploy(recipe) {
+  const body = recipe.replace(/import (.*) from .*/u, "const $1 = jobs;");
+  const main = new AsyncFunction("jobs", "democracy", "process", "sync", body);
+  await using network = memoryNetwork();
+  const [witness, members, runs, warnings] = [network.witness(), [], [], []];
+  const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error: (text) => warnings.push(text) };
+  let [begun, working, mostAtOnce] = [0, 0, 0];
+  const sync = async () => {
+    begun++;
+    mostAtOnce = Math.max(mostAtOnce, ++working);
+    await network.sleep(15_000);
+    working--;
+  };
+  for (const [index, RELEASE] of ["1", "2", "2"].entries()) {
+    if (index === 1) await network.until(() => working === 1);
+    for (const replica of [1, 2]) {
+      const member = network.join({ cluster: "billing", source: `10.0.${index}.${replica}:7000`, witness, logger });
+      let isUp = false;
+      main(jobs, member, { env: { RELEASE } }, sync).then(() => isUp = true);
+      await network.until(() => isUp);
+      if (members.push(member) > 2) await members.shift().close();
+    }
+    await network.advance(30_000);
+    runs.push(begun);
+  }
+  return { runs, mostAtOnce, warnings };
+}
+
+Deno.test("each deploy adds one run, which waits for a firing in progress, and a restart adds none", async () => {
+  assertEquals(await deploy(RECIPE), { runs: [1, 3, 3], mostAtOnce: 1, warnings: [] });
+});
+
+Deno.test("without the trigger, a deploy's run overlaps with the firing", async () => {
+  assertEquals((await deploy(RECIPE.replace('jobAdmin(democracy).trigger("sync")', "sync()"))).mostAtOnce, 2);
+});
