@@ -35,7 +35,7 @@ export const PLACES = {
   /** They spend most of their time in waits, so they share a lane of their own, in this order. */
   waiting: [
     "tests/package/releases/stored_slow_test.ts",
-    "tests/stores/every_store_slow_test.ts",
+    "tests/witness/every_store_slow_test.ts",
     "tests/cli/job_faults_slow_test.ts",
     "tests/cli/job_limits_slow_test.ts",
     "tests/cli/store_witness_slow_test.ts",
@@ -61,10 +61,10 @@ export const PLACES = {
     "tests/package/npm",
     "tests/package/recipes",
     "tests/package/releases",
-    "tests/stores",
+    "tests/witness",
     "tests/fence",
     "tests/ui/browser",
-    "tests/local",
+    "tests/witness/local",
     "tests/system/signals",
     "tests/package/install_slow_test.ts",
     "tests/nestjs",

@@ -10,7 +10,7 @@ import { RunOnce, Scheduled, WhileLeading } from "../../src/nestjs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { docBlock } from "../doc_pages.ts";
 import { bootstrap, decorate } from "../nestjs/application.ts";
-import { serverTest } from "../stores/support.ts";
+import { serverTest } from "../witness/support.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { leads, listening, openDatabase } from "./support.ts";
 

@@ -1,12 +1,12 @@
 /** A ledger in Postgres, and the processes that write to it. */
 
 import { assert, assertEquals } from "@std/assert";
-import { openPool } from "../stores/postgres_clients.ts";
+import { openPool } from "../witness/postgres_clients.ts";
 import { follow, type Followed, NPM_IMPORTS } from "../support/harness/process.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { sendSignal } from "../support/harness/signals.ts";
 import { until } from "../support/harness/waiting.ts";
-import { serverTest } from "../stores/support.ts";
+import { serverTest } from "../witness/support.ts";
 
 /** How long a step may take on a busy machine, in ms. */
 const LIMIT = 60_000;

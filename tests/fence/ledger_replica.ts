@@ -5,7 +5,7 @@ import { ClosedError, Democracy, type LeadContext } from "../../mod.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { postgres } from "../../src/witness/mod.ts";
-import { openPool, pg } from "../stores/postgres_clients.ts";
+import { openPool, pg } from "../witness/postgres_clients.ts";
 import { sleep } from "../support/harness/waiting.ts";
 
 const { url, works, isFenced = true, quorum } = JSON.parse(Deno.args[0]!);

@@ -1,7 +1,7 @@
 /** Real processes keep a ledger through faults, and nothing in it is doubled or missing. */
 
 import { assert, assertEquals } from "@std/assert";
-import { eventually } from "../stores/support.ts";
+import { eventually } from "../witness/support.ts";
 import { ledgerTest } from "./ledger.ts";
 
 const POINTS = ["before the fence", "before the write", "within the commit", "after the commit"];

@@ -3,7 +3,7 @@
 import { OUTPUT } from "../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { Project } from "../package/recipes/project.ts";
-import { serverTest } from "../stores/support.ts";
+import { serverTest } from "../witness/support.ts";
 import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
 import { mustRun } from "../support/harness/process.ts";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";

@@ -1,7 +1,7 @@
 /** The fence with the current release of each library, in Node. */
 
 import { Project } from "../package/recipes/project.ts";
-import { serverTest } from "../stores/support.ts";
+import { serverTest } from "../witness/support.ts";
 import { startMariadb } from "../support/harness/mysql_servers.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { installLibraries } from "./libraries/project.ts";

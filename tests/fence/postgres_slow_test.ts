@@ -5,7 +5,7 @@ import { StateError } from "../../mod.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { postgres } from "../../src/witness/mod.ts";
-import { NEVER, serverTest } from "../stores/support.ts";
+import { NEVER, serverTest } from "../witness/support.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { leads, listening, openDatabase } from "./support.ts";
 

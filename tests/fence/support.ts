@@ -4,8 +4,8 @@ import { fence } from "../../src/fence/mod.ts";
 import { holderOf, setHolder } from "../../src/host/holder.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { docBlock } from "../doc_pages.ts";
-import { promises as mysql } from "../stores/mysql_clients.ts";
-import { openPool } from "../stores/postgres_clients.ts";
+import { promises as mysql } from "../witness/mysql_clients.ts";
+import { openPool } from "../witness/postgres_clients.ts";
 
 /** The statement with which the manual creates the table in MySQL. */
 export const MYSQL_TABLE = await docBlock("sql", "CREATE TABLE democracy_fence");

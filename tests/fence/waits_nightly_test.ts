@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { fence } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { bundleRelease } from "../package/releases/projects.ts";
-import { eventually, serverTest } from "../stores/support.ts";
+import { eventually, serverTest } from "../witness/support.ts";
 import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { sleep, until } from "../support/harness/waiting.ts";

@@ -5,7 +5,7 @@ import { fence, FencedError } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/holder.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { serverTest } from "../stores/support.ts";
+import { serverTest } from "../witness/support.ts";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
 import { altered, leads, listening, openDatabase, unaware } from "./support.ts";

@@ -1,4 +1,4 @@
-/** The connections to the API server. The rules that all stores share are tested in `tests/stores`. */
+/** The connections to the API server. The rules that all stores share are tested in `tests/witness`. */
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";

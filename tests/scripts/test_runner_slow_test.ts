@@ -99,7 +99,7 @@ const TASK = ["run", "-A", "--quiet", "scripts/test.ts"];
 
 Deno.test(skipIf(LINUX, "task: a run without Postgres reports its skips, and fails in CI"), async () => {
   const run = (CI) =>
-    capture(Deno.execPath(), [...TASK, "tests/stores/production_slow_test.ts"], { env: { CI, PATH: "/nowhere" } });
+    capture(Deno.execPath(), [...TASK, "tests/witness/production_slow_test.ts"], { env: { CI, PATH: "/nowhere" } });
   const [local, ci] = [await run(""), await run("true")];
   assertMatch(local.stdout, /initdb is not installed.*\n\d+ passed, 0 failed, [1-9]\d* skipped\n$/u);
   assertMatch(ci.stdout, /\n\d+ passed, [1-9]\d* failed, 0 skipped\n$/u);

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertGreaterOrEqual, assertLess } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../../src/base/clock.ts";
 import { MemoryWitness } from "../../../src/testing/memory_witness.ts";
-import { MEMBER_MODULES, OUTAGE, SteppedCluster, TIMEOUT } from "../../stores/subjects/stepped_cluster.ts";
+import { MEMBER_MODULES, OUTAGE, SteppedCluster, TIMEOUT } from "../../witness/subjects/stepped_cluster.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
 

@@ -1,4 +1,4 @@
-/** Members with a witness whose main thread is blocked. `tests/stores/subjects` tries each store. */
+/** Members with a witness whose main thread is blocked. `tests/witness/subjects` tries each store. */
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../../mod.ts";

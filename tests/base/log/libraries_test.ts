@@ -4,8 +4,8 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { Writable } from "node:stream";
 import pino from "npm:pino@^10";
 import winston from "npm:winston@^3";
-import { schedule } from "../../src/jobs/mod.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { schedule } from "../../../src/jobs/mod.ts";
+import { FakeDemocracy } from "../../../src/testing/mod.ts";
 
 /** The specifier of @std/log, which only JSR has. */
 const STD_LOG = Deno.env.get("STD_LOG");

@@ -2,13 +2,13 @@
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { readdirSync, statSync } from "node:fs";
-import { Democracy, WitnessError } from "../../mod.ts";
-import { checkWitness } from "../../src/testing/mod.ts";
-import { local, type LocalOptions } from "../../src/witness/local.ts";
-import { Folder } from "../../src/witness/proofs/folder.ts";
+import { Democracy, WitnessError } from "../../../mod.ts";
+import { checkWitness } from "../../../src/testing/mod.ts";
+import { local, type LocalOptions } from "../../../src/witness/local.ts";
+import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { inDirectory } from "./directory.ts";
-import { LACKS } from "../support/harness/system.ts";
-import { skipIf } from "../tools.ts";
+import { LACKS } from "../../support/harness/system.ts";
+import { skipIf } from "../../tools.ts";
 
 const { signal } = new AbortController();
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
-import { capture, mustRun } from "../support/harness/process.ts";
+import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
+import { capture, mustRun } from "../../support/harness/process.ts";
 
 /** A Windows of its own. */
 export interface Wine extends AsyncDisposable {

@@ -24,7 +24,7 @@ async function outputOf(program: string, url: string): Promise<string> {
 }
 
 Deno.test("mongodb: the types of the real clients fit", async () => {
-  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/stores/mongodb_clients.ts"]);
+  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/witness/mongodb_clients.ts"]);
   assert(ok, stderr);
 });
 

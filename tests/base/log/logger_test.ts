@@ -1,10 +1,10 @@
 import { configure, type LoggerConfig, type LogRecord, reset } from "@logtape/logtape";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { Democracy } from "../../mod.ts";
-import { logTo } from "../../src/base/log/journal.ts";
-import { isLogger, type Logger } from "../../src/base/logger.ts";
-import { freeAddresses } from "../support/harness/addresses.ts";
-import { until } from "../support/harness/waiting.ts";
+import { Democracy } from "../../../mod.ts";
+import { logTo } from "../../../src/base/log/journal.ts";
+import { isLogger, type Logger } from "../../../src/base/logger.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { until } from "../../support/harness/waiting.ts";
 import { fileURLToPath } from "node:url";
 
 const LEVELS = ["debug", "info", "warn", "error"] as const;
@@ -142,7 +142,7 @@ Deno.test("a custom logger gets the whole message, then the error, then the fiel
 
 Deno.test("the console does not treat a message as a format string", async () => {
   const script = `
-    import { logTo } from ${JSON.stringify(new URL("../../src/base/log/journal.ts", import.meta.url).href)};
+    import { logTo } from ${JSON.stringify(new URL("../../../src/base/log/journal.ts", import.meta.url).href)};
     const log = logTo(console);
     for (const level of ["warn", "error"]) {
       log(level, "socket-failed", "[fe80::1%d0]:1 is 100 %, %c%s", { err: new Error("why") });
@@ -157,7 +157,7 @@ Deno.test("the console does not treat a message as a format string", async () =>
 
 /** Runs a program in a separate process. */
 async function runDeno(script: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  const map = fileURLToPath(new URL("../npm_only.import_map.json", import.meta.url));
+  const map = fileURLToPath(new URL("../../npm_only.import_map.json", import.meta.url));
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   await Deno.writeTextFile(file, script);
   try {
@@ -235,7 +235,7 @@ for (const version of ["1", "2.3"]) {
   Deno.test(`another configured copy of LogTape, ${version}, gets the records instead of the console`, async () => {
     const { stdout, stderr } = await runDeno(`
       import { configure } from "npm:@logtape/logtape@~${version}";
-      import { logTo } from ${JSON.stringify(new URL("../../src/base/log/journal.ts", import.meta.url).href)};
+      import { logTo } from ${JSON.stringify(new URL("../../../src/base/log/journal.ts", import.meta.url).href)};
       const got: unknown[] = [];
       await configure({
         sinks: { memory: ({ message }) => got.push(message.join("")) },

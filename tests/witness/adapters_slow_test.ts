@@ -45,7 +45,7 @@ Deno.test("stores: both warn of PM2's kill_timeout, if they may read it", async 
     [{ pm_id: "0", kill_timeout: "6000" }, ["--allow-env=pm_id"], /^$/u],
   ];
   for (const [env, flags, expected] of cases) {
-    const args = ["run", "--quiet", "--no-prompt", ...flags, "tests/stores/print_warnings.ts"];
+    const args = ["run", "--quiet", "--no-prompt", ...flags, "tests/witness/print_warnings.ts"];
     const { ok, stdout, stderr } = await capture(Deno.execPath(), args, { env });
     assert(ok, stderr);
     assertMatch(stdout, expected);

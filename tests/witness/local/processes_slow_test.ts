@@ -1,8 +1,8 @@
 /** `local()` among real processes. `runtimes_slow_test.ts` runs each scene in the remaining runtimes. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { Folder } from "../../src/witness/proofs/folder.ts";
-import { local } from "../../src/witness/local.ts";
+import { Folder } from "../../../src/witness/proofs/folder.ts";
+import { local } from "../../../src/witness/local.ts";
 import { BRISK, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, Stage } from "./stage.ts";

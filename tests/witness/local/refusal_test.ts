@@ -1,8 +1,8 @@
 /** What a proof needs outside Linux. */
 
 import { assert, assertEquals } from "@std/assert";
-import { lock, probeLock } from "../../src/witness/proofs/locks.ts";
-import { isRefusalProof } from "../../src/witness/proofs/refusal.ts";
+import { lock, probeLock } from "../../../src/witness/proofs/locks.ts";
+import { isRefusalProof } from "../../../src/witness/proofs/refusal.ts";
 import { inDirectory } from "./directory.ts";
 
 Deno.test(

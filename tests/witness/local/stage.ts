@@ -6,10 +6,10 @@
 
 import { assert } from "@std/assert";
 import { cpSync, existsSync } from "node:fs";
-import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../support/harness/process.ts";
-import { until } from "../support/harness/waiting.ts";
-import { installBundle } from "../support/harness/bundled.ts";
-import type { Ends } from "../../src/core/input.ts";
+import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../../support/harness/process.ts";
+import { until } from "../../support/harness/waiting.ts";
+import { installBundle } from "../../support/harness/bundled.ts";
+import type { Ends } from "../../../src/core/input.ts";
 
 /** A runtime's name, and the command that runs a file in it. */
 export interface Runner {
@@ -69,7 +69,7 @@ const POLL = 25;
 /** Bundles the library into a temporary folder beside the programs and `packages`. It is removed at exit. */
 export async function install(...packages: readonly string[]): Promise<string> {
   const folder = await installBundle("witness", packages);
-  cpSync(`${ROOT}/tests/local/programs`, folder, { recursive: true });
+  cpSync(`${ROOT}/tests/witness/local/programs`, folder, { recursive: true });
   return folder;
 }
 

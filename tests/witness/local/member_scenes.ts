@@ -5,9 +5,9 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../support/harness/process.ts";
-import { sleep } from "../support/harness/waiting.ts";
-import { local } from "../../src/witness/local.ts";
+import { capture } from "../../support/harness/process.ts";
+import { sleep } from "../../support/harness/waiting.ts";
+import { local } from "../../../src/witness/local.ts";
 import { type Logged, type Runner, Stage } from "./stage.ts";
 
 /** No test lasts for an outage, so only a proof can replace most voters. */

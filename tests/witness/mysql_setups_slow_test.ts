@@ -98,7 +98,7 @@ await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", as
 });
 
 Deno.test("mysql: the types of the real clients fit", async () => {
-  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/stores/mysql_clients.ts"]);
+  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/witness/mysql_clients.ts"]);
   assert(ok, stderr);
 });
 

@@ -2,7 +2,7 @@ import { assert } from "@std/assert";
 import { capture } from "../support/harness/process.ts";
 
 Deno.test("stores: the types of the real clients fit", async () => {
-  const files = ["postgres", "redis"].map((store) => `tests/stores/${store}_clients.ts`);
+  const files = ["postgres", "redis"].map((store) => `tests/witness/${store}_clients.ts`);
   const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", ...files]);
   assert(ok, stderr);
 });

@@ -1,9 +1,9 @@
 /** The scenes of `processes_slow_test.ts` in Deno and Bun, and those that take half a minute. */
 
 import { assertEquals, assertLess } from "@std/assert";
-import { OUTPUT } from "../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
-import { capture } from "../support/harness/process.ts";
+import { OUTPUT } from "../../../scripts/build_npm.ts";
+import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
+import { capture } from "../../support/harness/process.ts";
 import { BRISK, killLeader, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, type Runner } from "./stage.ts";

@@ -13,7 +13,7 @@ import { attach, eventually, NEVER, serverTest } from "./support.ts";
 const MISMATCH = refusal(412, "PreconditionFailed");
 
 Deno.test("s3: the types of the real client fit", async () => {
-  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/stores/subjects/s3.ts"]);
+  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/witness/subjects/s3.ts"]);
   assert(ok, stderr);
 });
 

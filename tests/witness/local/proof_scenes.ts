@@ -5,10 +5,10 @@
  */
 
 import { assertEquals } from "@std/assert";
-import { capture } from "../support/harness/process.ts";
-import { Folder } from "../../src/witness/proofs/folder.ts";
-import { socketName } from "../../src/witness/proofs/entries.ts";
-import { probe } from "../../src/witness/proofs/sockets.ts";
+import { capture } from "../../support/harness/process.ts";
+import { Folder } from "../../../src/witness/proofs/folder.ts";
+import { socketName } from "../../../src/witness/proofs/entries.ts";
+import { probe } from "../../../src/witness/proofs/sockets.ts";
 import { type Logged, type Runner, Stage } from "./stage.ts";
 
 const [FIRST, SECOND, THIRD] = ["a", "b", "c"].map((digit) => digit.repeat(16)) as [string, string, string];

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { recordedError } from "../../src/jobs/records/record.ts";
-import { memoryNetwork } from "../../src/testing/mod.ts";
+import { jobAdmin, runOnce, schedule } from "../../../src/jobs/mod.ts";
+import { recordedError } from "../../../src/jobs/records/record.ts";
+import { memoryNetwork } from "../../../src/testing/mod.ts";
 
 /** Members that share a log, which leaves out `debug`. */
 function stage() {
@@ -196,7 +196,7 @@ Deno.test("a recorded error keeps its causes", () => {
 });
 
 Deno.test("the manual lists every event", async () => {
-  const read = (path) => Deno.readTextFile(new URL(`../../${path}`, import.meta.url));
+  const read = (path) => Deno.readTextFile(new URL(`../../../${path}`, import.meta.url));
   const [source, page] = await Promise.all([read("src/base/log/events.ts"), read("docs/logging.md")]);
   const names = [...source.matchAll(/^ {2}\| "(.+)"/gmu)].map(([, name]) => name);
   assert(names.length > 30);

@@ -2,16 +2,16 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync, readdirSync } from "node:fs";
-import { currentNpm } from "../../scripts/build_npm.ts";
-import { installWith } from "../support/harness/packages.ts";
-import { Folder } from "../../src/witness/proofs/folder.ts";
-import { docBlock } from "../doc_pages.ts";
+import { currentNpm } from "../../../scripts/build_npm.ts";
+import { installWith } from "../../support/harness/packages.ts";
+import { Folder } from "../../../src/witness/proofs/folder.ts";
+import { docBlock } from "../../doc_pages.ts";
 import { BRISK } from "./member_scenes.ts";
 import { end, Prover } from "./prover.ts";
 import { install, NODE, Stage } from "./stage.ts";
-import { mustRun } from "../support/harness/process.ts";
-import { missingServer, startPostgres } from "../support/harness/servers.ts";
-import { skipIf } from "../tools.ts";
+import { mustRun } from "../../support/harness/process.ts";
+import { missingServer, startPostgres } from "../../support/harness/servers.ts";
+import { skipIf } from "../../tools.ts";
 import { missingWine, startWine, type Wine } from "./wine.ts";
 
 /** Only Linux appends atomically, so the programs log to their standard output. */
