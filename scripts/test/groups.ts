@@ -64,7 +64,6 @@ export const PLACES = {
     "tests/witness",
     "tests/fence",
     "tests/ui/browser",
-    "tests/witness/local",
     "tests/system/signals",
     "tests/package/install_slow_test.ts",
     "tests/nestjs",

@@ -65,6 +65,12 @@ Deno.test("every test file is run, and every place in the runner's lists has one
   }
 });
 
+Deno.test("each folder of the tests mirrors one of the source, or is a named group", () => {
+  const folders = new Set(filesIn("tests").flatMap((path) => /^tests\/(\w+)\//u.exec(path)?.[1] ?? []));
+  const groups = [...folders].filter((name) => !existsSync(`${ROOT}/src/${name}`));
+  assertEquals(groups, ["package", "protocol", "scripts", "support", "system"]);
+});
+
 Deno.test("programs start quietly, so Deno's download messages stay out of compared output", () => {
   assertEquals(matches(/(?<![\w.])"run",\s[^\]]*/gu).filter(({ text }) => !text.includes('"--quiet"')), []);
 });

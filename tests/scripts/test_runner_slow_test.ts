@@ -120,7 +120,7 @@ Deno.test(skipIf(LINUX, "task: an interrupted run names its file"), async () => 
 Deno.test("task: each file is in one group, and paths and flags narrow it", () => {
   const grouped = [[], ["--slow"], ["--nightly"]].flatMap((args) => select(args).files);
   assertEquals(grouped.sort(), testFiles().filter((file) => groupOf(file) !== "check"));
-  const { files, flags } = select(["--filter", "tests", "./tests/simulation/", "--", "update"]);
+  const { files, flags } = select(["--filter", "tests", "./tests/protocol/simulation/", "--", "update"]);
   assertEquals(flags, ["--filter", "tests", "--", "update"]);
   assert(files.every((file) => file.startsWith("tests/protocol/simulation/")));
   assertEquals(new Set(files.map(groupOf)), new Set(["check", "quick", "slow"]));

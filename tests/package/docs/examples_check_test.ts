@@ -83,7 +83,11 @@ Deno.test("no example escapes the tests", async () => {
   const ignored = modules.flatMap((path) =>
     [...Deno.readTextFileSync(`${ROOT}/${path}`).matchAll(/```\w+ ignore/gu)].map(() => path)
   );
-  assertEquals(ignored, ["mod.ts"], "a docstring may ignore only the example that end_to_end/readme_slow_test.ts runs");
+  assertEquals(
+    ignored,
+    ["mod.ts"],
+    "a docstring may ignore only the example that system/end_to_end/readme_slow_test.ts runs",
+  );
 });
 
 /** Each task's own parser, which throws for arguments that the task would refuse. */
