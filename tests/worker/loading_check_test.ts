@@ -38,9 +38,12 @@ Deno.test("the application's thread loads no loop, and only single helpers of th
 
 Deno.test("the worker loads no package, and nothing of the application's thread", async () => {
   const loaded = await loadedBy("src/worker/main.ts");
-  assertEquals(loaded.filter((name) => !/^(base|core|ipc|transport|wire|worker)\//.test(name)), [
-    "node:buffer",
-    "node:path",
-    "node:process",
-  ]);
+  assertEquals(
+    loaded.filter((name) => !/^(base|contracts|core|ipc|relay\/worker|transport|wire|worker)\//.test(name)),
+    [
+      "node:buffer",
+      "node:path",
+      "node:process",
+    ],
+  );
 });
