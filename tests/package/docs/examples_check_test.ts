@@ -54,6 +54,13 @@ Deno.test("what a page quotes from examples/ is in that file", async () => {
   }
 });
 
+Deno.test("the pages that promise a complete service print all of it", async () => {
+  const texts = (await docBlocks()).map(({ text }) => text);
+  for (const file of ["postgres/billing.mjs", "deno/service.ts", "deno/options.ts", "deno/listener.ts"]) {
+    assert(texts.includes(`// examples/${file}\n${readExample(file)}`), `a page should print examples/${file} whole`);
+  }
+});
+
 Deno.test("every example is a doc test or is read by a test, and every test finds its example", async () => {
   const [blocks, requested] = [await docBlocks(), requestedBlocks()];
   const untested = new Set(
