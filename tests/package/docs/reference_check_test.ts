@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { existsSync } from "node:fs";
+import { Democracy } from "../../../mod.ts";
 import { ROOT } from "../../support/harness/process.ts";
 import { EVENT_NAMES } from "../../../src/base/message_name.ts";
 import { Counters, SUSPICIOUS } from "../../../src/ipc/counters.ts";
@@ -42,6 +43,16 @@ Deno.test("every option of jobs is documented, and no other", async () => {
     ...optionsOf((options) => schedule(fake, "job", "@daily", () => {}, options)),
   ]);
   assertEquals(rowsOf("docs/jobs.md", "Options"), [...known].sort());
+});
+
+Deno.test("every method and property of Democracy is documented, and no other", async () => {
+  await using fake = new FakeDemocracy();
+  const notPublic = ["constructor", "advise", "hears"];
+  const inherited = [Democracy.prototype, Object.getPrototypeOf(Democracy.prototype)].flatMap(Reflect.ownKeys);
+  const names = [...Object.keys(fake), ...inherited].map((key) => typeof key === "symbol" ? key.description! : key);
+  const table = PAGES.get("docs/leading.md")!.split("# Methods and properties\n")[1]!.split("\n#")[0]!;
+  const listed = table.match(/^\|[^|]+/gmu)!.join().match(/(?<=[ ]`\[?)[\w.]+/gu)!;
+  assertEquals(listed.sort(), [...new Set(names)].filter((name) => !notPublic.includes(name)).sort());
 });
 
 Deno.test("every event is documented, and no other", () => {
