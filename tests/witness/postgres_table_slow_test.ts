@@ -17,6 +17,7 @@ const OLD = "public.democracy_witness";
 const CREATE_OLD = `CREATE TABLE ${OLD} ${COLUMNS}`;
 const CHOSEN = { schema: "billing", table: "leaders" };
 const MOVE = await docBlock("sql", "BEGIN;\nCREATE SCHEMA");
+const PLAIN_MOVE = await docBlock("sql", "-- As an administrator");
 const VIEW = await docBlock("sql", "CREATE VIEW public.democracy_witness");
 const MERGE = await docBlock("sql", "INSERT INTO _democracy.democracy_witness");
 
@@ -185,7 +186,7 @@ const CASES: Record<string, (url: string) => Promise<void>> = {
     const witness = witnessOf(pool, { schema: "public" });
     assert(await witness.swap("k", undefined, "0", NEVER));
     const changes = [MOVE, `DROP VIEW ${OLD}`, VIEW, `DROP VIEW ${OLD}; ALTER TABLE ${OWN} SET SCHEMA public`];
-    for (const [index, change] of [...changes, `ALTER TABLE ${OLD} SET SCHEMA _democracy`].entries()) {
+    for (const [index, change] of [...changes, PLAIN_MOVE].entries()) {
       await administer(url, change);
       assert(await witness.swap("k", `${index}`, `${index + 1}`, NEVER), change);
       assertEquals(await witnessOf(pool).read("k", NEVER), `${index + 1}`);

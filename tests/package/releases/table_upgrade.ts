@@ -1,6 +1,6 @@
 /**
- * Runs the statements of docs/postgres.md and docs/internals/older-releases.md under the package of 0becef5, which knows
- * only the table in `public`.
+ * Runs the statements of docs/internals/older-releases.md under the package of 0becef5, which knows only the table in
+ * `public`.
  *
  * @module
  */
