@@ -22,6 +22,7 @@ export const ATTACHMENTS: readonly string[] = [
   "docs/web-page.png",
   "scripts/image/Dockerfile",
   "scripts/image/Dockerfile.dockerignore",
+  "scripts/operations/democracy.rules.yaml",
   "scripts/operations/grafana.json",
 ];
 

@@ -1,4 +1,4 @@
-# Scenarios for `promtool test rules`: input series, and the alerts of docs/metrics.md that they must fire.
+# Scenarios for `promtool test rules`: input series, and the alerts of democracy.rules.yaml that they must fire.
 rule_files: [democracy.rules.yaml]
 evaluation_interval: 15s
 tests:

@@ -9,6 +9,7 @@ import { respell, respellings, scrapes } from "./scrapes.ts";
 
 const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "prometheus" };
 
+const RULES = `${ROOT}/scripts/operations/democracy.rules.yaml`;
 const STORIES = `${ROOT}/tests/metrics/alert_stories.yaml`;
 
 /** Runs `test` in a directory with the documented files, under their documented names, and the alert test cases. */
@@ -16,7 +17,7 @@ async function withFiles(test: (folder: string) => Promise<void>): Promise<void>
   const folder = await Deno.makeTempDir({ prefix: "democracy_promtool_" });
   try {
     await Deno.writeTextFile(`${folder}/prometheus.yaml`, await docBlock("yaml", "rule_files:"));
-    await Deno.writeTextFile(`${folder}/democracy.rules.yaml`, await docBlock("yaml", "groups:"));
+    await Deno.copyFile(RULES, `${folder}/democracy.rules.yaml`);
     await Deno.copyFile(STORIES, `${folder}/alert_stories.yaml`);
     await test(folder);
   } finally {
@@ -123,13 +124,15 @@ interface Stories {
   }[];
 }
 
-Deno.test("the documented alerts query exported metrics, and each has a scenario", async () => {
-  const { groups: [group] } = parse(await docBlock("yaml", "groups:")) as Rules;
+Deno.test("the documented alerts query exported metrics, and each has a scenario and a remedy", async () => {
+  const { groups: [group] } = parse(await Deno.readTextFile(RULES)) as Rules;
   assert(group !== undefined);
   const { tests } = parse(await Deno.readTextFile(STORIES)) as Stories;
   const told = tests.flatMap(({ alert_rule_test }) => alert_rule_test);
   const rendered = Object.values(await scrapes()).join("");
+  const page = await Deno.readTextFile(`${ROOT}/docs/metrics.md`);
   for (const { alert, expr } of group.rules) {
+    assert(page.includes(`\`${alert.replace("Democracy", "")}\``), `docs/metrics.md should list ${alert}`);
     for (const [name] of expr.matchAll(/\bdemocracy_\w+/gu)) {
       assert(rendered.includes(`\n${name}{`) || rendered.includes(`${name}="`), name);
     }

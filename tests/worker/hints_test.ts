@@ -4,7 +4,7 @@ import type { AliveRumor, Message, Status } from "../../src/core/message/message
 import { DROP_TEXTS } from "../../src/worker/diagnostics/drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
 import { type DropReason, SUSPICIOUS } from "../../src/ipc/counters.ts";
-import { docBlock } from "../doc_pages.ts";
+import { ROOT } from "../support/harness/process.ts";
 
 const HINTED = (Object.keys(DROP_TEXTS) as DropReason[]).filter(hasHint);
 const SELF = { id: "m0", source: "10.0.0.7:1" };
@@ -52,7 +52,7 @@ Deno.test("every other hint names where the datagram came from", () => {
 });
 
 Deno.test("the documented alert covers every reason that is an attack or a mistake, and each with a hint", async () => {
-  const rules = await docBlock("yaml", "groups:\n");
+  const rules = await Deno.readTextFile(`${ROOT}/scripts/operations/democracy.rules.yaml`);
   const [, reasons = ""] = /alert: DemocracyForgedDatagrams[^]*?democracy_reason=~"([^"]+)"/u.exec(rules) ?? [];
   assertEquals(new Set(reasons.split("|")), new Set(SUSPICIOUS));
   for (const reason of HINTED) assert(SUSPICIOUS.includes(reason), `the alert should cover ${reason}`);

@@ -1,0 +1,104 @@
+# Alerts for Prometheus. docs/metrics.md lists each with its remedy.
+groups:
+  - name: democracy
+    rules:
+      - alert: DemocracyNoLeader
+        expr: sum by (democracy_cluster) (democracy_leading) == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: nobody leads"
+      - alert: DemocracySeveralLeaders
+        # Scrapes are not simultaneous: a hand-over may show two for a moment, never for a minute.
+        expr: sum by (democracy_cluster) (democracy_leading) > 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: {{ $value }} members lead"
+      - alert: DemocracyClusterDown
+        expr: |
+          count by (democracy_cluster) (count_over_time(democracy_leading[1d]))
+            unless on (democracy_cluster) democracy_leading
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: no member reports"
+      - alert: DemocracyMemberDown
+        expr: up == 0 and on (job, instance) count_over_time(democracy_leading[1d])
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+      - alert: DemocracyWitnessAway
+        # With the long outage, a cluster still has a leader when this fires. With the short one it has none.
+        expr: sum by (democracy_cluster) (democracy_witness_away) > 0
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: the witness fails for {{ $value }} of the members"
+      - alert: DemocracyJobOverdue
+        expr: max by (democracy_cluster, democracy_job) (democracy_job_overdue_seconds or democracy_job_overdue) > 60
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} is overdue"
+      - alert: DemocracyJobFailing
+        # A daily job takes three days to get here. Lower the number for jobs that are rare.
+        expr: max by (democracy_cluster, democracy_job) (democracy_job_failures) >= 3
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has failed {{ $value }} times in a row"
+      - alert: DemocracyFiringGivenUp
+        # This lasts for a week, or until "retry" or "dismiss". Unless catchUp is "all", later firings can end it too.
+        expr: max by (democracy_cluster, democracy_job) (democracy_job_undone) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has given up {{ $value }} of its firings"
+      - alert: DemocracyFlapping
+        expr: sum by (democracy_cluster) (increase(democracy_leader_changes_total{democracy_reason="elected"}[15m])) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: the lead changed more than three times in 15 minutes"
+      - alert: DemocracyMembersDisagree
+        # A member that no longer reports counts 0 members.
+        expr: |
+          max by (democracy_cluster) (sum without (democracy_state) (democracy_members) > 0)
+            != min by (democracy_cluster) (sum without (democracy_state) (democracy_members) > 0)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: members do not see the same peers"
+      - alert: DemocracyMainThreadStalls
+        # A quantile would not show it: while a thread hangs, its timers do not fire either.
+        # The thread is sampled once a second, so a hang of under 1.5 s can be missed.
+        expr: |
+          increase(democracy_tick_lateness_seconds_count{democracy_thread="main"}[15m])
+            - ignoring (le) increase(democracy_tick_lateness_seconds_bucket{democracy_thread="main", le="0.5"}[15m]) > 3
+          or
+          increase(democracy_tick_lateness_count{democracy_thread="main"}[15m])
+            - ignoring (le) increase(democracy_tick_lateness_bucket{democracy_thread="main", le="0.5"}[15m]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the application's thread hung for half a second more than three times"
+      - alert: DemocracyElectionThreadLate
+        expr: |
+          increase(democracy_tick_lateness_seconds_count{democracy_thread="worker"}[15m])
+            - ignoring (le) increase(democracy_tick_lateness_seconds_bucket{democracy_thread="worker", le="0.25"}[15m]) > 3
+          or
+          increase(democracy_tick_lateness_count{democracy_thread="worker"}[15m])
+            - ignoring (le) increase(democracy_tick_lateness_bucket{democracy_thread="worker", le="0.25"}[15m]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the election's thread is starved of CPU and may lose its lease"
+      - alert: DemocracyForgedDatagrams
+        expr: |
+          sum by (democracy_cluster) (
+            rate(democracy_datagrams_dropped_total{
+              democracy_reason=~"impostor|duplicate-id|too-many-members|flooded|elsewhere|foreign|absurd-term|too-short|bad-magic|other-cluster|bad-checksum|unsealed|sealed|bad-seal|replayed|reflected|refused|malformed|inconsistent-fragment|malformed-message|reserved-name|bad-value"
+            }[5m])
+          ) > 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: datagrams with a wrong secret, or forged ones"
