@@ -32,6 +32,7 @@ async function writeInvoice(run) {
       await tx.query("INSERT INTO invoices VALUES ($1)", [run.at]);
       await save("done");
     }
+    run.signal.throwIfAborted(); // after a cancel or the time limit
     await tx.query("COMMIT");
     tx.release();
   } catch (error) {

@@ -34,7 +34,7 @@ export function waitText(
     ? `for ${secondsOf(left)} more, until ${new Date(waitsUntil!).toISOString()}`
     : "any moment now";
   const waits = left > 0 ? `waits ${until}` : `goes on ${until}`;
-  const outage = `This member ${waits} (one "outage", which restarts only prolong)`;
+  const outage = `This member ${waits} (one "outage", which each restart can prolong)`;
   const cause = error === null ? "" : ` The witness fails: ${error}`;
   switch (wait.reason) {
     case "unread":

@@ -4,7 +4,7 @@ import { local, postgres } from "@polis/democracy/witness";
 
 const { DATABASE_URL: url, DEMOCRACY_SECRET: secret, DEMOCRACY_SOURCE: source } = process.env;
 
-// local() elects within one machine or container. Remove it before you deploy to several.
+// local() elects within one machine or container. Remove this fallback before you deploy to several.
 export const options = url
   ? { cluster: "sveltekit", witness: postgres(url, { driver }), secret, source }
   : local("sveltekit");
