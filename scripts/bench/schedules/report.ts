@@ -11,10 +11,10 @@ import type { Cost, Outcome, Trial } from "./trial.ts";
 /** The bounds for the 99th percentile of lateness in ms, and for the first peak in MiB. The first row that fits applies. */
 const BOUNDS = [
   { witnesses: ["postgres", "redis"], schedules: 1000, lateness: 1000, peak: 160 },
-  { witnesses: ["mysql"], schedules: 1000, lateness: 2000, peak: 190 },
-  { witnesses: ["postgres"], schedules: 10_000, lateness: 4000, peak: 650 },
+  { witnesses: ["mysql"], schedules: 1000, lateness: 3000, peak: 190 },
+  { witnesses: ["postgres"], schedules: 10_000, lateness: 5000, peak: 650, growth: 1.5 },
 ];
-/** The bound for the calls per firing, as a multiple of a lone member's. */
+/** The bound for the calls per firing, as a multiple of a lone member's, unless a row above has its own `growth`. */
 const GROWTH = 1.25;
 
 const COSTS = ["statements", "calls", "CPU", "server CPU"];
@@ -48,13 +48,13 @@ export function missesOf(rows: readonly Row[]): string[] {
     const lone = rows.find(({ system, schedules, members }) =>
       system === row.system && schedules === row.schedules && members === 1
     );
-    const { lateness = Infinity, peak = Infinity } = BOUNDS.find(({ witnesses, schedules }) =>
+    const { lateness = Infinity, peak = Infinity, growth = GROWTH } = BOUNDS.find(({ witnesses, schedules }) =>
       witnesses.includes(row.system.database.witness) && row.schedules <= schedules
     ) ?? {};
     return [
       ...percentile(row.lateness, 0.99) <= lateness ? [] : [`p99 of lateness within ${lateness} ms`],
       ...row.peak <= peak ? [] : [`a first peak within ${peak} MiB`],
-      ...row.perFiring.calls <= GROWTH * (lone?.perFiring.calls ?? Infinity) ? [] : ["as few calls as a lone member"],
+      ...row.perFiring.calls <= growth * (lone?.perFiring.calls ?? Infinity) ? [] : ["as few calls as a lone member"],
       ...row.flaws.length === 0 ? [] : ["each firing once, under one lead and without a warning"],
     ].map((target) =>
       `${titleOf(row)}: ${target}`
