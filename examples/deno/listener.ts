@@ -2,8 +2,8 @@ import type { BroadcastPost } from "@polis/democracy";
 
 const channel = new BroadcastChannel("democracy");
 channel.onmessage = ({ data }: MessageEvent<BroadcastPost>) => {
-  if (data.election) return; // a named election, or a job's
-  if (data.type === "state" || data.type === "leader") {
+  // Named elections and jobs have leaders too, and their posts name the `election`.
+  if (data.type === "state" || (data.type === "leader" && data.election === null)) {
     console.log(`The worker hears that ${data.leader?.id ?? "nobody"} leads`);
   }
 };
