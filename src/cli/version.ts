@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.7.0";
+export const VERSION = "0.8.0";
