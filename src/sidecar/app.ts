@@ -13,9 +13,11 @@ import type { Election } from "../api/election.ts";
 import { DemocracyError, HandOverError } from "../base/errors.ts";
 import { PROMETHEUS_CONTENT_TYPE } from "../metrics/prometheus.ts";
 import { isKnownHost, readHostNames } from "./host_check.ts";
+import { WATCHER_HEADER } from "./http_address.ts";
 import { leaderElectorResponse } from "./leader_elector.ts";
 import { routedPath, UNKNOWN_ELECTION_PATH } from "./routed_path.ts";
-import type { Sidecar, SidecarElection } from "./sidecar.ts";
+import type { ServedLead } from "./served_election.ts";
+import type { Sidecar } from "./sidecar.ts";
 
 /** Options for {@linkcode createApp}. */
 export interface AppOptions {
@@ -38,7 +40,7 @@ export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarAp
   const app: SidecarApp = new Hono({ getPath: ({ url }) => routedPath(new URL(url).pathname) });
   const hosts = readHostNames(options.hosts ?? []);
   app.use(async (context, next) => isKnownHost(context.req.header("host"), hosts) ? await next() : notFrom());
-  app.all("/leader", () => leader(sidecar));
+  app.all("/leader", () => leaderOf(sidecar.lead()));
   app.get("/elections", () => json(sidecar.elections()));
   app.all("/elections/:name/leader", ({ req }) => leaderOf(sidecar.election(req.param("name"))));
   app.all("/elections/:name/resign", ({ req }) => resignFrom(sidecar, req, options.resignToken));
@@ -46,7 +48,7 @@ export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarAp
   app.all("/healthz", () => check(sidecar.alive, "the election loop is stalled"));
   app.all("/readyz", () => check(sidecar.ready && sidecar.alive, sidecar.unready));
   app.get("/members", () => json(sidecar.state().members));
-  app.get("/state", () => json(sidecar.state()));
+  app.get("/state", ({ req }) => json(req.header(WATCHER_HEADER) ? sidecar.state() : sidecar.heldState()));
   app.get("/metrics", () => text(sidecar.metrics(), PROMETHEUS_CONTENT_TYPE));
   app.get("/events", ({ req, env }) => eventStream(sidecar.events(req.header("last-event-id"), env.client)));
   app.get("/sse", ({ env }) => eventStream(sidecar.naisEvents(env.client)));
@@ -58,11 +60,7 @@ export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarAp
   return app;
 }
 
-function leader({ democracy }: Sidecar): Response {
-  return leaderOf({ leading: democracy.isLeader(), token: democracy.token, leader: democracy.leader() });
-}
-
-function leaderOf({ leading, token, leader }: Omit<SidecarElection, "name">): Response {
+function leaderOf({ leading, token, leader }: ServedLead): Response {
   return json({ leading, token, leader }, leading ? 200 : 503);
 }
 

@@ -37,3 +37,6 @@ export function parseHttpAddress(text: string): HttpAddress {
 export function formatHttpAddress({ host, port }: HttpAddress): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
+
+/** Marks a request for `/state` from a client that does no work, so that no hand-over waits for it. */
+export const WATCHER_HEADER = "democracy-watcher";

@@ -5,13 +5,13 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import type { Election } from "../api/election.ts";
 import type { LeaderInfo } from "../core/effect.ts";
 import type { Stats } from "../ipc/counters.ts";
 import { type LifecycleEvents, onEach } from "../host/events/events.ts";
 import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
 import type { NodeInfo } from "../host/roster.ts";
 import { markWorkElsewhere } from "../host/work/works_elsewhere.ts";
-import type { NamedElection } from "../api/named_election.ts";
 import { jobsOf } from "../jobs/status.ts";
 import { PrometheusText } from "../metrics/prometheus.ts";
 import { type SidecarJob, sidecarJobOf } from "./jobs.ts";
@@ -20,6 +20,7 @@ import { Journal } from "./journal.ts";
 import { naisBody } from "./leader_elector.ts";
 import { EVENT_LIMITS } from "./limits.ts";
 import { Pulse } from "./pulse.ts";
+import { type ClientWaits, ServedElection, type ServedLead } from "./served_election.ts";
 import { type Feed, formatEvent, Streams } from "./streams.ts";
 
 /** Options for a {@linkcode Sidecar}. */
@@ -31,17 +32,13 @@ export interface SidecarOptions {
   readonly timeout: number;
   /** The named elections to enter. Defaults to none. */
   readonly elections?: readonly string[];
+  /** Absent if the clients only watch, as under `exec`. */
+  readonly waits?: ClientWaits;
 }
 
 /** One named election, as `GET /elections` lists it. */
-export interface SidecarElection {
+export interface SidecarElection extends ServedLead {
   readonly name: string;
-  /** Whether the member leads this election at this instant. */
-  readonly leading: boolean;
-  /** The member's fencing token while it leads this election. */
-  readonly token: number | null;
-  /** The leader as seen by the member. */
-  readonly leader: LeaderInfo | null;
 }
 
 /** A voter in `GET /state`, with ISO 8601 times. */
@@ -106,16 +103,17 @@ export class Sidecar {
   readonly #journal = new Journal(EVENT_LIMITS.entries);
   readonly #streams = new Streams(EVENT_LIMITS);
   readonly #stopListening: (() => void)[];
-  /** The elections that the member has entered. */
-  readonly #elections = new Map<string, NamedElection>();
+  readonly #default: ServedElection;
+  /** The named elections that the member has entered. */
+  readonly #elections = new Map<string, ServedElection>();
   #joined = false;
   #ending = false;
-  /** The time of the last leader change, and the number of changes. */
+  /** The time of the last leader change, and the number of changes that the clients were told of. */
   #since: Date | undefined;
   #changes = 0;
 
   /** Starts watching the member. */
-  constructor({ democracy, cluster, timeout, elections = [] }: SidecarOptions) {
+  constructor({ democracy, cluster, timeout, elections = [], waits }: SidecarOptions) {
     markWorkElsewhere(democracy);
     this.democracy = democracy;
     this.cluster = cluster;
@@ -125,13 +123,19 @@ export class Sidecar {
       added: (member) => this.#note("added", { member }),
       updated: (member) => this.#note("updated", { member }),
       removed: (member) => this.#note("removed", { member }),
-      leader: (leader) => this.#change(leader),
-      elected: (detail) => this.#note("elected", detail),
-      resigned: (detail) => this.#note("resigned", detail),
+      leader: () => this.#since = new Date(),
+      elected: undefined,
+      resigned: undefined,
       // The member's failure is not sent as an event, because `/healthz` reports it.
       error: undefined,
     });
-    this.#stopListening = [stopListening, ...elections.map((name) => this.#stand(name))];
+    this.#default = new ServedElection(democracy, (type, detail) => {
+      if (type === "leader") this.#changes++;
+      this.#note(type, detail);
+    }, waits);
+    // No answer gives a time in a named election, so only `settle` makes one wait.
+    const named = elections.map((name) => this.#stand(name, waits?.settle ? waits : undefined));
+    this.#stopListening = [stopListening, this.#default.stop, ...named];
     democracy.ready.then(() => this.#joined = true, () => {});
   }
 
@@ -168,9 +172,14 @@ export class Sidecar {
     return this.#pulse.alive();
   }
 
+  /** Describes the default election. */
+  lead(): ServedLead {
+    return this.#default.lead();
+  }
+
   /** Returns the leader's id, or an empty string. */
   leaderName(): string {
-    return this.democracy.leader()?.id ?? "";
+    return this.lead().leader?.id ?? "";
   }
 
   /** Returns the known named elections, sorted by name. */
@@ -186,34 +195,30 @@ export class Sidecar {
   }
 
   /** Returns the election if the member has entered it. */
-  standing(name: string): NamedElection | undefined {
-    return this.#elections.get(name);
+  standing(name: string): Election | undefined {
+    return this.#elections.get(name)?.election;
   }
 
   #describe(name: string, leader: LeaderInfo | null): SidecarElection {
-    const own = this.#elections.get(name);
-    return { name, leading: own?.isLeader() ?? false, token: own?.token ?? null, leader };
+    return { name, ...this.#elections.get(name)?.lead() ?? { leading: false, token: null, leader } };
   }
 
   /** Enters a named election and records its events. Returns a function that stops recording. */
-  #stand(name: string): () => void {
-    const election = this.democracy.election(name);
-    this.#elections.set(name, election);
-    return onEach(election, {
-      leader: (leader) => this.#note("leader", { election: name, leader }),
-      elected: (detail) => this.#note("elected", { election: name, ...detail }),
-      resigned: (detail) => this.#note("resigned", { election: name, ...detail }),
-      added: undefined,
-      updated: undefined,
-      removed: undefined,
-      error: undefined,
-    });
+  #stand(name: string, waits: ClientWaits | undefined): () => void {
+    const served = new ServedElection(
+      this.democracy.election(name),
+      (type, detail) => this.#note(type, { election: name, ...detail }),
+      waits,
+    );
+    this.#elections.set(name, served);
+    return served.stop;
   }
 
   /** Returns a snapshot of the full state. */
   state(): SidecarState {
     const { democracy } = this;
     const leader = democracy.leader();
+    const { leading, token } = this.lead();
     const jobs = jobsOf(democracy).map(sidecarJobOf);
     return {
       id: democracy.id,
@@ -221,9 +226,9 @@ export class Sidecar {
       source: democracy.source,
       joined: this.#joined,
       ready: this.ready,
-      leading: democracy.isLeader(),
-      token: democracy.token,
-      remaining: Math.floor(democracy.remaining()),
+      leading,
+      token,
+      remaining: leading ? Math.floor(democracy.remaining()) : 0,
       leader: leader === null ? null : { ...leader, since: (this.#since ?? new Date()).toISOString() },
       quorum: quorumOf(democracy),
       elections: this.elections(),
@@ -232,6 +237,13 @@ export class Sidecar {
       dropped: droppedOf(democracy.stats()),
       at: new Date().toISOString(),
     };
+  }
+
+  /** Returns the state for a client that may work for its `remaining`, which a hand-over then waits for. */
+  heldState(): SidecarState {
+    const state = this.state();
+    this.#default.holdFor(state.remaining);
+    return state;
   }
 
   /** The text for Prometheus. */
@@ -268,7 +280,7 @@ export class Sidecar {
     const journal = this.#journal;
     if (cursor === undefined || !journal.reaches(cursor)) {
       const id = journal.idOf(journal.last);
-      return { text: formatEvent(JSON.stringify(this.state()), { event: "state", id }), cursor: journal.last };
+      return { text: formatEvent(JSON.stringify(this.heldState()), { event: "state", id }), cursor: journal.last };
     }
     const entry = journal.after(cursor);
     if (entry === undefined) return undefined;
@@ -280,12 +292,6 @@ export class Sidecar {
     if (cursor === this.#changes) return undefined;
     return { text: formatEvent(naisBody(this.leaderName(), this.#since)), cursor: this.#changes };
   };
-
-  #change(leader: LifecycleEvents["leader"]): void {
-    this.#since = new Date();
-    this.#changes++;
-    this.#note("leader", { leader });
-  }
 
   #note(type: keyof LifecycleEvents, detail: object): void {
     this.#journal.append(type, { type, at: new Date().toISOString(), ...detail });

@@ -39,7 +39,8 @@ export async function withSidecar(
   // The view updates before the events arrive. Wait for them, or a test could mistake them for new changes.
   let told = false;
   democracy.on("leader", (leader) => told = leader?.id === democracy.id);
-  const sidecar = new Sidecar({ democracy, cluster: "jobs", timeout: QUICK.timeout, elections });
+  const waits = { settle: 0, hold: 0 };
+  const sidecar = new Sidecar({ democracy, cluster: "jobs", timeout: QUICK.timeout, elections, waits });
   await democracy.ready;
   const { fetch } = createApp(sidecar, app);
   const listening = await listen((request, client) => fetch(request, { client }), { host: "127.0.0.1", port: 0 });

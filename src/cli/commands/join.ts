@@ -4,6 +4,7 @@
  * @module
  */
 
+import { BOUNDS } from "../../base/limits.ts";
 import { DEFAULT_HTTP, formatHttpAddress } from "../../sidecar/http_address.ts";
 import { openHttpServer } from "../http/http_server.ts";
 import { type Member, startMember } from "../member.ts";
@@ -27,11 +28,15 @@ export async function join({ values, environment, serves }: JoinOptions): Promis
   const server = http === undefined ? undefined : await openHttpServer(http);
   let member: Member | undefined;
   try {
-    member = await startMember(values, environment);
+    // The sidecar applies `--patience` to its hold itself. The member's is the longest, so that it never takes the hold
+    // for stuck work.
+    const patience = Math.max(Number(values.patience ?? 0), BOUNDS.maxTimeout);
+    member = await startMember({ ...values, patience }, environment);
     const { democracy } = member;
     report(democracy, format, say);
     const failed = new Promise<1>((resolve) => democracy.once("error", () => resolve(1)));
-    await server?.serve(member, values);
+    const waits = { settle: Number(values.settle ?? 0), hold: Number(values.patience ?? member.timeout) };
+    await server?.serve(member, values, waits);
     await democracy.ready;
     return await Promise.race([failed, signal.received.then(() => 0)]);
   } finally {

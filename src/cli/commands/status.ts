@@ -5,6 +5,7 @@
  */
 
 import { secondsOf } from "../../base/log/events.ts";
+import { WATCHER_HEADER } from "../../sidecar/http_address.ts";
 import { jobStatusOf } from "../../sidecar/jobs.ts";
 import type { SidecarState } from "../../sidecar/sidecar.ts";
 import { jobLines } from "../job_lines.ts";
@@ -21,7 +22,7 @@ const LISTED_ELECTIONS = 20;
  * changes the code, and is skipped with `asJson`.
  */
 export async function status(address: unknown, asJson: boolean, fallback?: () => Promise<void>): Promise<number> {
-  const state = await askSidecar(address, "/state", isState);
+  const state = await askSidecar(address, "/state", isState, asJson ? {} : { headers: { [WATCHER_HEADER]: "1" } });
   if (state === undefined) {
     if (!asJson) await fallback?.().catch(complainOf);
     return UNAVAILABLE;
@@ -101,7 +102,11 @@ function declared({ jobs, at }: SidecarState): string[] {
 /** Formats the state as separate lines, so that a newline in a name cannot forge another line. */
 function describe(state: SidecarState): string[] {
   const { id, cluster, source, leading, token, remaining, leader, members, quorum } = state;
-  const own = leading ? `leads with token ${token}, ${remaining} ms of its lease are left` : "does not lead";
+  const own = leading
+    ? `leads with token ${token}, ${remaining} ms of its lease are left`
+    : leader?.id === id
+    ? "is elected, but has not told its program yet"
+    : "does not lead";
   const lead = leader === null
     ? "no known leader"
     : `${leader.id} at ${leader.source} leads, token ${leader.token}, known since ${leader.since}`;

@@ -8,13 +8,15 @@
 import { canonicalHost } from "../../base/address.ts";
 import { parseHttpAddress } from "../../sidecar/http_address.ts";
 import type { Answer, Listening } from "../../sidecar/listen.ts";
+import type { ClientWaits } from "../../sidecar/served_election.ts";
 import type { Member } from "../member.ts";
 import type { Values } from "../settings/settings.ts";
 import { complain } from "../terminal.ts";
 
 /** An HTTP server that is bound but responds with 503 until the member exists. */
 export interface HttpServer {
-  serve(member: Member, values: Values): Promise<void>;
+  /** Without `waits`, the clients only watch. */
+  serve(member: Member, values: Values, waits?: ClientWaits): Promise<void>;
   /** Marks the member as shutting down. The server still answers requests. */
   end(): void;
   close(): Promise<void>;
@@ -30,12 +32,13 @@ export async function openHttpServer(http: unknown): Promise<HttpServer> {
   let served: InstanceType<typeof Sidecar> | undefined;
   return {
     end: () => served?.end(),
-    async serve({ democracy, cluster, timeout }, { resignToken, ui, httpHosts, elections }): Promise<void> {
+    async serve({ democracy, cluster, timeout }, { resignToken, ui, httpHosts, elections }, waits): Promise<void> {
       const sidecar = served = new Sidecar({
         democracy,
         cluster,
         timeout,
         elections: Array.isArray(elections) ? elections : [],
+        waits,
       });
       endings.push(() => sidecar.stop());
       const page = ui === true ? await openPage({ democracy, cluster, timeout }) : undefined;

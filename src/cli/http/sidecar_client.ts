@@ -5,14 +5,18 @@
  * @module
  */
 
+import { BOUNDS } from "../../base/limits.ts";
+import { sleep } from "../../base/waits.ts";
 import { DEFAULT_HTTP, formatHttpAddress, parseHttpAddress } from "../../sidecar/http_address.ts";
-import { type DirectRequest, directText } from "./direct_request.ts";
+import { type DirectRequest, directStatus, directText } from "./direct_request.ts";
 import { complain } from "../terminal.ts";
 
 /** The exit code when no sidecar answers: `EX_UNAVAILABLE` of sysexits.h. */
 export const UNAVAILABLE = 69;
 /** The request timeout in ms. */
 const ANSWER_TIME = 5000;
+/** The ms between two checks that a sidecar which is handing over still answers. */
+const ALIVE_PERIOD = 1000;
 
 /**
  * Fetches JSON from the sidecar at the given or default address. On failure, prints the reason and returns undefined.
@@ -27,7 +31,9 @@ export async function askSidecar<Answer>(
   const http = address === undefined ? DEFAULT_HTTP : parseHttpAddress(String(address).replace(/^http:\/\/|\/$/gu, ""));
   const url = `http://${formatHttpAddress(http)}${path}`;
   try {
-    const text = await directText(new URL(url), { ...request, signal: AbortSignal.timeout(ANSWER_TIME) });
+    const text = request?.method === "POST"
+      ? await whileAlive(new URL(url), request)
+      : await directText(new URL(url), { ...request, signal: AbortSignal.timeout(ANSWER_TIME) });
     const body: unknown = JSON.parse(text);
     if (!isAnswer(body)) throw new Error("it is not a democracy sidecar");
     return body;
@@ -38,4 +44,20 @@ export async function askSidecar<Answer>(
     );
     return undefined;
   }
+}
+
+/** Waits for the answer as long as the sidecar answers other requests. A hand-over can take its whole `timeout`. */
+async function whileAlive(url: URL, request: Omit<DirectRequest, "signal">): Promise<string> {
+  const controller = new AbortController();
+  const { signal } = controller;
+  const watch = async (): Promise<void> => {
+    for (let waited = 0; waited < BOUNDS.maxTimeout + ANSWER_TIME; waited += ALIVE_PERIOD) {
+      await sleep(ALIVE_PERIOD, signal);
+      if (signal.aborted) return;
+      await directStatus(new URL("/healthz", url), { signal: AbortSignal.timeout(ANSWER_TIME) });
+    }
+    throw new Error("its hand-over does not end");
+  };
+  watch().catch((error) => controller.abort(error));
+  return await directText(url, { ...request, signal }).finally(() => controller.abort());
 }

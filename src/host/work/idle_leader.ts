@@ -58,7 +58,7 @@ export class IdleLeaderWatch {
   noteLoop(): () => void {
     const { loop, channels, over } = this.#member;
     this.noteWork();
-    if (!channels.has(IDLE_CHANNEL) && !over.aborted) {
+    if (!channels.has(IDLE_CHANNEL) && !over.aborted && !worksElsewhere(this.#democracy)) {
       channels.set(IDLE_CHANNEL, (_, from) => this.#hear(from));
       loop.post({ type: "subscribe", channel: IDLE_CHANNEL });
     }

@@ -130,6 +130,11 @@ export class LeadTasks {
   }
 }
 
+/** Returns why the signal of a lead or of a job's run has aborted, which ends the message of its reason. */
+export function resignReasonOf({ reason }: AbortSignal): string | undefined {
+  return reason instanceof Error ? reason.message.split(": ").at(-1) : undefined;
+}
+
 function hasListener(signal: AbortSignal): boolean {
   try {
     return builtin("node:events").getEventListeners(signal, "abort").length > 0;
