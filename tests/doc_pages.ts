@@ -58,7 +58,7 @@ export async function docCommands(): Promise<string[]> {
   const inline = texts.flatMap((text) => text.match(INLINE_COMMAND) ?? []);
   const commands = [...lines, ...inline].map((line) =>
     line.trim().replaceAll(/\s+/gu, " ").replace(/^(\w+=\S+ )+/u, "").replace("npx -y deno@2", "deno")
-      .replace(/^npx (--no |-- |-p \S+ )*(@polis\/)?democracy/u, "democracy")
+      .replace(/^(npx (--no |-- |-p \S+ )*(@polis\/)?|node_modules\/\.bin\/)democracy/u, "democracy")
   );
   return [...new Set(commands)].filter((command) => command !== "");
 }

@@ -35,10 +35,10 @@ Examples:
   democracy join --witness local:billing
   democracy join --config member.yaml --format json | jq 'select(.type == "elected")'`,
   exec: `
-The command gets the fencing token as DEMOCRACY_TOKEN. When the lead is lost the command's process group gets SIGTERM and,
-after the grace period, SIGKILL, before the lease could pass to another member. This member then waits to lead again.
+The command gets the fencing token as DEMOCRACY_TOKEN. When the lead is lost the command's process group gets SIGTERM.
+After the grace period, and before another member can lead, all its processes get SIGKILL. exec then waits to lead again.
 Exits with the command's exit code, 128 plus the number of the signal that ended it, or 75 if the lead is lost with --once.
-Exits with 127 if the command is not found, 126 if it is not executable, and 1 if the member fails.
+Exits with 127 if the command is not found, 126 if it cannot be started, and 1 if the member fails.
 
 Every member runs the command when its turn comes, also with --once: when the command exits, the next member starts it.
 That suits a service. For a command that must run only once in the cluster, use --job.

@@ -3,7 +3,8 @@ import { once } from "node:events";
 import process from "node:process";
 import { assertEquals } from "@std/assert";
 import { sleep } from "../support/harness/waiting.ts";
-import { Group, isBusyByPs, runsIn } from "../../src/cli/exec/group.ts";
+import { Group, isBusyByPs } from "../../src/cli/exec/group.ts";
+import { parseStat } from "../../src/cli/exec/proc.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
 
@@ -32,6 +33,6 @@ Deno.test(
 Deno.test("a process runs until its last thread has ended, whatever its name", () => {
   const stat = (state: string, threads: number): string =>
     `9 (a) Z 1 (b) ${state} 1 7 7 0 -1 4194560 90 0 0 0 0 0 0 0 20 0 ${threads} 0 100`;
-  assertEquals([stat("S", 1), stat("Z", 2), stat("Z", 1)].map((each) => runsIn(7, each)), [true, true, false]);
-  assertEquals(runsIn(1, stat("S", 1)), false);
+  assertEquals([stat("S", 1), stat("Z", 2), stat("Z", 1)].map((each) => parseStat(each)?.group), [7, 7, undefined]);
+  assertEquals(parseStat(stat("S", 1)), { pid: 9, parent: 1, group: 7, session: 7, isExiting: false, start: 100 });
 });

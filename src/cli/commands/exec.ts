@@ -23,7 +23,7 @@ import { complain } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
 
 /** What `exec` needs to run its command, both as a service (whenever this member leads) and as a job (with `--job`). */
-type Launch = Pick<Execution, "command" | "timing" | "signals" | "environment" | "leave" | "tell">;
+type Launch = Pick<Execution, "command" | "timing" | "killMode" | "signals" | "environment" | "leave" | "tell">;
 
 /** One of the two ways to run the command, as a service or as a job, with the settings that its member needs. */
 interface Mode {
@@ -68,7 +68,12 @@ export async function exec(command: readonly string[], values: Values, environme
   try {
     const mode = values.job === undefined ? serviceOf(values) : await jobOf(values, environment);
     const settings = { ...mode.values, stallTimeout, patience };
-    const launch = { command, timing: { ...timing, patience }, signals };
+    const launch = {
+      command,
+      timing: { ...timing, patience },
+      killMode: values.killMode as Launch["killMode"],
+      signals,
+    };
     return await joinAndRun({ ...mode, values: settings }, launch, environment).finally(mode.close);
   } finally {
     signals.release();
@@ -110,7 +115,7 @@ async function jobOf(given: Values, environment: Environment): Promise<Mode> {
 
 async function joinAndRun(
   { values, run }: Mode,
-  given: Pick<Launch, "command" | "timing" | "signals">,
+  given: Pick<Launch, "command" | "timing" | "killMode" | "signals">,
   environment: Environment,
 ): Promise<number> {
   const { signals } = given;

@@ -4,7 +4,7 @@
  * The member prepares its leave, the datagrams that tell its peers that it is gone, and gives it to the guard
  * (guard.ts), the process that watches the command. The leave may be sent only once the command is dead. The guard
  * cannot do that, because it dies with the command's process group. So it starts the courier, a process outside the
- * group, which sends the leave once the group is empty. If anything fails here, the lease simply runs out.
+ * group, which sends the leave once the command's processes are gone. If anything fails here, the lease simply runs out.
  *
  * @module
  */
@@ -16,6 +16,7 @@ import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeOf } from "../../base/error_code.ts";
 import { parseAddress } from "../../base/address.ts";
+import { ProcessTree } from "./process_tree.ts";
 import type { CourierOptions } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
 
@@ -40,13 +41,16 @@ export function startCourier(entry: string, options: CourierOptions): void {
   }
 }
 
-/** Sends the leave once the process group is empty. Gives up when the lease expires. */
-export async function runCourier({ group, patience, leave }: CourierOptions): Promise<void> {
+/** Once the process group is empty, kills the rest of the command and sends the leave. Gives up with the lease. */
+export async function runCourier({ group, processes = [], patience, leave }: CourierOptions): Promise<void> {
   const deadline = performance.now() + patience;
   while (!isEmpty(group)) {
     if (performance.now() >= deadline) return;
     await sleep(POLL_PERIOD);
   }
+  const tree = new ProcessTree(group);
+  tree.adopt(processes);
+  if (!await tree.killRest(deadline - performance.now())) return;
   await Promise.all(leave.map(({ address, base64 }) => sendOnce(address, Buffer.from(base64, "base64"))));
 }
 

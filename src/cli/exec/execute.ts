@@ -2,8 +2,8 @@
  * Runs a command only while this member leads.
  *
  * The command must be gone before the lease expires. A separate guard process polls the remaining lease time. It sends
- * SIGTERM when there is just enough time left for a shutdown, and sends SIGKILL to the whole process group before the
- * deadline. If the guard is killed, the member kills the group. If the member is killed or stopped, the guard does. A
+ * SIGTERM when there is just enough time left for a shutdown, and sends SIGKILL to all its processes before the
+ * deadline. If the guard is killed, the member kills them. If the member is killed or stopped, the guard does. A
  * new leader waits briefly before it starts the command, to cover immediate handovers.
  *
  * This cannot protect against pausing a whole machine or container, because the command may resume before the guard
@@ -19,9 +19,11 @@ import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { CheckedDemocracy } from "../check/checked_democracy.ts";
 import { commandLineOf } from "../passwords.ts";
 import type { Environment } from "../settings/settings.ts";
+import type { KillMode } from "./protocol.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
-import { renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
+import { whyUnstarted } from "./start_failure.ts";
+import { renewalsOf, supervise } from "./supervise.ts";
 import type { Timing } from "./timing.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
 
@@ -35,6 +37,7 @@ export interface Execution {
   /** The variables that the command inherits. */
   readonly environment: Environment;
   readonly timing: Timing;
+  readonly killMode?: KillMode;
   readonly signals: SignalRelay;
   /**
    * Returns the newest datagrams with which the member's departure can be announced to its peers if its process dies.
@@ -50,9 +53,6 @@ export interface Execution {
 
 /** Exit code for lost leadership: `EX_TEMPFAIL` from sysexits.h. */
 export const LOST = 75;
-/** Shell exit codes for "not found" and "not executable". */
-const NOT_FOUND = 127;
-const NOT_RUNNABLE = 126;
 
 /** Runs the command each time this member leads, until the command exits on its own. Resolves with the exit code. */
 export function execute(execution: Execution): Promise<number> {
@@ -77,7 +77,7 @@ class Run {
       if (outcome?.kind === "exited") return outcome.code ?? exitCodeOf(outcome.signal ?? "");
       if (outcome?.kind === "failed") {
         tell(whyUnstarted(this.#execution.command, outcome));
-        return outcome.code === "ENOENT" ? NOT_FOUND : NOT_RUNNABLE;
+        return outcome.exitCode;
       }
       const { request } = signals;
       if (request !== undefined) return outcome?.code ?? exitCodeOf(outcome?.signal ?? request);
@@ -99,14 +99,14 @@ class Run {
   }
 
   async #runLeading(token: number, lost: AbortSignal): Promise<Outcome> {
-    const { command, election, environment, leave, signals, timing, tell } = this.#execution;
+    const { command, election, environment, killMode, leave, signals, timing, tell } = this.#execution;
     // After an immediate handover, the previous leader may still be killing its command.
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});
     if (lost.aborted) return { kind: "lost" };
     tell(`Leading with token ${token}: running ${commandLineOf(command)}`);
     const remaining = (): number => election.token === token ? election.remaining() : 0;
     const renewals = renewalsOf({ token, signal: lost, remaining }, leave);
-    const guarded = new GuardedCommand({ member: process.pid, command, timing }, environment, renewals);
+    const guarded = new GuardedCommand({ member: process.pid, command, timing, killMode }, environment, renewals);
     this.#guarded = signals.recipient = guarded;
     const outcome = await supervise(guarded, { signal: lost, renewals }, timing, tell);
     this.#guarded = signals.recipient = undefined;

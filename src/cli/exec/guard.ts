@@ -2,8 +2,8 @@
  * Entry point of the guard, a small process between the member and the command. It stops the command in time even if
  * the member is killed or stopped.
  *
- * The guard leads the process group of the command and its children, so either the guard or the member can kill them
- * all with one signal. Its first argument is the {@linkcode Assignment}. It goes through these states:
+ * The guard leads the command's process group and POSIX session, by which either the guard or the member can find and
+ * kill its processes (process_tree.ts). Its first argument is the {@linkcode Assignment}. It goes through these states:
  *
  * - Idle, until the member sends `arm`. From then on the guard keeps asking the member how much of the lease is left.
  * - Running: an answer has left enough time to stop the command again, so the guard has started it.
@@ -19,9 +19,10 @@ import { clearTimeout, setInterval, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeOf } from "../../base/error_code.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import { CommandSignals } from "./command_signals.ts";
 import { COURIER, COURIER_VARIABLE, runCourier, startCourier } from "./courier.ts";
-import { Group } from "./group.ts";
 import { OutsideSignals } from "./outside_signals.ts";
+import { ProcessTree } from "./process_tree.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { GUARDED_SIGNALS } from "./signals.ts";
 import { type Lease, leftOf } from "./timing.ts";
@@ -31,7 +32,12 @@ const DRAIN_PERIOD = 10;
 
 class Guard {
   readonly #assignment: Assignment;
+  readonly #tree: ProcessTree = new ProcessTree(
+    process.pid,
+    () => this.#say({ type: "noted", processes: this.#tree.noted }),
+  );
   #child: ChildProcess | undefined;
+  #signals: CommandSignals | undefined;
   #outside: OutsideSignals | undefined;
   #lease: Lease = { until: -Infinity, wallUntil: -Infinity };
   /** The fencing token with which the command was started, or 0. A lease under another token kills the command. */
@@ -73,8 +79,7 @@ class Guard {
         this.#armed = true;
         return this.#beat();
       case "signal":
-        if (this.#child !== undefined) process.kill(-process.pid, command.name);
-        return;
+        return command.ends ? this.#askToStop(command.name) : this.#signals?.send(command.name);
       case "cancel":
         if (this.#child === undefined) this.#kill();
         return;
@@ -93,6 +98,11 @@ class Guard {
     else this.#watch();
   }
 
+  #askToStop(name: NodeJS.Signals): void {
+    if (name === "SIGTERM") this.#terminatedAt = performance.now();
+    void this.#signals?.askToStop(name);
+  }
+
   async #answer(name: NodeJS.Signals): Promise<void> {
     this.#say({ type: "answer", name, isSwept: await this.#outside?.takeSweep(name) ?? false });
   }
@@ -106,7 +116,7 @@ class Guard {
 
   /** Starts the command if the lease leaves enough time to stop it again. */
   #start(token: number): void {
-    const { command, timing } = this.#assignment;
+    const { command, timing, killMode } = this.#assignment;
     if (this.#orphaned || token === 0 || this.#left() < timing.margin + timing.grace) return;
     const [program = "", ...args] = command;
     this.#token = token;
@@ -124,9 +134,12 @@ class Guard {
       return failed(error);
     }
     this.#child = child;
-    // Watch for signals from outside only now that the command exists. Otherwise a signal that was sent to all
-    // processes just before its start would be taken for one that the command has got.
-    if (child.pid !== undefined) this.#outside = new OutsideSignals();
+    if (child.pid !== undefined) {
+      this.#signals = new CommandSignals(child, this.#tree, killMode);
+      // Watch for signals from outside only now that the command exists. Otherwise a signal that was sent to all
+      // processes just before its start would be taken for one that the command has got.
+      this.#outside = new OutsideSignals(this.#tree.noteChild(child.pid));
+    }
     child.on("spawn", () => this.#say({ type: "started" }));
     child.on("error", failed);
     child.on("exit", (code, signal) => {
@@ -143,17 +156,14 @@ class Guard {
    * way.
    */
   async #drain(linger = 0): Promise<void> {
-    const group = new Group(process.pid);
     const { grace, patience = grace } = this.#assignment.timing;
     const began = performance.now();
     let isBusy: boolean;
-    while ((isBusy = await group.isBusy()) && performance.now() < began + patience) {
+    while ((isBusy = await this.#tree.isBusy()) && performance.now() < began + patience) {
       // Send SIGTERM halfway through the wait, if the group has had none. The request to stop may have been SIGINT or
       // SIGQUIT, which a shell's background jobs ignore.
-      if (this.#terminatedAt === -Infinity && performance.now() >= began + patience / 2) {
-        this.#terminatedAt = performance.now();
-        process.kill(-process.pid, "SIGTERM");
-      }
+      if (this.#terminatedAt === -Infinity && performance.now() >= began + patience / 2) this.#askToStop("SIGTERM");
+      this.#signals?.askOrphans();
       await sleep(DRAIN_PERIOD);
     }
     this.#drained = true;
@@ -163,7 +173,12 @@ class Guard {
     // If the member lives, it kills the group when it gets this report. If the guard did so itself, the member might
     // see the guard's death before the message with the command's exit code.
     if (this.#orphaned) this.#kill();
-    else this.#say({ type: "drained", isBusy, wasSwept });
+    else {this.#say({
+        type: "drained",
+        isBusy,
+        wasSwept,
+        hasStoppedLeftovers: this.#signals?.hasStoppedLeftovers === true,
+      });}
   }
 
   /** Stops the command when the lease has just enough time left for that. */
@@ -185,7 +200,8 @@ class Guard {
     if (!this.#orphaned) this.#say({ type: "ending" });
     // Send no SIGTERM if the group has got one within the grace period. Many programs take a second signal as the order
     // to skip their clean-up.
-    if (performance.now() - this.#terminatedAt >= grace) process.kill(-process.pid, "SIGTERM");
+    if (performance.now() - this.#terminatedAt >= grace) this.#askToStop("SIGTERM");
+    else void this.#tree.search();
   }
 
   /** Handles the death of the member's process, which ends lease renewals. */
@@ -196,16 +212,17 @@ class Guard {
     // The courier process tells the peers once the command is dead, so that they need not wait for the lease. It is
     // left out if the lease is nearly over, because starting a process takes time and must not delay the kill.
     if (this.#leave.length > 0 && patience > 2 * this.#assignment.timing.margin) {
-      startCourier(import.meta.url, { group: process.pid, patience, leave: this.#leave });
+      const processes = this.#tree.walk().filter(({ group }) => group !== process.pid);
+      startCourier(import.meta.url, { group: process.pid, processes, patience, leave: this.#leave });
     }
     if (this.#child?.pid === undefined || this.#drained) this.#kill();
     this.#terminate();
     this.#watch();
   }
 
-  /** Kills the whole group, including this process. */
+  /** Kills the command's processes, and this one. */
   #kill(): void {
-    process.kill(-process.pid, "SIGKILL");
+    this.#tree.kill();
   }
 
   #left(): number {

@@ -1,7 +1,7 @@
 /**
  * The member's side of one run of a command under one fencing token. The member starts a guard (guard.ts), a process
- * that starts the command and kills it before the lease ends. The guard, the command and its children form one process
- * group, called "the group" here.
+ * that starts the command and kills it before the lease ends. The guard and the command's processes are called "the
+ * group" here.
  *
  * @module
  */
@@ -9,12 +9,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Environment } from "../settings/settings.ts";
-import { Group } from "./group.ts";
 import { guardEntry } from "./guard_entry.ts";
+import { ProcessTree } from "./process_tree.ts";
 import type { Assignment, GuardCommand, GuardReport } from "./protocol.ts";
 import { scriptArguments } from "./script_arguments.ts";
+import { trySignal } from "./signals.ts";
+import { commandFailure, guardExit, guardFailure, type StartFailure } from "./start_failure.ts";
 import { StopRequests } from "./stop_requests.ts";
 import { spreadOf } from "./timing.ts";
 
@@ -26,7 +27,7 @@ export type Outcome =
   /** The command exited on its own. */
   | { readonly kind: "exited"; readonly code: number | null; readonly signal: string | null }
   /** The command could not be started. */
-  | { readonly kind: "failed"; readonly code: string | undefined; readonly message: string }
+  | StartFailure
   /**
    * The command was stopped because leadership was lost or about to be. Includes the exit status if it exited on
    * request.
@@ -40,16 +41,20 @@ const CANCEL_TIME = 5000;
 
 /** A guard and, once armed, its command. */
 export class GuardedCommand {
-  /** Resolves when the command and its whole process group have exited. */
+  /** Resolves when the command and all its processes have exited. */
   readonly outcome: Promise<Outcome>;
   /** Whether children of the command were still running when their time was up. */
   hasKilledChildren = false;
+  /** Whether the command has exited unasked, and left processes that had to be stopped. */
+  hasStoppedLeftovers = false;
   /**
    * Whether a sender such as systemd has sent SIGINT, SIGTERM or SIGQUIT to every process of the service, and so to the
    * command. It is set before `outcome` resolves.
    */
   wasSwept = false;
   readonly #child: ChildProcess;
+  /** Undefined unless the guard was started, and again once the group is gone, because its id may then be reused. */
+  #tree: ProcessTree | undefined;
   /** Returns this run's token and the remaining lease time under it, in ms. */
   readonly #lease: () => Renewal;
   readonly #grace: number;
@@ -60,8 +65,6 @@ export class GuardedCommand {
   #started = false;
   /** The latest signal that has asked `exec` to stop, and when it came, by `performance.now()`. */
   #request: { readonly name: NodeJS.Signals; readonly at: number } | undefined;
-  /** Whether the guard has exited and the wait for the rest of its group is over. No signal is sent after that. */
-  #isGone = false;
 
   /** Starts the guard; the command waits for {@linkcode GuardedCommand.arm}. */
   constructor(assignment: Assignment, environment: Environment, lease: () => Renewal) {
@@ -69,27 +72,30 @@ export class GuardedCommand {
     this.#grace = assignment.timing.grace;
     this.#stops = new StopRequests(spreadOf(assignment.timing), {
       inquire: (name) => this.#tell({ type: "inquire", name }),
-      forward: (name) => this.#forward(name),
+      forward: (name) => this.#forward(name, true),
     });
     this.#child = startGuard(assignment, environment);
+    const { pid } = this.#child;
+    if (pid !== undefined) (this.#tree = new ProcessTree(pid)).noteChild(pid);
     this.#child.on("message", (report: GuardReport) => this.#hear(report));
     const gone = new Promise<void>((resolve) => {
-      this.#child.once("exit", () => resolve());
+      this.#child.once("exit", (code) => {
+        // A guard that has loaded ends only by SIGKILL.
+        if (code !== null && !this.#started) this.#result ??= guardExit(code);
+        resolve();
+      });
       this.#child.on("error", (error) => {
         // Only spawn failures matter here. A guard that did start emits `exit`.
         if (this.#child.pid !== undefined) return;
-        this.#result ??= {
-          kind: "failed",
-          code: undefined,
-          message: `Its guard process failed to start: ${error.message}`,
-        };
+        this.#result ??= guardFailure(error);
         resolve();
       });
     });
     this.outcome = gone.then(async () => {
       // The command must never outlive its guard.
       this.kill();
-      await this.#awaitGone();
+      await this.#tree?.killRest(LONGEST_EXIT);
+      this.#tree = undefined;
       // The group is gone, so no held signal can be delivered. The flush only clears the timers of those signals.
       this.#stops.flush();
       return this.#result ?? { kind: "lost" };
@@ -111,16 +117,17 @@ export class GuardedCommand {
    * if its sender has signalled the command too, and it prevents the start of a command that has not started yet.
    */
   signal(name: NodeJS.Signals, { ends }: { readonly ends: boolean }): void {
-    if (!ends) return this.#forward(name);
+    if (!ends) return this.#forward(name, false);
     this.#request = { name, at: performance.now() };
     this.#cancelStart();
-    if (!this.#isGone) this.#stops.add(name);
+    if (this.#tree !== undefined) this.#stops.add(name);
   }
 
-  #forward(name: NodeJS.Signals): void {
-    if (this.#started) return void this.#signal(name);
-    // A starting guard has no signal handlers yet, and only the guard knows whether the command has started.
-    this.#tell({ type: "signal", name });
+  /** The guard sends every signal but SIGKILL, because it must know which processes have been asked to stop. */
+  #forward(name: NodeJS.Signals, ends: boolean): void {
+    this.#tell({ type: "signal", name, ends });
+    // Somebody may have stopped the guard.
+    if (this.#child.connected && this.#tree !== undefined) trySignal(this.#child.pid!, "SIGCONT");
   }
 
   #cancelStart(): void {
@@ -143,7 +150,7 @@ export class GuardedCommand {
 
   /** Kills the command, its children and its guard immediately. */
   kill(): void {
-    this.#signal("SIGKILL");
+    this.#tree?.kill();
   }
 
   #hear(report: GuardReport): void {
@@ -156,6 +163,8 @@ export class GuardedCommand {
       case "started":
         this.#started = true;
         return;
+      case "noted":
+        return this.#tree?.adopt(report.processes);
       case "exited":
         // Ask the children that the command has left behind to stop, unless the group has been asked already. A second
         // signal could cut their clean-up short.
@@ -171,9 +180,10 @@ export class GuardedCommand {
       case "drained":
         this.wasSwept = report.wasSwept;
         this.hasKilledChildren = report.isBusy;
+        this.hasStoppedLeftovers = report.hasStoppedLeftovers && this.#result?.kind === "exited" && !this.#request;
         return this.kill();
       case "failed":
-        this.#result ??= { kind: "failed", code: report.code, message: report.message };
+        this.#result ??= commandFailure(report);
         return this.kill();
     }
   }
@@ -189,25 +199,6 @@ export class GuardedCommand {
 
   #tell(command: GuardCommand): void {
     if (this.#child.connected) this.#child.send(command, () => {});
-  }
-
-  /** Signals the group and returns whether that succeeded. Signal 0 only checks that the group exists. */
-  #signal(name: NodeJS.Signals | 0): boolean {
-    const { pid } = this.#child;
-    // Once the group is gone, its id may be reused.
-    if (pid === undefined || this.#isGone) return false;
-    try {
-      return process.kill(-pid, name);
-    } catch {
-      return false;
-    }
-  }
-
-  async #awaitGone(): Promise<void> {
-    const limit = performance.now() + LONGEST_EXIT;
-    const group = new Group(this.#child.pid ?? 0);
-    while (this.#signal(0) && performance.now() < limit && await group.isBusy()) await sleep(5);
-    this.#isGone = true;
   }
 }
 

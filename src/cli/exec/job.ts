@@ -68,7 +68,7 @@ export function planOf(values: Values): JobPlan {
 /** Resolves with the exit code once the job is settled, or a signal has closed the member. */
 export async function executeJob(execution: JobExecution): Promise<number> {
   const command = new JobCommand(execution, execution.plan.patience);
-  const stopped = closeOnSignal(execution, command);
+  const stopped = closeWhenAsked(execution, command);
   // This member has no use for the lead of the cluster's default election, but an `exec` without `--job` in the same
   // cluster needs it. A member whose `whileLeading` loop has ended leads only while no other member can, so start a
   // loop that ends at once.
@@ -118,9 +118,10 @@ async function runOnSchedule(execution: JobExecution, pattern: string, command: 
 
 /**
  * Handles the signals that ask `exec` to stop. The first closes the member, which gives a running command up to
- * `patience` ms to finish. The second stops the command. `code` resolves with the exit code once the member has closed.
+ * `patience` ms to finish. The second stops the command. The member also closes if it is unable to start the command.
+ * `code` resolves with the exit code once the member has closed.
  */
-function closeOnSignal(
+function closeWhenAsked(
   { democracy, plan, signals, tell }: JobExecution,
   command: JobCommand,
 ): { readonly code: Promise<number>; hasBegun(): boolean } {
@@ -140,6 +141,11 @@ function closeOnSignal(
       }
     };
     signals.recipient = { signal: receive };
+    // A close that is awaited from within the run resolves early, so the caller awaits it again before it exits.
+    command.onUnable = (exitCode) => {
+      firstAt ??= performance.now();
+      democracy.close().then(() => resolve(exitCode), reject);
+    };
   });
   return { code, hasBegun: () => firstAt !== undefined };
 }

@@ -12,7 +12,8 @@ import { commandLineOf } from "../passwords.ts";
 import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
 import { exitCodeOf } from "./signals.ts";
-import { isCutShort, renewalsOf, supervise, whyUnstarted } from "./supervise.ts";
+import { whyUnstarted } from "./start_failure.ts";
+import { isCutShort, renewalsOf, supervise } from "./supervise.ts";
 import { spreadOf } from "./timing.ts";
 
 /**
@@ -22,7 +23,7 @@ import { spreadOf } from "./timing.ts";
 const OVERTIME_SHARE = 0.8;
 
 /** The command and its settings. */
-export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "leave" | "tell">;
+export type JobCommandOptions = Pick<Execution, "command" | "environment" | "timing" | "killMode" | "leave" | "tell">;
 
 /**
  * How a run ended. `wasSwept` means that a sender such as systemd has signalled every process of the service, and so
@@ -46,6 +47,8 @@ export class JobCommand {
   isRunning = false;
   /** The signal that has begun to close the member, if any. */
   closedBy: NodeJS.Signals | undefined;
+  /** Called with an exit code if this process can start no command any more. It must begin to close the member. */
+  onUnable: (code: number) => void = () => {};
   readonly #options: JobCommandOptions;
   readonly #overtime: number;
   #isStopped = false;
@@ -70,7 +73,14 @@ export class JobCommand {
       const isCalledOff = signal.aborted || this.#isStopped;
       if (!isCalledOff) tell(`Running ${run} with token ${token}: ${commandLineOf(command)}`);
       const outcome: Ending = isCalledOff ? { kind: "lost" } : await this.#guard(context);
-      if (outcome.kind === "failed") throw new Error(whyUnstarted(command, outcome));
+      if (outcome.kind === "failed") {
+        const why = whyUnstarted(command, outcome);
+        if (!outcome.needsRestart) throw new Error(why);
+        tell(why);
+        // A run that is lost while its member closes uses up no attempt.
+        this.onUnable(outcome.exitCode);
+        throw new StoppedRun(why);
+      }
       if (isCutShort(signal)) throw signal.reason;
       if (outcome.kind === "lost") throw new StoppedRun(await this.#tellOfStop(context));
       if (this.closedBy !== undefined && isCutOff(outcome, this.closedBy)) {
@@ -92,11 +102,11 @@ export class JobCommand {
   }
 
   async #guard({ token, signal, attempt, at, remaining }: JobContext & { readonly at?: Date }): Promise<Ending> {
-    const { command, environment, timing, leave, tell } = this.#options;
+    const { command, environment, timing, killMode, leave, tell } = this.#options;
     const variables = { ...environment, DEMOCRACY_ATTEMPT: String(attempt), DEMOCRACY_DUE_AT: at && timeOf(at) };
     if (at === undefined) delete variables.DEMOCRACY_DUE_AT;
     const renewals = renewalsOf({ token, signal, remaining }, leave);
-    const assignment = { member: process.pid, command, timing, linger: spreadOf(timing) };
+    const assignment = { member: process.pid, command, timing, killMode, linger: spreadOf(timing) };
     const guarded = this.guarded = new GuardedCommand(assignment, variables, renewals);
     const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;

@@ -11,6 +11,7 @@
 
 import process from "node:process";
 import { Group } from "./group.ts";
+import type { ProcessId } from "./proc.ts";
 import { Sentinel } from "./sentinel.ts";
 import { ENDING_SIGNALS, type EndingSignal } from "./signals.ts";
 
@@ -27,13 +28,15 @@ export class OutsideSignals {
   readonly #atSentinel = new Map<NodeJS.Signals, number>();
   /** When each signal last came as a sweep. An entry is removed once `takeSweep` has reported it. */
   readonly #sweeps = new Map<NodeJS.Signals, number>();
+  readonly #command: ProcessId | undefined;
   #wasSwept = false;
   #commandState: "running" | "exited" = "running";
   #sentinel: Sentinel;
   /** Resolves once all sentinels so far are gone, and all signals so far are noted. */
   #noted: Promise<unknown> = Promise.resolve();
 
-  constructor() {
+  constructor(command: ProcessId | undefined) {
+    this.#command = command;
     for (const name of ENDING_SIGNALS) {
       process.on(name, () => this.#noted = Promise.all([this.#noted, this.#note(this.#atGuard, name)]));
     }
@@ -73,7 +76,7 @@ export class OutsideSignals {
   }
 
   #post(): Sentinel {
-    const sentinel = new Sentinel();
+    const sentinel = new Sentinel(this.#command);
     const noted = sentinel.ended.then((name) => {
       if (name === undefined) return;
       // A signal has ended the sentinel, but the command may survive that signal. Start a new sentinel, because it is

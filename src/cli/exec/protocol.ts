@@ -6,7 +6,11 @@
  */
 
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import type { ProcessId } from "./proc.ts";
 import type { Timing } from "./timing.ts";
+
+/** Who gets the signals other than SIGKILL: the command's process group, or as in systemd only the command. */
+export type KillMode = "group" | "mixed";
 
 /** A message from the guard. */
 export type GuardReport =
@@ -17,13 +21,21 @@ export type GuardReport =
   | { readonly type: "ask"; readonly at: number; readonly wall: number }
   /** The command has started. */
   | { readonly type: "started" }
+  /** The command's processes that the guard knows of, so that the member can kill them too. */
+  | { readonly type: "noted"; readonly processes: readonly ProcessId[] }
   /** The command has exited. Its children may still run. */
   | { readonly type: "exited"; readonly code: number | null; readonly signal: string | null }
   /**
    * The command's children have exited too, or, with `isBusy`, still run although their time is up. `wasSwept` means
    * that a sender such as systemd has asked every process of the service to stop, and so the command.
+   * `hasStoppedLeftovers` means that the guard has asked children to stop after the command's exit.
    */
-  | { readonly type: "drained"; readonly isBusy: boolean; readonly wasSwept: boolean }
+  | {
+    readonly type: "drained";
+    readonly isBusy: boolean;
+    readonly wasSwept: boolean;
+    readonly hasStoppedLeftovers: boolean;
+  }
   /** The reply to `inquire`. `isSwept` means that the command has already got the signal from its sender. */
   | { readonly type: "answer"; readonly name: NodeJS.Signals; readonly isSwept: boolean }
   /** The command cannot be started. */
@@ -35,8 +47,8 @@ export type GuardReport =
 export type GuardCommand =
   /** This member leads. The guard starts polling and runs the command after the first sufficient lease. */
   | { readonly type: "arm" }
-  /** A signal for a command that may not have started yet. Only a running command receives it. */
-  | { readonly type: "signal"; readonly name: NodeJS.Signals }
+  /** A signal for the command, which is dropped if that has not started. `ends` marks a request to stop. */
+  | { readonly type: "signal"; readonly name: NodeJS.Signals; readonly ends: boolean }
   /** Prevents the start of the command, unless it is too late for that. */
   | { readonly type: "cancel" }
   /** Asks whether the sender of a signal to the member has given it to the command too. */
@@ -58,6 +70,7 @@ export interface Assignment {
   readonly member: number;
   readonly command: readonly string[];
   readonly timing: Timing;
+  readonly killMode?: KillMode;
   /**
    * How long the guard still watches for signals after the command has failed, in ms. A sender that signals every
    * process of the service may have reached the command first, and the failure is then not the command's own.
@@ -72,6 +85,8 @@ export interface Assignment {
 export interface CourierOptions {
   /** The process group of the guard and the command. */
   readonly group: number;
+  /** The command's processes outside that group. */
+  readonly processes?: readonly ProcessId[];
   /** The time until the lease expires anyway, in ms. */
   readonly patience: number;
   readonly leave: PreparedLeave;

@@ -11,6 +11,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
+import type { ProcessId } from "./proc.ts";
 import { ENDING_SIGNALS, type EndingSignal, exitCodeOf } from "./signals.ts";
 
 /**
@@ -18,12 +19,21 @@ import { ENDING_SIGNALS, type EndingSignal, exitCodeOf } from "./signals.ts";
  * signal's exit code instead of dying of the signal, because SIGQUIT would dump a core. If its input ends without a
  * line, the guard has died. The member may be dead too, and then nothing else would stop the command, so the script
  * kills the command's process group.
+ *
+ * That would orphan the command's descendants before the member could find them. So the script first freezes the group
+ * and kills them itself, if its arguments, a pid and a start, still name the command.
  */
 const SCRIPT = [
   ...ENDING_SIGNALS.map((name) => `trap "exit ${exitCodeOf(name)}" ${name.slice("SIG".length)}`),
   'trap "" HUP USR1 USR2',
   "printf sentinel >/proc/self/comm",
-  `read line || kill -s KILL -- -${process.pid}`,
+  "read line && exit",
+  `kill -s STOP -- -${process.pid}`,
+  "end() { kill -s STOP $1",
+  "for file in /proc/$1/task/*/children; do pids=; read pids <$file; for pid in $pids; do end $pid; done; done",
+  "kill -s KILL -- -$1; kill -s KILL $1; }",
+  '[ $# = 2 ] && read -r stat </proc/$1/stat && case $stat in *" 0 $2 "*) end $1; esac',
+  `kill -s KILL -- -${process.pid}`,
 ].join("; ");
 
 /** One sentinel of the guard that runs this code. */
@@ -35,11 +45,12 @@ export class Sentinel {
   readonly ended: Promise<EndingSignal | undefined>;
   #child: ChildProcess | undefined;
 
-  constructor() {
+  constructor(command: ProcessId | undefined) {
+    const args = ["-c", SCRIPT, "sh", ...command ? [String(command.pid), String(command.start)] : []];
     this.ended = new Promise<number | null>((resolve, reject) => {
       // `detached` keeps the sentinel out of the command's process group, so it does not get the signals that `exec`
       // forwards.
-      this.#child = spawn("/bin/sh", ["-c", SCRIPT], { detached: true, stdio: ["pipe", "ignore", "ignore"], env: {} });
+      this.#child = spawn("/bin/sh", args, { detached: true, stdio: ["pipe", "ignore", "ignore"], env: {} });
       this.#child.on("error", reject).on("exit", (code, signal) => resolve(signal ? exitCodeOf(signal) : code));
       this.#child.stdin?.on("error", () => {});
     }).then((code) => ENDING_SIGNALS.find((name) => exitCodeOf(name) === code), () => undefined);

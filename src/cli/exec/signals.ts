@@ -5,6 +5,7 @@
  */
 
 import { constants } from "node:os";
+import process from "node:process";
 
 /** Signals that ask the command, and then this program, to stop. */
 export const ENDING_SIGNALS = ["SIGINT", "SIGTERM", "SIGQUIT"] as const;
@@ -27,4 +28,16 @@ export function isEnding(signal: string): boolean {
 export function exitCodeOf(signal: string): number {
   const numbers: Readonly<Record<string, number>> = constants.signals;
   return 128 + (numbers[signal] ?? 0);
+}
+
+/**
+ * Signals a process, or with a negative `pid` a group. Returns false if it has ended or is another user's. Signal 0
+ * only checks that.
+ */
+export function trySignal(pid: number, name: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(pid, name);
+  } catch {
+    return false;
+  }
 }

@@ -9,6 +9,7 @@ import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
 import type { ResignReason } from "../../core/effect.ts";
+import { resignReasonOf } from "../../host/work/lead_tasks.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import { CancelledRun } from "../../jobs/context.ts";
 import type { GuardedCommand, Outcome, Renewal } from "./guarded_command.ts";
@@ -19,10 +20,6 @@ import { type Lease, leftOf, type Timing } from "./timing.ts";
  * grace period. After any other reason, another member may lead at once.
  */
 const HAND_OVERS: readonly ResignReason[] = ["requested", "closed"];
-const WHY: Readonly<Record<string, string>> = {
-  ENOENT: "there is no such program at that path or in PATH",
-  EACCES: "it is not executable",
-};
 
 /**
  * Returns the function that answers the guard's question of how much lease is left. `signal` aborts when the lead ends,
@@ -46,8 +43,8 @@ export function renewalsOf(
   };
 }
 
-function isHandOver({ aborted, reason }: AbortSignal): boolean {
-  return aborted && reason instanceof Error && HAND_OVERS.some((each) => reason.message.endsWith(`: ${each}`));
+function isHandOver(signal: AbortSignal): boolean {
+  return HAND_OVERS.some((each) => each === resignReasonOf(signal));
 }
 
 /**
@@ -66,7 +63,7 @@ interface Supervised {
   readonly overtime?: number;
 }
 
-/** Lets the command start, stops it when `signal` aborts, and resolves once its process group is gone. */
+/** Lets the command start, stops it when `signal` aborts, and resolves once its processes are gone. */
 export async function supervise(
   guarded: GuardedCommand,
   { signal, renewals, overtime }: Supervised,
@@ -100,11 +97,8 @@ export async function supervise(
   callOff();
   if (guarded.hasKilledChildren) {
     tell("Killed the processes that the command left running; --patience gives them longer");
+  } else if (guarded.hasStoppedLeftovers) {
+    tell("Stopped the processes that the command left running; a command must stay in the foreground until they end");
   }
   return outcome;
-}
-
-/** Says why a command did not start. */
-export function whyUnstarted([program]: readonly string[], failure: Extract<Outcome, { kind: "failed" }>): string {
-  return `Cannot run ${JSON.stringify(program)}: ${WHY[failure.code ?? ""] ?? failure.message}`;
 }

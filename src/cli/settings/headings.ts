@@ -34,7 +34,7 @@ export const MEMBER_HEADINGS: Headings = {
 /** The headings of `exec`. */
 export const EXEC_HEADINGS: Headings = {
   "Run the command once, or on a schedule:": JOB_SETTINGS.map(({ name }) => name),
-  "Stop the command:": ["grace", "once"],
+  "Stop the command:": ["grace", "killMode", "once"],
   ...MEMBER_HEADINGS,
 };
 

@@ -84,7 +84,12 @@ export const MEMBER_SETTINGS = [
     parse: parseIdentity,
     isVerbatim: true,
   },
-  { name: "weight", value: "<number>", help: "the highest weight wins; random unless set", parse: parseNumber },
+  {
+    name: "weight",
+    value: "<number>",
+    help: "the highest wins the default election; does nothing for named ones and jobs; random unless set",
+    parse: parseNumber,
+  },
   ...PACE_SETTINGS,
   {
     name: "quorum",
@@ -177,7 +182,8 @@ export const MEMBER_SETTINGS = [
   {
     name: "preempt",
     value: "[duration]",
-    help: "hands over to a member with a higher weight once it has been healthy for this long, or for one timeout",
+    help:
+      "hands over to a member with a higher weight once it has been healthy for this long, or for one timeout; not for exec",
     parse: parsePreempt,
   },
   {
@@ -204,19 +210,25 @@ export const MEMBER_SETTINGS = [
     help: "how long the program may hang before it resigns; default 10s",
     parse: parseDuration,
   },
-  { name: "channels", value: "<list>", help: "channels to subscribe to", parse: parseNames },
+  { name: "channels", value: "<list>", help: "does nothing here: no command passes messages on", parse: parseNames },
   { name: "maxPacketSize", value: "<bytes>", help: "largest datagram; default 1200", parse: parseNumber },
-  { name: "broadcast", value: "<name>", help: "name of the BroadcastChannel, or false", parse: parseBroadcast },
+  {
+    name: "broadcast",
+    value: "<name>",
+    help: "does nothing here: a BroadcastChannel reaches no other process",
+    parse: parseBroadcast,
+  },
   {
     name: "settle",
     value: "<duration>",
-    help: "how long a new leader waits before its work begins; default 0",
+    help: "how long a new leader waits before it runs its command or tells its HTTP clients; default 0",
     parse: parseDuration,
   },
   {
     name: "patience",
     value: "<duration>",
-    help: "how long a hand-over waits for running work; default: the timeout, or 25s for the job of exec",
+    help:
+      "how long a hand-over waits for the command, or for a client of /state; default: the timeout, or 25s for the job of exec",
     parse: parseDuration,
   },
   { name: "isolation", value: "<where>", help: "where the election runs; default worker", choices: ["worker", "none"] },
@@ -285,7 +297,11 @@ export const SIDECAR_SETTINGS: readonly Setting[] = [
     help: "sets timeout, and interval to a fifth of it; with --former-lock, that lock's duration instead",
     parse: parseDuration,
   },
-  { name: "electionNamespace", value: "<name>", help: "the namespace of --former-lock, as in leader-elector" },
+  {
+    name: "electionNamespace",
+    value: "<name>",
+    help: "the namespace of --former-lock, as in leader-elector; does nothing without that",
+  },
   {
     name: "useClusterCredentials",
     value: "[boolean]",
@@ -312,6 +328,13 @@ export const EXEC_SETTINGS: readonly Setting[] = [
     value: "<duration>",
     help: "time that the command and its children have between SIGTERM and SIGKILL; default: half of what fits",
     parse: parseDuration,
+  },
+  {
+    name: "killMode",
+    value: "<mode>",
+    help:
+      "who gets the signals other than SIGKILL: the command's process group (default), or with mixed only the command",
+    choices: ["group", "mixed"],
   },
   {
     name: "once",

@@ -1,0 +1,70 @@
+/**
+ * Decides which of a command's processes get a signal other than SIGKILL. This code runs in the guard (guard.ts).
+ *
+ * A signal goes to the guard's process group and to the command. Any other process gets only a request to stop, and
+ * only once its parent has died. So a master such as Postgres stops its children in its own way.
+ *
+ * @module
+ */
+
+import type { ChildProcess } from "node:child_process";
+import process from "node:process";
+import type { ProcessTree } from "./process_tree.ts";
+import type { KillMode } from "./protocol.ts";
+import { trySignal } from "./signals.ts";
+
+/** Sends signals to one command that has been started. */
+export class CommandSignals {
+  /** Whether a request to stop has gone to processes that had outlived the command. */
+  hasStoppedLeftovers = false;
+  readonly #command: ChildProcess;
+  readonly #tree: ProcessTree;
+  readonly #mode: KillMode;
+  /** The latest request to stop, and the pids of the orphans that have got it. */
+  #request: { readonly name: NodeJS.Signals; readonly asked: Set<number> } | undefined;
+
+  constructor(command: ChildProcess, tree: ProcessTree, mode: KillMode = "group") {
+    this.#command = command;
+    this.#tree = tree;
+    this.#mode = mode;
+  }
+
+  get #isRunning(): boolean {
+    return this.#command.exitCode === null && this.#command.signalCode === null;
+  }
+
+  /** Sends a signal, such as one for a reload. It may end a wrapper, so the descendants are noted first. */
+  send(name: NodeJS.Signals): void {
+    const pid = this.#command.pid!;
+    const hasLeftGroup = this.#tree.walk().some((each) => each.pid === pid && each.group !== process.pid);
+    if (this.#isRunning && (hasLeftGroup || this.#mode === "mixed")) trySignal(pid, name);
+    if (this.#mode === "group") trySignal(-process.pid, name);
+  }
+
+  /** Sends a request to stop. A running command gets it at once. */
+  async askToStop(name: NodeJS.Signals): Promise<void> {
+    const wasRunning = this.#isRunning;
+    if (wasRunning) this.send(name);
+    const searched = this.#tree.search();
+    if (this.#mode === "mixed") return;
+    if (!wasRunning) {
+      await searched;
+      this.hasStoppedLeftovers ||= await this.#tree.isBusy();
+      this.send(name);
+    }
+    this.#request = { name, asked: new Set() };
+    await searched;
+    this.askOrphans();
+  }
+
+  /** Gives the request to stop, if there is one, to the processes that have lost their parent since. */
+  askOrphans(): void {
+    if (this.#request === undefined) return;
+    const { name, asked } = this.#request;
+    for (const each of this.#tree.walk()) {
+      if (each.group === process.pid || asked.has(each.pid) || !this.#tree.isOrphan(each)) continue;
+      asked.add(each.pid);
+      trySignal(each.pid, name);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+/** Commands whose processes leave the guard's process group. */
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import process from "node:process";
+import { assert, assertEquals } from "@std/assert";
+import { LOST } from "../../src/cli/exec/execute.ts";
+import { statOf } from "../../src/cli/exec/proc.ts";
+import { ProcessTree } from "../../src/cli/exec/process_tree.ts";
+import { trySignal } from "../../src/cli/exec/signals.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
+import { CLEANS_UP, ENDLESS, linuxTest, MAX_WAIT, Trial } from "./trial.ts";
+
+const STUBBORN = `sh -c 'trap "" TERM; echo $$; exec sleep 100'`;
+const WRAPPERS = {
+  "a group of its own": `timeout 100 ${STUBBORN}; true`,
+  "a group that the command makes": `exec timeout 100 ${STUBBORN}`,
+  "a session of its own": `setsid ${STUBBORN}; true`,
+  "a session below an orphan": `(timeout 100 setsid --wait ${STUBBORN} &); sleep 100`,
+};
+const ENDINGS = {
+  "a hand-over": (trial) => trial.lose("requested"),
+  "a lost lead": (trial) => trial.lose("suspended"),
+  "a lease that runs out": (trial) => trial.remaining = 0,
+  "the guard's death": async (trial) => process.kill((await trial.family()).guard, "SIGKILL"),
+};
+
+async function loggedProcess(trial: Trial) {
+  await until("the program logs its pid", () => trial.log !== "", MAX_WAIT);
+  const pid = Number(trial.log);
+  const runs = () => statOf(pid) !== undefined;
+  return { runs, [Symbol.dispose]: () => void (runs() && trySignal(pid, "SIGKILL")) };
+}
+
+for (const [where, script] of Object.entries(WRAPPERS)) {
+  for (const [cause, end] of Object.entries(ENDINGS)) {
+    linuxTest(`${cause} kills a program in ${where}`, async () => {
+      await using trial = new Trial(script, 200);
+      using program = await loggedProcess(trial);
+      await end(trial);
+      await trial.endsWith(LOST, trial.log);
+      await until("the program is dead", () => !program.runs());
+    });
+  }
+}
+
+for (const script of [`exec setsid sh -c '${CLEANS_UP}'`, `setsid sh -c '${CLEANS_UP}'; true`]) {
+  const isCommand = script.startsWith("exec");
+  linuxTest(`${isCommand ? "a command" : "an orphan"} outside the group gets one SIGTERM, and time`, async () => {
+    await using trial = new Trial(script);
+    await trial.logs("on");
+    trial.signals.receive("SIGTERM");
+    await trial.logs("on TERM");
+    await sleep(200);
+    await trial.finishesWith(isCommand ? 0 : 143, "on TERM");
+    assertEquals(trial.told.filter((line) => line.includes("left running")), []);
+  });
+}
+
+for (const [mode, launch] of [["group", "setsid"], ["mixed", ""]] as const) {
+  linuxTest(`with the kill mode ${mode}, a master's worker gets neither a reload nor a request to stop`, async () => {
+    const master = `trap "echo master" HUP TERM; ${launch} sh -c '${CLEANS_UP}' & until wait; do :; done`;
+    await using trial = new Trial(master, ENDLESS, ENDLESS, mode);
+    await trial.logs("on");
+    trial.signals.receive("SIGHUP");
+    await trial.logs("on master");
+    trial.signals.receive("SIGTERM");
+    await trial.logs("on master master");
+    await sleep(200);
+    await trial.finishesWith(0, "on master master");
+  });
+}
+
+linuxTest("with the kill mode mixed, what outlives the command gets only SIGKILL", async () => {
+  await using trial = new Trial(`sh -c 'trap "echo TERM" TERM; echo $$; sleep 100'; true`, 300, 300, "mixed");
+  using program = await loggedProcess(trial);
+  const { log } = trial;
+  trial.signals.receive("SIGTERM");
+  await trial.endsWith(143, log);
+  assertEquals(program.runs(), false);
+});
+
+for (const [launch, isDaemon] of [["nohup", false], ["timeout 100", false], ["setsid", true]] as const) {
+  linuxTest(`"${launch} program &" ${isDaemon ? "outlives its script" : "is stopped with one warning"}`, async () => {
+    await using trial = new Trial(`${launch} sh -c 'echo $$; exec sleep 100' & until [ -s log ]; do sleep 0.02; done`);
+    using program = await loggedProcess(trial);
+    await trial.endsWith(0, trial.log);
+    assertEquals(program.runs(), isDaemon);
+    assertEquals(trial.told.filter((line) => line.includes("left running")).length, isDaemon ? 0 : 1);
+  });
+}
+
+linuxTest("a process that has the pid of a noted one is left alone", async () => {
+  const [guard, stranger] = [0, 1].map(() => spawn("sleep", ["100"], { detached: true, stdio: "ignore" }));
+  const [guardEnded, strangerEnded] = [once(guard, "exit"), once(stranger, "exit")];
+  const tree = new ProcessTree(guard.pid);
+  const earlier = { pid: stranger.pid, start: statOf(stranger.pid).start - 1 };
+  tree.adopt([earlier]);
+  tree.kill();
+  await guardEnded;
+  tree.adopt([earlier]);
+  assert(await tree.killRest(MAX_WAIT));
+  stranger.kill("SIGTERM");
+  assertEquals(await strangerEnded, [null, "SIGTERM"]);
+});
