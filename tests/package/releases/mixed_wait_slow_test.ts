@@ -1,8 +1,12 @@
-/** Members of 0.6.0 beside today's, which write `stood` into a notice without changing its version. */
+/**
+ * Members of releases beside today's, which write `stood` into a notice without changing its version. Those of 0.6.0
+ * ignore that field, and those of 0.7.0 read and write it.
+ */
 
 import { assert, assertEquals, assertGreaterOrEqual, assertLess } from "@std/assert";
 import { SYSTEM_CLOCK } from "../../../src/base/clock.ts";
 import { MemoryWitness } from "../../../src/testing/memory_witness.ts";
+import { keepsWait } from "../../witness/subjects/long_wait.ts";
 import { MEMBER_MODULES, OUTAGE, SteppedCluster, TIMEOUT } from "../../witness/subjects/stepped_cluster.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
@@ -60,4 +64,10 @@ Deno.test(skipIf(why, "a voter of 0.6.0 removes a notice whose progress grows, a
   const removedAt = cluster.now;
   await cluster.until("an outage has passed", () => cluster.now >= removedAt + OUTAGE);
   assertEquals([voter.democracy.isLeader(), voter.democracy.token], [true, token]);
+});
+
+Deno.test(skipIf(why, "a wait goes on after an upgrade from 0.7.0, and after a rollback"), async () => {
+  const old = await loadRelease("2d318ad2", ...MEMBER_MODULES);
+  await keepsWait(new MemoryWitness(SYSTEM_CLOCK), old, undefined);
+  await keepsWait(new MemoryWitness(SYSTEM_CLOCK), undefined, old);
 });

@@ -84,4 +84,13 @@ export const RELEASES: readonly Release[] = [
     hasJobControl: true,
     fences: ["postgres", "mysql"],
   },
+  {
+    commit: "2d318ad2",
+    version: "0.7.0",
+    wire: 2,
+    consumers: ["own_election.mts"],
+    stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
+    hasJobControl: true,
+    fences: ["postgres", "mysql"],
+  },
 ];

@@ -29,6 +29,9 @@ const TODAY = { Democracy, serve, localPorts, bindUdp };
 /** The modules that have those exports, for `loadRelease`. */
 export const MEMBER_MODULES = ["api/democracy", "worker/serve", "ipc/port", "transport/udp"];
 
+/** The exports that a member is made of, of today or of a release. */
+export type MemberCode = typeof TODAY;
+
 /** A member, and what it can reach. */
 export interface SteppedMember {
   readonly democracy: Democracy;
@@ -73,7 +76,7 @@ export class SteppedCluster implements AsyncDisposable {
   }
 
   /** Starts a member at one of the addresses. A lower `index` has an earlier turn to write. */
-  start(index: number, code: typeof TODAY = TODAY): SteppedMember {
+  start(index: number, code: MemberCode = TODAY): SteppedMember {
     const clock = this.#clock;
     const start = () => {
       const [near, far] = code.localPorts<never, never>();
