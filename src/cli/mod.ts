@@ -21,6 +21,9 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { run } from "./program.ts";
 
+/** The scripts with which PM2 loads a program, in fork and cluster mode. */
+const PM2_LOADER = /[\\/]ProcessContainer(?:Fork)?(?:Bun)?\.js$/u;
+
 /**
  * Runs the CLI with this process's environment. User errors produce an exit code, never a rejection.
  *
@@ -36,8 +39,10 @@ export function main(args: readonly string[]): Promise<number> {
  * Older Node versions lack it, as do the Node types that the npm build uses.
  */
 function isProgram(meta: ImportMeta & { readonly main?: boolean }): boolean {
-  if (meta.main !== undefined) return meta.main;
-  const [, script] = process.argv;
+  // PM2 names the program in a variable. Children inherit that variable, so it counts only in PM2's own script.
+  const isLoadedByPm2 = PM2_LOADER.test(process.argv[1] ?? "");
+  if (!isLoadedByPm2 && meta.main !== undefined) return meta.main;
+  const script = isLoadedByPm2 ? process.env.pm_exec_path : process.argv[1];
   return script !== undefined && meta.url.startsWith("file:") && isSameFile(script, fileURLToPath(meta.url));
 }
 
