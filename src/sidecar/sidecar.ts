@@ -108,9 +108,10 @@ export class Sidecar {
   readonly #elections = new Map<string, ServedElection>();
   #joined = false;
   #ending = false;
-  /** The time of the last leader change, and the number of changes that the clients were told of. */
+  /** When the member learned of the last leader change. */
   #since: Date | undefined;
-  #changes = 0;
+  /** The number of leader changes that the clients were told of, and the time of the last. */
+  #told: { readonly changes: number; readonly at?: Date } = { changes: 0 };
 
   /** Starts watching the member. */
   constructor({ democracy, cluster, timeout, elections = [], waits }: SidecarOptions) {
@@ -130,7 +131,7 @@ export class Sidecar {
       error: undefined,
     });
     this.#default = new ServedElection(democracy, (type, detail) => {
-      if (type === "leader") this.#changes++;
+      if (type === "leader") this.#told = { changes: this.#told.changes + 1, at: new Date() };
       this.#note(type, detail);
     }, waits);
     // No answer gives a time in a named election, so only `settle` makes one wait.
@@ -289,8 +290,9 @@ export class Sidecar {
   };
 
   readonly #followLeader: Feed = (cursor) => {
-    if (cursor === this.#changes) return undefined;
-    return { text: formatEvent(naisBody(this.leaderName(), this.#since)), cursor: this.#changes };
+    const { changes, at } = this.#told;
+    if (cursor === changes) return undefined;
+    return { text: formatEvent(naisBody(this.leaderName(), at)), cursor: changes };
   };
 
   #note(type: keyof LifecycleEvents, detail: object): void {

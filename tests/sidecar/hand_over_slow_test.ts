@@ -137,4 +137,8 @@ Deno.test("after --settle, the leader says so everywhere", async () => {
   assertGreaterOrEqual(performance.now() - began, 500);
   await scene.commands.until("both are told", () => events.text.match(/^event: (elected|leader)$/gmu)?.length === 4);
   for (const path of ["/leader", "/elections/x/leader", "/state"]) assert((await a.json(path)).leading, path);
+  await sleep(1000);
+  await a.json("/resign", POST);
+  await scene.commands.until("/sse names nobody", () => nais.text.includes('{"last_update"'));
+  assertEquals(new Set(nais.text.match(/"last_update":"[^"]+"/gu).slice(0, 2)).size, 2);
 });

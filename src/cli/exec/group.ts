@@ -39,11 +39,11 @@ export class Group {
     if (process.platform !== "linux") return true;
     try {
       if (!hasOwnProc()) return false;
-      const home = await readOf(this.#id, "cgroup");
-      for await (const stat of scan(await listPids())) {
-        if (!this.#has(stat) || await readOf(stat.pid, "cgroup") === home) continue;
+      const home = readOf(this.#id, "cgroup");
+      for await (const stat of scan(listPids())) {
+        if (!this.#has(stat) || readOf(stat.pid, "cgroup") === home) continue;
         // With cgroup v1, an exiting process is listed in the root control group. That does not mean that it has moved.
-        if (parseStat(await readOf(stat.pid, "stat"))?.isExiting === false) return false;
+        if (parseStat(readOf(stat.pid, "stat"))?.isExiting === false) return false;
       }
       return true;
     } catch {
@@ -56,7 +56,7 @@ export class Group {
     if (!hasOwnProc()) return true;
     const seen = new Set([this.#id]);
     for (let listing = 0; listing < MOST_LISTINGS; listing++) {
-      const unseen = (await listPids()).filter((pid) => !seen.has(pid));
+      const unseen = listPids().filter((pid) => !seen.has(pid));
       if (unseen.length === 0) return false;
       if (await this.#findsAny(unseen)) return true;
       for (const pid of unseen) seen.add(pid);

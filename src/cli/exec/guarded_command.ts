@@ -63,6 +63,8 @@ export class GuardedCommand {
   #result: Outcome | undefined;
   /** Whether the guard has reported the command's start. The command may run before the report arrives. */
   #started = false;
+  /** Whether the guard has seen all of the command's processes end, which spares a second search. */
+  #isDrained = false;
   /** The latest signal that has asked `exec` to stop, and when it came, by `performance.now()`. */
   #request: { readonly name: NodeJS.Signals; readonly at: number } | undefined;
 
@@ -94,7 +96,7 @@ export class GuardedCommand {
     this.outcome = gone.then(async () => {
       // The command must never outlive its guard.
       this.kill();
-      await this.#tree?.killRest(LONGEST_EXIT);
+      if (!this.#isDrained) await this.#tree?.killRest(LONGEST_EXIT);
       this.#tree = undefined;
       // The group is gone, so no held signal can be delivered. The flush only clears the timers of those signals.
       this.#stops.flush();
@@ -180,6 +182,7 @@ export class GuardedCommand {
       case "drained":
         this.wasSwept = report.wasSwept;
         this.hasKilledChildren = report.isBusy;
+        this.#isDrained = !report.isBusy;
         this.hasStoppedLeftovers = report.hasStoppedLeftovers && this.#result?.kind === "exited" && !this.#request;
         return this.kill();
       case "failed":

@@ -5,14 +5,14 @@
  */
 
 import { readdirSync, readFileSync } from "node:fs";
-import { readdir, readFile } from "node:fs/promises";
 import process from "node:process";
+import { setImmediate as turn } from "node:timers/promises";
 import { codeOf } from "../../base/error_code.ts";
 
 /** `PF_EXITING` among the flags in `/proc/PID/stat`. */
 const EXITING = 0x4;
-/** How many files a scan has open at a time. */
-const SCAN_WIDTH = 16;
+/** How many files a scan reads before it lets timers run. Asynchronous reads would take many times as long. */
+const SCAN_STEP = 16;
 
 /** Names one process for good. A pid alone does not, because the system reuses it. */
 export interface ProcessId {
@@ -68,22 +68,23 @@ export function* childrenByThread(pid: number): Generator<number[]> {
 }
 
 /** Lists all pids, the highest first. */
-export async function listPids(): Promise<number[]> {
-  return (await readdir("/proc")).filter((name) => /^\d+$/u.test(name)).map(Number).reverse();
+export function listPids(): number[] {
+  return readdirSync("/proc").filter((name) => /^\d+$/u.test(name)).map(Number).reverse();
 }
 
-/** Yields those of the processes that run. It does not block, so a long scan delays no timer. */
+/** Yields those of the processes that run. */
 export async function* scan(pids: readonly number[]): AsyncGenerator<ProcessStat> {
-  for (let at = 0; at < pids.length; at += SCAN_WIDTH) {
-    const texts = await Promise.all(pids.slice(at, at + SCAN_WIDTH).map((pid) => readOf(pid, "stat")));
-    yield* texts.flatMap((text) => parseStat(text) ?? []);
+  for (const [index, pid] of pids.entries()) {
+    if (index % SCAN_STEP === 0) await turn();
+    const stat = parseStat(readOf(pid, "stat"));
+    if (stat !== undefined) yield stat;
   }
 }
 
 /** Reads one of a process's files. The text is empty if the process has ended, or is another user's. */
-export async function readOf(pid: number, file: "stat" | "cgroup"): Promise<string> {
+export function readOf(pid: number, file: "stat" | "cgroup"): string {
   try {
-    return await readFile(`/proc/${pid}/${file}`, "utf8");
+    return readFileSync(`/proc/${pid}/${file}`, "utf8");
   } catch (error) {
     // If the read fails for lack of file descriptors or memory, the process may well be running, so it must not count
     // as ended.

@@ -80,7 +80,7 @@ export class ProcessTree {
     const found: ProcessStat[] = [];
     const othersByParent = new Map<number, ProcessStat[]>();
     try {
-      for await (const stat of scan(this.#hasProc ? await listPids() : [])) {
+      for await (const stat of scan(this.#hasProc ? listPids() : [])) {
         if (stat.pid === this.#guard) continue;
         if (stat.session === this.#guard || this.#isNoted(stat)) found.push(stat);
         else if (othersByParent.has(stat.parent)) othersByParent.get(stat.parent)!.push(stat);
