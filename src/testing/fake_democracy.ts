@@ -32,7 +32,7 @@ import { VIRTUAL_EPOCH, VirtualClock } from "./virtual_clock.ts";
 
 /**
  * The options of a `FakeDemocracy`: those of a real member that apply to it. `id` defaults to `"self"`, and `weight` to
- * 1. A `witness` is accepted, but never called.
+ * 1. A `witness` is accepted, but never called. It posts on a BroadcastChannel only if `broadcast` names one.
  */
 export type FakeOptions =
   & Partial<
@@ -47,6 +47,8 @@ export type FakeOptions =
       | "timeout"
       | "patience"
       | "channels"
+      | "cluster"
+      | "broadcast"
       | "signal"
       | "logger"
       | "witness"
@@ -110,7 +112,7 @@ export class FakeDemocracy extends Democracy {
   constructor(options: FakeOptions = {}) {
     const [near, far] = localPorts<LoopCommand, LoopReport>();
     let loop: FakeLoop;
-    const { now = VIRTUAL_EPOCH, ...given } = { ...options };
+    const { now = VIRTUAL_EPOCH, broadcast = false, ...given } = { ...options };
     const clock = new VirtualClock(1, readStart("now", now));
     const jobs = new Set<string>();
     const onWait = (election: string): void => {
@@ -122,7 +124,8 @@ export class FakeDemocracy extends Democracy {
       if (command.type === "start") loop = new FakeLoop(command, far);
       else loop.obey(command);
     });
-    super(onPlatform({ id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1, ...given, peers: [], settle: 0 }, {
+    const defaults = { id: "self", source: `127.0.0.1:${FAKE_PORT}`, weight: 1 };
+    super(onPlatform({ ...defaults, ...given, broadcast, peers: [], settle: 0 }, {
       clock: STOPPED_CLOCK,
       scope: randomBoot(),
       // Work that ignores its signal must not block a hand-over for ever.

@@ -17,10 +17,12 @@ import { quorumOf } from "../core/voters/mod.ts";
 import { Backlog } from "../ipc/backlog.ts";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import { NO_CONTACT, type VoterInfo, type WitnessInfo } from "../ipc/quorum.ts";
-import type { SettingsUpdate } from "../ipc/settings.ts";
+import type { Settings, SettingsUpdate } from "../ipc/settings.ts";
 import type { Port } from "../ipc/port.ts";
 import type { EncodedMessage, LoopCommand, LoopReport } from "../ipc/protocol.ts";
 import { randomBoot } from "../ipc/random_boot.ts";
+import type { Told } from "../worker/announcer.ts";
+import { announceFake } from "./fake_broadcast.ts";
 
 /** A clock on which time stands still and timers never fire, so a lease never expires and no timer outlives a test. */
 export const STOPPED_CLOCK: Clock = { now: () => 0, wall: () => 0, after: () => () => {}, jitter: () => 0 };
@@ -34,6 +36,7 @@ export class FakeLoop {
   /** The messages that the application has sent or published. */
   readonly sent: EncodedMessage[] = [];
   readonly #port: Port<LoopReport, LoopCommand>;
+  readonly #settings: Settings;
   readonly #lease: { slot: number; generation: number; deadline: number; wallDeadline: number };
   readonly #leases: SharedLeases;
   readonly #views = new Map<Name, LeaseView>();
@@ -49,6 +52,7 @@ export class FakeLoop {
   constructor({ settings, view, leases, outgoing }: Command<"start">, port: Port<LoopReport, LoopCommand>) {
     this.#outgoing = new Backlog("outgoing", outgoing);
     this.#port = port;
+    this.#settings = settings;
     const { id, advertise: source, weight, eligible, metadata } = settings;
     this.#self = { id, boot: randomBoot(), source, weight, eligible, voter: true, ...metadataField(metadata) };
     this.#channels = new Set(settings.channels);
@@ -63,7 +67,7 @@ export class FakeLoop {
       const lastsUntil = lastContact + Math.round(leaseLength(settings.witness.outage, settings.drift));
       this.#witness = { ...NO_CONTACT, lastContact, lastsUntil, version: 1, outage: settings.witness.outage };
       // A member with a witness does not regard itself as a voter until its loop reports that it is one.
-      port.post({ type: "updated", member: this.#self });
+      this.#tell({ kind: "updated", member: this.#self });
     }
     port.post({ type: "readiness", ready: true });
     this.#reportQuorum();
@@ -122,9 +126,9 @@ export class FakeLoop {
     this.#leaders.set(election, leader);
     if (id === this.#self.id) {
       this.#views.get(election)?.publish({ ...this.#lease, leading: true, term: token });
-      this.#port.post({ type: "elected", id, token, election });
+      this.#tell({ kind: "elected", id, token, election });
     }
-    this.#port.post({ type: "leader", leader, election });
+    this.#tell({ kind: "leader", leader, election });
     return token;
   }
 
@@ -146,9 +150,9 @@ export class FakeLoop {
     this.#leaders.delete(election);
     if (id === this.#self.id) {
       this.#views.get(election)?.publish({ ...this.#lease, leading: false, term: token });
-      this.#port.post({ type: "resigned", id, token, reason, election });
+      this.#tell({ kind: "resigned", id, token, reason, election });
     }
-    this.#port.post({ type: "leader", leader: null, election });
+    this.#tell({ kind: "leader", leader: undefined, election });
   }
 
   add(member: MemberInfo): void {
@@ -156,7 +160,7 @@ export class FakeLoop {
       throw new RangeError(`Cannot add the peer ${describe(member.id)}: a member has that id already`);
     }
     this.#peers.set(member.id, member);
-    this.#port.post({ type: "added", member });
+    this.#tell({ kind: "added", member });
     this.#reportQuorum();
   }
 
@@ -170,7 +174,7 @@ export class FakeLoop {
     const member = this.#peer("remove", id);
     this.#peers.delete(id);
     this.#depose(id);
-    this.#port.post({ type: "removed", member });
+    this.#tell({ kind: "removed", member });
     this.#reportQuorum();
   }
 
@@ -185,6 +189,10 @@ export class FakeLoop {
     if (!message.channel || this.#channels.has(message.name)) this.#port.post({ type: "message", from, ...message });
   }
 
+  #tell(event: Told): void {
+    this.#port.post(announceFake(this.#settings, event, this.#leaders.get(undefined)?.token ?? null));
+  }
+
   /** Returns the peer with that id, or throws a RangeError. */
   #peer(action: string, id: string): MemberInfo {
     const peer = this.#peers.get(id);
@@ -197,7 +205,7 @@ export class FakeLoop {
     const { metadata: old, ...rest } = before;
     const { weight = before.weight, eligible = before.eligible, metadata = JSON.stringify(old) } = changes;
     const member = { ...rest, weight, eligible, ...metadataField(metadata) };
-    if (!isDeepStrictEqual(member, before)) this.#port.post({ type: "updated", member });
+    if (!isDeepStrictEqual(member, before)) this.#tell({ kind: "updated", member });
     return member;
   }
 

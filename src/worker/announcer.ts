@@ -65,6 +65,14 @@ function announcementOf<Name extends LoopEvent>(
   return ANNOUNCEMENTS[name](effect, term);
 }
 
+/** Posts an event on the channel, if there is one, and returns its report. `term` is that of the known leader. */
+export function announce(effect: Told, term: number | null, broadcast: Broadcast | undefined): LoopReport {
+  const { change, report } = announcementOf(effect.kind, effect, term);
+  const election = "election" in effect && effect.election !== undefined ? effect.election : null;
+  broadcast?.tell(Object.assign(change, { election }));
+  return report;
+}
+
 /** Emits the events of one member. */
 export class Announcer {
   readonly #id: string;
@@ -92,10 +100,7 @@ export class Announcer {
   }
 
   tell(effect: Told): void {
-    const { change, report } = announcementOf(effect.kind, effect, this.#leader()?.token ?? null);
-    const election = "election" in effect && effect.election !== undefined ? effect.election : null;
-    this.#broadcast?.tell(Object.assign(change, { election }));
-    this.#post(report);
+    this.#post(announce(effect, this.#leader()?.token ?? null, this.#broadcast));
   }
 
   async close(): Promise<void> {
