@@ -84,7 +84,7 @@ export class Democracy extends TypedEvents implements Election {
    * a resource that remembers the highest token can reject a stale leader.
    */
   get token(): number | null {
-    return this.#member.handle.token;
+    return this.#member.handle.asked().token;
   }
 
   /**
@@ -94,7 +94,7 @@ export class Democracy extends TypedEvents implements Election {
    * @returns `true` if this member leads at this instant.
    */
   isLeader(): boolean {
-    return this.#member.loop.view.isLeader();
+    return this.#member.handle.asked().view.isLeader();
   }
 
   /**
@@ -104,7 +104,7 @@ export class Democracy extends TypedEvents implements Election {
    * @returns The remaining time in ms, or 0 if this member is not the leader.
    */
   remaining(): number {
-    return this.#member.loop.view.remaining();
+    return this.#member.handle.asked().view.remaining();
   }
 
   /**
@@ -123,7 +123,7 @@ export class Democracy extends TypedEvents implements Election {
    * ```
    */
   share(): ViewHandle {
-    return this.#member.loop.view.share();
+    return this.#member.handle.asked().view.share();
   }
 
   /**
@@ -132,7 +132,7 @@ export class Democracy extends TypedEvents implements Election {
    * @returns The leader, or `null` if none is known.
    */
   leader(): LeaderInfo | null {
-    return this.#member.handle.leader();
+    return this.#member.handle.askedLeader();
   }
 
   /**

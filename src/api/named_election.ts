@@ -69,7 +69,7 @@ export class NamedElection extends TypedEvents implements Election {
    * The fencing token while this member leads, otherwise `null`. It increases with every leadership in this election.
    */
   get token(): number | null {
-    return this.#handle.token;
+    return this.#handle.asked().token;
   }
 
   /**
@@ -78,7 +78,7 @@ export class NamedElection extends TypedEvents implements Election {
    * @returns `true` if this member leads at this instant.
    */
   isLeader(): boolean {
-    return this.#handle.view.isLeader();
+    return this.#handle.asked().view.isLeader();
   }
 
   /**
@@ -87,7 +87,7 @@ export class NamedElection extends TypedEvents implements Election {
    * @returns The remaining time in ms, or 0 if this member is not the leader.
    */
   remaining(): number {
-    return this.#handle.view.remaining();
+    return this.#handle.asked().view.remaining();
   }
 
   /**
@@ -96,7 +96,7 @@ export class NamedElection extends TypedEvents implements Election {
    * @returns A handle for `attach` of `@polis/democracy/view`.
    */
   share(): ViewHandle {
-    return this.#handle.view.share();
+    return this.#handle.asked().view.share();
   }
 
   /**
@@ -105,7 +105,7 @@ export class NamedElection extends TypedEvents implements Election {
    * @returns The leader, or `null` if none is known.
    */
   leader(): LeaderInfo | null {
-    return this.#handle.leader();
+    return this.#handle.askedLeader();
   }
 
   /**

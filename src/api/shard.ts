@@ -7,10 +7,13 @@
 import type { ElectionHandle } from "../host/election_handle.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
 import type { Log } from "../base/log/events.ts";
-import { isAbort, isCleanUp } from "../host/work/clean_up.ts";
+import { isAbort, isForgottenCleanUp } from "../host/work/clean_up.ts";
+import { SetUp, type SetUps } from "./shard_set_up.ts";
 
 const RETURNS_CLEAN_UP = 'The "start" of a shard has returned a function or a disposable, but nothing calls it. ' +
   'Clean up in "stop"';
+/** The runner itself listens to the signal, to call `stop`. */
+const OWN_LISTENERS = 1;
 
 /** A shard that this member owns. */
 export interface Shard {
@@ -37,6 +40,9 @@ export interface SpreadHandlers {
    * hand-over waits for both to end, for `patience` at most. If the lease expires instead, the next owner does not wait
    * for them.
    *
+   * Rebalancing, an update and a drain first let a running `start` go on until it is `patience` old, and at most 5 s. A
+   * close or a lost lease does not.
+   *
    * @param shard The shard that `start` received.
    * @returns An optional promise for the clean-up. Its value is ignored.
    */
@@ -48,6 +54,7 @@ export interface ShardContext {
   readonly handlers: SpreadHandlers;
   enter(name: string): NamedHandle;
   readonly log: Log;
+  readonly setUps: SetUps;
 }
 
 /** This member's candidacy for one shard, and the work that runs under it. */
@@ -73,28 +80,37 @@ export class ShardRunner {
     return this.handle.view.isLeader();
   }
 
-  async #serve(shard: Shard): Promise<void> {
-    const { handlers, log } = this.#context;
+  async #serve(lead: Shard): Promise<void> {
+    const { handlers, log, setUps } = this.#context;
     const { running, identity } = this.handle;
-    const { name, signal } = shard;
+    const { name, signal } = lead;
     // The `stop` of a `start` that threw may still be running, if the lease had expired and no hand-over waited for it.
     if (running.isRunning) await running.ended();
     if (signal.aborted) return;
+    const setUp = this.handle.setUp = handlers.stop && new SetUp(setUps, signal);
+    const shard = setUp === undefined ? lead : watched(lead, setUp);
     const warn = (err: unknown): void =>
       log("warn", "work-failed", `The shard "${name}" failed to stop`, { election: name, isStopping: true, err });
     const start = async (): Promise<void> => {
       try {
-        if (isCleanUp(await handlers.start(shard)) && handlers.stop === undefined) identity.warnOnce(RETURNS_CLEAN_UP);
-      } catch (error) {
-        if (!signal.aborted) throw error;
-        // A `stop` may end `start` by making it throw, as when it closes a connection.
-        if (handlers.stop === undefined && !isAbort(error, shard)) warn(error);
+        const result = await handlers.start(shard);
+        setUp?.noteEnd("returned");
+        if (!handlers.stop && isForgottenCleanUp(result, signal, OWN_LISTENERS)) identity.warnOnce(RETURNS_CLEAN_UP);
+      } catch (err) {
+        setUp?.noteEnd("threw");
+        if (signal.aborted) {
+          // A `stop` may end `start` by making it throw, as when it closes a connection.
+          if (handlers.stop === undefined && !isAbort(err, shard)) warn(err);
+        } else if (setUp?.isAwaited) {
+          log("warn", "work-failed", `The shard "${name}" failed to start before it moved`, { election: name, err });
+        } else throw err;
       }
     };
     const stop = async (): Promise<void> => {
       // Lets the application's own abort listeners run before its `stop`.
       await undefined;
       await handlers.stop?.(shard);
+      setUp?.noteStop();
     };
     // `stop` is registered as running work within the abort listener. A hand-over looks for running work right after
     // the abort, and would otherwise not wait for it.
@@ -107,4 +123,19 @@ export class ShardRunner {
     await Promise.race([aborted, running.run(start).then(() => aborted)]);
     await running.ended();
   }
+}
+
+/** Returns a copy of the shard that notes whether its signal is read. */
+function watched({ name, token, signal }: Shard, setUp: SetUp): Shard {
+  return {
+    name,
+    token,
+    get signal(): AbortSignal {
+      setUp.readsSignal = true;
+      return signal;
+    },
+    set signal(other: AbortSignal) {
+      signal = other;
+    },
+  };
 }

@@ -10,6 +10,7 @@ import type { LeaderInfo } from "../core/effect.ts";
 import { ClosedError } from "../base/errors.ts";
 import type { LocalMember } from "../host/local_member.ts";
 import { type ShardContext, ShardRunner, type SpreadHandlers } from "./shard.ts";
+import { LONGEST_SET_UP_WAIT } from "./shard_set_up.ts";
 
 /** Validates the arguments of `spread`. */
 export const SPREAD: Checks = new Checks("spread");
@@ -79,13 +80,20 @@ export class Spread {
       handlers: checkHandlers(handlers),
       enter: (name) => member.named.enter(name, terms, new EventTarget()),
       log: member.log,
+      setUps: {
+        clock: member.loop.clock,
+        wait: member.isClockStopped ? 0 : Math.min(options.patience, LONGEST_SET_UP_WAIT),
+        hasFinished: false,
+        hasOutlasted: false,
+        warnOnce: member.handle.identity.warnOnce,
+      },
     };
     this.#want(checkNames(names));
   }
 
   /**
-   * Lists the shards that this member currently owns. A shard that is being handed over stays listed until its lease is
-   * released.
+   * Lists the shards that this member currently owns, also those that are still starting. A shard that is being handed
+   * over stays listed until its lease is released.
    *
    * @returns The shard names.
    */
@@ -104,18 +112,21 @@ export class Spread {
   }
 
   /**
-   * Replaces the list of shards. Removed shards are stopped and handed over.
+   * Replaces the list of shards. Removed shards are stopped and handed over. While the member closes, it starts
+   * nothing, and resolves once all shards have stopped.
    *
    * @param names The complete new list.
    * @returns A promise that resolves once the removed shards have stopped on this member.
    * @throws {TypeError} If a name is invalid or taken. Nothing changes when it throws.
    * @throws {RangeError} If a name is too long, or there are too many.
-   * @throws {ClosedError} If the spread or its member is closed.
+   * @throws {ClosedError} If the spread is closed, or its member's close has ended.
    */
   update(names: Iterable<string>): Promise<void> {
     try {
       if (this.#isClosed) throw new ClosedError("Cannot update the shards: the spread was closed");
-      this.#want(checkNames(names));
+      const wanted = checkNames(names);
+      if (this.#member.isClosing()) return this.#stopped();
+      this.#want(wanted);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -133,6 +144,14 @@ export class Spread {
     return this.#leaveUnwanted();
   }
 
+  /** Waits for the shards that the member's close stops. */
+  #stopped(): Promise<void> {
+    const handles = [...this.#runners.values()].map(({ handle }) => handle);
+    // The caller may be an abort listener, and the close may have yet to abort the other shards.
+    const stopped = Promise.resolve().then(() => Promise.all(handles.map(({ running }) => running.ended())));
+    return this.#member.awaitable(handles, stopped.then(() => {}));
+  }
+
   #want(names: ReadonlySet<string>): void {
     const added = [...names].filter((name) => !this.#runners.has(name));
     this.#member.checkMayEnter(added);
@@ -147,7 +166,7 @@ export class Spread {
   }
 
   async #leave(name: string, runner: ShardRunner): Promise<void> {
-    await runner.handle.quit("requested");
+    await runner.handle.quit("requested", { canWait: !this.#isClosed });
     const withdrawn = runner.withdraw();
     if (this.#runners.get(name) === runner) {
       // A later update may have brought the name back while it was stopping.

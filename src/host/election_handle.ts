@@ -8,7 +8,7 @@
  *   goes on.
  * - The work is aborted, and gets `patience` to end. The lease is kept meanwhile, but the view is _silenced_, so that
  *   `isLeader()` is false. Work whose function has returned is aborted too, but nothing can wait for it. A job's
- *   run first gets time to finish by itself.
+ *   run first gets time to finish by itself, and so may a shard's `start`.
  * - The loop is told to resign.
  *
  * `quit` aborts the work in the same way when the member closes or withdraws, and no work ever begins after it.
@@ -22,6 +22,7 @@ import type { Resignation } from "../core/input.ts";
 import { describe, HandOverError } from "../base/errors.ts";
 import { audienceOf } from "./events/audience.ts";
 import { emit, type EventSink, type LifecycleEvents } from "./events/events.ts";
+import { MissedElected } from "./events/missed_elected.ts";
 import { DEFAULTS } from "../base/limits.ts";
 import type { FenceHolder, Identity } from "./holder.ts";
 import { type Minter, Minting } from "./minting.ts";
@@ -126,6 +127,9 @@ export class ElectionHandle {
   readonly patience: number;
   /** Set once the member has withdrawn from the election. `known` is `null` from then on. */
   hasWithdrawn = false;
+  /** A shard's latest call of `start`. A move that can wait awaits it before the abort. */
+  setUp: { ended(): Promise<void> | undefined } | undefined;
+  readonly #missedElected = new MissedElected();
   readonly #owner: HandleOwner;
   readonly #target: EventSink;
   readonly #isShard: boolean;
@@ -215,8 +219,27 @@ export class ElectionHandle {
       running: isShard ? undefined : this.running,
     });
     audienceOf(target)?.watch((name) => {
-      if (name === "elected") this.work.calls.clearFailure();
+      if (name !== "elected") return;
+      this.work.calls.clearFailure();
+      if (this.#office !== undefined) void this.#missedElected.noteLateHandler(owner, () => this.#leadsIdly());
     });
+  }
+
+  #leadsIdly(): boolean {
+    // With jobs, shards or named elections, the default election often has no work, and its handlers only log.
+    const worksElsewhere = this.election === undefined && this.#owner.roster.elections().length > 0;
+    return this.token !== null && !this.hasWork && this.work.calls.open === 0 && !worksElsewhere;
+  }
+
+  /** Returns this handle for a question of the application about its own lead. */
+  asked(): this {
+    this.#missedElected.noteAware();
+    return this;
+  }
+
+  /** `leader()` for the application. A follower may ask only to route a request, which shows no use for the lead. */
+  askedLeader(): LeaderInfo | null {
+    return (this.token === null ? this : this.asked()).leader();
   }
 
   get #scope(): { readonly election?: string } {
@@ -300,7 +323,7 @@ export class ElectionHandle {
       }
       // Recorded even if the member has begun to close meanwhile, so that `release` still names the chosen successor.
       this.#resignation = merged(this.#resignation, resignation);
-      const ended = this.#hasQuit ? undefined : this.#endWork(reason);
+      const ended = this.#hasQuit ? undefined : this.#endWork(reason, reason !== "failed");
       if (ended !== undefined) await ended;
       if (!this.#hasQuit) await this.#resignNow();
     } finally {
@@ -362,10 +385,10 @@ export class ElectionHandle {
   }
 
   /** Aborts the work for good. Returns a promise if the lease has to be kept until the work has ended. */
-  quit(reason: ResignReason): Promise<void> | undefined {
+  quit(reason: ResignReason, { canWait = false }: { readonly canWait?: boolean } = {}): Promise<void> | undefined {
     this.#hasQuit = true;
     this.#minting?.stop();
-    return this.#endWork(reason);
+    return this.#endWork(reason, canWait);
   }
 
   /** Resigns in this election after {@linkcode quit}, without waiting for the member to leave or withdraw. */
@@ -379,7 +402,9 @@ export class ElectionHandle {
     return this.#resignation?.to !== undefined;
   }
 
-  #endWork(reason: ResignReason): Promise<void> | undefined {
+  #endWork(reason: ResignReason, canWait: boolean): Promise<void> | undefined {
+    const setUp = canWait ? this.setUp?.ended() : undefined;
+    if (setUp !== undefined) return setUp.then(() => this.#endWork(reason, false));
     const abort = (): void => {
       if (!this.#isShard) this.view.silence(true);
       this.work.end(reason);
@@ -433,6 +458,8 @@ export class ElectionHandle {
   /** Handles the report that this member was elected. */
   take(office: LifecycleEvents["elected"]): void {
     this.#office = office;
+    const audience = audienceOf(this.#target);
+    if (audience?.actsOn("elected") || audience?.actsOn("leader")) this.#missedElected.noteAware();
     this.#tell("elected", office);
     this.work.begin(office.token);
   }

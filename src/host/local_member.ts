@@ -59,6 +59,8 @@ export class LocalMember {
   readonly settings: Settings;
   /** The defaults for all elections: `settle`, the delay before work begins, and `patience`, the wait for it to end. */
   readonly waits: Waits;
+  /** Whether no timer of its clock ever fires, as in a fake member. */
+  readonly isClockStopped: boolean;
   readonly log: Log;
   readonly loop: LoopClient;
   readonly roster: Roster;
@@ -89,6 +91,8 @@ export class LocalMember {
   /** False once any call has asked for a close that is not `graceful`. */
   #isGraceful = true;
   #joined = false;
+  /** Whether the close has finished, or the loop has died. */
+  #hasEnded = false;
   /** Without a witness: whether the list of voters includes this member. */
   #isVoter = true;
   /** Whether this member has been removed from the list of peers, and so must not lead. */
@@ -108,6 +112,7 @@ export class LocalMember {
     const log = this.log = foldWorkFailures(journal, () => this.loop.clock.now());
     this.settings = settings;
     this.waits = waits;
+    this.isClockStopped = platform?.timers !== undefined;
     this.#listener = listener;
     this.#following = new Following(discovery, {
       logger: discoveryLogger(log),
@@ -206,6 +211,11 @@ export class LocalMember {
   /** Whether the member has ended or begun to close. */
   isLeaving(): boolean {
     return this.#over.signal.aborted || this.#closing !== undefined;
+  }
+
+  /** Whether a close has begun and not finished. */
+  isClosing(): boolean {
+    return this.#closing !== undefined && !this.#hasEnded;
   }
 
   /** Whether the member has joined, and has not begun to close. */
@@ -369,6 +379,7 @@ export class LocalMember {
   }
 
   #endRequests(): void {
+    this.#hasEnded = true;
     this.#requests.end(undefined);
     this.#observer?.stop();
     this.#callOffExit();

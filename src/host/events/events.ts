@@ -20,9 +20,12 @@ export interface LifecycleEvents {
   removed: MemberInfo;
   /** The leader seen by this member changed. `null` means that there is none. */
   leader: LeaderInfo | null;
-  /** This member became leader with this fencing token. */
+  /** This member became leader with this fencing token. A handler that is added later does not hear of it. */
   elected: { readonly id: string; readonly token: number };
-  /** This member stopped leading. */
+  /**
+   * This member stopped leading. The event only reports: the next leader may work before a handler has ended. Work that
+   * must not overlap belongs in `whileLeading`.
+   */
   resigned: { readonly id: string; readonly token: number; readonly reason: ResignReason };
   /** A local failure occurred. Network input never triggers this event. */
   error: Error;

@@ -4,17 +4,33 @@
  * @module
  */
 
-import type { LeadContext } from "./lead_tasks.ts";
+import { builtin } from "../../base/builtin.ts";
 
 /** Whether this error only says that the work was aborted, as `fetch` and `throwIfAborted` do. */
-export function isAbort(error: unknown, { signal }: LeadContext): boolean {
+export function isAbort(error: unknown, { signal }: { readonly signal: AbortSignal }): boolean {
   const { name, code, cause } = Object(error);
   // axios has its own error for an abort.
   if (name === "AbortError" || code === "ERR_CANCELED") return true;
   return signal.reason !== undefined && (error === signal.reason || cause === signal.reason);
 }
 
-/** Whether the work has returned a function or a disposable, which other libraries would call to stop it. */
-export function isCleanUp(result: unknown): boolean {
-  return typeof result === "function" || [Symbol.dispose, Symbol.asyncDispose].some((key) => key in Object(result));
+/**
+ * Whether the work has returned a function or a disposable, which other libraries would call to stop it. A disposable,
+ * such as a server, may stop by the signal instead. `ownListeners` are those that this library has added to the signal.
+ */
+export function isForgottenCleanUp(result: unknown, signal: AbortSignal, ownListeners: number): boolean {
+  if (typeof result === "function") return true;
+  const isDisposable = [Symbol.dispose, Symbol.asyncDispose].some((key) => key in Object(result));
+  // After the abort, the listeners may have removed themselves.
+  return isDisposable && !signal.aborted && listenerCount(signal) <= ownListeners;
+}
+
+/** Counts the signal's abort listeners. */
+export function listenerCount(signal: AbortSignal): number {
+  try {
+    return builtin("node:events").getEventListeners(signal, "abort").length;
+  } catch {
+    // Node refuses the signals of jsdom.
+    return 0;
+  }
 }

@@ -6,11 +6,11 @@
  */
 
 import { AbortError, onAbort } from "../../base/abort.ts";
-import { builtin } from "../../base/builtin.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { LIMITS } from "../../base/limits.ts";
 import { REAL_TIMERS } from "../../base/real_timers.ts";
 import type { ResignReason } from "../../core/effect.ts";
+import { listenerCount } from "./clean_up.ts";
 
 /** The context passed to a leader's work. */
 export interface LeadContext {
@@ -95,7 +95,7 @@ export class LeadTasks {
 
   /** Aborts one task, unless it has aborted already. */
   abort({ token, signal }: LeadContext, reason: ResignReason): void {
-    if (this.#tasks.get(signal)?.isDetached) this.hasStoppedDetached ||= hasListener(signal);
+    if (this.#tasks.get(signal)?.isDetached) this.hasStoppedDetached ||= listenerCount(signal) > 0;
     this.#remove(signal)?.abort(new AbortError(`Lost the lead (token ${token}): ${reason}`));
   }
 
@@ -133,13 +133,4 @@ export class LeadTasks {
 /** Returns why the signal of a lead or of a job's run has aborted, which ends the message of its reason. */
 export function resignReasonOf({ reason }: AbortSignal): string | undefined {
   return reason instanceof Error ? reason.message.split(": ").at(-1) : undefined;
-}
-
-function hasListener(signal: AbortSignal): boolean {
-  try {
-    return builtin("node:events").getEventListeners(signal, "abort").length > 0;
-  } catch {
-    // Node refuses the signals of jsdom.
-    return false;
-  }
 }

@@ -13,7 +13,7 @@ import { BOUNDS, DEFAULTS, LIMITS } from "../../base/limits.ts";
 import { explainFailure, type FenceHolder, setHolder } from "../holder.ts";
 import { StandAside } from "../stand_aside.ts";
 import { type CallEnding, Calls, type CallsOwner } from "./calls.ts";
-import { isAbort, isCleanUp } from "./clean_up.ts";
+import { isAbort, isForgottenCleanUp, listenerCount } from "./clean_up.ts";
 import { type LeadContext, LeadTasks, type Lease, type LeaseChecks } from "./lead_tasks.ts";
 import type { RunningWork } from "./running_work.ts";
 import { type StuckWatch, watchForStuck } from "./stuck_work.ts";
@@ -138,20 +138,22 @@ export class Work {
     LEAD.callable("work", work);
     let lead: LeadContext | undefined;
     let ending: CallEnding = "finished";
+    // A program that calls `lead` only once it leads will do so again, so its failure leaves no member without work.
+    const hasWaited = this.#office.token() === null;
     this.#enter();
     try {
       let token: number;
       do token = await this.#elected(signal); while (this.#openToken() !== token);
       lead = this.#tasks.begin(token, signal);
       const result = await this.#run(work, lead);
-      if (!this.#tasks.detach(lead)) this.#context.warnOnce(MANY_LEADS);
+      if (!this.#tasks.detach(lead) && listenerCount(lead.signal) > 0) this.#context.warnOnce(MANY_LEADS);
       return result;
     } catch (error) {
       if (lead === undefined) throw error;
       const isCancelled = signal?.aborted === true;
       await this.#giveAway(lead, isCancelled ? "requested" : "failed");
       if (isCancelled) ending = "cancelled";
-      else if (!this.needsAbort && this.#office.hearsElected?.() !== true) ending = "failed";
+      else if (hasWaited && !this.needsAbort && this.#office.hearsElected?.() !== true) ending = "failed";
       throw error;
     } finally {
       this.calls.leave(ending);
@@ -180,8 +182,10 @@ export class Work {
         // starts now.
         if (this.#openToken() === token) await this.#serve(work, token, standAside, signal);
       }
-    } catch {
+    } catch (error) {
       if (over.aborted && !(over.reason instanceof ClosedError)) throw over.reason;
+      const isCancelled = signal?.aborted === true && error === signal.reason;
+      if (!isCancelled && !(error instanceof ClosedError)) throw error;
     } finally {
       this.calls.leave(signal?.aborted === true ? "cancelled" : "finished");
       onEnd?.();
@@ -206,7 +210,8 @@ export class Work {
     this.#isInOffice = true;
     // With quorum "none", a leader can get a new token without a report that its earlier lead has ended.
     if (this.#office.token() === token) this.#tasks.end("lease-expired", token);
-    if (this.#tasks.hasStoppedDetached) this.#context.warnOnce(NOT_RESTARTED);
+    if (this.#tasks.hasStoppedDetached) this.#context.log("info", "configuration", NOT_RESTARTED);
+    this.#tasks.hasStoppedDetached = false;
     this.wake();
   }
 
@@ -257,7 +262,7 @@ export class Work {
     const holds = (): boolean => !lead.signal.aborted && this.#office.token() === token;
     const onStuck = (): () => void => this.calls.noteStuck({ token, cancel: signal });
     try {
-      if (isCleanUp(await this.#run(work, lead, onStuck))) warnOnce(RETURNS_CLEAN_UP);
+      if (isForgottenCleanUp(await this.#run(work, lead, onStuck), lead.signal, 0)) warnOnce(RETURNS_CLEAN_UP);
       standAside.reset();
     } catch (err) {
       if (holds()) return await this.#fail(token, err, standAside, startedAt);
@@ -356,7 +361,7 @@ export class Work {
       };
       this.#waiting.add(wake);
       callOffs.push(onAbort(this.#context.over, wake));
-      if (signal !== undefined) callOffs.push(onAbort(signal, wake));
+      if (signal) callOffs.push(onAbort(signal, wake));
     });
   }
 }

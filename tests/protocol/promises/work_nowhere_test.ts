@@ -11,11 +11,13 @@ const hang = () => new Promise(() => {});
 const fail = (election) => election.lead(() => Promise.reject(new Error("broken"))).catch(() => {});
 
 /** Three members, of which the first leads, and takes the lead back unless it is a last resort. */
-async function favourite(kind) {
+async function favourite(kind, beforeLead?) {
   const [network, warnings] = [memoryNetwork(), []];
   const members = network.cluster(3, { logger: collecting(warnings) });
   const elections = members.map((each) => kind === "named" ? each.election("x", { rank: "weight" }) : each);
-  await network.until(() => elections[0].isLeader());
+  let hasLed = false;
+  void beforeLead?.(elections[0]).then(() => hasLed = true);
+  await network.until(() => beforeLead ? hasLed : elections[0].isLeader());
   await network.advance(TIMEOUT);
   return {
     network,
@@ -58,8 +60,7 @@ for (const kind of ["default", "named"]) {
   };
   for (const [what, [wins, play]] of Object.entries(AROUND_A_FAILURE)) {
     Deno.test(`${kind}: a failed lead() with ${what} ${wins ? "wins again" : "is a last resort"}`, async () => {
-      await using scene = await favourite(kind);
-      await play(scene.election);
+      await using scene = await favourite(kind, play);
       assertEquals(await scene.winsAgain(), wins);
     });
   }
@@ -92,9 +93,7 @@ for (const kind of ["default", "named"]) {
 }
 
 Deno.test("the listeners of the metrics and the web page do not count as a use for the lead", async () => {
-  await using scene = await favourite("default");
-  new LeaderChanges(scene.member);
-  await fail(scene.member);
+  await using scene = await favourite("default", (member) => (new LeaderChanges(member), fail(member)));
   const page = new MemberPage({ democracy: scene.member, cluster: "shop", timeout: TIMEOUT });
   assertEquals(await scene.winsAgain(), false);
   page.stop();
@@ -139,7 +138,7 @@ Deno.test("cancelled work that is stuck makes a last resort once its lead has en
   }
 });
 
-Deno.test("a member that wins again warns once if nothing restarts what its lead() had set up", async () => {
+Deno.test("a member that wins again says so once, without a warning, if nothing restarts what its lead() had set up", async () => {
   const setUp = ({ signal }) => signal.addEventListener("abort", () => {});
   const programs = [
     [1, (member) => member.lead(setUp)],
@@ -148,10 +147,14 @@ Deno.test("a member that wins again warns once if nothing restarts what its lead
     [0, (member) => member.whileLeading(setUp)],
   ];
   for (const [count, program] of programs) {
-    const warnings = [];
-    await using fake = new FakeDemocracy({ logger: collecting(warnings) });
+    const [warnings, infos] = [[], []];
+    await using fake = new FakeDemocracy({ logger: { ...collecting(warnings), info: (text) => infos.push(text) } });
     void program(fake);
     for (const act of ["elect", "lose", "elect", "lose", "elect"]) await fake[act]();
-    assertEquals(warnings.map((text) => text.includes("does not start again")), Array(count).fill(true), `${program}`);
+    assertEquals(
+      [infos.filter((text) => text.includes("does not start again")).length, warnings],
+      [count, []],
+      `${program}`,
+    );
   }
 });

@@ -90,7 +90,7 @@ Deno.test("each lead keeps the signals of 1000 returned calls of lead(), and of 
   for (let round = 0; round < 2; round++) {
     await fake.elect();
     const [returned, others] = [[], []];
-    while (returned.length < 1002) await fake.lead(({ signal }) => returned.push(signal));
+    while (returned.length < 1002) await fake.lead(({ signal }) => (void aborted(signal), returned.push(signal)));
     void fake.whileLeading(({ signal }) => others.push(signal));
     void fake.lead(({ signal }) => (others.push(signal), aborted(signal)));
     await fake.advance(0);

@@ -1,0 +1,84 @@
+/**
+ * Keeps a shard's `stop` from coming before its `start` has opened what `stop` should close.
+ *
+ * A `start` is either a _set-up_, which opens something and returns, or a _loop_, which may run until `stop` ends it.
+ * The two look alike while they run, so a young `start` is taken for a set-up, and an old one for a loop.
+ *
+ * @module
+ */
+
+import type { Clock } from "../base/clock.ts";
+import { sleep } from "../base/waits.ts";
+
+/** The age in ms up to which a move waits for a `start`, unless `patience` is shorter. */
+export const LONGEST_SET_UP_WAIT = 5000;
+/** A `start` that has run for longer than this many ms was a loop, and causes no warning. */
+const LONGEST_SET_UP = 30_000;
+/** Two steps that are less than this many ms apart had no I/O between them. */
+const INSTANT = 1;
+
+const OUTLASTS_STOP = 'The "start" of a shard has returned after its "stop", so what it has opened may still run. ' +
+  'Let "stop" await the connection, or check the signal in "start"';
+
+/** What the calls of one spread's `start` share. */
+export interface SetUps {
+  readonly clock: Clock;
+  /** The age in ms up to which a move waits for a `start`. */
+  readonly wait: number;
+  /** Whether a call has awaited something and then returned unasked, which shows that `start` is a set-up. */
+  hasFinished: boolean;
+  /** Whether a call that ignores its signal has returned after its `stop`. */
+  hasOutlasted: boolean;
+  warnOnce(text: string): void;
+}
+
+/** One call of a `start` that has a `stop`. */
+export class SetUp {
+  /** Whether the handlers have read the signal, and so probably handle an early `stop`. */
+  readsSignal = false;
+  readonly #shared: SetUps;
+  readonly #signal: AbortSignal;
+  readonly #startedAt: number;
+  #stoppedAt = Infinity;
+  #isRunning = true;
+  /** Ends the wait of the moves. Created by the first. */
+  #awaited: AbortController | undefined;
+
+  constructor(shared: SetUps, signal: AbortSignal) {
+    this.#shared = shared;
+    this.#signal = signal;
+    this.#startedAt = shared.clock.now();
+  }
+
+  /** Whether a move has waited for this call, and so will stop the shard. */
+  get isAwaited(): boolean {
+    return this.#awaited !== undefined;
+  }
+
+  /** Waits until the call has ended, is aborted or is too old. Returns undefined if that is so already. */
+  ended(): Promise<void> | undefined {
+    const { clock, wait } = this.#shared;
+    const left = this.#startedAt + wait - clock.now();
+    if (!this.#isRunning || this.#signal.aborted || left <= 0) return undefined;
+    this.#awaited ??= new AbortController();
+    return sleep(left, [this.#signal, this.#awaited.signal], clock);
+  }
+
+  /** Called when `stop` has returned. */
+  noteStop(): void {
+    this.#stoppedAt = this.#shared.clock.now();
+  }
+
+  /** Called when `start` has ended. */
+  noteEnd(how: "returned" | "threw"): void {
+    this.#isRunning = false;
+    this.#awaited?.abort();
+    const shared = this.#shared;
+    const now = shared.clock.now();
+    const age = now - this.#startedAt;
+    if (how === "threw" || age > LONGEST_SET_UP) return;
+    shared.hasFinished ||= !this.#signal.aborted && age >= INSTANT;
+    shared.hasOutlasted ||= !this.readsSignal && now - this.#stoppedAt >= INSTANT;
+    if (shared.hasFinished && shared.hasOutlasted) shared.warnOnce(OUTLASTS_STOP);
+  }
+}
