@@ -249,6 +249,8 @@ export interface MemberConfig {
   readonly rumorBytes: number;
   /** Seeds the core's own random choices: any 32-bit unsigned integer. */
   readonly seed: number;
+  /** Its hash decides this member's pause between notices, so it should differ between members. Defaults to `boot`. */
+  readonly pauseKey?: string;
   /** Twelve secret random 32-bit words, from which nonces and cookies are derived. */
   readonly nonceSeed: readonly number[];
 }

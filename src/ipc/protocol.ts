@@ -50,6 +50,8 @@ export interface NonceCall {
   readonly nonce: string;
   /** The boot, which is the random id of one start, of the member that the nonce belongs to. */
   readonly sender: string;
+  /** For a write: seeds the choice of the key. */
+  readonly seed?: number;
 }
 
 /** Whether a nonce is in the store. `"unsupported"` means that the store cannot hold nonces. */

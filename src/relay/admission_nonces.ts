@@ -8,6 +8,8 @@
 
 import { describe } from "../base/errors.ts";
 import { type CheckedStore, WITNESS_FIELD } from "../contracts/store_calls.ts";
+import { hashOf } from "../core/util/hash.ts";
+import { nextRandom } from "../core/util/random.ts";
 import type { NonceOutcome } from "../ipc/protocol.ts";
 
 const NONCES_FIELD = "democracy-admission";
@@ -27,13 +29,17 @@ const DENIED = /\bNOPERM\b/u;
 
 /**
  * Stores a nonce and returns it. It is the random `drawn`, with its last byte replaced by the number of the chosen key.
- * If that key is full, its oldest nonce is dropped.
+ * If that key is full, its oldest nonce is dropped. `seed` decides which keys are tried, and need not be secret.
  */
-export async function storeNonce(store: CheckedStore, cluster: string, drawn: string): Promise<string> {
+export async function storeNonce(
+  store: CheckedStore,
+  cluster: string,
+  drawn: string,
+  seed: number = hashOf(drawn),
+): Promise<string> {
+  const random = { word: seed };
   for (let attempt = 0; attempt < STORE_ATTEMPTS; attempt++) {
-    // Each attempt chooses its key by another of the nonce's first seven bytes, which are random.
-    const byte = parseInt(drawn.slice(attempt % 7 * 2).slice(0, 2), 16);
-    const number = byte % (attempt === 0 ? NONCE_KEYS.usual : NONCE_KEYS.all);
+    const number = Math.floor(nextRandom(random) * (attempt === 0 ? NONCE_KEYS.usual : NONCE_KEYS.all));
     const nonce = drawn.slice(0, -2) + number.toString(16).padStart(2, "0");
     const key = nonceKey(cluster, nonce);
     // The cluster's record must exist. Otherwise a witness that ignores the key, and keeps only one text, would store

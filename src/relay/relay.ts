@@ -112,7 +112,7 @@ export class WitnessRelay {
   #serveNonce(call: NonceCall, answer: (result: NonceResult) => void): void {
     const use = async (store: CheckedStore): Promise<NonceResult> =>
       call.action === "store"
-        ? { ...call, nonce: await storeNonce(store, this.#key, call.nonce), outcome: "present" }
+        ? { ...call, nonce: await storeNonce(store, this.#key, call.nonce, call.seed), outcome: "present" }
         : { ...call, outcome: await findNonce(store, this.#key, call.nonce) };
     this.#run("nonce", use, answer, (failure) => answer({ ...call, ...failure }));
   }

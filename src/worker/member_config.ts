@@ -17,6 +17,7 @@ export function memberConfig(
   wire: Wire,
   clock: Clock,
 ): MemberConfig {
+  const seed = Math.floor(clock.jitter() * 2 ** 32);
   return {
     ...settings,
     ...start,
@@ -25,7 +26,9 @@ export function memberConfig(
     ...(settings.anonymous ? { rankKey: start.address } : {}),
     rumorBytes: wire.rumorRoom(settings.maxPacketSize, settings.id) - (settings.witness ? RECORD_STATUS_BYTES : 0),
     ...sealingOf(settings.secrets),
-    seed: Math.floor(clock.jitter() * 2 ** 32),
+    seed,
+    // The boot would not do, because the seed of a memory network does not repeat it.
+    pauseKey: `${seed} ${start.address}`,
   };
 }
 

@@ -3,7 +3,6 @@
 import { assert, assertAlmostEquals, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
 import { jobAdmin, jobsOf, schedule } from "../../src/jobs/mod.ts";
 import { cluster, EVERY_MINUTE, SECOND, through } from "./scene.ts";
-import { withEntropyOf } from "../support/harness/entropy.ts";
 import { fleet, settled } from "../protocol/witness/fleet.ts";
 
 const MINUTE = 60 * SECOND;
@@ -64,12 +63,8 @@ Deno.test("with an outage of an hour, a patient first start takes the hour", asy
 
 Deno.test("members that cannot reach each other each read, and take minutes to follow a clean stop", async () => {
   await using scene = await settled(1, HOURLY);
-  // The newcomer's boot decides when it reads, which could be right after the stop.
-  let drawn = 0;
-  await withEntropyOf({ bits: () => ++drawn }, async () => {
-    scene.network.partition(scene.add(1));
-    await scene.run(MINUTE);
-  });
+  scene.network.partition(scene.add(1));
+  await scene.run(MINUTE);
   const { reads, writes } = await callsTo(scene.witness, () => scene.network.advance(HOUR));
   assert(reads >= 2 * 6 && writes > 0, `${reads} reads and ${writes} writes`);
   await scene.close([scene.leader()]);

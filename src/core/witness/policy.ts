@@ -177,7 +177,7 @@ function chooseChange(self: WitnessState, record: WitnessRecord): Change | undef
  * to the store, and a notice would slow that store further. The wait is limited, because voters that have lost the
  * store ask for the nonce forever.
  */
-function awaitsAdmission({ admission, isRefused, context: { now, config } }: WitnessState): boolean {
+export function awaitsAdmission({ admission, isRefused, context: { now, config } }: WitnessState): boolean {
   if (admission === undefined || isRefused) return false;
   return now - admission.askedAt < STILL_ASKED * config.timeout && now - admission.since < LIMITS.storeCallTimeout;
 }
@@ -188,10 +188,10 @@ function awaitsAdmission({ admission, isRefused, context: { now, config } }: Wit
  * together would always write together.
  */
 export function announcesFrom(self: WitnessState, { outage }: RecordedSet): number {
-  const { boot, timeout } = self.context.config;
+  const { boot, pauseKey = boot, timeout } = self.context.config;
   const least = Math.max(NOTICE_PAUSE.outages * outage, NOTICE_PAUSE.timeouts * timeout);
   // Few members get a short pause, so that even among many members the first is well ahead of the second.
-  const share = Math.max(0, 1 + Math.log(hashOf(boot) / 2 ** 32) / NOTICE_PAUSE.skew);
+  const share = Math.max(0, 1 + Math.log(hashOf(pauseKey) / 2 ** 32) / NOTICE_PAUSE.skew);
   const pause = least * (1 + NOTICE_PAUSE.jitter * share);
   return Math.max(self.currentSince + timeout, self.noticeAt + pause);
 }

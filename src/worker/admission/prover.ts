@@ -9,6 +9,7 @@ import { LIMITS } from "../../base/limits.ts";
 import { remember } from "../../base/remembered.ts";
 import type { Boot } from "../../core/message/message.ts";
 import { drawNonceText } from "../../core/step.ts";
+import { hashOf } from "../../core/util/hash.ts";
 import type { NonceResult } from "../../ipc/protocol.ts";
 import type { AdmissionMessage } from "../../wire/admission.ts";
 import { CallPace } from "./call_pace.ts";
@@ -62,12 +63,15 @@ export class Prover {
   /** Answers a member that asks for a proof. */
   answer(address: string): void {
     const { member } = this.#link;
+    const { config } = member.context;
     const now = this.#link.now();
     if (now < this.#servesUntil) return this.#tell(address, "stored", this.#nonce);
     if (this.#formerBoots.length > 0) this.#tell(address, "unstored", "");
     remember(this.#askers, LIMITS.waitingProcesses, address, true);
-    if (!this.#writes.begin(now, WRITE_TIMEOUTS * member.context.config.timeout)) return;
-    this.#link.call({ action: "store", nonce: drawNonceText(member, now), sender: this.#boot });
+    if (!this.#writes.begin(now, WRITE_TIMEOUTS * config.timeout)) return;
+    // The nonce must not choose its key, because the seed of a memory network does not repeat the nonce.
+    const seed = hashOf(`${config.seed} ${config.address} ${now}`);
+    this.#link.call({ action: "store", nonce: drawNonceText(member, now), sender: this.#boot, seed });
   }
 
   /**

@@ -1,12 +1,10 @@
 /** Newcomers, whom the voters do not answer before the store has served their nonces. */
 
 import { assertEquals, assertLessOrEqual } from "@std/assert";
-import { withEntropyOf } from "../../support/harness/entropy.ts";
-import { Random } from "../../support/simulate/world/random.ts";
 import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
-async function double() {
-  await using scene = await settled(4, { discovery: false, interval: 100, timeout: 600, outage: 600_000 });
+async function double(seed) {
+  await using scene = await settled(4, { seed, discovery: false, interval: 100, timeout: 600, outage: 600_000 });
   const swap = scene.witness.swap.bind(scene.witness);
   let [queue, notices] = [Promise.resolve(), 0];
   scene.witness.swap = async (key, expected, next, signal) => {
@@ -21,8 +19,8 @@ async function double() {
 }
 
 Deno.test("a fleet doubles on a store that takes a second for one write after another", async () => {
-  // The members' boots decide who writes first, so each seed plays another order.
-  for (const seed of [1, 2, 3]) await withEntropyOf(new Random(seed), double);
+  // Each seed plays another order of writes.
+  for (const seed of [1, 2, 3]) await double(seed);
 });
 
 for (const call of ["read", "swap"]) {

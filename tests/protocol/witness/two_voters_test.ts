@@ -2,13 +2,6 @@
 
 import { assertEquals, assertLess } from "@std/assert";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { withEntropyOf } from "../../support/harness/entropy.ts";
-import { Random } from "../../support/simulate/world/random.ts";
-
-/** Seeds the members' boots too, so that each run is the same. */
-function testSeeded(name, play) {
-  Deno.test(name, () => withEntropyOf(new Random(1), play));
-}
 
 /** Starts a replica on each of the `hosts`, and lets them settle. `expired` lists the leases that run out. */
 async function settle(network, hosts) {
@@ -29,7 +22,7 @@ async function settle(network, hosts) {
 }
 
 for (const hosts of [[1, 2], [1, 1, 2]]) {
-  testSeeded(`${hosts.length} replicas on two machines keep their leads and voters through 30 % loss`, async () => {
+  Deno.test(`${hosts.length} replicas on two machines keep their leads and voters through 30 % loss`, async () => {
     await using network = memoryNetwork({ delay: [1, 2] });
     const { witness, expired } = await settle(network, hosts);
     const { writes } = witness;
@@ -40,7 +33,7 @@ for (const hosts of [[1, 2], [1, 1, 2]]) {
   });
 }
 
-testSeeded("an answer that waits for the next heartbeat of a calm voter causes no retries", async () => {
+Deno.test("an answer that waits for the next heartbeat of a calm voter causes no retries", async () => {
   await using network = memoryNetwork();
   const { members } = await settle(network, [1, 1, 1, 1, 1, 1, 1, 2]);
   const sent = () => members.reduce((sum, member) => sum + member.stats().sent, 0);

@@ -1,14 +1,9 @@
 /** Instances that reach the witness but not each other, as on Cloud Run or behind a closed port. */
 
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
-import { nextRandom } from "../../../src/core/util/random.ts";
 import { CLUSTER, fleet, settled } from "./fleet.ts";
 
 const INSTANCES = 20;
-
-// A member's random boot decides its pause between notices, and the network's seed does not cover boots.
-const random = { word: 1 };
-crypto.getRandomValues = (array) => Object.assign(array, array.map(() => 2 ** 32 * nextRandom(random)));
 
 /** The instances start one after another, so that they read at different moments. */
 async function apart(size, seed, options) {

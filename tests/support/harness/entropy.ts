@@ -1,5 +1,5 @@
 /**
- * Makes whole members repeatable. They draw their boots from the runtime, and boots break ties.
+ * Makes the boots and keys of whole members repeatable, for a trace that prints them.
  *
  * @module
  */
