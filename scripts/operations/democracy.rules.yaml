@@ -36,6 +36,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.democracy_cluster }}: the witness fails for {{ $value }} of the members"
+      - alert: DemocracyWorkFailing
+        expr: max by (democracy_cluster) (democracy_work_failing_seconds or democracy_work_failing) > 120
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: the work of an election or a shard has kept failing for minutes"
       - alert: DemocracyJobOverdue
         expr: max by (democracy_cluster, democracy_job) (democracy_job_overdue_seconds or democracy_job_overdue) > 60
         for: 1m
@@ -56,7 +61,21 @@ groups:
         annotations:
           summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has given up {{ $value }} of its firings"
       - alert: DemocracyFlapping
-        expr: sum by (democracy_cluster) (increase(democracy_leader_changes_total{democracy_reason="elected"}[15m])) > 3
+        # A deploy can move the lead once for each replica, so this counts only what a deploy does not cause: leads that
+        # were lost, one process that wins again and again, and changes that go on, as when each leader crashes.
+        expr: |
+          sum by (democracy_cluster) (round(
+            increase(democracy_leader_changes_total{democracy_reason=~"failed|lease-expired|stalled|suspended"}[15m])
+          )) > 3
+          or
+          max by (democracy_cluster) (
+            round(increase(democracy_leader_changes_total{democracy_reason="elected"}[15m]))
+              unless resets(democracy_leader_changes_total[15m]) > 0
+          ) > 3
+          or
+          sum by (democracy_cluster) (increase(democracy_leader_changes_total{democracy_reason="elected"}[15m])) > 3
+            and sum by (democracy_cluster) (increase(democracy_leader_changes_total{democracy_reason="elected"}[15m] offset 15m)) > 3
+            and sum by (democracy_cluster) (increase(democracy_leader_changes_total{democracy_reason="elected"}[15m] offset 30m)) > 3
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.democracy_cluster }}: the lead changed more than three times in 15 minutes"

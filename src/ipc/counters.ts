@@ -54,6 +54,11 @@ export interface Stats {
   readonly workerLateness: DurationStats;
   /** How late the application thread's timers fired. Empty if the loop runs on that thread. */
   readonly mainLateness: DurationStats;
+  /**
+   * For how many ms the work of an election or a shard has kept failing on this member, from its first failure to its
+   * latest. Absent unless some work has failed twice in a row. Jobs do not count.
+   */
+  readonly failingFor?: number;
 }
 
 /**
@@ -111,7 +116,8 @@ const SENT = 0;
 const RECEIVED = 1;
 const BYTES_SENT = 2;
 const BYTES_RECEIVED = 3;
-const FIRST_REASON = 4;
+const FAILING_FOR = 4;
+const FIRST_REASON = 5;
 /** Number of duration records, which are stored after the drop counters. */
 const RECORDS = 3;
 
@@ -161,7 +167,12 @@ export class Counters {
     if (source !== undefined) this.#sources.set(index - FIRST_REASON, source);
   }
 
+  setFailingFor(ms: number): void {
+    this.#cells[FAILING_FOR] = ms;
+  }
+
   read(): Stats {
+    const failingFor = this.#at(FAILING_FOR);
     const dropped = { ...NO_DROPS };
     const droppedFrom: { [Reason in DropReason]?: string } = {};
     for (const [reason, index] of INDEX) {
@@ -179,6 +190,7 @@ export class Counters {
       roundTrips: this.roundTrips.read(),
       workerLateness: this.workerLateness.read(),
       mainLateness: this.mainLateness.read(),
+      ...failingFor > 0 && { failingFor },
     };
   }
 

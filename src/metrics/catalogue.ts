@@ -6,6 +6,7 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import type { ResignReason } from "../core/effect.ts";
 import { jobHostOf } from "../host/job_host.ts";
 import type { DurationStats } from "../ipc/durations.ts";
 import type { QuorumInfo, VoterInfo, WitnessInfo } from "../ipc/quorum.ts";
@@ -90,6 +91,15 @@ const NO_VOTERS: Readonly<Record<VoterInfo["state"], number>> = {
   "silent": 0,
   "unresolved": 0,
 };
+
+/**
+ * A count of 0 for each way to lose the lead that the alert on flapping counts. Prometheus sees no increase in a series
+ * that begins at 1.
+ */
+const NO_LOSSES: ReadonlyMap<ResignReason, number> = new Map([["failed", 0], ["lease-expired", 0], ["stalled", 0], [
+  "suspended",
+  0,
+]]);
 
 function ifWitnessed(read: (witness: WitnessInfo, quorum: QuorumInfo) => NumberPoint[]): NumberMetric["read"] {
   return ({ democracy }) => {
@@ -219,7 +229,7 @@ export const NUMBERS: readonly NumberMetric[] = [
     kind: "counter",
     unit: "{change}",
     description: "Changes of leader that this member saw, by reason",
-    read: ({ changes }) => byReason(changes),
+    read: ({ changes }) => byReason(new Map([...NO_LOSSES, ...changes])),
   },
   {
     name: "democracy.leading",
@@ -272,6 +282,13 @@ export const NUMBERS: readonly NumberMetric[] = [
           attributes: { [ELECTION_NAME]: name },
           value: leader?.id === democracy.id ? 1 : 0,
         })),
+  },
+  {
+    name: "democracy.work.failing",
+    kind: "gauge",
+    unit: "s",
+    description: "Time for which the work of an election or a shard has kept failing on this member; else 0",
+    read: ({ democracy }) => alone((democracy.stats().failingFor ?? 0) / 1000),
   },
   {
     name: "democracy.members",

@@ -33,6 +33,7 @@ import { Alarm } from "./alarm.ts";
 import { Announcer } from "./announcer.ts";
 import { Backlog } from "../ipc/backlog.ts";
 import { Exchange } from "./messaging/exchange.ts";
+import { FailingWork } from "./failing_work.ts";
 import { MintGate } from "./mint_gate.ts";
 import { memberConfig, sealingOf } from "./member_config.ts";
 import { Messenger } from "./messaging/messenger.ts";
@@ -93,6 +94,7 @@ export class Loop {
   readonly #link: WitnessLink;
   readonly #route: WitnessRoute;
   readonly #latch: Latch;
+  readonly #failing = new FailingWork();
   /** Whether a handover is still waiting for the voters' acknowledgements. */
   #handingOver = false;
   /** Whether the core has got its first list of peers, which must come before any other input. */
@@ -305,6 +307,7 @@ export class Loop {
   }
 
   #changeElections(commands: readonly ElectionCommand[]): void {
+    for (const each of commands) this.#failing.noteCommand(each, this.#clock.now());
     const obstacles = commands.map((each) =>
       each.type === "resign" && each.to !== undefined ? obstacleTo(this.#member, each.to, each.election) : undefined
     );
@@ -353,6 +356,7 @@ export class Loop {
     const stalled = this.#stalls?.look();
     if (stalled !== undefined) this.#run({ kind: "stall", stalled });
     this.#exchange.expire(now);
+    this.#counters.setFailingFor(this.#failing.review(now));
     if (this.#preparesLeave) this.#port.post({ type: "prepared-leave", leave: prepareLeave(this.#member, this.#wire) });
     if (this.#hasPeers && now >= this.#recountAt) this.#reviewQuorumStatus(now, wall);
     this.#schedule();
@@ -446,6 +450,9 @@ export class Loop {
         return this.#end({ type: "closed" });
       default:
         if (effect.kind === "removed") this.#messenger.forget(effect.member.boot);
+        if (effect.kind === "leader") {
+          this.#failing.noteLeader(effect.election, effect.leader !== undefined, this.#clock.now());
+        }
         this.#recountAt = -Infinity;
         return this.#announcer.tell(effect);
     }
@@ -464,6 +471,7 @@ export class Loop {
     this.#exchange.stop();
     this.#route.close();
     this.#leads.clear();
+    this.#counters.setFailingFor(0);
     this.#latch.open();
     this.#reviewExit?.();
     void Promise.allSettled([this.#announcer.close(), this.#socket.close()]).then(() => this.#port.post(last));

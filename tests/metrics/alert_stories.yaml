@@ -278,3 +278,32 @@ tests:
           - exp_labels: { severity: warning, democracy_cluster: shop, democracy_job: interest }
             exp_annotations: { summary: "shop: the job interest has given up 1 of its firings" }
       - { eval_time: 22m, alertname: DemocracyFiringGivenUp }
+
+  - name: work fails for a minute, later for three, and recovers
+    interval: 1m
+    input_series:
+      - {
+          series: 'democracy_work_failing_seconds{democracy_cluster="shop", instance="a"}',
+          values: "0 60 0 60 120 180 0",
+        }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: DemocracyWorkFailing }
+      - eval_time: 5m
+        alertname: DemocracyWorkFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, democracy_cluster: shop }
+            exp_annotations: { summary: "shop: the work of an election or a shard has kept failing for minutes" }
+      - { eval_time: 6m, alertname: DemocracyWorkFailing }
+
+  - name: the leader is restarted every three minutes, first as if by deploys, and then without end
+    interval: 90s
+    input_series:
+      - series: 'democracy_leader_changes_total{democracy_cluster="jobs", democracy_reason="elected", instance="a"}'
+        values: "0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1"
+    alert_rule_test:
+      - { eval_time: 25m, alertname: DemocracyFlapping }
+      - eval_time: 45m
+        alertname: DemocracyFlapping
+        exp_alerts:
+          - exp_labels: { severity: warning, democracy_cluster: jobs }
+            exp_annotations: { summary: "jobs: the lead changed more than three times in 15 minutes" }
