@@ -9,13 +9,14 @@ import { statOf } from "../../src/cli/exec/proc.ts";
 import { ProcessTree } from "../../src/cli/exec/process_tree.ts";
 import { trySignal } from "../../src/cli/exec/signals.ts";
 import { sleep, until } from "../support/harness/waiting.ts";
-import { CLEANS_UP, ENDLESS, linuxTest, MAX_WAIT, Trial } from "./trial.ts";
+import { CLEANS_UP, ENDLESS, linuxTest, LOOP, MAX_WAIT, Trial } from "./trial.ts";
 
 const STUBBORN = `sh -c 'trap "" TERM; echo $$; exec sleep 100'`;
 const WRAPPERS = {
   "a group of its own": `timeout 100 ${STUBBORN}; true`,
   "a group that the command makes": `exec timeout 100 ${STUBBORN}`,
   "a session of its own": `setsid ${STUBBORN}; true`,
+  "the session of a wrapper": `setsid sh -c '("$@" &); sleep 100' sh ${STUBBORN}; true`,
   "a session below an orphan": `(timeout 100 setsid --wait ${STUBBORN} &); sleep 100`,
 };
 const ENDINGS = {
@@ -56,6 +57,23 @@ for (const script of [`exec setsid sh -c '${CLEANS_UP}'`, `setsid sh -c '${CLEAN
     assertEquals(trial.told.filter((line) => line.includes("left running")), []);
   });
 }
+
+linuxTest("a program gets no second SIGTERM behind a wrapper that signals its own group", async () => {
+  await using trial = new Trial(`exec timeout 100 sh -c '"$@"; true' sh sh -c '${CLEANS_UP}'`);
+  await trial.logs("on");
+  trial.signals.receive("SIGTERM");
+  await trial.logs("on TERM");
+  await sleep(200);
+  await trial.finishesWith(143, "on TERM");
+});
+
+linuxTest("a program gets SIGTERM before SIGKILL behind a wrapper that passes nothing on", async () => {
+  const program = `sh -c 'trap "echo TERM; exit" TERM; ${LOOP}'`;
+  await using trial = new Trial(`exec setsid sh -c '"$@"; true' sh ${program}`, 1, 4000);
+  await trial.logs("on");
+  trial.signals.receive("SIGTERM");
+  await trial.endsWith(143, "on TERM");
+});
 
 for (const [mode, launch] of [["group", "setsid"], ["mixed", ""]] as const) {
   linuxTest(`with the kill mode ${mode}, a master's worker gets neither a reload nor a request to stop`, async () => {

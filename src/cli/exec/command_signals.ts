@@ -4,6 +4,9 @@
  * A signal goes to the guard's process group and to the command. Any other process gets only a request to stop, and
  * only once its parent has died. So a master such as Postgres stops its children in its own way.
  *
+ * Wrappers such as `timeout` and `tini -g` pass the request on to their whole group, and a second one could cut a
+ * clean-up short. So an orphan that does not lead its group first gets half of its time to end.
+ *
  * @module
  */
 
@@ -21,7 +24,7 @@ export class CommandSignals {
   readonly #tree: ProcessTree;
   readonly #mode: KillMode;
   /** The latest request to stop, and the pids of the orphans that have got it. */
-  #request: { readonly name: NodeJS.Signals; readonly asked: Set<number> } | undefined;
+  #request: { readonly name: NodeJS.Signals; readonly halfway: number; readonly asked: Set<number> } | undefined;
 
   constructor(command: ChildProcess, tree: ProcessTree, mode: KillMode = "group") {
     this.#command = command;
@@ -41,18 +44,17 @@ export class CommandSignals {
     if (this.#mode === "group") trySignal(-process.pid, name);
   }
 
-  /** Sends a request to stop. A running command gets it at once. */
-  async askToStop(name: NodeJS.Signals): Promise<void> {
+  /** Sends a request to stop, for which the processes have `ms`. A running command gets it at once. */
+  async askToStop(name: NodeJS.Signals, ms: number): Promise<void> {
     const wasRunning = this.#isRunning;
-    if (wasRunning) this.send(name);
     const searched = this.#tree.search();
+    if (wasRunning) this.send(name);
     if (this.#mode === "mixed") return;
     if (!wasRunning) {
-      await searched;
       this.hasStoppedLeftovers ||= await this.#tree.isBusy();
       this.send(name);
     }
-    this.#request = { name, asked: new Set() };
+    this.#request = { name, halfway: performance.now() + ms / 2, asked: new Set() };
     await searched;
     this.askOrphans();
   }
@@ -60,9 +62,10 @@ export class CommandSignals {
   /** Gives the request to stop, if there is one, to the processes that have lost their parent since. */
   askOrphans(): void {
     if (this.#request === undefined) return;
-    const { name, asked } = this.#request;
+    const { name, halfway, asked } = this.#request;
     for (const each of this.#tree.walk()) {
       if (each.group === process.pid || asked.has(each.pid) || !this.#tree.isOrphan(each)) continue;
+      if (each.group !== each.pid && performance.now() < halfway) continue;
       asked.add(each.pid);
       trySignal(each.pid, name);
     }

@@ -62,6 +62,11 @@ class Guard {
     this.#assignment = assignment;
   }
 
+  get #patience(): number {
+    const { grace, patience = grace } = this.#assignment.timing;
+    return patience;
+  }
+
   serve(): void {
     // Signals to the process group are meant for the command, so the guard must survive them.
     for (const signal of GUARDED_SIGNALS) process.on(signal, () => {});
@@ -79,7 +84,7 @@ class Guard {
         this.#armed = true;
         return this.#beat();
       case "signal":
-        return command.ends ? this.#askToStop(command.name) : this.#signals?.send(command.name);
+        return command.ends ? this.#askToStop(command.name, this.#patience) : this.#signals?.send(command.name);
       case "cancel":
         if (this.#child === undefined) this.#kill();
         return;
@@ -98,9 +103,9 @@ class Guard {
     else this.#watch();
   }
 
-  #askToStop(name: NodeJS.Signals): void {
+  #askToStop(name: NodeJS.Signals, ms: number): void {
     if (name === "SIGTERM") this.#terminatedAt = performance.now();
-    void this.#signals?.askToStop(name);
+    void this.#signals?.askToStop(name, ms);
   }
 
   async #answer(name: NodeJS.Signals): Promise<void> {
@@ -156,13 +161,13 @@ class Guard {
    * way.
    */
   async #drain(linger = 0): Promise<void> {
-    const { grace, patience = grace } = this.#assignment.timing;
+    const patience = this.#patience;
     const began = performance.now();
     let isBusy: boolean;
     while ((isBusy = await this.#tree.isBusy()) && performance.now() < began + patience) {
       // Send SIGTERM halfway through the wait, if the group has had none. The request to stop may have been SIGINT or
       // SIGQUIT, which a shell's background jobs ignore.
-      if (this.#terminatedAt === -Infinity && performance.now() >= began + patience / 2) this.#askToStop("SIGTERM");
+      if (this.#terminatedAt === -Infinity && performance.now() >= began + patience / 2) this.#askToStop("SIGTERM", 0);
       this.#signals?.askOrphans();
       await sleep(DRAIN_PERIOD);
     }
@@ -200,7 +205,7 @@ class Guard {
     if (!this.#orphaned) this.#say({ type: "ending" });
     // Send no SIGTERM if the group has got one within the grace period. Many programs take a second signal as the order
     // to skip their clean-up.
-    if (performance.now() - this.#terminatedAt >= grace) this.#askToStop("SIGTERM");
+    if (performance.now() - this.#terminatedAt >= grace) this.#askToStop("SIGTERM", grace);
     else void this.#tree.search();
   }
 

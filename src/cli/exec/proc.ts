@@ -36,6 +36,8 @@ export function parseStat(stat: string): ProcessStat | undefined {
   const field = (index: number): number => Number(fields[index]);
   // A process also shows as a zombie if only its first thread has ended.
   if (stat === "" || (fields[0] === "Z" && field(17) <= 1)) return undefined;
+  // A process that is being reaped shows no session. So does one whose session began outside this PID namespace.
+  if (field(3) <= 0) return undefined;
   return {
     pid: Number.parseInt(stat),
     parent: field(1),

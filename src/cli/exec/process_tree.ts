@@ -28,6 +28,7 @@ export class ProcessTree {
   readonly #hasProc = hasOwnProc();
   /** The start of each noted process, by pid. */
   readonly #noted = new Map<number, number>();
+  #searched: Promise<unknown> | undefined;
 
   /** `guard` is the guard's pid. `onNote` is called whenever further processes have been found. */
   constructor(guard: number, onNote?: () => void) {
@@ -75,14 +76,19 @@ export class ProcessTree {
     return running;
   }
 
-  /** Like `walk`, but also finds the session's orphans, and has no limit. It is slow, because it reads all of `/proc`. */
-  async search(): Promise<ProcessStat[]> {
+  /** Like `walk`, but also finds the orphans in the sessions that they lead, and has no limit. It reads all of `/proc`. */
+  search(): Promise<ProcessStat[]> {
+    const leaders = this.walk().filter(({ pid, session }) => pid === session).map(({ pid }) => pid);
+    return this.#searched = this.#searchIn(new Set([this.#guard, ...leaders]));
+  }
+
+  async #searchIn(sessions: ReadonlySet<number>): Promise<ProcessStat[]> {
     const found: ProcessStat[] = [];
     const othersByParent = new Map<number, ProcessStat[]>();
     try {
       for await (const stat of scan(this.#hasProc ? listPids() : [])) {
         if (stat.pid === this.#guard) continue;
-        if (stat.session === this.#guard || this.#isNoted(stat)) found.push(stat);
+        if (sessions.has(stat.session) || this.#isNoted(stat)) found.push(stat);
         else if (othersByParent.has(stat.parent)) othersByParent.get(stat.parent)!.push(stat);
         else othersByParent.set(stat.parent, [stat]);
       }
@@ -97,9 +103,11 @@ export class ProcessTree {
 
   /** Whether any process other than the guard runs. */
   async isBusy(): Promise<boolean> {
-    const isNotedRunning = (): boolean =>
-      this.noted.some(({ pid }) => pid !== this.#guard && this.#read(pid) !== undefined && trySignal(pid, 0));
-    return isNotedRunning() || await this.#group.isBusy();
+    await this.#searched;
+    const isNotedRunning = this.noted.some(({ pid }) =>
+      pid !== this.#guard && this.#read(pid) !== undefined && trySignal(pid, 0)
+    );
+    return isNotedRunning || await this.#group.isBusy();
   }
 
   /** Kills all that a walk finds. The guard's group comes last, because the guard may be the caller. */
@@ -123,7 +131,7 @@ export class ProcessTree {
 
   /** A signal to a whole group also reaches a child that is being forked. */
   #killGroup(group: number | undefined): void {
-    // A process that is being reaped shows no group, and `kill` has special meanings for 0 and 1.
+    // `kill` has special meanings for 0 and 1.
     if (group !== undefined && group > 1 && group !== this.#guard) trySignal(-group, "SIGKILL");
   }
 
