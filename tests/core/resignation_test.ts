@@ -1,4 +1,4 @@
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { obstacleTo } from "../../src/core/step.ts";
 import { Cluster } from "./cluster.ts";
 import { INTERVAL, TIMEOUT } from "./harness.ts";
@@ -53,7 +53,7 @@ Deno.test("the reason why a member cannot take the lead is reported", () => {
   const obstacles = (id: string): string => obstacleTo(cluster.state(1), id) ?? "none";
   assertEquals(obstacles("m1"), "it is this member itself");
   assertEquals(obstacles("m9"), "no member with that id is alive");
-  assertEquals(obstacles("m3"), "it is not eligible");
+  assertMatch(obstacles("m3"), /^it is not eligible: .*"eligible": false.*aside.*last resort.*stalled or is closing$/);
   cluster.crash(2);
   cluster.start(2);
   cluster.run(INTERVAL);

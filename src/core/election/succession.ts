@@ -65,6 +65,10 @@ export function findSuccessor(self: ElectionState, election: ElectionName, choic
   return first?.peer;
 }
 
+/** A peer's status has one flag for all these causes. See `isWilling`. */
+const UNWILLING = 'it is not eligible: it has "eligible": false, stands aside after resigning, is a last resort ' +
+  "(as after its work has failed), has stalled or is closing";
+
 /** Returns the reason why the lead cannot be handed to member `to`, or undefined if it can. */
 export function obstacleTo(self: ElectionState, election: ElectionName, to: string): string | undefined {
   const { membership, context: { config, voters } } = self;
@@ -77,7 +81,7 @@ export function obstacleTo(self: ElectionState, election: ElectionName, to: stri
     return "it is not a candidate in that election, has just resigned, or is not ready to lead";
   }
   const isUnlisted = voters.discovered?.size !== 0 && voters.discovered?.has(peer.address) === false;
-  if (!peer.eligible) return isUnlisted ? "it is not eligible, or discovery does not list it" : "it is not eligible";
+  if (!peer.eligible) return isUnlisted ? `${UNWILLING}, or discovery does not list it` : UNWILLING;
   if (!isTrusted(membership, peer) || isDelisted(voters, peer.address)) return "it is not in the list of members";
   return rivals(self).includes(peer) ? "it has just started, and does not vote yet" : "it is suspected to have failed";
 }
