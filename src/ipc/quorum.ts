@@ -73,7 +73,7 @@ export interface WitnessInfo {
   /**
    * What the record keeps the default election waiting for, or `null`. `why` explains it.
    *
-   * - `"unread"`: the witness has not answered yet.
+   * - `"unread"`: the witness has not answered yet, or not since a peer showed the first record.
    * - `"unconfirmed"`: its last answer is too old to base a lease on.
    * - `"other-kind"`: a member without a witness is running.
    * - `"other-record"`: other members use a record that this member's witness does not hold.
@@ -130,6 +130,8 @@ export interface QuorumReport extends Omit<QuorumInfo, "why"> {
   readonly isLate?: boolean;
   /** What the cluster has to wait for, because of the witness or its record, before it can elect a leader. */
   readonly wait?: Wait;
+  /** The members that `wait` takes for silent although one side drops their datagrams, each as "address (reason)". */
+  readonly ignored?: readonly string[];
   /** The kind of `witness.error`, if there is one. */
   readonly errorKind?: FailureKind;
 }
@@ -168,7 +170,7 @@ const NO_SIZE_TEXT = "Nobody can be elected: the number of voters is not known. 
 export function reasonOf(report: QuorumReport, now: number): string {
   const { needed, size, voters, isQuorum, candidates } = report;
   if (report.isLate) return LATE_TEXT;
-  if (report.wait !== undefined) return waitText(report.wait, report.witness!, report.errorKind, now);
+  if (report.wait !== undefined) return waitText(report.wait, report.witness!, report.errorKind, now, report.ignored);
   if (report.lacksSize) return NO_SIZE_TEXT;
   if (needed === null || size === null) return "Nobody can be elected: discovery has not reported the voters yet";
   if (!isQuorum) return unreachableText(report, needed, size, now);

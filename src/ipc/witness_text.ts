@@ -18,12 +18,13 @@ interface Contact {
   readonly waitsUntil: number | null;
 }
 
-/** Explains why nobody can be elected, and until when. `now` is in Unix ms. */
+/** Explains why nobody can be elected, and until when. `now` is in Unix ms. For `ignored`, see `QuorumReport`. */
 export function waitText(
   wait: Wait,
   { error, waitsUntil }: Contact,
   errorKind: FailureKind | undefined,
   now: number,
+  ignored: readonly string[] = [],
 ): string {
   if (errorKind === "former-lock") return error!;
   if (errorKind === "blocked-thread") {
@@ -35,7 +36,14 @@ export function waitText(
     : "any moment now";
   const waits = left > 0 ? `waits ${until}` : `goes on ${until}`;
   const outage = `This member ${waits} (one "outage", which each restart can prolong)`;
-  const cause = error === null ? "" : ` The witness fails: ${error}`;
+  const mismatch = ignored.length === 0 ? "" : ` Settings differ: ${ignored.slice(0, NAMED_ADDRESSES).join(", ")}.`;
+  const cause = mismatch + (error === null ? "" : ` The witness fails: ${error}`);
+  // Datagrams that are dropped have arrived, so the advice on UDP and on members that have vanished would mislead.
+  if (areAllIgnored(wait, ignored)) {
+    return wait.reason === "unreachable"
+      ? `This member cannot join the voters, which run and elect a leader without it.${cause}`
+      : `Nobody can be elected here yet: this member cannot join others that may still lead. ${outage}.${cause}`;
+  }
   switch (wait.reason) {
     case "unread":
       return error === null
@@ -84,6 +92,12 @@ export function waitText(
     case "unconfirmed":
       return `Nobody can be elected: the witness has not confirmed the voters for too long.${cause}`;
   }
+}
+
+/** Whether dropped datagrams explain the silence of every member that is waited for, and no other cause is known. */
+function areAllIgnored(wait: Wait, ignored: readonly string[]): boolean {
+  if (!("addresses" in wait) || (wait.reason === "notice" && wait.cause !== undefined)) return false;
+  return ignored.length > 0 && ignored.length === wait.addresses.length;
 }
 
 /**

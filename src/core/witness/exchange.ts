@@ -104,6 +104,7 @@ function noteOtherRecord(self: WitnessState, { lineage, age }: RecordStatus): vo
   const { now, config: { drift, timeout } } = self.context;
   const left = Math.min(leaseLength(self.config.outage, drift) - age, STILL_HEARD * timeout);
   noteMismatch(self.election.witnessNews, now);
+  if (now >= self.otherRecordUntil) self.otherRecordSince = now;
   self.otherLineage = lineage;
   self.otherRecordUntil = Math.max(self.otherRecordUntil, now + left);
 }

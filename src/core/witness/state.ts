@@ -145,6 +145,8 @@ export interface WitnessState {
    * member does not replace silent voters, because new ones could elect a second leader.
    */
   otherRecordUntil: number;
+  /** When a peer first showed such a record, in the wait that ends at `otherRecordUntil`. */
+  otherRecordSince: number;
   /** The lineage that last prolonged `otherRecordUntil`, or "". Adopting a record of this lineage ends that wait. */
   otherLineage: string;
   /**
@@ -229,6 +231,7 @@ export function createWitness(election: ElectionState, recorded: Recorded): Witn
     dueSince: undefined,
     otherLineageAt: never,
     otherRecordUntil: never,
+    otherRecordSince: never,
     otherLineage: "",
     otherKindAt: never,
     noticeAt: never,

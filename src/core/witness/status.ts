@@ -11,7 +11,7 @@ import { leaseLength } from "../lease/mod.ts";
 import { currentOf, type RecordedSet, type RecordedVoter } from "../message/record.ts";
 import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.ts";
 import { explainOutage, type OutageCause, reaches, reachesAll } from "./choice.ts";
-import { awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
+import { awaitsAdmission, awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
 import { isProgressDue } from "./progress.ts";
 import { periodOf } from "./reads.ts";
 import { isSilent, type WitnessState } from "./state.ts";
@@ -25,7 +25,7 @@ const MISMATCH_SHOWS = 3;
 export type Wait =
   | {
     readonly reason:
-      /** The witness has not answered yet. */
+      /** The witness has not answered yet, or not since a peer showed the first record. */
       | "unread"
       /** A member without a witness runs. */
       | "other-kind"
@@ -80,6 +80,8 @@ export interface WitnessStatus {
   readonly isAway: boolean;
   /** Whether the witness fails all requests. */
   readonly isSilent: boolean;
+  /** Whether the voters run, and seem silent only because they are checking that this member uses their store. */
+  readonly awaitsAdmission: boolean;
   /** How often a write that is still needed has been tried. */
   readonly failedWrites: number;
   /** When the witness last answered this member, or confirmed the record to a peer. */
@@ -107,6 +109,7 @@ export function witnessStatusOf(self: WitnessState): WitnessStatus {
   return {
     isAway: isSilent(self) || self.failedWrites > FEW_FAILURES,
     isSilent: isSilent(self),
+    awaitsAdmission: awaitsAdmission(self),
     failedWrites: self.failedWrites,
     lastContact: Math.max(self.answeredAt, confirmed),
     lastsUntil,
@@ -148,7 +151,11 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   const blankEnd = awaitsBlank(self) ? blankEnds(recorded) : undefined;
   const blank = { reason: "blank", isLost: !knowsNoCluster(recorded) } as const;
   if (blankEnd !== undefined && now < blankEnd) return [blank, blankEnd];
-  if (now < self.otherRecordUntil && !self.hasQuorum) return [{ reason: "other-record" }];
+  if (now < self.otherRecordUntil && !self.hasQuorum) {
+    // The peer may have founded the cluster since the last read. Only a later answer shows that its record is missing.
+    const isUnchecked = record === undefined && self.answeredAsOf < self.otherRecordSince;
+    return [isUnchecked ? { reason: "unread" } : { reason: "other-record" }];
+  }
   if (self.failedWrites > 1 && !self.hasQuorum && !isProgressDue(self)) return [{ reason: "unwritten" }];
   if (blankEnd !== undefined) return [blank, blankEnd];
   if (record === undefined) {

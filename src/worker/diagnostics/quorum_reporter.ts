@@ -43,12 +43,18 @@ export class QuorumReporter {
 
   /** Returns the current report, and reports it if it changed. `wall` is in ms since 1970. */
   look(quorumStatus: QuorumStatus, now: number, wall: number, failure?: Failure): QuorumReport {
-    this.#ignored.follow(new Set(quorumStatus.voters.map(({ address }) => address)));
+    const { witness, voters } = quorumStatus;
+    const awaited = witness?.wait !== undefined && "addresses" in witness.wait ? witness.wait.addresses : [];
+    this.#ignored.follow(new Set([...voters.map(({ address }) => address), ...awaited]));
+    const ignored = awaited.flatMap((address) => {
+      const problem = this.#ignored.reasonOf(address, now);
+      return problem === undefined ? [] : [`${address} (${problem.reason})`];
+    });
     const timeOf = (at: number): number => Math.round(wall - now + at);
-    const { witness } = quorumStatus;
     const report = {
       ...this.#reportOf(quorumStatus, now, timeOf),
       ...witness && witnessPart(this.#withNames(witness), timeOf, failure),
+      ...ignored.length > 0 && { ignored },
     };
     const facts = this.#factsOf(quorumStatus, report);
     if (facts !== this.#told) {
@@ -122,7 +128,7 @@ export class QuorumReporter {
       [witness.lastContact, witness.lastsUntil, witness.waitsUntil].map((at) => Math.round(at / GRAIN));
     const record = witness &&
       [witness.isAway, witness.version, witness.outage, witness.wait, report.witness?.error, report.errorKind, contact];
-    return JSON.stringify([isQuorum, report.isLate, needed, size, candidates, times, states, record]);
+    return JSON.stringify([isQuorum, report.isLate, needed, size, candidates, times, states, record, report.ignored]);
   }
 }
 

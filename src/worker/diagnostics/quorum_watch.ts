@@ -18,6 +18,18 @@ const QUIET_TIMEOUTS = 2;
  * multiples of the quiet time (`QUIET_TIMEOUTS`).
  */
 const LASTING_LEAD = 5;
+/** The causes that are waits with a set end. See `topicOf`. */
+const TIMED_WAITS: ReadonlySet<string> = new Set(["founding", "unheard", "blank", "notice", "gone", "copy", "ended"]);
+/** The causes that a healthy member passes through after such a wait, while it learns the voters and meets them. */
+const NEXT_STEPS: ReadonlySet<string> = new Set(["founding", "unread", "ended", ""]);
+
+/** What may explain a blocked election although nothing is wrong. Each lasts for a limited time. */
+export interface Excuses {
+  /** See `SlowStart`. */
+  readonly isStarting?: boolean;
+  /** See `WitnessStatus`. */
+  readonly awaitsAdmission?: boolean;
+}
 
 /** Watches a member's default election. Times are monotonic ms. */
 export class QuorumWatch {
@@ -34,6 +46,8 @@ export class QuorumWatch {
   #lateAt = -Infinity;
   /** The cause that was last reported. See `topicOf`. */
   #topic = "";
+  /** When each of the `TIMED_WAITS` last blocked the election. */
+  readonly #waitedAt = new Map<string, number>();
 
   /** `timeout` is the member's timeout, in ms. */
   constructor(timeout: number, log: Log) {
@@ -41,8 +55,8 @@ export class QuorumWatch {
     this.#trouble = new TroubleLog(log, "election");
   }
 
-  /** Logs what is due. `wall` is in ms since 1970. `isStarting` holds a warning back. Call it on every tick. */
-  look(report: QuorumReport, hasLeader: boolean, now: number, wall: number, isStarting: boolean = false): void {
+  /** Logs what is due. `wall` is in ms since 1970. Call it on every tick. */
+  look(report: QuorumReport, hasLeader: boolean, now: number, wall: number, excuses: Excuses = {}): void {
     // During a migration, the members wait for the Kubernetes lock by which the old version's pods elect their leader.
     // That wait is expected, so it is not logged as a blocked election.
     if (report.errorKind === "former-lock") return this.#blockedSince = this.#vacantSince = undefined;
@@ -58,18 +72,27 @@ export class QuorumWatch {
       return;
     }
     if (hasLeader && !isBlocked) return this.#trouble.recover(now, "This member has a quorum and knows the leader");
+    const cause = topicOf(report);
+    if (TIMED_WAITS.has(cause)) this.#waitedAt.set(cause, now);
+    if (this.#followsWait(cause, now) || (cause === "" && excuses.awaitsAdmission)) return;
     const [blockedSince, vacantSince] = [this.#blockedSince ?? now, this.#vacantSince ?? now];
     const isError = now - vacantSince >= Math.max(LASTING, 2 * this.#quietTime);
     // If an error keeps this member from reading the record, `warnings.ts` warns of that error. A warning about the
     // election would only repeat it.
     const isSaid = wait?.reason === "unread" && Boolean(report.witness?.error);
-    if (!isError && (isSaid || isStarting || now - blockedSince < this.#quietTime)) return;
+    if (!isError && (isSaid || excuses.isStarting || now - blockedSince < this.#quietTime)) return;
     // Once the block is gone, the election still takes a moment. Keep the previous cause, so that this moment is not
     // logged as a new one.
-    const topic = this.#topic = isBlocked ? topicOf(report) : this.#topic;
+    const topic = this.#topic = isBlocked ? cause : this.#topic;
     const fields = { reachable, needed, ...wait && { waitsFor: wait.reason } };
     const since = Math.min(blockedSince, vacantSince);
     this.#trouble.fail(now, { text: reasonOf(report, wall), fields, since, topic, isError });
+  }
+
+  /** Whether `cause` is a normal step after a wait. The wait has used up the quiet time, so the step gets its own. */
+  #followsWait(cause: string, now: number): boolean {
+    return NEXT_STEPS.has(cause) &&
+      [...this.#waitedAt].some(([wait, at]) => wait !== cause && now - at < this.#quietTime);
   }
 }
 

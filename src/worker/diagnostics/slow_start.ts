@@ -9,10 +9,10 @@ import { DEFAULTS } from "../../base/limits.ts";
 import type { QuorumStatus } from "../../core/step.ts";
 
 /**
- * How long the store's first answer and the whole start may take, in multiples of the member's `timeout`. A `timeout`
- * above the default counts as the default.
+ * How long the store's first answer, the listed peers' first word and the whole start may take, in multiples of the
+ * member's `timeout`. A `timeout` above the default counts as the default.
  */
-const START_TIMEOUTS = { firstAnswer: 5, start: 10 } as const;
+const START_TIMEOUTS = { firstAnswer: 5, listedPeers: 4, start: 10 } as const;
 /**
  * The start may take this many times as long as the store's first answer took. With a nearby store, warnings are thus
  * hardly delayed.
@@ -23,7 +23,9 @@ const START_PER_ANSWER = 4;
 export class SlowStart {
   readonly #timeout: number;
   readonly #startedAt: number;
-  /** How long the start may take. Undefined until the witness answers, and 0 once the start has failed or succeeded. */
+  /** Whether the start has failed or succeeded. */
+  #isOver = false;
+  /** How long the start may take. Undefined until the witness answers. */
   #allowed: number | undefined;
 
   constructor(timeout: number, now: number) {
@@ -35,11 +37,14 @@ export class SlowStart {
   excuses({ witness, hasLeader, isQuorum }: QuorumStatus, now: number, error: string | undefined): boolean {
     if (witness === undefined) return false;
     const age = now - this.#startedAt;
-    if (error !== undefined || (hasLeader && isQuorum)) this.#allowed = 0;
+    this.#isOver ||= error !== undefined || (hasLeader && isQuorum);
+    if (this.#isOver) return false;
     if (Number.isFinite(witness.lastContact)) {
       this.#allowed ??= Math.min(START_PER_ANSWER * age, START_TIMEOUTS.start * this.#timeout);
     }
     const reason = witness.wait?.reason;
+    // A platform lists its pods before their programs have loaded, and that takes longer on some machines.
+    if (reason === "unheard") return !witness.isAway && age < START_TIMEOUTS.listedPeers * this.#timeout;
     // "unwritten" is normal at the start too: the first write is still on its way, or another member has created the
     // record first.
     const isUsual = reason === undefined || reason === "unread" || reason === "founding" || reason === "unwritten";

@@ -121,7 +121,7 @@ export class Warnings {
     const isLate = isLatenessToBlame(quorumStatus, isStarved, error);
     const quorum = this.#reporter.look({ ...quorumStatus, isLate }, now, wall, failure);
     this.#problems.expire(now);
-    const { isAway = false, isSilent = false } = quorumStatus.witness ?? {};
+    const { isAway = false, isSilent = false, awaitsAdmission } = quorumStatus.witness ?? {};
     const isStarting = this.#start.excuses(quorumStatus, now, error);
     // A member that is short of CPU also gets the store's answers late, so silence without an error is then not blamed
     // on the store.
@@ -137,7 +137,7 @@ export class Warnings {
       const topic = `${isSilent} ${errorKind === "blocked-thread"}`;
       this.#witness.fail(now, { text, topic, fields: { reason: error ?? "it does not answer" } });
     } else if (!isAway && error === undefined) this.#witness.recover(now, this.#recoveryText);
-    this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall, isStarting);
+    this.#quorum.look(quorum, quorumStatus.hasLeader, now, wall, { isStarting, awaitsAdmission });
   }
 
   /** Warns that the witness has lost the record. */
