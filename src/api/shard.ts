@@ -87,7 +87,7 @@ export class ShardRunner {
     // The `stop` of a `start` that threw may still be running, if the lease had expired and no hand-over waited for it.
     if (running.isRunning) await running.ended();
     if (signal.aborted) return;
-    const setUp = this.handle.setUp = handlers.stop && new SetUp(setUps, signal);
+    const setUp = this.handle.setUp = handlers.stop && new SetUp(setUps, name, signal);
     const shard = setUp === undefined ? lead : watched(lead, setUp);
     const warn = (err: unknown): void =>
       log("warn", "work-failed", `The shard "${name}" failed to stop`, { election: name, isStopping: true, err });

@@ -12,13 +12,10 @@ import { sleep } from "../base/waits.ts";
 
 /** The age in ms up to which a move waits for a `start`, unless `patience` is shorter. */
 export const LONGEST_SET_UP_WAIT = 5000;
-/** A `start` that has run for longer than this many ms was a loop, and causes no warning. */
-const LONGEST_SET_UP = 30_000;
+/** A `start` that was older than this many ms at its `stop` was a loop, and causes no warning. */
+const LONGEST_SET_UP = 2 * LONGEST_SET_UP_WAIT;
 /** Two steps that are less than this many ms apart had no I/O between them. */
 const INSTANT = 1;
-
-const OUTLASTS_STOP = 'The "start" of a shard has returned after its "stop", so what it has opened may still run. ' +
-  'Let "stop" await the connection, or check the signal in "start"';
 
 /** What the calls of one spread's `start` share. */
 export interface SetUps {
@@ -27,8 +24,8 @@ export interface SetUps {
   readonly wait: number;
   /** Whether a call has awaited something and then returned unasked, which shows that `start` is a set-up. */
   hasFinished: boolean;
-  /** Whether a call that ignores its signal has returned after its `stop`. */
-  hasOutlasted: boolean;
+  /** The first shard whose call ignored its signal, and returned after its `stop`. */
+  lateShard?: string;
   warnOnce(text: string): void;
 }
 
@@ -37,6 +34,7 @@ export class SetUp {
   /** Whether the handlers have read the signal, and so probably handle an early `stop`. */
   readsSignal = false;
   readonly #shared: SetUps;
+  readonly #name: string;
   readonly #signal: AbortSignal;
   readonly #startedAt: number;
   #stoppedAt = Infinity;
@@ -44,7 +42,8 @@ export class SetUp {
   /** Ends the wait of the moves. Created by the first. */
   #awaited: AbortController | undefined;
 
-  constructor(shared: SetUps, signal: AbortSignal) {
+  constructor(shared: SetUps, name: string, signal: AbortSignal) {
+    this.#name = name;
     this.#shared = shared;
     this.#signal = signal;
     this.#startedAt = shared.clock.now();
@@ -75,10 +74,14 @@ export class SetUp {
     this.#awaited?.abort();
     const shared = this.#shared;
     const now = shared.clock.now();
-    const age = now - this.#startedAt;
-    if (how === "threw" || age > LONGEST_SET_UP) return;
-    shared.hasFinished ||= !this.#signal.aborted && age >= INSTANT;
-    shared.hasOutlasted ||= !this.readsSignal && now - this.#stoppedAt >= INSTANT;
-    if (shared.hasFinished && shared.hasOutlasted) shared.warnOnce(OUTLASTS_STOP);
+    if (how === "threw") return;
+    shared.hasFinished ||= !this.#signal.aborted && now - this.#startedAt >= INSTANT;
+    const isLate = now - this.#stoppedAt >= INSTANT && this.#stoppedAt - this.#startedAt <= LONGEST_SET_UP;
+    if (isLate && !this.readsSignal) shared.lateShard ??= this.#name;
+    if (!shared.hasFinished || shared.lateShard === undefined) return;
+    shared.warnOnce(
+      `The "start" of the shard "${shared.lateShard}" has returned after its "stop". If it opened something in ` +
+        'between, that still runs. Let "stop" await the connection, or check the signal in "start"',
+    );
   }
 }

@@ -84,7 +84,6 @@ export class Spread {
         clock: member.loop.clock,
         wait: member.isClockStopped ? 0 : Math.min(options.patience, LONGEST_SET_UP_WAIT),
         hasFinished: false,
-        hasOutlasted: false,
         warnOnce: member.handle.identity.warnOnce,
       },
     };
@@ -113,7 +112,7 @@ export class Spread {
 
   /**
    * Replaces the list of shards. Removed shards are stopped and handed over. While the member closes, it starts
-   * nothing, and resolves once all shards have stopped.
+   * nothing, and resolves once all shards have stopped, so a `stop` must not wait for that call.
    *
    * @param names The complete new list.
    * @returns A promise that resolves once the removed shards have stopped on this member.

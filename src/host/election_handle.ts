@@ -207,6 +207,7 @@ export class ElectionHandle {
         this.#isUnfit = isUnfit;
         this.#reviewLastResort();
       },
+      watchesLead: () => this.#missedElected.isAware,
       hearsElected: () => audienceOf(target)?.actsOn("elected") === true,
     }, {
       over,
@@ -403,7 +404,8 @@ export class ElectionHandle {
   }
 
   #endWork(reason: ResignReason, canWait: boolean): Promise<void> | undefined {
-    const setUp = canWait ? this.setUp?.ended() : undefined;
+    // A `start` that awaits its own move would wait for itself.
+    const setUp = canWait && !this.running.isCalling ? this.setUp?.ended() : undefined;
     if (setUp !== undefined) return setUp.then(() => this.#endWork(reason, false));
     const abort = (): void => {
       if (!this.#isShard) this.view.silence(true);

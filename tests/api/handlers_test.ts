@@ -159,3 +159,15 @@ Deno.test("whileLeading() rejects with an error that is neither a close nor its 
   await assertRejects(() => scene.member.whileLeading(() => {}, { signal: new AbortController() }), TypeError);
   await scene.member.whileLeading(() => {}, { signal: AbortSignal.abort("enough") });
 });
+
+Deno.test("a single lead() that fails after a slow start leaves the next lead to a member with work", async () => {
+  await using scene = await trio();
+  const { network, member, next, third } = scene;
+  const worked = [];
+  for (const each of [next, third]) void each.lead(() => worked.push(each));
+  await assertRejects(() => member.lead(() => Promise.reject(new Error("boom"))));
+  await network.advance(4000);
+  await next.resign();
+  await network.advance(500);
+  assertEquals(worked.map(({ id }) => id), [next.id, third.id]);
+});

@@ -110,6 +110,13 @@ Deno.test("a start that throws during the wait is logged, and stopped once", asy
   assertEquals([scene.log, scene.warnings.length], [["stop 300"], 1]);
 });
 
+Deno.test("a start that removes its own shard does not wait for itself", async () => {
+  const handlers = (network) => ({ start: ({ name }) => network.sleep(100).then(() => name === "a" && remove(scene)) });
+  await using scene = await starting(0, {}, handlers);
+  await scene.network.advance(200);
+  assertEquals(scene.log, ["stop 100", "open 100"]);
+});
+
 Deno.test("a fake does not wait for a start", async () => {
   const fake = new FakeDemocracy();
   const { promise, resolve } = Promise.withResolvers();

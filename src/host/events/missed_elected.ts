@@ -24,6 +24,10 @@ interface WatchOwner {
 export class MissedElected {
   #state: "unaware" | "suspected" | "aware" = "unaware";
 
+  get isAware(): boolean {
+    return this.#state === "aware";
+  }
+
   /** Called when the application asks for the lead or is told of it. A late handler is then no mistake. */
   noteAware(): void {
     this.#state = "aware";

@@ -95,6 +95,11 @@ export class RunningWork {
     return this.#tasks.size > 0;
   }
 
+  /** Whether the calling code belongs to this work. */
+  get isCalling(): boolean {
+    return context?.getStore()?.some((task) => this.#tasks.has(task)) === true;
+  }
+
   /**
    * Calls `work`, which counts as running until its promise settles. Before it returns, it also waits for the
    * hand-overs that the work has asked for.

@@ -69,6 +69,8 @@ export interface Office extends Lease, CallsOwner {
   giveAway(reason: "requested" | "failed", aside?: number): Promise<void>;
   /** Whether the application listens for `elected`, and so may do its work there. */
   hearsElected?(): boolean;
+  /** Whether the application has asked for its lead, as with `isLeader()`, or been told of it. */
+  watchesLead?(): boolean;
 }
 
 /** The context shared by a member's tasks. */
@@ -138,8 +140,8 @@ export class Work {
     LEAD.callable("work", work);
     let lead: LeadContext | undefined;
     let ending: CallEnding = "finished";
-    // A program that calls `lead` only once it leads will do so again, so its failure leaves no member without work.
-    const hasWaited = this.#office.token() === null;
+    // A program that sees its lead and then calls `lead` will do so again, so its failure leaves no member without work.
+    const willCallAgain = this.#office.token() !== null && this.#office.watchesLead?.() === true;
     this.#enter();
     try {
       let token: number;
@@ -153,7 +155,7 @@ export class Work {
       const isCancelled = signal?.aborted === true;
       await this.#giveAway(lead, isCancelled ? "requested" : "failed");
       if (isCancelled) ending = "cancelled";
-      else if (hasWaited && !this.needsAbort && this.#office.hearsElected?.() !== true) ending = "failed";
+      else if (!willCallAgain && !this.needsAbort && this.#office.hearsElected?.() !== true) ending = "failed";
       throw error;
     } finally {
       this.calls.leave(ending);
