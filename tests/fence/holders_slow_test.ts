@@ -378,7 +378,7 @@ const SCENES = {
         addInterest: () => done.push("paid"),
         convertRowsAfter: (_, id) => id < 3 ? [{ id: done.push(id + 1) }] : [],
       };
-      await transaction.constructor(...Object.keys(scope), text.replace(/^import .*/mu, ""))(...Object.values(scope));
+      await transaction.constructor(...Object.keys(scope), text.replace(/^import .*/gmu, ""))(...Object.values(scope));
       const { runs: [run], end } = await heldSchedule({ retries: 1 });
       await work(run);
       await work(await end(new Error("after the commit"), 5000));
