@@ -62,11 +62,7 @@ export function waitText(
     case "founding":
       return `Nobody can be elected yet: the witness has no record. This member listens for peers, and founds one.${cause}`;
     case "unheard":
-      return `Nobody can be elected yet: the witness has no record, and listed members are silent that may lead under a ` +
-        `deleted one: ${
-          wait.addresses.slice(0, NAMED_ADDRESSES).join(", ")
-        }. This member ${waits}, unless they answer. Start or remove them, or let UDP pass; ` +
-        `at a first start, "patient": false (in a pod, DEMOCRACY_PATIENT=false) skips the wait.${cause}`;
+      return unheardText(wait.addresses, waits) + cause;
     case "unreachable":
       return `This member cannot reach the voters, which run and elect a leader without it: ${
         wait.addresses.join(", ")
@@ -106,6 +102,13 @@ function areAllIgnored(wait: Wait, ignored: readonly string[]): boolean {
  */
 const END_THE_WAIT = " If no old member runs, as after an uninstall, you can end the wait: stop the new ones, " +
   "delete the witness's record (in Kubernetes, its Lease), and start them again.";
+
+function unheardText(addresses: readonly string[], waits: string): string {
+  const named = addresses.slice(0, NAMED_ADDRESSES).join(", ");
+  return `Nobody can be elected yet: the witness has no record, and listed members are silent, which is normal ` +
+    `while they start: ${named}. This member ${waits}, unless they answer. Start or remove them, or let UDP pass; ` +
+    'at a first start, "patient": false (in a pod, DEMOCRACY_PATIENT=false) skips the wait.';
+}
 
 function silenceText({ addresses, cause }: Extract<Wait, { reason: "notice" }>): string {
   const named = addresses.slice(0, NAMED_ADDRESSES).join(", ");

@@ -86,10 +86,11 @@ for (const size of [1, 3]) {
     await using stack = new AsyncDisposableStack();
     const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
     const warnings = [];
-    const warn = (text) => warnings.push(text);
+    const warn = (text, ...details) => details.at(-1).event === "configuration" || warnings.push(text);
     const logger = { debug() {}, info() {}, warn, error: warn };
     const start = async () => {
-      const member = stack.use(new Democracy({ ...local("shop", { directory }), logger }));
+      // The long timeout keeps a busy machine from causing a true warning.
+      const member = stack.use(new Democracy({ ...local("shop", { directory }), timeout: 5000, logger }));
       await until("the member has joined", () => member.isReady() && member.leader() !== null, 60_000);
       return member;
     };
