@@ -5,7 +5,6 @@ import { annotationOf } from "../../src/kubernetes/annotated_lease.ts";
 import { kubernetes, type KubernetesOptions } from "../../src/kubernetes/mod.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { checkWitness } from "../../src/testing/mod.ts";
-import { docBlock } from "../doc_pages.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { runBlocked } from "../support/harness/blocked.ts";
 import { FakeApiServer, statusOf } from "./fake/api_server.ts";
@@ -32,13 +31,10 @@ Deno.test("the Lease keeps the contract of a witness, and no read may come from 
   );
 });
 
-Deno.test("the README's lines for Kubernetes lead, and keep their record in the Lease", async () => {
+Deno.test("a pod leads, and keeps its record in the Lease", async () => {
   await using api = await FakeApiServer.start();
-  const [, ...lines] = (await docBlock("js", "import { kubernetes }")).split("\n");
   const [, port] = (await freeAddresses(1))[0]!.split(":");
-  const inPod = (options) => memberOf({ DEMOCRACY_WITNESS: "kubernetes" }, { ...options, port: Number(port) }, api);
-  const run = new Function("Democracy", "kubernetes", `${lines.join("\n")} return democracy;`);
-  await using democracy = run(Democracy, inPod);
+  await using democracy = new Democracy(memberOf({ DEMOCRACY_WITNESS: "kubernetes" }, { port: Number(port) }, api));
   const record = await democracy.lead(() => JSON.stringify(api.get(LEASE)));
   assertStringIncludes(record, democracy.source);
 });

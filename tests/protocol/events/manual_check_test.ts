@@ -83,7 +83,7 @@ Deno.test("so are the times in its notes", () => {
 
 Deno.test("so are the times in the README", () => {
   expectTime(filledIn(README, "| New leader after a crash | … |")[0], CRASH, [...STORES, "fixed"]);
-  const [short, long] = filledIn(README, "is down**, nobody leads after …, or [usually …");
+  const [short, long] = filledIn(README, "is down**, the leader stays for [… to …");
   expectStay(short, UNSETTLED);
   expectStay(long, SETTLED);
   filledIn(README, "with a witness can have no leader for [about two minutes]");

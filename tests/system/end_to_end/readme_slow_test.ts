@@ -153,6 +153,7 @@ Deno.test("the README's first program raises the four events as its members are 
     const gone = `${addressOf(first)} is gone`;
     await until("another leads", () => rest.every(({ stdout }) => stdout.includes(gone)) && rest.some(leads), 60_000);
     const second = rest.find(leads)!;
+    await until("it works", () => second.stdout.includes("I work"), 60_000);
     assertGreater(second.tokens.at(-1)!, first.tokens.at(-1)!);
     for (const line of (await docBlock("text", "127.0.0.1:12341 is gone")).trimEnd().split("\n")) {
       assertStringIncludes(second.stdout.replaceAll(/\d+/gu, "0"), line.replaceAll(/\d+/gu, "0"));

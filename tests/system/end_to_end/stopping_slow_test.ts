@@ -1,12 +1,16 @@
 /** The programs of the README and the manual are stopped and restarted as a service is, with the packed package. */
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { parseAllDocuments } from "yaml";
 import { docBlock } from "../../doc_pages.ts";
+import { FakeApiServer } from "../../kubernetes/fake/api_server.ts";
 import { install } from "../../package/releases/projects.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { Child } from "../../support/harness/child.ts";
+import { runCli } from "../../support/harness/command.ts";
 import { LOOPBACK_ONLY } from "../../support/harness/process.ts";
+import { freePort } from "../../support/harness/servers.ts";
 import { until } from "../../support/harness/waiting.ts";
 
 const WAIT = 60_000;
@@ -66,7 +70,7 @@ async function firstProgram(addresses) {
 /** The README's service, with its server on loopback. It prints its URL although Deno runs quietly. */
 async function service() {
   const onListen = "({ port }) => console.log(`Listening on http://127.0.0.1:${port}/`)";
-  return (await docBlock("ts", "// service.ts")).replace(
+  return (await docBlock("ts", "// server.ts")).replace(
     "{ port: 0",
     `$&, hostname: "127.0.0.1", onListen: ${onListen}`,
   );
@@ -88,9 +92,8 @@ async function assertRestarts(name, text, command, leads, ...args) {
 for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
   Deno.test(`the README's first program hands over and ends on SIGTERM and Ctrl-C in ${runtime}`, async () => {
     const addresses = await freeAddresses(3);
-    const work = await docBlock("js", "democracy.whileLeading(({ signal }) => consume");
-    const consume = 'function consume(signal) { signal.onabort = () => console.log("I stop"); }\n';
-    await using program = saved("member.mjs", `${await firstProgram(addresses)}${consume}${work}console.log("Up");\n`);
+    const clearInterval = 'function clearInterval(timer) { globalThis.clearInterval(timer); console.log("I stop"); }\n';
+    await using program = saved("member.mjs", `${await firstProgram(addresses)}${clearInterval}console.log("Up");\n`);
     const children = addresses.map((address) => program.start(command, address));
     await Promise.all(children.map((child) => printed(child, /^Up$/mu)));
     const leads = ({ stdout }) => stdout.lastIndexOf("I lead, ") > stdout.lastIndexOf("I lead no");
@@ -106,29 +109,118 @@ for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
     const addresses = await freeAddresses(1);
     await assertRestarts("member.mjs", await firstProgram(addresses), command, "I lead, ", addresses[0]);
   });
+}
 
-  Deno.test(`the manual's server publishes from a request that SIGTERM finds open in ${runtime}`, async () => {
-    const saveOrder = `async function saveOrder() {
-      console.log("Saving");
-      await new Promise((resolve) => process.once("SIGTERM", () => setTimeout(resolve, 300)));
-    }
-    server.on("listening", () => console.log("Port", server.address().port));\n`;
-    const text = (await docBlock("js", "// drain.mjs")).replace("listen(3000)", 'listen(0, "127.0.0.1")') + saveOrder;
-    const order = async (program) => {
-      const child = program.start(command);
-      await printed(child, /^Port \d+\n/mu);
-      const url = `http://127.0.0.1:${/^Port (\d+)/mu.exec(child.stdout)[1]}`;
-      const answer = fetch(url, { headers: { connection: "close" } }).then((reply) => reply.text(), () => "none");
-      await printed(child, /^Saving$/mu);
-      child.signal("SIGTERM");
-      return [await answer, (await child.overWithin(WAIT)).code, child.stderr];
-    };
-    await using draining = saved("drain.mjs", text);
-    assertEquals((await order(draining)).slice(0, 2), ["saved", 0]);
-    await using closing = saved("closing.mjs", text.replace(", signals: []", ""));
-    assertMatch((await order(closing))[2], /Cannot publish: .* the process got SIGTERM.* set signals: \[\], drain/u);
+/** An order is saved, and the job ends, at a line of input. */
+const SHOP = `
+  import { schedule } from "@polis/democracy/jobs";
+  const told = (word) => new Promise((resolve) => process.stdin.on("data", (text) => text.includes(word) && resolve()));
+  async function saveOrder() {
+    console.log("Saving");
+    await told("save");
+    console.log("Saved, leading:", democracy.isLeader());
+  }
+  if (process.argv[2] === "job") {
+    schedule(democracy, "report", "@every 1s", async ({ signal }) => {
+      console.log("Reporting");
+      await told("report");
+      console.log("Reported, aborted:", signal.aborted);
+    });
+  }
+  democracy.whileLeading(() => console.log("Leading"));
+  democracy.on("added", () => console.log("Added")).on("resigned", () => console.log("Resigned"));
+  process.on("SIGTERM", () => console.log("Signalled"));\n`;
+const SERVERS = [
+  ["Node", NODE, "drain.mjs", await docBlock("js", "// drain.mjs")],
+  ["Deno", DENO, "drain.ts", await docBlock("ts", "// drain.ts")],
+];
+
+for (const [runtime, command, name, printedText] of SERVERS) {
+  const text = printedText.replace("listen(3000)", 'listen(0, "127.0.0.1", () => show(server.address()))')
+    .replace("port: 3000", 'port: 0, hostname: "127.0.0.1", onListen: show').replace("signals:", "timeout: 4000, $&") +
+    `function show({ port }) { console.log("Port", port); }${SHOP}`;
+
+  /** Sends SIGTERM to a leader while it has an open request. */
+  const interrupt = async (child) => {
+    await Promise.all([printed(child, /^Port \d+\n/mu), printed(child, /^Leading$/mu)]);
+    const url = `http://127.0.0.1:${/^Port (\d+)/mu.exec(child.stdout)[1]}`;
+    const answer = fetch(url, { headers: { connection: "close" } }).then((reply) => reply.text(), () => "none");
+    await printed(child, /^Saving$/mu);
+    child.signal("SIGTERM");
+    await printed(child, /^Signalled$/mu);
+    return { url, ending: async () => [await answer, (await child.overWithin(WAIT)).code] };
+  };
+
+  Deno.test(`the manual's server hands over before it drains, and lets its job finish, in ${runtime}`, async () => {
+    await using program = saved(name, text);
+    const child = program.start(command, "job");
+    await Promise.all([printed(child, /^Reporting$/mu), printed(child, /^Leading$/mu)]);
+    const successor = program.start(command);
+    await printed(child, /^Added$/mu);
+    const { url, ending } = await interrupt(child);
+    await printed(successor, /^Leading$/mu);
+    child.signal("SIGINT");
+    await child.say("save");
+    await printed(child, /^Saved, leading: false$/mu);
+    await assertRejects(() => fetch(url));
+    await child.say("report");
+    assertEquals(await ending(), ["saved", 0], child.stderr);
+    assertMatch(child.stdout, /^Reported, aborted: false$/mu);
+  });
+
+  Deno.test(`the manual's lone server leads until it has drained in ${runtime}`, async () => {
+    await using program = saved(name, text);
+    const child = program.start(command);
+    const { ending } = await interrupt(child);
+    await child.say("save");
+    assertEquals(await ending(), ["saved", 0], child.stderr);
+    assertMatch(child.stdout, /^Saved, leading: true\nResigned$/mu);
+  });
+
+  Deno.test(`the manual's server ends although a request hangs in ${runtime}`, async () => {
+    await using program = saved(name, text.replace("10_000", "100"));
+    assertEquals(await (await interrupt(program.start(command))).ending(), ["none", 0]);
+  });
+
+  Deno.test(`without signals: [], the manual's server is told why it cannot publish in ${runtime}`, async () => {
+    await using program = saved(name, text.replace(", signals: []", ""));
+    const child = program.start(command);
+    const { ending } = await interrupt(child);
+    await printed(child, /^Resigned$/mu);
+    await child.say("save");
+    await ending();
+    assertMatch(child.stderr, /Cannot publish: .* the process got SIGTERM.* set signals: \[\], drain/u);
   });
 }
+
+Deno.test("the README's pod answers the probes of the README's manifests, works, and ends on SIGTERM", async () => {
+  const [, flags] = /democracy manifests \\\n +(.*) \|/u.exec(await docBlock("sh", "npm install --no-save"));
+  const objects = parseAllDocuments((await runCli(["manifests", ...flags.split(" ")])).stdout).map((it) => it.toJS());
+  const [container] = objects.find(({ kind }) => kind === "Deployment").spec.template.spec.containers;
+  await using api = await FakeApiServer.start();
+  const [http, udp] = [await freePort(), await freePort()];
+  const environment = {
+    ...Object.fromEntries(container.env.map(({ name, value }) => [name, value])),
+    ...{ POD_NAME: "app-7d4b9-x2x9z", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SECRET_FILE: undefined },
+  };
+  const options = { server: api.options.server, serviceAccount: api.options.serviceAccount, port: udp, environment };
+  const text = await docBlock("js", "// main.mjs");
+  await using program = saved(
+    "main.mjs",
+    text.replace("kubernetes()", `kubernetes(${JSON.stringify(options)})`).replace("(4040)", `(${http}, "127.0.0.1")`),
+  );
+  const child = program.start(NODE);
+  await printed(child, /^I work$/mu);
+  for (
+    const { httpGet: { path, port } } of [container.startupProbe, container.readinessProbe, container.livenessProbe]
+  ) {
+    assert(text.includes(`listen(${container.ports.find(({ name }) => name === port)?.containerPort ?? port})`));
+    assertEquals((await fetch(`http://127.0.0.1:${http}${path}`, { method: "HEAD" })).status, 200, path);
+  }
+  assert(JSON.stringify(api.get("/apis/coordination.k8s.io/v1/namespaces/shop/leases/app")).includes(`:${udp}`));
+  child.signal("SIGTERM");
+  assertEquals((await child.overWithin(WAIT)).signal, "SIGTERM", child.stderr);
+});
 
 Deno.test("the README's first program ends with the server of deno serve, also without its exit", async () => {
   const addresses = await freeAddresses(1);
@@ -144,7 +236,7 @@ Deno.test("the README's first program ends with the server of deno serve, also w
 });
 
 Deno.test("the README's service hears of each leader, and hands over and ends on SIGTERM and Ctrl-C", async () => {
-  await using program = saved("service.ts", await service());
+  await using program = saved("server.ts", await service());
   const children = [program.start(DENO), program.start(DENO)];
   const leads = async (child) => JSON.parse(await answerOf(child)).leads;
   for (const signal of ["SIGTERM", "SIGINT"]) {
@@ -159,7 +251,7 @@ Deno.test("the README's service hears of each leader, and hands over and ends on
 });
 
 Deno.test("the README's service restarts under --watch", async () => {
-  await assertRestarts("service.ts", await service(), DENO, "The leader is \\S*\\d");
+  await assertRestarts("server.ts", await service(), DENO, "The leader is \\S*\\d");
 });
 
 Deno.test("the channel of threads.md lets deno serve end", async () => {
