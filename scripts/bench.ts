@@ -24,7 +24,7 @@ import { STORE_RETURN } from "./bench/latency/store_return.ts";
 import { UnavailableError } from "./bench/unavailable.ts";
 import { SMOKE_HELP, SMOKE_NOTICE } from "../tests/support/harness/smoke.ts";
 import { table } from "../tests/support/harness/table.ts";
-import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
+import { Arguments, readWanted } from "./base/wanted.ts";
 
 /** These need much time or quiet, so they run only if `--only` names them. */
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT, STORE_RETURN];

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { ROOT } from "../tests/support/harness/process.ts";
+import { ROOT } from "./base/process.ts";
 import { type Config, manifestOf, readConfig } from "./npm/manifest.ts";
 
 const NOTICE = 'Generated from deno.json by "deno task build:manifest".';

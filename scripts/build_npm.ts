@@ -10,9 +10,9 @@
  */
 
 import { cpSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
-import { lockFolder } from "../tests/support/harness/cache.ts";
-import { mustRun, ROOT } from "../tests/support/harness/process.ts";
-import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
+import { lockFolder } from "./base/cache.ts";
+import { mustRun, ROOT } from "./base/process.ts";
+import { Arguments, readWanted } from "./base/wanted.ts";
 import { NESTED, NPM } from "./npm/runtimes.ts";
 import { bundle } from "./npm/bundle.ts";
 import { copyDeclarations } from "./npm/declarations.ts";

@@ -5,7 +5,7 @@
  */
 
 import { type Job, runJobs } from "../tests/support/harness/lanes.ts";
-import { capture, NPM_IMPORTS } from "../tests/support/harness/process.ts";
+import { capture, NPM_IMPORTS } from "./base/process.ts";
 import config from "../deno.json" with { type: "json" };
 import { groupOf, testFiles } from "./test/groups.ts";
 import { denoTest, runFiles } from "./test/run_files.ts";

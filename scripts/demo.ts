@@ -12,7 +12,7 @@ import { Stage } from "./demo/stage.ts";
 import { table } from "../tests/support/harness/table.ts";
 import { startPageDemo } from "./demo/ui.ts";
 import { DEFAULT_PORT } from "../tests/support/harness/serve_page.ts";
-import { Arguments, PORTS, readWanted } from "../tests/support/harness/wanted.ts";
+import { Arguments, PORTS, readWanted } from "./base/wanted.ts";
 
 const USAGE = `Usage: deno task demo [--nodes N] [--ui [--port P]]
 

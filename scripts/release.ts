@@ -9,14 +9,14 @@
 import { resolve } from "node:path";
 import { outdatedFiles } from "./build_manifest.ts";
 import { buildNpm } from "./build_npm.ts";
-import { capture, ROOT } from "../tests/support/harness/process.ts";
+import { capture, ROOT } from "./base/process.ts";
 import { withDnt } from "./npm/dnt.ts";
 import { findRepository, readConfig } from "./npm/manifest.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { type Candidate, obstaclesOf, whyNotPackage } from "./release/checks.ts";
 import { stageJsr } from "./release/jsr.ts";
 import { publish, type Run } from "./release/publish.ts";
-import { Arguments, readWanted } from "../tests/support/harness/wanted.ts";
+import { Arguments, readWanted } from "./base/wanted.ts";
 
 const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3] [--tarball FILE]";
 

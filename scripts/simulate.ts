@@ -21,7 +21,7 @@ import { recordSeed, serveStory } from "../tests/support/simulate/ui.ts";
 import { runWithWorkers } from "../tests/support/simulate/workers.ts";
 import type { WorldPlan } from "../tests/support/simulate/world/world_plan.ts";
 import { DEFAULT_PORT } from "../tests/support/harness/serve_page.ts";
-import { Arguments, PORTS, readWanted } from "../tests/support/harness/wanted.ts";
+import { Arguments, PORTS, readWanted } from "./base/wanted.ts";
 
 const USAGE = `Usage: deno task simulate [--explore] [--seeds N] [--from S] [--workers W]
        deno task simulate [--explore] --seed S [--verbose]

@@ -7,7 +7,7 @@
 
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { ROOT } from "../tests/support/harness/process.ts";
+import { ROOT } from "./base/process.ts";
 import { type Group, groupOf, isIn, testFiles } from "./test/groups.ts";
 import { runFiles } from "./test/run_files.ts";
 import { conclude } from "./test/tally.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ROOT } from "./support/harness/process.ts";
+import { ROOT } from "../scripts/base/process.ts";
 import { pagePaths } from "../scripts/npm/documents.ts";
 
 /** The text of every page, by path. */

@@ -6,7 +6,7 @@
 
 import { cpSync } from "node:fs";
 import { docBlock } from "./doc_pages.ts";
-import { ROOT } from "./support/harness/process.ts";
+import { ROOT } from "../scripts/base/process.ts";
 
 /** The text of a file in `examples/`. */
 export function readExample(path: string): string {

@@ -6,7 +6,7 @@
 
 import { cpSync } from "node:fs";
 import config from "../deno.json" with { type: "json" };
-import { ROOT } from "./support/harness/process.ts";
+import { ROOT } from "../scripts/base/process.ts";
 
 /** A working directory that is removed on disposal. */
 export interface Folder extends Disposable {

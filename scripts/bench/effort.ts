@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ROOT } from "../../tests/support/harness/process.ts";
+import { ROOT } from "../base/process.ts";
 import { DEFAULT_TIMING, type Timing } from "../../tests/support/harness/stand.ts";
 
 /** The ms until the runtime has compiled the code of an idle member. It uses several times the CPU before. */

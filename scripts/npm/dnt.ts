@@ -5,7 +5,7 @@
  */
 
 import { posix } from "node:path";
-import { ROOT } from "../../tests/support/harness/process.ts";
+import { ROOT } from "../base/process.ts";
 import { type Config, DEPENDENCIES, manifestOf, rangesOf } from "./manifest.ts";
 import { installInlined, type Transform } from "./modules.ts";
 

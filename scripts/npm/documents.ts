@@ -7,7 +7,7 @@
 
 import { readdir } from "node:fs/promises";
 import { dirname, posix, sep } from "node:path";
-import { capture, ROOT } from "../../tests/support/harness/process.ts";
+import { capture, ROOT } from "../base/process.ts";
 
 /** The folder of the manual. Every Markdown file in it is a page. */
 export const MANUAL = "docs";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture, ROOT } from "../../tests/support/harness/process.ts";
+import { capture, ROOT } from "../base/process.ts";
 import { ATTACHMENTS, GUIDES, MANUAL } from "./documents.ts";
 
 /** The fields of `deno.json` that the package uses. */

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { mustRun, ROOT } from "../../tests/support/harness/process.ts";
+import { mustRun, ROOT } from "../base/process.ts";
 import { type Config, INLINED, type Packages, rangesOf } from "./manifest.ts";
 import { NESTED, NPM } from "./runtimes.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { lockFolder } from "../../tests/support/harness/cache.ts";
-import { capture, mustRun } from "../../tests/support/harness/process.ts";
+import { lockFolder } from "../base/cache.ts";
+import { capture, mustRun } from "../base/process.ts";
 
 /** On Windows, npm is a script. */
 export const NPM: string = Deno.build.os === "windows" ? "npm.cmd" : "npm";

@@ -5,8 +5,8 @@
  */
 
 import { basename, dirname } from "node:path";
-import { RELEASES } from "../../tests/package/releases/releases.ts";
-import { capture } from "../../tests/support/harness/process.ts";
+import { RELEASES } from "./releases.ts";
+import { capture } from "../base/process.ts";
 import { type Config, REPOSITORY_VARIABLE } from "../npm/manifest.ts";
 
 /** A release candidate, as read from the files and git. */

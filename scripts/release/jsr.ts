@@ -10,7 +10,7 @@
 
 import { build, type BuildOptions, type Plugin, stop } from "esbuild";
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { capture, ROOT } from "../../tests/support/harness/process.ts";
+import { capture, ROOT } from "../base/process.ts";
 import { rewrittenPages } from "../npm/documents.ts";
 import { findRepository, rangesOf, readConfig } from "../npm/manifest.ts";
 

@@ -6,7 +6,7 @@
  * @module
  */
 
-import type { RunResult } from "../../tests/support/harness/process.ts";
+import type { RunResult } from "../base/process.ts";
 
 /** What to publish. */
 export interface Publication {

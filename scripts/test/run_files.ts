@@ -6,7 +6,7 @@
 
 import { subLane } from "../../tests/support/harness/addresses.ts";
 import { type Job, runJobs } from "../../tests/support/harness/lanes.ts";
-import { capture, NPM_IMPORTS } from "../../tests/support/harness/process.ts";
+import { capture, NPM_IMPORTS } from "../base/process.ts";
 import { groupOf, isIn, placeOf, PLACES } from "./groups.ts";
 import type { Result } from "./tally.ts";
 import { runTestProcess, type TestProcess } from "./test_process.ts";

@@ -6,7 +6,7 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import { sleep, until } from "../support/harness/waiting.ts";
 import { Command } from "../support/harness/command.ts";
 import { withCluster } from "../support/harness/members.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { sendSignal } from "../../scripts/base/signals.ts";
 
 const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
 const PACE = ["--interval", "100ms", "--timeout", "1500ms", "--grace", "200ms"];

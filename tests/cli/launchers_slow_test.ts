@@ -7,7 +7,7 @@ import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { install } from "../package/releases/projects.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { PACKAGE } from "../support/harness/packages.ts";
-import { capture, LOOPBACK_ONLY, mustRun } from "../support/harness/process.ts";
+import { capture, LOOPBACK_ONLY, mustRun } from "../../scripts/base/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { skipIf } from "../tools.ts";
 

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { Command, runCli } from "../support/harness/command.ts";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { isThisMachine } from "../../src/cli/check/probe.ts";
 import { directStatus } from "../../src/cli/http/direct_request.ts";

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { existsSync } from "node:fs";
 import { freeAddresses } from "../support/harness/addresses.ts";
-import { mustRun } from "../support/harness/process.ts";
+import { mustRun } from "../../scripts/base/process.ts";
 import { DURABLE_REDIS, missingServer, type Server, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { parse } from "yaml";
-import { capture, type RunResult } from "../support/harness/process.ts";
+import { capture, type RunResult } from "../../scripts/base/process.ts";
 import { docBlock } from "../doc_pages.ts";
 import { toolTest } from "../tools.ts";
 

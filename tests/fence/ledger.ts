@@ -2,9 +2,9 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { openPool } from "../witness/postgres_clients.ts";
-import { follow, type Followed, NPM_IMPORTS } from "../support/harness/process.ts";
+import { follow, type Followed, NPM_IMPORTS } from "../../scripts/base/process.ts";
 import { startPostgres } from "../support/harness/servers.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { sendSignal } from "../../scripts/base/signals.ts";
 import { until } from "../support/harness/waiting.ts";
 import { serverTest } from "../witness/support.ts";
 

@@ -5,7 +5,7 @@ import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { Project } from "../package/recipes/project.ts";
 import { serverTest } from "../witness/support.ts";
 import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
-import { mustRun } from "../support/harness/process.ts";
+import { mustRun } from "../../scripts/base/process.ts";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { installLibraries } from "./libraries/project.ts";
 import { typedExamples } from "./libraries/typed_examples.ts";

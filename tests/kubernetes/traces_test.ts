@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { ROOT } from "../support/harness/process.ts";
+import { ROOT } from "../../scripts/base/process.ts";
 
 Deno.test("Deno's own tracer sees a run's requests, and none to Kubernetes", async () => {
   const { stdout, stderr, success } = await new Deno.Command(Deno.execPath(), {

@@ -3,7 +3,7 @@
 import { assert } from "@std/assert";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { capture, ROOT } from "../support/harness/process.ts";
+import { capture, ROOT } from "../../scripts/base/process.ts";
 import { toolTest } from "../tools.ts";
 
 const PROMTOOL = { program: "promtool", probe: ["--version"], debian: "prometheus" };

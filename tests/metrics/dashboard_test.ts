@@ -7,7 +7,7 @@ import { DURATIONS, NUMBERS } from "../../src/metrics/catalogue.ts";
 import { prometheusName, PrometheusText } from "../../src/metrics/prometheus.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, withCluster } from "../support/harness/members.ts";
-import { capture, ROOT } from "../support/harness/process.ts";
+import { capture, ROOT } from "../../scripts/base/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { type Tool, toolTest } from "../tools.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";

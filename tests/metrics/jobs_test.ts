@@ -4,7 +4,7 @@ import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 import { Collector } from "./collector.ts";
 
 const NAME = 'a\\"} 1 {x="é';

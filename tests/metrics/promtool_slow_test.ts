@@ -2,7 +2,7 @@ import { assert, assertEquals, assertGreater } from "@std/assert";
 import { parse, stringify } from "yaml";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { capture, ROOT } from "../support/harness/process.ts";
+import { capture, ROOT } from "../../scripts/base/process.ts";
 import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";

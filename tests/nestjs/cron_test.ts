@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { FiringContext } from "../../src/jobs/mod.ts";
 import { type JobDefaults, Scheduled, type ScheduledOptions } from "../../src/nestjs/mod.ts";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 import { bootstrap, DAY, decorate } from "./application.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";

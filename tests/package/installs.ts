@@ -12,7 +12,7 @@ import { OUTPUT } from "../../scripts/build_npm.ts";
 import { fetchRuntime, INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 import { commandsLike, docBlock, docBlocks } from "../doc_pages.ts";
 import { type Folder, repositoryCopy, temporaryFolder } from "../repository_copy.ts";
-import { capture, mustRun } from "../support/harness/process.ts";
+import { capture, mustRun } from "../../scripts/base/process.ts";
 
 /** What the manual calls the clone. */
 export const CLONE = "/path/to/democracy";

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { outdatedFiles } from "../../scripts/build_manifest.ts";
 import { temporaryFolder } from "../repository_copy.ts";
-import { ROOT } from "../support/harness/process.ts";
+import { ROOT } from "../../scripts/base/process.ts";
 import { sharedNames } from "../../scripts/npm/bundle.ts";
 import { copyDeclarations } from "../../scripts/npm/declarations.ts";
 import { dntOptions } from "../../scripts/npm/dnt.ts";

@@ -6,7 +6,7 @@ import { MachineClock } from "../support/harness/clock.ts";
 import { readLines } from "../support/harness/lines.ts";
 import { type Output, Screen } from "../../scripts/demo/screen.ts";
 import { table } from "../support/harness/table.ts";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 
 function belief(member: string, from: number, to: number) {
   return { member, from, to, token: 1 };

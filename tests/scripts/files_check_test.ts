@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { build, stop } from "esbuild";
 import { filesIn, isIn, PLACES, testFiles } from "../../scripts/test/groups.ts";
-import { ROOT } from "../support/harness/process.ts";
+import { ROOT } from "../../scripts/base/process.ts";
 
 const CODE = filesIn("tests", "scripts").filter((path) => /\.(ts|mjs)$/u.test(path));
 
@@ -73,4 +73,9 @@ Deno.test("each folder of the tests mirrors one of the source, or is a named gro
 
 Deno.test("programs start quietly, so Deno's download messages stay out of compared output", () => {
   assertEquals(matches(/(?<![\w.])"run",\s[^\]]*/gu).filter(({ text }) => !text.includes('"--quiet"')), []);
+});
+
+Deno.test("the build and the release import nothing from the tests", () => {
+  const imports = matches(/(?<=from ")[./]+\/tests\/[^"]+/gu);
+  assertEquals(imports.filter(({ file }) => /^scripts\/(base|build_|npm|release)/u.test(file)), []);
 });

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { capture, mustRun, ROOT } from "../support/harness/process.ts";
+import { capture, mustRun, ROOT } from "../../scripts/base/process.ts";
 import CONFIG from "../../deno.json" with { type: "json" };
 import { manifestOf } from "../../scripts/npm/manifest.ts";
 import { type Candidate, obstaclesOf, whyNotPackage } from "../../scripts/release/checks.ts";

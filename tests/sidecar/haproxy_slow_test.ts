@@ -1,11 +1,11 @@
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 import { Command } from "../support/harness/command.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { sleep } from "../support/harness/waiting.ts";
 import { docBlock } from "../doc_pages.ts";
 import { type Tool, toolTest } from "../tools.ts";
-import { sendSignal } from "../support/harness/signals.ts";
+import { sendSignal } from "../../scripts/base/signals.ts";
 
 const HAPROXY: Tool = { program: "haproxy", probe: ["-v"], debian: "haproxy" };
 

@@ -1,5 +1,5 @@
 import { assert, assertMatch, assertThrows } from "@std/assert";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 import { postgres } from "../../src/witness/postgres.ts";
 import { redis } from "../../src/witness/redis.ts";
 

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
-import { capture, NPM_IMPORTS, ROOT, type RunResult } from "../support/harness/process.ts";
+import { capture, NPM_IMPORTS, ROOT, type RunResult } from "../../scripts/base/process.ts";
 import { installBundle } from "../support/harness/bundled.ts";
 import { until } from "../support/harness/waiting.ts";
 import { Democracy } from "../../mod.ts";

@@ -1,5 +1,5 @@
 import { assert, assertMatch } from "@std/assert";
-import { capture, NPM_IMPORTS } from "../support/harness/process.ts";
+import { capture, NPM_IMPORTS } from "../../scripts/base/process.ts";
 import { DURABLE_REDIS, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { inspect } from "node:util";
 import { administer, startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
-import { capture, mustRun, NPM_IMPORTS } from "../support/harness/process.ts";
+import { capture, mustRun, NPM_IMPORTS } from "../../scripts/base/process.ts";
 import type { Server } from "../support/harness/servers.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";

@@ -6,7 +6,7 @@ import {
   startMysql,
   startTlsMariadb,
 } from "../support/harness/mysql_servers.ts";
-import { capture, NPM_IMPORTS } from "../support/harness/process.ts";
+import { capture, NPM_IMPORTS } from "../../scripts/base/process.ts";
 import { freePort, type Server } from "../support/harness/servers.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { mysql } from "../../src/witness/mysql.ts";

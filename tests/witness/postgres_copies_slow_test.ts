@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { block } from "../support/harness/blocked.ts";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 import { freePort, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";

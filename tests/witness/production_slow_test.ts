@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
-import { mustRun } from "../support/harness/process.ts";
+import { mustRun } from "../../scripts/base/process.ts";
 import { freePort, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
 import { copyExample } from "../examples.ts";

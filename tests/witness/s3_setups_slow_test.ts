@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertLessOrEqual, assertMatch, assertRejects } from "@std/assert";
 import { inspect } from "node:util";
-import { capture, mustRun, NPM_IMPORTS } from "../support/harness/process.ts";
+import { capture, mustRun, NPM_IMPORTS } from "../../scripts/base/process.ts";
 import { BUCKET, S3_LOGIN, s3Url, startMinio } from "../support/harness/s3_servers.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";

@@ -1,5 +1,5 @@
 import { assert } from "@std/assert";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 
 Deno.test("stores: the types of the real clients fit", async () => {
   const files = ["postgres", "redis"].map((store) => `tests/witness/${store}_clients.ts`);

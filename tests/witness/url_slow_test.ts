@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { connect, createServer } from "node:net";
 import { inspect } from "node:util";
-import { capture } from "../support/harness/process.ts";
+import { capture } from "../../scripts/base/process.ts";
 import { freePort, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { WitnessError } from "../../src/base/errors.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";

@@ -4,7 +4,7 @@ import type { AliveRumor, Message, Status } from "../../src/core/message/message
 import { DROP_TEXTS } from "../../src/worker/diagnostics/drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
 import { type DropReason, SUSPICIOUS } from "../../src/ipc/counters.ts";
-import { ROOT } from "../support/harness/process.ts";
+import { ROOT } from "../../scripts/base/process.ts";
 
 const HINTED = (Object.keys(DROP_TEXTS) as DropReason[]).filter(hasHint);
 const SELF = { id: "m0", source: "10.0.0.7:1" };

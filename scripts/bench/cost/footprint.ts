@@ -8,13 +8,13 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { currentNpm, OUTPUT } from "../../build_npm.ts";
-import { ROOT } from "../../../tests/support/harness/process.ts";
+import { ROOT } from "../../base/process.ts";
 import { SMOKE_HELP } from "../../../tests/support/harness/smoke.ts";
 import { median } from "../../../tests/support/harness/statistics.ts";
 import { table } from "../../../tests/support/harness/table.ts";
 import { fetchRuntime, runtimeAt } from "../../npm/runtimes.ts";
 import { stageJsr } from "../../release/jsr.ts";
-import { Arguments, readWanted } from "../../../tests/support/harness/wanted.ts";
+import { Arguments, readWanted } from "../../base/wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { playRound, type Sample, type Subject } from "./footprint/round.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { readWanted } from "../../../tests/support/harness/wanted.ts";
+import { readWanted } from "../../base/wanted.ts";
 import { obtainPrograms } from "../../../tests/support/kubernetes/pods/programs.ts";
 import { runInSandbox } from "../../../tests/support/kubernetes/pods/sandbox.ts";
 import { UnavailableError } from "../../../tests/support/kubernetes/unavailable_error.ts";

@@ -6,7 +6,7 @@
 
 import { Democracy, type Election } from "../../../mod.ts";
 import { freeAddresses } from "../../../tests/support/harness/addresses.ts";
-import { capture } from "../../../tests/support/harness/process.ts";
+import { capture } from "../../base/process.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 
 /** A round is shorter than a time slice, so that other processes do not move the median. */

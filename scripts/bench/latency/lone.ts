@@ -4,7 +4,7 @@
  * @module
  */
 
-import { follow, NPM_IMPORTS } from "../../../tests/support/harness/process.ts";
+import { follow, NPM_IMPORTS } from "../../base/process.ts";
 import { until } from "../../../tests/support/harness/waiting.ts";
 import { entriesFor, wantProgram } from "../peers/installs.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";

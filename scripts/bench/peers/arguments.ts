@@ -5,7 +5,7 @@
  */
 
 import { SMOKE_HELP } from "../../../tests/support/harness/smoke.ts";
-import { Arguments } from "../../../tests/support/harness/wanted.ts";
+import { Arguments } from "../../base/wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { type Contender, labelOf } from "./contender.ts";
 import { CONTENDERS } from "./contenders.ts";

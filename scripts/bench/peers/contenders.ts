@@ -4,7 +4,7 @@
  * @module
  */
 
-import { NPM_IMPORTS, ROOT } from "../../../tests/support/harness/process.ts";
+import { NPM_IMPORTS, ROOT } from "../../base/process.ts";
 import { DEFAULT_TIMING, FAST_TIMING, type Timing } from "../../../tests/support/harness/stand.ts";
 import type { Contender, Program } from "./contender.ts";
 import { entriesFor, goPrograms, peerPackages } from "./installs.ts";

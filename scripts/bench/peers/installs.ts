@@ -6,7 +6,7 @@
 
 import { pathToFileURL } from "node:url";
 import { currentNpm } from "../../build_npm.ts";
-import { capture, mustRun, ROOT } from "../../../tests/support/harness/process.ts";
+import { capture, mustRun, ROOT } from "../../base/process.ts";
 import { INSTALL, NPM } from "../../npm/runtimes.ts";
 import { UnavailableError } from "../unavailable.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { ownName } from "../../../tests/support/harness/leftovers.ts";
-import { capture, mustRun } from "../../../tests/support/harness/process.ts";
+import { capture, mustRun } from "../../base/process.ts";
 import type { Program } from "./contender.ts";
 
 /** A private network namespace, or the host network. */

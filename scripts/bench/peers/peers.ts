@@ -5,10 +5,10 @@
  */
 
 import { removeLeftovers } from "../../../tests/support/harness/leftovers.ts";
-import { capture } from "../../../tests/support/harness/process.ts";
+import { capture } from "../../base/process.ts";
 import { table } from "../../../tests/support/harness/table.ts";
 import { sleep } from "../../../tests/support/harness/waiting.ts";
-import { readWanted } from "../../../tests/support/harness/wanted.ts";
+import { readWanted } from "../../base/wanted.ts";
 import { type Effort, WARM_UP } from "../effort.ts";
 import { cells, COLUMNS, unjudged } from "../figure.ts";
 import { parsePeersArguments, PEERS_USAGE, type PeersArguments } from "./arguments.ts";

@@ -5,7 +5,7 @@
  */
 
 import { SMOKE_HELP } from "../../../tests/support/harness/smoke.ts";
-import { Arguments } from "../../../tests/support/harness/wanted.ts";
+import { Arguments } from "../../base/wanted.ts";
 import { type Effort, effortOf } from "../effort.ts";
 import { select } from "../peers/arguments.ts";
 import { type System, SYSTEMS } from "./contenders.ts";

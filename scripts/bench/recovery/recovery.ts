@@ -6,9 +6,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonAgainst } from "../../../tests/support/harness/netns/ability.ts";
-import { capture } from "../../../tests/support/harness/process.ts";
+import { capture } from "../../base/process.ts";
 import { missingServer } from "../../../tests/support/harness/servers.ts";
-import { readWanted } from "../../../tests/support/harness/wanted.ts";
+import { readWanted } from "../../base/wanted.ts";
 import { entriesFor, peerPackages } from "../peers/installs.ts";
 import { parseRecoveryArguments, RECOVERY_USAGE, type RecoveryArguments, turnsOf } from "./arguments.ts";
 import { reasonAgainstContainers } from "./container.ts";

@@ -7,7 +7,7 @@
 import { KV_TOKEN, startKvConnect } from "../../../tests/support/harness/deno_kv_servers.ts";
 import { administer, startMongodb } from "../../../tests/support/harness/mongodb_servers.ts";
 import { startMariadb } from "../../../tests/support/harness/mysql_servers.ts";
-import { capture } from "../../../tests/support/harness/process.ts";
+import { capture } from "../../base/process.ts";
 import { startMinio } from "../../../tests/support/harness/s3_servers.ts";
 import { DURABLE_REDIS, type Server, startPostgres, startRedis } from "../../../tests/support/harness/servers.ts";
 

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { cacheHome } from "../../../tests/support/harness/cache.ts";
-import { capture } from "../../../tests/support/harness/process.ts";
+import { cacheHome } from "../../base/cache.ts";
+import { capture } from "../../base/process.ts";
 import type { Server } from "../../../tests/support/harness/servers.ts";
 import { sleep } from "../../../tests/support/harness/waiting.ts";
 import { OUTPUT } from "../../build_npm.ts";

@@ -3,7 +3,7 @@
 import { build, stop } from "esbuild";
 import { docBlock } from "../../doc_pages.ts";
 import type { Project } from "../../package/recipes/project.ts";
-import { ROOT } from "../../support/harness/process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 import { MYSQL_TABLE } from "../support.ts";
 
 const COMMON = [

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { obtain } from "../../support/kubernetes/build.ts";
 import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
 import { onPath } from "../../support/kubernetes/program_cache.ts";

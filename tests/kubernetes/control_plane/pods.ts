@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture, ROOT } from "../../support/harness/process.ts";
+import { capture, ROOT } from "../../../scripts/base/process.ts";
 import { Child } from "../../support/harness/child.ts";
 
 /** The runtime of a pod's program. */

@@ -1,5 +1,5 @@
 import { assert, assertMatch } from "@std/assert";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { commandsLike } from "../../doc_pages.ts";
 import { BINARIES, skip } from "./plane.ts";
 

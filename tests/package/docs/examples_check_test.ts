@@ -11,7 +11,7 @@ import { parseRecoveryArguments } from "../../../scripts/bench/recovery/argument
 import { parseKubernetesArguments } from "../../../scripts/bench/kubernetes/arguments.ts";
 import { parseSchedulesArguments } from "../../../scripts/bench/schedules/arguments.ts";
 import { parseArguments as parseDemo } from "../../../scripts/demo.ts";
-import { capture, ROOT } from "../../support/harness/process.ts";
+import { capture, ROOT } from "../../../scripts/base/process.ts";
 import { parseArguments as parseSimulate } from "../../../scripts/simulate.ts";
 import { parseScale } from "../../support/simulate/scale/arguments.ts";
 import { select } from "../../../scripts/test.ts";

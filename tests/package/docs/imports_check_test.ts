@@ -5,7 +5,7 @@ import ts from "typescript";
 import config from "../../../deno.json" with { type: "json" };
 import { GUIDES } from "../../../scripts/npm/documents.ts";
 import { docBlocks } from "../../doc_pages.ts";
-import { ROOT } from "../../support/harness/process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 
 /** Parses one module, without its imports or any globals, so that a name resolves only if the module binds it. */
 function parse(text: string): { file: ts.SourceFile; checker: ts.TypeChecker } {

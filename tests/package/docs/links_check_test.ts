@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { dirname, relative } from "node:path/posix";
-import { capture, ROOT } from "../../support/harness/process.ts";
+import { capture, ROOT } from "../../../scripts/base/process.ts";
 import { documentPaths, pagePaths } from "../../../scripts/npm/documents.ts";
 import { jsrFiles } from "../../../scripts/release/jsr.ts";
 import { examplePaths } from "../../examples.ts";

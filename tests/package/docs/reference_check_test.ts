@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { existsSync } from "node:fs";
 import { Democracy } from "../../../mod.ts";
-import { ROOT } from "../../support/harness/process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 import { EVENT_NAMES } from "../../../src/base/message_name.ts";
 import { Counters, SUSPICIOUS } from "../../../src/ipc/counters.ts";
 import { runOnce, schedule } from "../../../src/jobs/mod.ts";

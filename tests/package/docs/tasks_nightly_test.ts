@@ -1,7 +1,7 @@
 /** Runs the documented tasks. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { capture, follow, ROOT, type RunOptions } from "../../support/harness/process.ts";
+import { capture, follow, ROOT, type RunOptions } from "../../../scripts/base/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { parseScale } from "../../support/simulate/scale/arguments.ts";
 import { EXPERIMENTS } from "../../support/simulate/scale/experiments.ts";

@@ -2,7 +2,7 @@
 
 import { runtimeAt } from "../../../scripts/npm/runtimes.ts";
 import { installPackages, installWith } from "../../support/harness/packages.ts";
-import { mustRun } from "../../support/harness/process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 import { createProject, emptyProject, TARBALL, testFile, testRuntimes } from "./project.ts";
 
 const node = await runtimeAt("Node", "node");

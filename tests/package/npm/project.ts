@@ -11,7 +11,7 @@ import { INSTALL, NPM, type Runtime } from "../../../scripts/npm/runtimes.ts";
 import { runTestProcess } from "../../../scripts/test/test_process.ts";
 import { writeExamples } from "../../examples.ts";
 import { installWith } from "../../support/harness/packages.ts";
-import { LOOPBACK_ONLY, mustRun, ROOT } from "../../support/harness/process.ts";
+import { LOOPBACK_ONLY, mustRun, ROOT } from "../../../scripts/base/process.ts";
 import { missingServer, startPostgres, startRedis } from "../../support/harness/servers.ts";
 
 /** The packed package. `DEMOCRACY_TARBALL` gives the absolute path of one that is already built, such as dnt's. */

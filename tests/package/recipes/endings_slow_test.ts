@@ -2,7 +2,7 @@
 
 import { assert } from "@std/assert";
 import { docBlock } from "../../doc_pages.ts";
-import { capture, LOOPBACK_ONLY, ROOT } from "../../support/harness/process.ts";
+import { capture, LOOPBACK_ONLY, ROOT } from "../../../scripts/base/process.ts";
 import { missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { skipIf } from "../../tools.ts";
 import { Project } from "./project.ts";

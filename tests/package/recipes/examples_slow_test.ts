@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { copyExample } from "../../examples.ts";
-import { mustRun, ROOT } from "../../support/harness/process.ts";
+import { mustRun, ROOT } from "../../../scripts/base/process.ts";
 import { freePort } from "../../support/harness/servers.ts";
 import { toolTest } from "../../tools.ts";
 import { Project } from "./project.ts";

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { ROOT } from "../../support/harness/process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 import { freePort, missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";

@@ -3,7 +3,7 @@
 import { assert, assertMatch, assertStringIncludes } from "@std/assert";
 import { docBlock } from "../../doc_pages.ts";
 import { startMysql } from "../../support/harness/mysql_servers.ts";
-import { ROOT } from "../../support/harness/process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 import { missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { Project } from "./project.ts";
 

@@ -13,7 +13,7 @@ import process from "node:process";
 import { currentNpm } from "../../../scripts/build_npm.ts";
 import { copyExample } from "../../examples.ts";
 import { installWith } from "../../support/harness/packages.ts";
-import { capture, LOOPBACK_ONLY, mustRun, ROOT } from "../../support/harness/process.ts";
+import { capture, LOOPBACK_ONLY, mustRun, ROOT } from "../../../scripts/base/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
 

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { Child } from "../../support/harness/child.ts";
-import { ROOT } from "../../support/harness/process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 import { LACKS } from "../../support/harness/system.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";

@@ -3,7 +3,7 @@
 import { assert, assertMatch } from "@std/assert";
 import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { freePort, missingServer } from "../../support/harness/servers.ts";
 import { readExample } from "../../examples.ts";
 import { temporaryFolder } from "../../repository_copy.ts";

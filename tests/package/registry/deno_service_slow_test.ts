@@ -5,7 +5,7 @@ import config from "../../../deno.json" with { type: "json" };
 import { commandsLike, docBlock } from "../../doc_pages.ts";
 import { readExample } from "../../examples.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { capture, follow, mustRun } from "../../support/harness/process.ts";
+import { capture, follow, mustRun } from "../../../scripts/base/process.ts";
 import { freePort } from "../../support/harness/servers.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { startRegistry } from "./registry.ts";

@@ -1,11 +1,11 @@
 import { readdirSync } from "node:fs";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { jsrFiles, stageJsr } from "../../../scripts/release/jsr.ts";
 import config from "../../../deno.json" with { type: "json" };
 import { commandsLike } from "../../doc_pages.ts";
 import { type Registry, startRegistry } from "./registry.ts";
-import { sendSignal } from "../../support/harness/signals.ts";
+import { sendSignal } from "../../../scripts/base/signals.ts";
 
 const { name, version } = JSON.parse(await Deno.readTextFile(new URL("../../../deno.json", import.meta.url)));
 

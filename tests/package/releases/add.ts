@@ -6,7 +6,7 @@
 
 import { deepStrictEqual } from "node:assert";
 import { existsSync, readdirSync } from "node:fs";
-import { mustRun } from "../../support/harness/process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 import { factsOf } from "./command.ts";
 import { consumerBreaks } from "./consumer.ts";
 import { declarationsOf, publicNames } from "./declarations.ts";
@@ -15,7 +15,7 @@ import { fixturePath, readFixture, writeFixture } from "./fixtures.ts";
 import { treeOf } from "./history.ts";
 import { FOR_CONSUMERS, FOR_MEMBERS, install } from "./projects.ts";
 import { fixtureOf, scenesOf, writeRecords } from "./records.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 import { writeTokens } from "./stored.ts";
 import { Stores } from "./stores.ts";
 

@@ -8,7 +8,7 @@ import { ok } from "node:assert";
 import { docBlock } from "../../doc_pages.ts";
 import { readFixture, writeFixture } from "./fixtures.ts";
 import { type Project, runIn } from "./projects.ts";
-import type { Kind } from "./releases.ts";
+import type { Kind } from "../../../scripts/release/releases.ts";
 import { columnsOf, query, type Store, type Stores } from "./stores.ts";
 
 const WORK = ["leader", "named", "once", "scheduled", "triggered"];

@@ -4,7 +4,7 @@ import { findNonce } from "../../../src/relay/admission_nonces.ts";
 import { fenceFixtureOf } from "./fence_rows.ts";
 import { fixturePath, readFixture } from "./fixtures.ts";
 import { fixtureOf, scenesOf } from "./records.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 import { recordsIn } from "./stores.ts";
 
 Deno.test("each release has its consumers and fixtures", () => {

@@ -5,7 +5,7 @@ import * as today from "../../../src/fence/progress.ts";
 import { checkHistories } from "../../fence/histories.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 
 const why = await whyNoHistory();
 

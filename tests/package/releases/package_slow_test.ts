@@ -9,7 +9,7 @@ import { consumerBreaks, runConsumers, unusedNames } from "./consumer.ts";
 import { projectOf, typeBreaks } from "./declarations.ts";
 import { readFixture } from "./fixtures.ts";
 import { FOR_CONSUMERS, install, type Project } from "./projects.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 
 const OLDEST_NODE = "20.0.0";
 const CONSUMERS = readdirSync(new URL("consumers", import.meta.url));

@@ -9,7 +9,7 @@ import { until } from "../../support/harness/waiting.ts";
 import { readFixture, writeFixture } from "./fixtures.ts";
 import { POLL, type Project } from "./projects.ts";
 import { type Firing, PERIOD, RecordedMember, type Settings } from "./recorded_member.ts";
-import type { Kind, Release } from "./releases.ts";
+import type { Kind, Release } from "../../../scripts/release/releases.ts";
 import { type Contents, recordsIn, type Store, type Stores } from "./stores.ts";
 
 /** One fixture. */

@@ -6,7 +6,7 @@ import { fenceBreaks } from "./fence_rows.ts";
 import { whyNoHistory } from "./history.ts";
 import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
 import { recordBreaks, scenesOf } from "./records.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 import { leaseBreaks, stateBreaks } from "./stored.ts";
 import { Stores, whyNo } from "./stores.ts";
 

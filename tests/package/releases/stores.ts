@@ -24,7 +24,7 @@ import { S3_LOGIN, startMinio } from "../../support/harness/s3_servers.ts";
 import { missingServer, type Server, startPostgres, startRedis } from "../../support/harness/servers.ts";
 import { FakeApiServer, type Json } from "../../kubernetes/fake/api_server.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import type { Kind } from "./releases.ts";
+import type { Kind } from "../../../scripts/release/releases.ts";
 
 const SERVED = {
   postgres: { tool: "postgres", start: () => startPostgres({ settings: { fsync: "off" } }), open: openPostgres },

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { skipIf } from "../../tools.ts";
 import { whyNoHistory } from "./history.ts";
 import { bundleRelease, install } from "./projects.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 import { upgradeBreaks } from "./upgrade.ts";
 
 const why = await whyNoHistory();

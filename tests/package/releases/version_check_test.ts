@@ -1,8 +1,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import config from "../../../deno.json" with { type: "json" };
 import { whyTaken } from "../../../scripts/release/checks.ts";
-import { ROOT } from "../../support/harness/process.ts";
-import { RELEASES } from "./releases.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 
 const NUMBERED = RELEASES.slice(1);
 

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { skipIf } from "../../tools.ts";
 import { whyNoHistory } from "./history.ts";
 import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "../../../scripts/release/releases.ts";
 import { Stores, whyNo } from "./stores.ts";
 import { holdTableStatements } from "./table_upgrade.ts";
 import { witnessUpgradeBreaks } from "./witness_upgrade.ts";

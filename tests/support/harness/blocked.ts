@@ -9,7 +9,7 @@ import { Democracy } from "../../../mod.ts";
 import { kindOfUrl, STORE_KINDS } from "../../../src/witness/connection/kinds.ts";
 import * as adapters from "../../../src/witness/mod.ts";
 import npmOnly from "../../npm_only.import_map.json" with { type: "json" };
-import { capture } from "./process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { until } from "./waiting.ts";
 
 /** The lease outlasts the delays of a busy machine. */

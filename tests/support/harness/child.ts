@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sendSignal } from "./signals.ts";
+import { sendSignal } from "../../../scripts/base/signals.ts";
 
 /** Starts a program, and keeps what it prints. Its three streams are pipes by default. Disposal kills it. */
 export class Child implements AsyncDisposable {

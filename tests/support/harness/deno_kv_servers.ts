@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ROOT } from "./process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 import { launch, type Server, type ServerOptions } from "./servers.ts";
 
 /** The access token that the server expects by default. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { capture } from "./process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 
 const PREFIX = "democracy";
 /** Index of the start time in `/proc/PID/stat`, counted from after the process name. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ROOT } from "./process.ts";
+import { ROOT } from "../../../scripts/base/process.ts";
 import { Conversation } from "./conversation.ts";
 import type { Answers, Command, Line, MemberStatus } from "./protocol.ts";
 import { Child } from "./child.ts";

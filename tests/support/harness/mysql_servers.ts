@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mustRun } from "./process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 import { createData, launch, type Server, type ServerOptions, type Site, unprivileged } from "./servers.ts";
 
 /** The library that makes MariaDB a node of Galera. */

@@ -9,7 +9,7 @@
 
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { readConfig } from "../../../scripts/npm/manifest.ts";
-import { mustRun } from "./process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 
 /** The package's folder in a project. */
 export const PACKAGE = "node_modules/@polis/democracy";

@@ -7,10 +7,10 @@
 import { createHash } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { freeAddresses } from "./addresses.ts";
-import { cacheHome, lockFolder } from "./cache.ts";
+import { cacheHome, lockFolder } from "../../../scripts/base/cache.ts";
 import { readLines } from "./lines.ts";
-import { capture, mustRun } from "./process.ts";
-import { sendSignal } from "./signals.ts";
+import { capture, mustRun } from "../../../scripts/base/process.ts";
+import { sendSignal } from "../../../scripts/base/signals.ts";
 
 /** Postgres and PgBouncer refuse to run as root. */
 const NOBODY = 65_534;

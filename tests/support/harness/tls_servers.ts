@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mustRun } from "./process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 import { type Server, startPostgres, startRedis } from "./servers.ts";
 
 /** Writes NAME.crt, which is self-signed, and NAME.key. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { capture } from "../harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { obtain } from "./build.ts";
 import { cacheFolder, isFile, moveIntoPlace, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { condaOffers, installFromConda } from "./conda.ts";
 import { cacheFolder, isFile, KUBERNETES, moveIntoPlace, onPath } from "./program_cache.ts";
 import { UnavailableError } from "./unavailable_error.ts";

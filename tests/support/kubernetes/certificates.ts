@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 
 /** Paths of PEM files. */
 export interface Certificates {

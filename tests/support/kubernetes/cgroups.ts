@@ -6,7 +6,7 @@
  */
 
 import { existsSync } from "node:fs";
-import { mustRun } from "../harness/process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 
 const ROOT = "/sys/fs/cgroup";
 const IS_V2 = existsSync(`${ROOT}/cgroup.controllers`);

@@ -5,7 +5,7 @@
  */
 
 import { ownName } from "../harness/leftovers.ts";
-import { capture } from "../harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { ensureBinaries } from "./binaries.ts";
 import { obtain } from "./build.ts";
 import { makeCgroup, removeCgroups } from "./cgroups.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { cacheFolder, isFile, KUBERNETES, onPath } from "./program_cache.ts";
 
 const MINOR = KUBERNETES.version.slice("v".length, KUBERNETES.version.lastIndexOf("."));

@@ -5,7 +5,7 @@
  */
 
 import { sleep } from "../harness/waiting.ts";
-import { sendSignal } from "../harness/signals.ts";
+import { sendSignal } from "../../../scripts/base/signals.ts";
 
 /** Maximum wait for a killed process to exit, in ms. */
 const STOP_TIMEOUT = 15_000;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { cacheHome } from "../harness/cache.ts";
+import { cacheHome } from "../../../scripts/base/cache.ts";
 
 /** The pinned version of Kubernetes, and the version that its libraries carry. */
 export const KUBERNETES = { version: "v1.34.4", libraries: "v0.34.4" } as const;

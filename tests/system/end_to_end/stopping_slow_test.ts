@@ -9,7 +9,7 @@ import { temporaryFolder } from "../../repository_copy.ts";
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { Child } from "../../support/harness/child.ts";
 import { runCli } from "../../support/harness/command.ts";
-import { LOOPBACK_ONLY } from "../../support/harness/process.ts";
+import { LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
 import { freePort } from "../../support/harness/servers.ts";
 import { until } from "../../support/harness/waiting.ts";
 

@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
-import { capture, NPM_IMPORTS, ROOT } from "../../support/harness/process.ts";
+import { capture, NPM_IMPORTS, ROOT } from "../../../scripts/base/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { withTraits } from "../../../src/contracts/store_traits.ts";
 import { LACKS } from "../../support/harness/system.ts";

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { reasonAgainst } from "../../support/harness/netns/ability.ts";
 import { isLeftover, ownName, removeLeftovers } from "../../support/harness/leftovers.ts";
 import { Network } from "../../support/harness/netns/network.ts";

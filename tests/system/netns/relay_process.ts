@@ -5,7 +5,7 @@
  */
 
 import { IN_DENO } from "../../support/harness/member_process.ts";
-import { capture, ROOT } from "../../support/harness/process.ts";
+import { capture, ROOT } from "../../../scripts/base/process.ts";
 import type { Network } from "../../support/harness/netns/network.ts";
 import { Child } from "../../support/harness/child.ts";
 import { until } from "../../support/harness/waiting.ts";

@@ -5,7 +5,7 @@
  */
 
 import { IN_DENO, type Launch } from "../../support/harness/member_process.ts";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import type { Network } from "../../support/harness/netns/network.ts";
 
 /** The runtime of a member. */

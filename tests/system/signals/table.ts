@@ -10,7 +10,7 @@ import type { Runtime } from "../../../scripts/npm/runtimes.ts";
 import { install, Running } from "../../package/releases/projects.ts";
 import { PACKAGE } from "../../support/harness/packages.ts";
 import { type Folder, temporaryFolder } from "../../repository_copy.ts";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";
 import { recordIn } from "./records.ts";

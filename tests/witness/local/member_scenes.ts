@@ -5,7 +5,7 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { local } from "../../../src/witness/local.ts";
 import { type Logged, type Runner, Stage } from "./stage.ts";

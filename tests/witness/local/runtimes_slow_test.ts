@@ -3,7 +3,7 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { BRISK, killLeader, pm2Scene, testMembers } from "./member_scenes.ts";
 import { testProofs } from "./proof_scenes.ts";
 import { DENO, install, NODE, type Runner } from "./stage.ts";

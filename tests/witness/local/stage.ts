@@ -6,7 +6,7 @@
 
 import { assert } from "@std/assert";
 import { cpSync, existsSync } from "node:fs";
-import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../../support/harness/process.ts";
+import { follow, type Followed, LOOPBACK_ONLY, ROOT } from "../../../scripts/base/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { installBundle } from "../../support/harness/bundled.ts";
 import type { Ends } from "../../../src/core/input.ts";

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, utimesSync } from "node:fs";
 import { dirname } from "node:path";
-import { mustRun } from "../../support/harness/process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 import { until } from "../../support/harness/waiting.ts";
 import type { Ends } from "../../../src/core/input.ts";
 import type { Attachment } from "../../../src/contracts/attachment.ts";

@@ -9,7 +9,7 @@ import { docBlock } from "../../doc_pages.ts";
 import { BRISK } from "./member_scenes.ts";
 import { end, Prover } from "./prover.ts";
 import { install, NODE, Stage } from "./stage.ts";
-import { mustRun } from "../../support/harness/process.ts";
+import { mustRun } from "../../../scripts/base/process.ts";
 import { missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { skipIf } from "../../tools.ts";
 import { missingWine, startWine, type Wine } from "./wine.ts";

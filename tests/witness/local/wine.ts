@@ -5,7 +5,7 @@
  */
 
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
-import { capture, mustRun } from "../../support/harness/process.ts";
+import { capture, mustRun } from "../../../scripts/base/process.ts";
 
 /** A Windows of its own. */
 export interface Wine extends AsyncDisposable {

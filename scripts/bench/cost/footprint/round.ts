@@ -6,7 +6,7 @@
 
 import { freeAddresses } from "../../../../tests/support/harness/addresses.ts";
 import { readLines } from "../../../../tests/support/harness/lines.ts";
-import { ROOT } from "../../../../tests/support/harness/process.ts";
+import { ROOT } from "../../../base/process.ts";
 
 /** A probe's report. */
 interface ProcessUsage {

@@ -2,7 +2,7 @@
 
 import { assertRejects } from "@std/assert";
 import ts from "typescript";
-import { mustRun } from "../../../support/harness/process.ts";
+import { mustRun } from "../../../../scripts/base/process.ts";
 import { missingServer, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import { skipIf } from "../../../tools.ts";
 import { Project } from "../project.ts";

@@ -6,7 +6,7 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { capture, type RunResult } from "../../../support/harness/process.ts";
+import { capture, type RunResult } from "../../../../scripts/base/process.ts";
 import { edit } from "./edit.ts";
 import type { Change } from "./mutant.ts";
 import type { Finding, Search } from "./search.ts";

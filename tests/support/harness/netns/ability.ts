@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture } from "../process.ts";
+import { capture } from "../../../../scripts/base/process.ts";
 import { isolated, lossy, parted } from "./faults.ts";
 import { withoutOwnNames } from "../leftovers.ts";
 import { Network } from "./network.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { capture } from "../process.ts";
+import { capture } from "../../../../scripts/base/process.ts";
 import { furnitureOf, ownName, removeLeftovers } from "../leftovers.ts";
 
 const PORT = 7400;

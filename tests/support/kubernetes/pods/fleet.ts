@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mustRun } from "../../harness/process.ts";
+import { mustRun } from "../../../../scripts/base/process.ts";
 import { sleep, until } from "../../harness/waiting.ts";
 import type { ControlPlane } from "../control_plane.ts";
 import { type Placement, Pod, type Span } from "./pod.ts";

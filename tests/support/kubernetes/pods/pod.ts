@@ -5,7 +5,7 @@
  */
 
 import { readLines } from "../../harness/lines.ts";
-import { sendSignal } from "../../harness/signals.ts";
+import { sendSignal } from "../../../../scripts/base/signals.ts";
 import type { Template } from "./templates.ts";
 
 /** A time in which a pod did something, in Unix ms. */

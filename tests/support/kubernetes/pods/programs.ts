@@ -7,7 +7,7 @@
 import { pathToFileURL } from "node:url";
 import { currentNpm } from "../../../../scripts/build_npm.ts";
 import { INSTALL, NPM } from "../../../../scripts/npm/runtimes.ts";
-import { mustRun, ROOT } from "../../harness/process.ts";
+import { mustRun, ROOT } from "../../../../scripts/base/process.ts";
 import { type Binaries, ensureBinaries } from "../binaries.ts";
 import { onPath } from "../program_cache.ts";
 import { UnavailableError } from "../unavailable_error.ts";

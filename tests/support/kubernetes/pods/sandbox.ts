@@ -7,7 +7,7 @@
 
 import { Interruption } from "../../harness/interruption.ts";
 import { reasonAgainst } from "../../harness/netns/ability.ts";
-import { capture, follow, mustRun, NPM_IMPORTS, print } from "../../harness/process.ts";
+import { capture, follow, mustRun, NPM_IMPORTS, print } from "../../../../scripts/base/process.ts";
 
 /** The first half of the pods' addresses. The API server refuses 127.0.0.0/8 in an EndpointSlice. */
 export const POD_NETWORK = "10.77";

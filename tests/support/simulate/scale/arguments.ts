@@ -5,7 +5,7 @@
  */
 
 import { SMOKE_HELP } from "../../harness/smoke.ts";
-import { Arguments, type Range } from "../../harness/wanted.ts";
+import { Arguments, type Range } from "../../../../scripts/base/wanted.ts";
 import type { Extent } from "./experiment.ts";
 import { EXPERIMENTS } from "./experiments.ts";
 

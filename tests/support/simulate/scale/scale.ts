@@ -10,7 +10,7 @@ import type { Outcome, Setting } from "./experiment.ts";
 import { EXPERIMENTS } from "./experiments.ts";
 import { runWithWorkers } from "../workers.ts";
 import { targetsOf, tell, tellSpeed, tellTarget, toJson } from "./report.ts";
-import { readWanted } from "../../harness/wanted.ts";
+import { readWanted } from "../../../../scripts/base/wanted.ts";
 
 /** Runs the selected experiments and resolves with the exit code. */
 export async function simulateScale(args: readonly string[]): Promise<number> {

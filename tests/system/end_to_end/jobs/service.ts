@@ -9,7 +9,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { freeAddresses } from "../../../support/harness/addresses.ts";
-import { ROOT } from "../../../support/harness/process.ts";
+import { ROOT } from "../../../../scripts/base/process.ts";
 import { Relay } from "../../../support/harness/relay.ts";
 import { installBundle } from "../../../support/harness/bundled.ts";
 import { Log } from "./log.ts";

@@ -5,7 +5,7 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { mustRun } from "../../../support/harness/process.ts";
+import { mustRun } from "../../../../scripts/base/process.ts";
 import { demotePostgres, DURABLE_REDIS, missingServer } from "../../../support/harness/servers.ts";
 import { sleep } from "../../../support/harness/waiting.ts";
 import { reasonAgainst } from "../../../support/harness/netns/ability.ts";

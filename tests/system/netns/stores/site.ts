@@ -6,7 +6,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { contradiction } from "../../../support/harness/belief.ts";
-import { ROOT } from "../../../support/harness/process.ts";
+import { ROOT } from "../../../../scripts/base/process.ts";
 import { type Server, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import { until } from "../../../support/harness/waiting.ts";
 import { Network } from "../../../support/harness/netns/network.ts";

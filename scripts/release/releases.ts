@@ -1,5 +1,5 @@
 /**
- * The released commits, oldest first. To add a release, add its line and run `add.ts`.
+ * The released commits, oldest first. To add a release, add its line and run `tests/package/releases/add.ts`.
  *
  * @module
  */
@@ -13,7 +13,7 @@ export interface Release {
   readonly version?: string;
   /** The major version of its wire format. */
   readonly wire: number;
-  /** The programs in `consumers/` that use what this release added. */
+  /** The programs in `tests/package/releases/consumers` that use what this release added. */
   readonly consumers: readonly string[];
   /** The stores in which it keeps the records of witnesses and jobs. */
   readonly stores?: readonly Kind[];

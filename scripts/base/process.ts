@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { sendSignal } from "./signals.ts";
 
 /** The repository root, without a trailing slash. */
-export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url)).replace(/[\\/]$/, "");
+export const ROOT: string = fileURLToPath(new URL("../..", import.meta.url)).replace(/[\\/]$/, "");
 
 /**
  * Makes tests load the assertion library from npm instead of JSR. Tasks always pass this flag so
