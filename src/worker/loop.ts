@@ -363,7 +363,7 @@ export class Loop {
   }
 
   #reviewQuorumStatus(now: number, wall: number): void {
-    this.#warnings.leftOut.look(isLeftOut(this.#member), now);
+    this.#warnings.leftOut(isLeftOut(this.#member), now);
     const status = quorumStatusOf(this.#member);
     if (status.witness?.failedWrites === 0) this.#link.forgetWrite();
     const { failure } = this.#link;

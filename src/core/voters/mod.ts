@@ -28,6 +28,7 @@ export {
 } from "./recorded.ts";
 export {
   blankEnds,
+  blankOutage,
   type Change,
   type Draft,
   knowsNoCluster,

@@ -118,8 +118,12 @@ export function mayRenew(self: Recorded): boolean {
 
 /** Returns when the blank that is the base may get a set. No lease of an earlier lineage is left by then. */
 export function blankEnds(self: Recorded): number {
-  const { base, record, config } = self;
-  return waitEnds(self, Math.max(config.outage, base!.outage, record?.outage ?? 0));
+  return waitEnds(self, blankOutage(self));
+}
+
+/** Returns the ms for which the blank that is the base must stand. */
+export function blankOutage({ base, record, config }: Recorded): number {
+  return Math.max(config.outage, base!.outage, record?.outage ?? 0);
 }
 
 /**

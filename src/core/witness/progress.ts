@@ -6,13 +6,13 @@
 
 import { LIMITS } from "../../base/limits.ts";
 import { leaseLength } from "../lease/mod.ts";
-import { ageOf, OWN_SHARE, stoodFor } from "../voters/mod.ts";
+import { ageOf, blankOutage, OWN_SHARE, stoodFor } from "../voters/mod.ts";
 import { turnAmongPeers } from "./choice.ts";
 import { periodOf } from "./reads.ts";
 import type { WitnessState } from "./state.ts";
 
 /**
- * Two writes are as far apart as two of a leader's reads, and at least this many timeouts. Each one makes a running
+ * Two writes are one read period apart, and at least this many timeouts. Each one makes a running
  * voter's removal of the notice fail if that is under way, so the voter needs time to read and to try again.
  */
 const LEAST_STEP = 10;
@@ -21,11 +21,11 @@ const OVERDUE = 1.5;
 
 /** Whether to write the wait's progress now. */
 export function isProgressDue(self: WitnessState): boolean {
-  const { config, recorded, recorded: { base, stood = 0 }, election, context: { config: { timeout } } } = self;
+  const { recorded, recorded: { base, stood = 0 }, election, context: { config: { timeout } } } = self;
   if (base?.notice !== true) return false;
   const isBlank = base.sets.length === 0;
   if (self.hasQuorum && !isBlank) return false;
-  const outage = isBlank ? Math.max(config.outage, base.outage) : Math.max(...base.sets.map((set) => set.outage));
+  const outage = isBlank ? blankOutage(recorded) : Math.max(...base.sets.map((set) => set.outage));
   const step = Math.max(LEAST_STEP * timeout, outage / LIMITS.readsPerOutage);
   const age = stoodFor(recorded);
   if (age < stood + step) return false;

@@ -38,7 +38,7 @@ export type WarningReport =
 /** Emits a member's warnings, and limits their repetition. Times are monotonic ms. */
 export class Warnings {
   readonly starvation: Starvation = new Starvation();
-  readonly leftOut: LeftOutWatch;
+  readonly #leftOut: LeftOutWatch;
   readonly #own: OwnSettings;
   readonly #problems: WarningLimiter;
   readonly #quorum: QuorumWatch;
@@ -53,7 +53,7 @@ export class Warnings {
   constructor(own: OwnSettings & { readonly timeout: number }, now: number, report: (report: WarningReport) => void) {
     this.#own = own;
     this.#log = (...line) => report({ type: "log", line });
-    this.leftOut = new LeftOutWatch(this.#log);
+    this.#leftOut = new LeftOutWatch(this.#log);
     this.#quorum = new QuorumWatch(own.timeout, this.#log);
     this.#ignored = new IgnoredVoters(own.timeout);
     this.#reporter = new QuorumReporter(this.#ignored, (quorum) => report({ type: "quorum", quorum }));
@@ -112,6 +112,11 @@ export class Warnings {
   discovered({ unresolved = [], names = {} }: Extract<LoopCommand, { type: "peers" }>, now: number): void {
     this.#reporter.noteUnresolved(unresolved, now);
     this.#reporter.noteNames(names);
+  }
+
+  /** Notes whether the member seems to be only an observer because discovery does not list it. */
+  leftOut(seemsLeftOut: boolean, now: number): void {
+    this.#leftOut.look(seemsLeftOut, now);
   }
 
   /** Checks whether enough voters respond. Call it on every tick. `failure` says why the witness fails, if it does. */

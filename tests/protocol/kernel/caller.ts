@@ -319,7 +319,7 @@ class Caller {
       // Most writes would make the wait begin again.
       const hasGrown = voters.stoodFor(recorded) > (voters.storedBase(recorded)!.stood ?? 0);
       if (hasGrown && dice.chance(0.3)) return base === record && dice.chance(0.3) ? { keep, notice: true } : "stood";
-      this.#world.time += dice.unit() * TIMEOUT / 2;
+      this.#world.time += dice.unit() * Math.min(TIMEOUT, voters.blankOutage(recorded)) / 2;
       return undefined;
     }
     const isNeeded = !keep.includes(base.sets.at(-1)!);
