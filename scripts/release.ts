@@ -57,8 +57,11 @@ async function release({ dryRun, publishes, tag, tarball: built }: Wanted): Prom
   const config = await readConfig();
   const wrong = built === undefined ? undefined : await whyNotPackage(built, config, wanted.repository);
   if (wrong !== undefined) obstacles.push(wrong);
-  const published = await capture(Deno.execPath(), ["publish", "--dry-run", "--allow-dirty"]);
-  if (!published.ok) obstacles.push(`"deno publish --dry-run" failed:\n${published.stderr}`);
+  // The dry run takes long, so it waits until nothing else is in the way.
+  if (obstacles.length === 0) {
+    const published = await capture(Deno.execPath(), ["publish", "--dry-run", "--allow-dirty"]);
+    if (!published.ok) obstacles.push(`"deno publish --dry-run" failed:\n${published.stderr}`);
+  }
   for (const obstacle of obstacles) console.error(`release: ${obstacle}`);
   if (obstacles.length > 0) {
     console.error(`release: cannot release ${wanted.version}: ${obstacles.length} to fix`);

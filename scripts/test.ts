@@ -1,6 +1,7 @@
 /**
- * `deno task test [--slow | --nightly] [FILE | FOLDER]... [FLAG]...`: runs the quick tests, or another group. A folder
- * without a group means all of its tests but the nightly ones. Other flags go to `deno test`.
+ * `deno task test [--slow | --nightly | --failed] [FILE | FOLDER]... [FLAG]...`: runs the quick tests, another group,
+ * or the files that failed in the last run. A folder without a group means all of its tests but the nightly ones. Other
+ * flags go to `deno test`.
  *
  * @module
  */
@@ -8,6 +9,7 @@
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { ROOT } from "./base/process.ts";
+import { lastFailed } from "./test/failed.ts";
 import { type Group, groupOf, isIn, testFiles } from "./test/groups.ts";
 import { runFiles } from "./test/run_files.ts";
 import { conclude } from "./test/tally.ts";
@@ -19,6 +21,7 @@ export function select(args: readonly string[]): { files: string[]; flags: strin
   const flags: string[] = [];
   for (const [index, arg] of args.entries()) {
     if (arg === "--slow" || arg === "--nightly") groups.push(arg === "--slow" ? "slow" : "nightly");
+    else if (arg === "--failed") places.push(...lastFailed());
     else if (arg.startsWith("-") || args[index - 1] === "--filter" || flags.includes("--")) flags.push(arg);
     else places.push(relative(ROOT, resolve(ROOT, arg)).replaceAll("\\", "/"));
   }
@@ -30,13 +33,14 @@ export function select(args: readonly string[]): { files: string[]; flags: strin
     if (found.length === 0) throw new RangeError(`"${place}" has no ${groups.join(" or ")} test`);
     return found;
   });
-  return { files: places.length > 0 ? [...new Set(named)] : inGroups, flags };
+  return { files: places.length > 0 || args.includes("--failed") ? [...new Set(named)] : inGroups, flags };
 }
 
 if (import.meta.main) {
   try {
     const { files, flags } = select(Deno.args);
-    conclude(await runFiles(files, flags));
+    if (files.length === 0 && Deno.args.includes("--failed")) console.log("No file failed in the last run");
+    else conclude(await runFiles(files, flags));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     conclude([{ name: error.message, outcome: "failed" }]);

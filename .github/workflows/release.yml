@@ -16,8 +16,14 @@ jobs:
   check:
     uses: ./.github/workflows/ci.yml
 
+  nightly:
+    uses: ./.github/workflows/job.yml
+    with:
+      job: nightly
+      minutes: 180
+
   publish:
-    needs: check
+    needs: [check, nightly]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

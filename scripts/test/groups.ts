@@ -56,6 +56,8 @@ export const PLACES = {
   building: ["tests/kubernetes/cluster", "tests/kubernetes/control_plane"],
   /** The longest start first, so that all lanes finish together. */
   first: [
+    "tests/api/democracy_test.ts",
+    "tests/system/end_to_end/processes_test.ts",
     "tests/kubernetes/control_plane",
     "tests/system/netns",
     "tests/package/npm",
@@ -78,6 +80,11 @@ export function isIn(path: string, place: string): boolean {
 /** Returns the entry of a list that covers the file, if any. */
 export function placeOf(file: string, list: keyof typeof PLACES): string | undefined {
   return PLACES[list].find((place) => isIn(file, place));
+}
+
+/** Sorts files that a list covers as that list has them. */
+export function inOrderOf(list: keyof typeof PLACES, files: readonly string[]): string[] {
+  return PLACES[list].flatMap((place) => files.filter((file) => placeOf(file, list) === place));
 }
 
 /** Returns when a test file runs. */

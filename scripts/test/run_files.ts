@@ -6,9 +6,12 @@
 
 import { subLane } from "../../tests/support/harness/addresses.ts";
 import { type Job, runJobs } from "../../tests/support/harness/lanes.ts";
-import { capture, NPM_IMPORTS } from "../base/process.ts";
-import { groupOf, isIn, placeOf, PLACES } from "./groups.ts";
-import type { Result } from "./tally.ts";
+import { NPM_IMPORTS } from "../base/process.ts";
+import { Costs } from "./costs.ts";
+import { saveFailed } from "./failed.ts";
+import { fetchFor } from "./fetch.ts";
+import { groupOf, inOrderOf, placeOf } from "./groups.ts";
+import { IS_CI, judged, type Result } from "./tally.ts";
 import { runTestProcess, type TestProcess } from "./test_process.ts";
 
 const CORES = navigator.hardwareConcurrency;
@@ -35,32 +38,45 @@ function limitOf(file: string): number | undefined {
   return groupOf(file) === "slow" ? 15 * MINUTE : undefined;
 }
 
-/** Fetches dependencies first, so that downloads do not delay the subprocesses of a test. */
-async function fetchAll(): Promise<void> {
-  // Deno expands the patterns. The names would not fit a command line on Windows.
-  const modules = ["src", "tests", "scripts"].map((folder) => `${folder}/**/*.ts`);
-  const { ok, stderr } = await capture(Deno.execPath(), ["cache", NPM_IMPORTS, "mod.ts", ...modules], {
-    timeout: 10 * MINUTE,
+/** Runs test files, with further `flags` for `deno test`. Prints the dearest, and remembers those that fail. */
+export async function runFiles(files: readonly string[], flags: readonly string[] = []): Promise<Result[]> {
+  const folder = await Deno.makeTempDir({ prefix: "democracy_" });
+  addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
+  const locked = await fetchFor(files, folder);
+  const costs = new Costs();
+  const failed: string[] = [];
+  const results = await runInLanes(files, async (file, options) => {
+    const started = performance.now();
+    const args = ["--no-check", ...groupOf(file) === "quick" ? locked : [], file, ...flags];
+    const own = await runTestProcess({
+      ...denoTest(file, args, limitOf(file)),
+      ...options,
+      isLive: files.length === 1,
+    });
+    costs.add(file, (performance.now() - started) / 1000);
+    if (own.length === 0 && flags.length === 0) own.push({ name: `${file} has no test`, outcome: "failed" });
+    if (own.some((result) => judged(result, IS_CI).outcome === "failed")) failed.push(file);
+    return own;
   });
-  if (!ok) console.log(`Cannot fetch all dependencies of the tests:\n${stderr}`);
+  saveFailed(failed.sort());
+  if (files.length > 1) console.log(costs.table());
+  return results;
 }
 
-/** Runs test files, with further `flags` for `deno test`. */
-export async function runFiles(files: readonly string[], flags: readonly string[] = []): Promise<Result[]> {
-  await fetchAll();
+/** Decides which files run side by side, and in what order. */
+async function runInLanes(
+  files: readonly string[],
+  runFile: (file: string, options: Pick<TestProcess, "env" | "isBackground">) => Promise<Result[]>,
+): Promise<Result[]> {
   let hasForeground = true;
   const jobOf = (file: string, portsOf?: PortsOf): Job<Result[]> => ({
     resource: placeOf(file, "serial"),
-    async run(env, lane) {
-      const results = await runTestProcess({
-        ...denoTest(file, ["--no-check", file, ...flags], limitOf(file)),
+    run: (env, lane) =>
+      runFile(file, {
         env: portsOf?.(lane) ?? env,
-        isLive: files.length === 1,
         // Without a foreground, the file would yield only to other programs.
         isBackground: hasForeground && placeOf(file, "background") !== undefined,
-      });
-      return results.length > 0 || flags.length > 0 ? results : [{ name: `${file} has no test`, outcome: "failed" }];
-    },
+      }),
   });
   const run = async (some: string[], lanes: number, portsOf?: PortsOf): Promise<Result[]> =>
     (await runJobs(some.map((file) => jobOf(file, portsOf)), lanes)).flat();
@@ -72,14 +88,13 @@ export async function runFiles(files: readonly string[], flags: readonly string[
 
   const results = await run(alone, 1);
   hasForeground = alone.length + background.length < files.length;
-  const computed = run(background, CORES);
+  const computed = run(inOrderOf("background", background), CORES);
   results.push(...await run(heavy, 1));
   // Nightly tests keep the processors busy.
   const lanes = files.some((file) => groupOf(file) === "nightly") ? 1 : LANES;
   const portsOf: PortsOf = (lane) => subLane(lane, waiting.length > 0 ? lanes + 1 : lanes);
-  const inOrder = PLACES.waiting.flatMap((place) => waiting.filter((file) => isIn(file, place)));
-  const waited = run(inOrder, 1, () => portsOf(lanes));
-  results.push(...await run([...first, ...rest], lanes, portsOf));
+  const waited = run(inOrderOf("waiting", waiting), 1, () => portsOf(lanes));
+  results.push(...await run([...inOrderOf("first", first), ...rest], lanes, portsOf));
   results.push(...await waited);
   hasForeground = false;
   return [...results, ...await computed];

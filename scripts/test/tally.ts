@@ -58,14 +58,20 @@ function listFailures(failures: readonly Result[]): string[] {
   );
 }
 
-/** Lists the skips and failures, and ends with `N passed, N failed, N skipped`. In CI, most skips count as failures. */
+/** Whether this run is one of CI. */
+export const IS_CI: boolean = !["", "0", "false"].includes(Deno.env.get("CI") ?? "");
+
+/** In CI, most skips count as failures. */
+export function judged(result: Result, isCi: boolean): Result {
+  return isCi && result.outcome === "skipped" && !isAllowedSkip(result.name)
+    ? { name: `${result.name}: CI may not skip this`, outcome: "failed" }
+    : result;
+}
+
+/** Lists the skips and failures, and ends with `N passed, N failed, N skipped`. */
 export function summarize(results: readonly Result[], isCi: boolean): { text: string; ok: boolean } {
-  const judged = results.map((result): Result =>
-    isCi && result.outcome === "skipped" && !isAllowedSkip(result.name)
-      ? { name: `${result.name}: CI may not skip this`, outcome: "failed" }
-      : result
-  );
-  const { passed = [], failed = [], skipped = [] } = Object.groupBy(judged, ({ outcome }) => outcome);
+  const all = results.map((result) => judged(result, isCi));
+  const { passed = [], failed = [], skipped = [] } = Object.groupBy(all, ({ outcome }) => outcome);
   if (results.length === 0) failed.push({ name: "no test was selected", outcome: "failed" });
   const lines = [
     ...skipped.map(({ name }) => `SKIPPED ${name}`),
@@ -77,7 +83,7 @@ export function summarize(results: readonly Result[], isCi: boolean): { text: st
 
 /** Prints the summary, and ends the task. */
 export function conclude(results: readonly Result[]): never {
-  const { text, ok } = summarize(results, !["", "0", "false"].includes(Deno.env.get("CI") ?? ""));
+  const { text, ok } = summarize(results, IS_CI);
   console.log(`\nafter ${Math.round(performance.now() / 1000)} s\n${text}`);
   Deno.exit(ok ? 0 : 1);
 }

@@ -1,4 +1,5 @@
-import { assertEquals, assertLess } from "@std/assert";
+import { assertEquals } from "@std/assert";
+import { atOnce } from "../support/harness/at_once.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { followDiscovery, type Voters } from "../../src/discovery/follow.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
@@ -148,10 +149,8 @@ Deno.test("a discovery that ignores the signal is abandoned", async () => {
       await new Promise(() => {});
     },
   };
-  const from = performance.now();
-  const { voters } = await follow(deaf, () => true);
+  const { voters } = await atOnce(follow(deaf, () => true));
   assertEquals(voters.length, 1);
-  assertLess(performance.now() - from, 2000);
 });
 
 Deno.test("a discovery is stopped when its consumer stops", async () => {

@@ -1,4 +1,5 @@
-import { assert, assertEquals, assertLess, assertStringIncludes, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { atOnce } from "../support/harness/at_once.ts";
 import type { DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { localHosts } from "../../src/transport/interfaces.ts";
 import { type Resolve, StaticPeers } from "../../src/discovery/static_peers.ts";
@@ -213,10 +214,8 @@ Deno.test("the iteration ends at once when it is aborted, wherever it is", LEAVE
       if (resolve === works) await watched.next();
       const next = watched.next();
       await new Promise((done) => setTimeout(done, 5));
-      const from = performance.now();
       watched.abort();
-      assertEquals(await next, undefined);
-      assertLess(performance.now() - from, 1000);
+      assertEquals(await atOnce(next), undefined);
     });
   }
   await t.step("before it has begun", async () => {

@@ -117,6 +117,19 @@ Deno.test(skipIf(LINUX, "task: an interrupted run names its file"), async () => 
   assertMatch(output, /INTERRUPTED .*some_test\.ts\n$/u);
 });
 
+Deno.test("task: --failed repeats only the last run's failed files, and a run lists its dearest", async () => {
+  using folder = temporaryFolder();
+  const [good, bad] = ["good", "bad"].map((name) => `${folder.cwd}/${name}_slow_test.ts`);
+  await Deno.writeTextFile(good, `Deno.test("passes", () => {});`);
+  await Deno.writeTextFile(bad, `Deno.test("fails", () => { throw new Error("no"); });`);
+  const run = async (...args) => (await capture(Deno.execPath(), [...TASK, ...args])).stdout;
+  assertMatch(await run(good, bad), /The dearest files\n([ \d.]+ \S+_test\.ts\n){2}[^]*\n1 passed, 1 failed/u);
+  assertMatch(await run("--failed"), /\n0 passed, 1 failed/u);
+  await Deno.copyFile(good, bad);
+  assertMatch(await run("--failed"), /\n1 passed, 0 failed/u);
+  assertEquals(await run("--failed"), "No file failed in the last run\n");
+});
+
 Deno.test("task: each file is in one group, and paths and flags narrow it", () => {
   const grouped = [[], ["--slow"], ["--nightly"]].flatMap((args) => select(args).files);
   assertEquals(grouped.sort(), testFiles().filter((file) => groupOf(file) !== "check"));

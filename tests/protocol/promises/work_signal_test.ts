@@ -1,4 +1,4 @@
-/** The order, the reason and the limits of the abort. `work_table_test.ts` holds the rule itself. */
+/** The order, the reason and the limits of the abort. `work_table_slow_test.ts` holds the rule itself. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";

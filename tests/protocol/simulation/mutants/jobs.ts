@@ -10,17 +10,17 @@ export const JOBS: readonly Mutant[] = [
   {
     bug: "a member without the lead takes over a run that has no lease in the record",
     changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => real(record, isLeader || !record?.lease)" }],
-    byTests: "tests/jobs/run_lease_test.ts",
+    byTests: "tests/jobs/run_lease_slow_test.ts",
   },
   {
     bug: "the election's winner ignores a lease in the record",
     changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => isLeader ? 0 : real(record, isLeader)" }],
-    byTests: "tests/jobs/run_lease_test.ts",
+    byTests: "tests/jobs/run_lease_slow_test.ts",
   },
   {
     bug: "a lease in the record is taken over after half of its time",
     changes: [{ of: "takeoverAfter", instead: "(real, ...args) => 0.5 * real(...args)" }],
-    byTests: "tests/jobs/run_lease_test.ts",
+    byTests: "tests/jobs/run_lease_slow_test.ts",
   },
   {
     bug: "a runner writes over the run of the member that took over from it",
@@ -30,7 +30,7 @@ export const JOBS: readonly Mutant[] = [
   {
     bug: "a token is not compared with the last one in the record",
     changes: [{ of: "tokenAfter", instead: "(real, last, runner, wanted) => wanted" }],
-    byTests: "tests/jobs/run_lease_test.ts",
+    byTests: "tests/jobs/run_lease_slow_test.ts",
   },
   {
     bug: "a member that is ineligible or has fencing claims a job without the lead",
@@ -55,7 +55,7 @@ export const JOBS: readonly Mutant[] = [
   {
     bug: "firings are skipped without a warning",
     changes: [{ of: "reportSkip", instead: "() => {}" }],
-    byTests: "tests/jobs/missed_test.ts",
+    byTests: "tests/jobs/missed_slow_test.ts",
   },
   {
     bug: "a run that finds the fence's row locked counts as a crash at once",

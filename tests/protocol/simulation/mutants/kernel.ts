@@ -8,7 +8,7 @@ import type { Change, Mutant } from "./mutant.ts";
 
 /** Dozens of the random caller's seeds find each of these. */
 function byChance(bug: string, change: Change): Mutant {
-  return { bug, changes: [change], byTests: "tests/protocol/kernel/random_caller_test.ts" };
+  return { bug, changes: [change], byTests: "tests/protocol/kernel/random_caller_slow_test.ts" };
 }
 
 /** These take more luck than the random caller has in a short run. */

@@ -224,7 +224,7 @@ export const LEASES: readonly Mutant[] = [
   {
     bug: "a leader retries no faster before it replaces a silent voter",
     changes: [{ of: "nextLastRound", instead: "(real, self, last) => real(self, last, Infinity)" }],
-    byTests: "tests/protocol/witness/two_voters_test.ts",
+    byTests: "tests/protocol/witness/two_voters_slow_test.ts",
   },
   {
     bug: "a leader with a voter to spare retries faster too",
@@ -242,7 +242,7 @@ export const LEASES: readonly Mutant[] = [
       of: "overdueAt",
       instead: "(real, self, voter, wait) => real({ ...self, askedAt: Infinity }, voter, wait)",
     }],
-    byTests: "tests/protocol/witness/two_voters_test.ts",
+    byTests: "tests/protocol/witness/two_voters_slow_test.ts",
   },
   {
     bug: "leader hints are not relayed",

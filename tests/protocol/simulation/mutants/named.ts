@@ -30,7 +30,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "a candidate gives up before an answer can arrive",
     changes: [{ of: "askingTime", instead: "(real, self) => 3 * self.context.config.interval" }],
-    byTests: "tests/core/slow_answers_test.ts",
+    byTests: "tests/core/slow_answers_slow_test.ts",
   },
   {
     bug: "a vote that its holder does not know of stays",
@@ -112,7 +112,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "every candidate keeps its share of a split vote",
     changes: [{ of: "shouldConcede", instead: "() => false" }],
-    byTests: "tests/protocol/simulation/split_votes_test.ts",
+    byTests: "tests/protocol/simulation/split_votes_slow_test.ts",
   },
   {
     bug: "a split vote is settled by the ranks from before the rivals' lists",
@@ -122,7 +122,7 @@ export const NAMED: readonly Mutant[] = [
   {
     bug: "all ranks stand again at once after a split vote",
     changes: [{ of: "retryAt", instead: "(real, self, participation) => participation.notBefore" }],
-    byTests: "tests/protocol/simulation/split_votes_test.ts",
+    byTests: "tests/protocol/simulation/split_votes_slow_test.ts",
   },
   {
     bug: "election lists are not sent",

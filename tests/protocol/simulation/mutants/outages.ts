@@ -44,22 +44,22 @@ export const OUTAGES: readonly Mutant[] = [
   {
     bug: "the voters are chosen without regard to their zones",
     changes: [{ of: "zonesOf", instead: "() => undefined" }],
-    byTests: "tests/protocol/witness/platform_test.ts",
+    byTests: "tests/protocol/witness/platform_slow_test.ts",
   },
   {
     bug: "terminating members stay voters",
     changes: [{ of: "withoutTerminating", instead: "(real, self, staying, nominees) => nominees" }],
-    byTests: "tests/protocol/witness/platform_test.ts",
+    byTests: "tests/protocol/witness/platform_slow_test.ts",
   },
   {
     bug: "members that know the zones overwrite the choice of those that do not",
     changes: [{ of: "mayFollowPlatform", instead: "() => true" }],
-    byTests: "tests/protocol/witness/platform_test.ts",
+    byTests: "tests/protocol/witness/platform_slow_test.ts",
   },
   {
     bug: "members with different lists overwrite each other",
     changes: [{ of: "mayImprove", instead: "() => true" }],
-    byTests: "tests/protocol/witness/platform_test.ts",
+    byTests: "tests/protocol/witness/platform_slow_test.ts",
   },
   {
     bug: "a peer that is only ahead counts as a mismatch",
@@ -79,7 +79,7 @@ export const OUTAGES: readonly Mutant[] = [
   {
     bug: "a lead stays on the lease of the former voters",
     changes: [{ of: "repeatMoves", instead: "() => {}" }],
-    byTests: "tests/protocol/witness/holders_test.ts",
+    byTests: "tests/protocol/witness/holders_slow_test.ts",
   },
   {
     bug: "a member with the wrong secret becomes ready",
