@@ -12,7 +12,7 @@ Deno.test("a sidecar without --source is reconfigured while it runs", async (t) 
   const token = { DEMOCRACY_RESIGN_TOKEN: "sesame" };
   const sidecar = new Command([
     ...["sidecar", "--id=one", `--peers=${peers}`, "--http=127.0.0.1:0", `--secret-file=${file}`, "--ui"],
-    ...['--metadata={"zone":"west"}', "--timeout=60s", "--quarantine=until-idle"],
+    ...['--metadata={"zone":"west"}', "--timeout=60s", "--patience=100ms", "--quarantine=until-idle"],
   ], token);
   const count = (type: string): number => sidecar.events().filter((event) => event.type === type).length;
   const served = (): string | undefined => /serving (\S+)\n/u.exec(sidecar.stderr)?.[1];
