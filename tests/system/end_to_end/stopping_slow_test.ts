@@ -158,7 +158,7 @@ for (const [runtime, command, name, printedText] of SERVERS) {
     const successor = program.start(command);
     await printed(child, /^Added$/mu);
     const { url, ending } = await interrupt(child);
-    await printed(successor, /^Leading$/mu);
+    await Promise.all([printed(successor, /^Leading$/mu), printed(child, /^Resigned$/mu)]);
     child.signal("SIGINT");
     await child.say("save");
     await printed(child, /^Saved, leading: false$/mu);
@@ -175,6 +175,20 @@ for (const [runtime, command, name, printedText] of SERVERS) {
     await child.say("save");
     assertEquals(await ending(), ["saved", 0], child.stderr);
     assertMatch(child.stdout, /^Saved, leading: true\nResigned$/mu);
+  });
+
+  Deno.test(`the manual's server drains a connection that keeps sending in ${runtime}`, async () => {
+    const busy = text.replace('told("save")', "new Promise((resolve) => setTimeout(resolve, 200))");
+    await using program = saved(name, busy.replace("10_000", "600_000"));
+    const child = program.start(command);
+    await printed(child, /^Port \d+\n/mu);
+    const url = `http://127.0.0.1:${/^Port (\d+)/mu.exec(child.stdout)[1]}`;
+    const signalled = printed(child, /^Saving$/mu).then(() => child.signal("SIGTERM"));
+    await assertRejects(async () => {
+      for (let request = 0; request < 100; request++) await (await fetch(url)).text();
+    });
+    await signalled;
+    assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
   });
 
   Deno.test(`the manual's server ends although a request hangs in ${runtime}`, async () => {
