@@ -6,7 +6,7 @@
  */
 
 import { parseAllDocuments } from "yaml";
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import type { AdminClient, Json } from "../../support/kubernetes/admin_client.ts";
 import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
@@ -83,6 +83,14 @@ export class Application {
     const { ok, code, stdout, stderr } = await capture("timeout", args, { cwd: this.folder, env });
     if (!ok) throw new Error(`This script should succeed, but exited with ${code}:\n${script}\n${stdout}${stderr}`);
     return stdout;
+  }
+
+  /** Like `shell`, but in a folder with these files, which no other scene shares. */
+  async shellWith(files: Readonly<Record<string, string>>, script: string): Promise<string> {
+    const folder = `${this.folder}/${this.namespace}`;
+    await Deno.mkdir(folder, { recursive: true });
+    for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${folder}/${name}`, text);
+    return await this.shell(`cd ${this.namespace}\n${script}`);
   }
 
   /** Creates or updates an object. */

@@ -22,7 +22,8 @@ export interface ClusterOptions {
   readonly folder: string;
   readonly nodes: readonly number[];
   readonly programs: Programs;
-  readonly images: readonly string[];
+  /** The path of the pause image. */
+  readonly pause: string;
 }
 
 /** A running cluster. */
@@ -49,7 +50,7 @@ export class Cluster {
 
   /** Starts the cluster and waits until all nodes are ready. */
   static async start(options: ClusterOptions, network: ClusterNetwork): Promise<Cluster> {
-    const { folder, nodes, programs, images, name } = options;
+    const { folder, nodes, programs, pause, name } = options;
     const control = `${folder}/control`;
     await Deno.mkdir(control);
     const plane = await Control.start(control, programs, nodes);
@@ -58,12 +59,20 @@ export class Cluster {
     const started = await Promise.all(nodes.map(async (number) => {
       const cgroup = `${name}_${nodeName(number)}`;
       const options = { number, namespace: network.node(number), cgroup, control, folder: folderOf(number), programs };
-      return [number, await Node.start(options, images)] as const;
+      return [number, await Node.start(options, pause)] as const;
     }));
     const logs = new PodLogs(nodes.map((node) => Node.logsIn(folderOf(node))));
     const cluster = new Cluster(plane, network, new Map(started), logs, programs);
     await cluster.#tryPods();
     return cluster;
+  }
+
+  /** Moves the images at these paths to every node. */
+  async takeImages(images: readonly string[]): Promise<void> {
+    for (const image of images) {
+      await Promise.all([...this.#nodes.values()].map((node) => node.importImage(image)));
+      await Deno.remove(image);
+    }
   }
 
   /** Returns the node with the given name. */

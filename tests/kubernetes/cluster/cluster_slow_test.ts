@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
-import { NPM_IMPORTS, ROOT } from "../../support/harness/process.ts";
+import { NPM_IMPORTS, ROOT } from "../../../scripts/base/process.ts";
 import { table } from "../../support/harness/table.ts";
 import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 import { Ground } from "./ground.ts";
-import { APPLICATION, makeImages } from "./images.ts";
+import { APPLICATION, makeImages, makePauseImage } from "./images.ts";
 import type { Line, Task } from "./play.ts";
 import { ensurePrograms, type Programs } from "../../support/kubernetes/cluster_programs.ts";
 import { chosenScenes } from "./scenes.ts";
@@ -15,8 +15,15 @@ const SCENES = chosenScenes(ASKED || "short").map(({ name }) => name);
 /** In ms: 15 minutes for the images and the start, and two for each scene. */
 const TIME_LIMIT = (15 + 2 * SCENES.length) * 60_000;
 
-/** Runs the program in the control plane's namespace and yields its output lines. */
-async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
+async function timed<Value>(what: string, work: () => Promise<Value>): Promise<Value> {
+  const begun = performance.now();
+  const value = await work();
+  console.log(`cluster: ${what} took ${Math.round((performance.now() - begun) / 1000)} s`);
+  return value;
+}
+
+/** Runs the program in the control plane's namespace, builds the images meanwhile, and yields its output lines. */
+async function* play(ground: Ground, task: Task, build: () => Promise<readonly string[]>): AsyncGenerator<Line> {
   const file = `${ground.folder}/task.json`;
   await Deno.writeTextFile(file, JSON.stringify(task));
   const child = new Deno.Command("nsenter", {
@@ -35,10 +42,13 @@ async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
     ],
     cwd: ROOT,
     env: { NO_PROXY: "*", no_proxy: "*" },
-    stdin: "null",
+    stdin: "piped",
     stdout: "piped",
     stderr: "inherit",
   }).spawn();
+  const images = await timed("the images", build);
+  // If the cluster did not start, the program has ended, and its output says why.
+  await new Blob([JSON.stringify(images)]).stream().pipeTo(child.stdin).catch(() => {});
   let rest = "";
   for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
     const lines = (rest + text).split("\n");
@@ -49,7 +59,7 @@ async function* play(ground: Ground, task: Task): AsyncGenerator<Line> {
 }
 
 function printResults(lines: readonly Line[]): void {
-  const rows = lines.map(({ scene = "starting the cluster", verdict, took }) => [
+  const rows = lines.map(({ scene = "the images and the start", verdict, took }) => [
     scene,
     verdict?.gaps.map(({ ms, lost }) => `${ms} (${lost})`).join(", ") ?? "",
     String(verdict?.moves ?? ""),
@@ -63,13 +73,12 @@ function printResults(lines: readonly Line[]): void {
 }
 
 async function playAll(ground: Ground, programs: Programs, { step }: Deno.TestContext): Promise<void> {
-  const folder = `${ground.folder}/images`;
-  const begun = performance.now();
-  const images = await makeImages(folder, programs.pause);
-  console.log(`cluster: the images took ${Math.round((performance.now() - begun) / 1000)} s`);
-  const cluster = { name: ground.name, folder: ground.folder, nodes: NODES, programs, images };
+  const folder = `${ground.memory}/images`;
+  const pause = await makePauseImage(folder, programs.pause);
+  const cluster = { name: ground.name, folder: ground.memory, nodes: NODES, programs, pause };
+  const task = { cluster, application: `${folder}/${APPLICATION}`, scenes: SCENES };
   const lines: Line[] = [];
-  for await (const line of play(ground, { cluster, application: `${folder}/${APPLICATION}`, scenes: SCENES })) {
+  for await (const line of play(ground, task, () => makeImages(folder))) {
     lines.push(line);
     if (line.scene !== undefined) await step(line.scene, () => assert(line.failure === undefined, line.failure));
   }
@@ -90,6 +99,6 @@ if (programs instanceof UnavailableError) {
 } else {
   Deno.test("a cluster with kubelets", { timeout: TIME_LIMIT }, async (t) => {
     const ground = await Ground.take(NODES);
-    await playAll(ground, programs, t).finally(() => ground.giveBack());
+    await playAll(ground, programs, t).finally(() => timed("the clean-up", () => ground.giveBack()));
   });
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { capture } from "../../support/harness/process.ts";
+import { capture, mustRun } from "../../../scripts/base/process.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { isLeftover, killIn, ownName, removeLeftovers } from "../../support/harness/leftovers.ts";
 import { removeCgroups } from "../../support/kubernetes/cgroups.ts";
@@ -35,6 +35,8 @@ export class Ground {
     await Deno.mkdir(ground.folder);
     await saveSysctls(savedIn(ground.folder));
     try {
+      await Deno.mkdir(ground.memory);
+      await mustRun("mount", ["-t", "tmpfs", "tmpfs", ground.memory]);
       await ground.network.make();
     } catch (error) {
       await ground.giveBack();
@@ -48,6 +50,11 @@ export class Ground {
     return `${FOLDERS}/${this.name}${END}`;
   }
 
+  /** A directory in memory. A disk is slow to write, sync and delete the images and the nodes' files. */
+  get memory(): string {
+    return memoryIn(this.folder);
+  }
+
   /** Kills all processes and removes all resources. Ignores those that are already gone. */
   async giveBack(): Promise<void> {
     for (const namespace of this.network.all) await endAllIn(namespace);
@@ -55,6 +62,10 @@ export class Ground {
     await removeOnceEmpty((name) => name.startsWith(`${this.name}_`));
     await removeFolder(this.folder);
   }
+}
+
+function memoryIn(folder: string): string {
+  return `${folder}/memory`;
 }
 
 function savedIn(folder: string): string {
@@ -80,6 +91,7 @@ async function removeOnceEmpty(matches: (cgroup: string) => boolean): Promise<vo
 
 async function removeFolder(folder: string): Promise<void> {
   await restoreSysctls(savedIn(folder));
+  await capture("umount", ["--lazy", memoryIn(folder)]);
   await Deno.remove(folder, { recursive: true });
 }
 

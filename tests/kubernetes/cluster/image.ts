@@ -4,7 +4,8 @@
  * @module
  */
 
-import { capture, mustRun } from "../../support/harness/process.ts";
+import { dirname } from "node:path";
+import { capture, mustRun } from "../../../scripts/base/process.ts";
 
 /** The metadata of an image. */
 export interface ImageOptions {
@@ -24,7 +25,7 @@ async function sha256(file: string): Promise<string> {
 
 /** Writes an image to `output` with the directory `root` as its file system. */
 export async function packImage(root: string, output: string, options: ImageOptions): Promise<void> {
-  const folder = await Deno.makeTempDir({ prefix: "democracy_image_" });
+  const folder = await Deno.makeTempDir({ dir: dirname(output) });
   try {
     await mustRun("tar", [
       "--sort=name",

@@ -7,7 +7,7 @@
 
 import { resolve } from "node:path";
 import { currentNpm } from "../../../scripts/build_npm.ts";
-import { capture, mustRun, ROOT } from "../../support/harness/process.ts";
+import { capture, mustRun, ROOT } from "../../../scripts/base/process.ts";
 import { onPath } from "../../support/kubernetes/program_cache.ts";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
 import { docBlock } from "../../doc_pages.ts";
@@ -25,8 +25,15 @@ export const IMAGES = {
 /** The application's folder in the documented commands. */
 export const APPLICATION = "path/to/application";
 
-/** Builds the images in `folder` and resolves to their paths. */
-export async function makeImages(folder: string, pause: string): Promise<readonly string[]> {
+/** Builds the image that a node needs for any pod, and resolves to its path. */
+export async function makePauseImage(folder: string, program: string): Promise<string> {
+  await mustRun("install", ["-D", program, `${folder}/pause/pause`]);
+  await packImage(`${folder}/pause`, `${folder}/pause.tar`, { tag: PAUSE, entrypoint: ["/pause"] });
+  return `${folder}/pause.tar`;
+}
+
+/** Builds the other images in `folder` and resolves to their paths. */
+export async function makeImages(folder: string): Promise<readonly string[]> {
   const app = `${folder}/${APPLICATION}`;
   const tarball = await currentNpm();
   await mustRun("install", ["-Dt", `${folder}/npm`, tarball]);
@@ -42,11 +49,11 @@ export async function makeImages(folder: string, pause: string): Promise<readonl
     docker push ${IMAGES.node} docker-archive:node.tar:${IMAGES.node}
     docker push ${IMAGES.sidecar} docker-archive:sidecar.tar:${IMAGES.sidecar}`,
   );
-  await mustRun("install", ["-D", pause, `${folder}/pause/pause`]);
-  await packImage(`${folder}/pause`, `${folder}/pause.tar`, { tag: PAUSE, entrypoint: ["/pause"] });
+  // The folder is in memory.
+  await mustRun("rm", ["-r", "builder", "builder.tar", "runtime", "runtime.tar", "deno"], { cwd: folder });
   // The documentation tells users to install this before they generate manifests.
   await mustRun(NPM, [...INSTALL, "kubernetes-models@4"], { cwd: app });
-  return ["pause", "node", "sidecar", "deno"].map((name) => `${folder}/${name}.tar`);
+  return ["node", "sidecar", "deno"].map((name) => `${folder}/${name}.tar`);
 }
 
 /** Runs a script in which `docker` is buildah. It has no network, and its mounts and caches end with it. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { capture, mustRun } from "../../support/harness/process.ts";
+import { capture, mustRun } from "../../../scripts/base/process.ts";
 import { Daemon } from "../../support/kubernetes/daemon.ts";
 import { CONTROL, nodeName, SERVICES } from "./addresses.ts";
 import type { Cluster } from "./cluster.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { capture } from "../../support/harness/process.ts";
+import { capture } from "../../../scripts/base/process.ts";
 import { CONTROL, DNS_SERVICE, nodeAddress, nodeName, podSubnet } from "./addresses.ts";
 import { makeCgroup } from "../../support/kubernetes/cgroups.ts";
 import { Daemon } from "../../support/kubernetes/daemon.ts";
@@ -46,16 +46,13 @@ export class Node {
     ]);
   }
 
-  /** Starts containerd, imports the images, and starts the kubelet. */
-  static async start(options: NodeOptions, images: readonly string[]): Promise<Node> {
+  /** Starts containerd, imports the pause image, and starts the kubelet. */
+  static async start(options: NodeOptions, pause: string): Promise<Node> {
     await writeFiles(options);
     await makeCgroup(options.cgroup);
     const node = new Node(options);
     await node.#init.until("containerd answers", async () => (await node.#ctr("version")).ok);
-    for (const image of images) {
-      const { ok, stderr } = await node.#ctr("images", "import", image);
-      if (!ok) throw new Error(`${nodeName(options.number)} cannot import ${image}: ${stderr}`);
-    }
+    await node.importImage(pause);
     await Deno.writeTextFile(`${options.folder}/imported`, "");
     return node;
   }
@@ -63,6 +60,12 @@ export class Node {
   /** Returns kubelet's directory of pod logs. */
   static logsIn(folder: string): string {
     return `${folder}/pods`;
+  }
+
+  /** Imports the image at this path. */
+  async importImage(image: string): Promise<void> {
+    const { ok, stderr } = await this.#ctr("images", "import", image);
+    if (!ok) throw new Error(`${nodeName(this.#options.number)} cannot import ${image}: ${stderr}`);
   }
 
   /** Kills all processes of a container, as the kernel does when it runs out of memory. */

@@ -1,6 +1,7 @@
 /**
  * Plays scenes in a cluster, each in its own Kubernetes namespace. Run it as a program in the control plane's network
  * namespace, with the path of a task file as its argument. It prints one JSON line for startup and one for each scene.
+ * The images are built while the cluster starts, so their paths arrive later, as a JSON array on standard input.
  *
  * @module
  */
@@ -85,8 +86,15 @@ function print(line: Line): void {
   console.log(JSON.stringify(line));
 }
 
+async function start(options: ClusterOptions): Promise<Cluster> {
+  const cluster = await Cluster.start(options, new ClusterNetwork(options.name, options.nodes));
+  console.error(`cluster: the nodes ran pods after ${Math.round(performance.now() / 1000)} s`);
+  await cluster.takeImages(await new Response(Deno.stdin.readable).json());
+  return cluster;
+}
+
 async function main(task: Task): Promise<void> {
-  const cluster = await Cluster.start(task.cluster, new ClusterNetwork(task.cluster.name, task.cluster.nodes))
+  const cluster = await start(task.cluster)
     .catch((error) => print({ took: performance.now(), failure: String(error) }));
   if (cluster === undefined) return;
   print({ took: performance.now() });

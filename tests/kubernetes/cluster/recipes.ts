@@ -6,7 +6,7 @@
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { parse } from "yaml";
-import { follow } from "../../support/harness/process.ts";
+import { follow } from "../../../scripts/base/process.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { at, listAt } from "../../../src/kubernetes/json.ts";
 import { docBlock } from "../../doc_pages.ts";
@@ -27,27 +27,44 @@ export async function walkThrough(app: Application): Promise<void> {
   await app.leader(token);
 }
 
+const [NONE, FIRST, SECOND] = ["(unsealed)", crypto.randomUUID(), crypto.randomUUID()];
+const ROTATION = [[FIRST, SECOND], [SECOND, FIRST], [SECOND]];
+
 /** Adds, rotates and removes a secret in the documented steps. */
 export async function changeSecret(app: Application): Promise<void> {
-  const [none, first, second] = ["(unsealed)", crypto.randomUUID(), crypto.randomUUID()];
-  const store = async (lines: readonly string[]): Promise<void> => {
-    await Deno.writeTextFile(`${app.folder}/secrets.txt`, lines.join("\n"));
-    await app.shell(await docBlock("sh", "kubectl create secret generic app-secret --from-file"));
-  };
-  await store([none, first]);
+  await storeSecrets(app, [NONE, FIRST]);
   await app.apply({ secretName: "app-secret" });
   await app.settled();
+  await loadInTurn(app, [[FIRST, NONE], [FIRST], ...ROTATION, [SECOND, NONE], [NONE, SECOND]]);
+  await app.apply();
+}
+
+/** Starts the pods with the secret that `rotateSecret` replaces. */
+export async function applyWithSecret(app: Application): Promise<void> {
+  await storeSecrets(app, [FIRST]);
+  await app.apply({ secretName: "app-secret" });
+}
+
+/** Rotates the secret in the documented steps, which restart no pod. */
+export function rotateSecret(app: Application): Promise<void> {
+  return loadInTurn(app, ROTATION);
+}
+
+async function storeSecrets(app: Application, lines: readonly string[]): Promise<void> {
+  const command = await docBlock("sh", "kubectl create secret generic app-secret --from-file");
+  await app.shellWith({ "secrets.txt": lines.join("\n") }, command);
+}
+
+async function loadInTurn(app: Application, steps: readonly (readonly string[])[]): Promise<void> {
   const pods = await app.pods();
-  const steps = [[first, none], [first], [first, second], [second, first], [second], [second, none], [none, second]];
   for (const [index, lines] of steps.entries()) {
     const since = Date.now();
-    await store(lines);
+    await storeSecrets(app, lines);
     await eventually(
       `every pod has loaded change ${index + 1} of the Secret`,
       () => pods.every(({ name }) => app.hasLogged(name, "Loaded the secrets", since)),
     );
   }
-  await app.apply();
 }
 
 /** Changes the template while a pod is down. The documented evictions must wait for that pod, then replace all. */

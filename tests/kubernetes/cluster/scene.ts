@@ -15,7 +15,7 @@ export interface Scene {
   readonly name: string;
   /** Options for `democracy manifests`. Defaults to API discovery with a Lease, in Node. */
   readonly values?: Json;
-  /** Whether the default run includes this scene. */
+  /** Whether the default run includes this scene. It has one for each kind of fault. */
   readonly short?: boolean;
   /** Whether it disrupts the cluster itself, so that no other scene may run meanwhile. */
   readonly alone?: boolean;
@@ -31,5 +31,9 @@ export interface Scene {
 export const GRACEFUL: Expectation = { timeout: TIMEOUT, longest: TIMEOUT / 2, moves: 1 };
 /** The leader ends without a word. */
 export const CRASH: Expectation = { ...GRACEFUL, longest: TIMEOUT + 2 * INTERVAL };
+/** Any number of moves is fine, because the judge asks for a leader that ended at each. */
+export const HAND_OVERS: Expectation = { ...GRACEFUL, moves: Infinity };
+/** The leader of two pods ends without a word, so the other needs the witness. */
+export const OF_TWO: Expectation = { ...GRACEFUL, longest: 1.5 * TIMEOUT };
 /** The leader stays. */
 export const UNTOUCHED: Expectation = { ...GRACEFUL, moves: 0 };

@@ -17,11 +17,20 @@ import {
   scale,
   stopApiServer,
 } from "./disruptions.ts";
+import { EXISTING_SCENES } from "./existing_scenes.ts";
 import { IMAGES } from "./images.ts";
 import type { Expectation } from "./judge.ts";
 import { LEADER_SERVICE_ROLLOUT_SCENE, LEADER_SERVICE_SCENE } from "./leader_service_scene.ts";
 import { PAUSE } from "./node.ts";
-import { applyWithPrefix, changeSecret, forwardToPage, replaceElector, rollOutByEviction } from "./recipes.ts";
+import {
+  applyWithPrefix,
+  applyWithSecret,
+  changeSecret,
+  forwardToPage,
+  replaceElector,
+  rollOutByEviction,
+  rotateSecret,
+} from "./recipes.ts";
 import { CRASH, GRACEFUL, type Scene, UNTOUCHED } from "./scene.ts";
 import { WITNESS_SCENES } from "./witness_scenes.ts";
 
@@ -36,21 +45,23 @@ const SIDECAR = { name: "orders", image: PAUSE, sidecar: IMAGES.sidecar };
 /** All scenes. The longest start first. */
 export const SCENES: readonly Scene[] = [
   { name: "rollout restart, by DNS", values: DNS, play: restart, expected: RESTART },
-  { name: "Secret added, rotated, removed", short: true, play: changeSecret, expected: { ...GRACEFUL, moves: 4 } },
+  { name: "Secret added, rotated, removed", play: changeSecret, expected: { ...GRACEFUL, moves: 4 } },
   { name: "scale 3 to 5 to 3, by DNS", values: DNS, play: scale, expected: UNTOUCHED },
   { name: "rollout restart", short: true, play: restart, expected: RESTART },
   { name: "rollout by eviction, with a pod down", play: rollOutByEviction, expected: RESTART },
   { name: "rollout restart, in Deno", values: DENO, play: restart, expected: RESTART },
   { name: "Deployment with surge", values: DEPLOYMENT, play: restart, expected: { ...GRACEFUL, moves: 3 } },
+  ...EXISTING_SCENES,
+  { name: "Secret rotated", short: true, start: applyWithSecret, play: rotateSecret, expected: UNTOUCHED },
   ...WITNESS_SCENES,
   { name: "scale 3 to 5 to 3", play: scale, expected: UNTOUCHED },
   { name: "apply with 5 replicas, then 3", play: resize, expected: UNTOUCHED },
   { name: "the leader's pod deleted", play: deleteLeader, expected: GRACEFUL },
   { name: "the leader's pod deleted, in Deno", short: true, values: DENO, play: deleteLeader, expected: GRACEFUL },
-  { name: "the leader's container killed", short: true, play: killLeader, expected: CRASH },
+  { name: "the leader's container killed", play: killLeader, expected: CRASH },
   { name: "the leader's container killed, in Deno", values: DENO, play: killLeader, expected: CRASH },
   { name: "evictions against the budget", play: evictLeader, expected: GRACEFUL },
-  { name: "restricted, with a quota", short: true, start: applyUnderQuota, play: deleteLeader, expected: GRACEFUL },
+  { name: "restricted, with a quota", start: applyUnderQuota, play: deleteLeader, expected: GRACEFUL },
   { name: "apply from nothing", expected: UNTOUCHED },
   {
     name: "sidecar in place of leader-elector",
@@ -59,7 +70,7 @@ export const SCENES: readonly Scene[] = [
     start: replaceElector,
   },
   { name: "sidecar's page by port-forward", short: true, values: SIDECAR, start: forwardToPage },
-  { name: "kustomize with a name prefix", short: true, values: { name: "eu-app" }, start: applyWithPrefix },
+  { name: "kustomize with a name prefix", values: { name: "eu-app" }, start: applyWithPrefix },
   { name: "the leader's node cut off and healed", short: true, alone: true, play: cutOffLeader, expected: CRASH },
   LEADER_SERVICE_SCENE,
   LEADER_SERVICE_ROLLOUT_SCENE,

@@ -20,7 +20,7 @@ import { IMAGES } from "./images.ts";
 import type { Expectation } from "./judge.ts";
 import { PAUSE } from "./node.ts";
 import { sidecarsAgree, walkThrough } from "./recipes.ts";
-import { CRASH, GRACEFUL, type Scene, UNTOUCHED } from "./scene.ts";
+import { CRASH, GRACEFUL, HAND_OVERS, OF_TWO, type Scene, UNTOUCHED } from "./scene.ts";
 import { TIMEOUT } from "./timing.ts";
 
 /** For the scenes that wait for one outage. The others keep the defaults, so that such a wait would fail them. */
@@ -180,18 +180,15 @@ async function deleteLease(app: Application): Promise<void> {
   assert(at(lease, "metadata", "annotations") !== undefined, "the members should create the Lease again");
 }
 
-/** Any number of moves is fine, because the judge asks for a leader that ended at each. */
-const HAND_OVERS: Expectation = { ...GRACEFUL, moves: Infinity };
 const COLD: Expectation = { ...HAND_OVERS, longest: 3 * TIMEOUT, since: "first start" };
-const OF_TWO: Expectation = { ...GRACEFUL, longest: 1.5 * TIMEOUT };
 const RECOVERY: Expectation = { ...GRACEFUL, longest: OUTAGE };
 const [ONE, TWO, BRIEF] = [{ replicas: 1 }, { replicas: 2 }, { outage: OUTAGE }];
 const ROLLED = { play: restart, expected: HAND_OVERS };
 
 const PLAIN: readonly Scene[] = [
   { name: "the documented commands", short: true, start: walkThrough },
-  { name: "rolling update of 1", short: true, values: ONE, ...ROLLED },
-  { name: "of two, the leader killed", short: true, values: TWO, play: killLeader, expected: OF_TWO },
+  { name: "rolling update of 1", values: ONE, ...ROLLED },
+  { name: "of two, the leader killed", values: TWO, play: killLeader, expected: OF_TWO },
   { name: "rolling update of 2, in Deno", values: { ...TWO, image: IMAGES.deno }, ...ROLLED },
   { name: "rolling update of 3, with tokens from the same Lease", values: { lease: true }, ...ROLLED },
   { name: "rolling update of 1, by DNS", values: { ...ONE, discovery: "dns" }, ...ROLLED },
