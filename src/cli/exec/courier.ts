@@ -4,7 +4,8 @@
  * The member prepares its leave, the datagrams that tell its peers that it is gone, and gives it to the guard
  * (guard.ts), the process that watches the command. The leave may be sent only once the command is dead. The guard
  * cannot do that, because it dies with the command's process group. So it starts the courier, a process outside the
- * group, which sends the leave once the command's processes are gone. If anything fails here, the lease simply runs out.
+ * group, which sends the leave once the command's processes are gone. If anything fails here, the lease simply runs
+ * out.
  *
  * @module
  */

@@ -76,7 +76,9 @@ export class ProcessTree {
     return running;
   }
 
-  /** Like `walk`, but also finds the orphans in the sessions that they lead, and has no limit. It reads all of `/proc`. */
+  /**
+   * Like `walk`, but also finds the orphans in the sessions that they lead, and has no limit. It reads all of `/proc`.
+   */
   search(): Promise<ProcessStat[]> {
     const leaders = this.walk().filter(({ pid, session }) => pid === session).map(({ pid }) => pid);
     return this.#searched = this.#searchIn(new Set([this.#guard, ...leaders]));

@@ -140,7 +140,8 @@ export class Work {
     LEAD.callable("work", work);
     let lead: LeadContext | undefined;
     let ending: CallEnding = "finished";
-    // A program that sees its lead and then calls `lead` will do so again, so its failure leaves no member without work.
+    // A program that sees its lead and then calls `lead` will do so again, so its failure leaves no member without
+    // work.
     const willCallAgain = this.#office.token() !== null && this.#office.watchesLead?.() === true;
     this.#enter();
     try {

@@ -1,6 +1,6 @@
 /**
- * Marks a member that leads on behalf of another process, as the sidecar and `democracy exec` do. Its calls of `lead` say
- * nothing about that process's work, so `idle_leader.ts` neither reports such a member nor warns it.
+ * Marks a member that leads on behalf of another process, as the sidecar and `democracy exec` do. Its calls of `lead`
+ * say nothing about that process's work, so `idle_leader.ts` neither reports such a member nor warns it.
  *
  * @module
  */
