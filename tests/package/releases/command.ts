@@ -5,8 +5,10 @@
  * @module
  */
 
+import { RELEASES } from "../../../scripts/release/releases.ts";
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { sleep, until } from "../../support/harness/waiting.ts";
+import { readFixture } from "./fixtures.ts";
 import { type Project, runIn, Running } from "./projects.ts";
 
 const COMMAND = "node_modules/.bin/democracy";
@@ -179,4 +181,12 @@ export async function factsOf(project: Project): Promise<Set<string>> {
   const help = await helpOf(project);
   const parts = await Promise.all([sidecarFacts(project, help), execFacts(project), otherFacts(project, help)]);
   return new Set([...helpFacts(help), ...parts.flat()]);
+}
+
+/** Returns the facts of any release that do not hold for a project's package. */
+export async function lostFacts(project: Project): Promise<string[]> {
+  const facts = await factsOf(project);
+  return RELEASES.flatMap(({ commit }) => readFixture<string[]>(commit, "command.json")).filter((each) =>
+    !facts.has(each)
+  );
 }

@@ -4,10 +4,13 @@
  * @module
  */
 
+import { readdirSync } from "node:fs";
 import ts from "typescript";
 import { runJobs } from "../../support/harness/lanes.ts";
 import { programOf, publicNames } from "./declarations.ts";
 import { type Project, runIn } from "./projects.ts";
+
+export const CONSUMERS: readonly string[] = readdirSync(new URL("consumers", import.meta.url));
 
 /** Returns the compiler's errors, and the failure of each consumer that does not run to its end. */
 export async function consumerBreaks(project: Project, consumers: readonly string[]): Promise<string[]> {
@@ -21,7 +24,7 @@ export async function consumerBreaks(project: Project, consumers: readonly strin
 }
 
 /** Runs consumers that {@linkcode consumerBreaks} has compiled in this project. */
-export async function runConsumers(project: Project, consumers: readonly string[]): Promise<string[]> {
+async function runConsumers(project: Project, consumers: readonly string[]): Promise<string[]> {
   const jobs = consumers.map((name) => ({ run: () => runIn(project, [name.replace(/\.mts$/u, ".mjs")]) }));
   // Together they need more processor time than a busy machine gives within the time limit of one.
   const runs = await runJobs(jobs, 3);

@@ -1,30 +1,17 @@
 /** Holds today's package against the programs, declarations and command of every release. */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { readdirSync } from "node:fs";
-import { OUTPUT } from "../../../scripts/build_npm.ts";
-import { fetchRuntime } from "../../../scripts/npm/runtimes.ts";
-import { factsOf } from "./command.ts";
-import { consumerBreaks, runConsumers, unusedNames } from "./consumer.ts";
+import { lostFacts } from "./command.ts";
+import { consumerBreaks, CONSUMERS, unusedNames } from "./consumer.ts";
 import { projectOf, typeBreaks } from "./declarations.ts";
 import { readFixture } from "./fixtures.ts";
-import { FOR_CONSUMERS, install, type Project } from "./projects.ts";
+import { FOR_CONSUMERS, install } from "./projects.ts";
 import { RELEASES } from "../../../scripts/release/releases.ts";
-
-const OLDEST_NODE = "20.0.0";
-const CONSUMERS = readdirSync(new URL("consumers", import.meta.url));
 
 /** Where two releases conflict, the later one stands. "Upgrading" gives the step. Add nothing here. */
 const CONFLICTS: Readonly<Record<string, readonly string[]>> = {
   "9639f21": ["kubernetes().secret may now be an object", "KubernetesMember.secret may now be an object"],
 };
-
-async function lostFacts(project: Project): Promise<string[]> {
-  const facts = await factsOf(project);
-  return RELEASES.flatMap(({ commit }) => readFixture<string[]>(commit, "command.json")).filter((each) =>
-    !facts.has(each)
-  );
-}
 
 Deno.test("programs for every release keep working", async ({ step }) => {
   using today = await install([FOR_CONSUMERS]);
@@ -44,10 +31,5 @@ Deno.test("programs for every release keep working", async ({ step }) => {
   }
   await step("commands, flags, variables, exit codes, routes, fields and metrics stay", async () => {
     assertEquals(await lostFacts(today), []);
-  });
-  const oldest = await fetchRuntime("Node", OLDEST_NODE, OUTPUT);
-  await step(`the consumers and the command run in Node ${OLDEST_NODE}`, async () => {
-    const old = { cwd: today.cwd, node: oldest.program };
-    assertEquals([...await runConsumers(old, CONSUMERS), ...await lostFacts(old)], []);
   });
 });

@@ -107,7 +107,7 @@ async function visit(project: Project, store: Store, settings: Partial<Settings>
   await using member = await (loading = loading.then(async () => {
     const port = Number((await freeAddresses(1))[0]!.split(":")[1]);
     const member = new RecordedMember(project, store, { ...MEMBER, port, ...settings });
-    await until("it has loaded", () => member.lines.length > 0 || member.isOver, PATIENCE).catch(() => {});
+    await until("it has loaded", () => member.lines.length > 0 || member.isOver, PATIENCE, POLL).catch(() => {});
     return member;
   }));
   await untilDone(member, settings.tick === undefined ? 0 : MISSED);

@@ -1,0 +1,42 @@
+/**
+ * Opens the records and the fence's rows of the releases with today's package.
+ *
+ * @module
+ */
+
+import { RELEASES } from "../../../scripts/release/releases.ts";
+import { beside } from "./beside.ts";
+import { type Group, openedIn } from "./coverage.ts";
+import { fenceBreaks } from "./fence_rows.ts";
+import { bundleRelease, FOR_MEMBERS, install } from "./projects.ts";
+import { recordBreaks, scenesOf } from "./records.ts";
+import { Stores, whyNo } from "./stores.ts";
+
+/** Runs a step for each release and store of the group. */
+export async function holdRecords(t: Deno.TestContext, group: Group): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const [today, stores] = [stack.use(await install([FOR_MEMBERS])), stack.use(new Stores())];
+  const steps = [];
+  // The newest has the longest waits.
+  for (const release of RELEASES.filter((each) => each.stores).reverse()) {
+    const visitors = { today, release: stack.use(await bundleRelease(release.commit)) };
+    for (const kind of openedIn(group, release, "fences")) {
+      const name = `${release.commit}: its fence's rows in ${kind}, and today's after a rollback`;
+      steps.push(beside(t, await whyNo(kind), name, () => fenceBreaks(release.commit, kind, stores, visitors)));
+    }
+    for (const kind of openedIn(group, release, "stores")) {
+      steps.push(
+        beside(
+          t,
+          await whyNo(kind),
+          `${release.commit}: its records in ${kind}, and today's after a rollback`,
+          async () => {
+            const scenes = scenesOf(release).filter((scene) => scene.kind === kind);
+            return (await Promise.all(scenes.map((scene) => recordBreaks(scene, stores, visitors)))).flat();
+          },
+        ),
+      );
+    }
+  }
+  await Promise.all(steps);
+}
