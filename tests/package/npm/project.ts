@@ -55,15 +55,20 @@ function installByNpm(folder: string, ...packages: readonly string[]): Promise<v
   return mustRun(NPM, [...INSTALL, TARBALL, ...packages], { cwd: emptyProject(folder) });
 }
 
+/** Does the same at a fraction of the cost, for tests whose subject is not the install. */
+export function installByDeno(folder: string, ...packages: readonly string[]): Promise<void> {
+  return installWith(emptyProject(folder), TARBALL, packages);
+}
+
 /** Creates a project with the package and a copy of the suite, and returns its folder. It is removed at exit. */
-export async function createProject(): Promise<string> {
+export async function createProject(install = installByNpm, ...packages: readonly string[]): Promise<string> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_npm_" });
   addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
   cpSync(`${ROOT}/tests/package/npm/suite`, folder, { recursive: true });
   await Deno.copyFile(`${ROOT}/scripts/image/Dockerfile`, `${folder}/Dockerfile`);
   await writeExamples(`${folder}/examples`);
   await Deno.copyFile(TARBALL, `${folder}/democracy.tgz`);
-  await installByNpm(folder, "typescript@^5", "@types/node@^20");
+  await install(folder, ...packages);
   return folder;
 }
 
@@ -123,6 +128,6 @@ export function testFile({ name, program, version }: Runtime, folder: string, fi
 /** Adds subprojects with the optional peer dependencies, and registers the files for every runtime. */
 export async function testRuntimes(runtimes: readonly Runtime[], folder: string): Promise<void> {
   for (const major of [4, 5]) await installByNpm(`${folder}/operator${major}`, `kubernetes-models@${major}`);
-  for (const pair of DRIVERS) await installWith(emptyProject(`${folder}/with_${pair[0]}`), TARBALL, pair);
+  for (const pair of DRIVERS) await installByDeno(`${folder}/with_${pair[0]}`, ...pair);
   for (const runtime of runtimes) for (const file of SUITE) testFile(runtime, folder, file);
 }

@@ -1,86 +1,28 @@
-// Bundles a three-line program with no worker configuration and runs it in an otherwise empty directory. It must elect
-// a leader.
+// The package with esbuild, webpack and Deno's own tools.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { access, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
-import { createRequire } from "node:module";
+import { access, mkdir, readdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, describe, it } from "node:test";
+import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
+import {
+  assertLeads,
+  assertLeadsBlocked,
+  here,
+  output,
+  PROGRAM,
+  require,
+  run,
+  source,
+  testWebpack,
+  TIMEOUT,
+  WITH_WITNESS,
+} from "./bundling.mjs";
 
-const here = fileURLToPath(new URL("./bundlers/", import.meta.url));
-const require = createRequire(join(here, "package.json"));
-const execute = promisify(execFile);
 const DENO = process.env.POLIS_DENO;
-/** Bundlers are slow on busy machines. */
-const TIMEOUT = { timeout: 180_000 };
-
-const PROGRAM = `import { Democracy } from "@polis/democracy";
-const democracy = new Democracy({ source: "127.0.0.1:0", peers: [], broadcast: false, quarantine: "until-idle", isolation: process.argv[2] });
-democracy.lead(() => console.log("led")).then(() => democracy.close());
-`;
 
 /** The same program with an explicit `workerUrl`. */
 const TOLD = PROGRAM.replace("peers: [],", 'peers: [], workerUrl: new URL("./worker.js", import.meta.url),');
-
-/** With the argument "blocked", it leads only if a witness's thread creates the record. */
-const WITH_WITNESS = `import { Democracy } from "@polis/democracy";
-import { local } from "@polis/democracy/witness";
-if (process.argv[2] === "blocked") {
-  const democracy = new Democracy({ ...local("app", { directory: "records" }), stallTimeout: 60_000 });
-  democracy.ready.then(() => new Promise((resolve) => setTimeout(resolve))).then(() => {
-    while (!democracy.isLeader()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
-    console.log("led");
-    return democracy.close();
-  });
-} else {
-${PROGRAM.replace(/^import .*\n/, "")}}
-`;
-
-const folders = [];
-after(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true, force: true }))));
-
-/** Creates a directory from which no package resolves. */
-async function output() {
-  const folder = await mkdtemp(join(tmpdir(), "democracy_bundled_"));
-  folders.push(folder);
-  return folder;
-}
-
-async function source(name, text = WITH_WITNESS) {
-  await writeFile(join(here, name), text);
-  return join(here, name);
-}
-
-async function run(program, args, cwd) {
-  const { stdout, stderr } = await execute(program, args, {
-    cwd,
-    timeout: 60_000,
-    env: { ...process.env, NO_COLOR: "1" },
-  });
-  return { stdout, stderr };
-}
-
-/**
- * Asserts that the program leads and prints nothing else. If no worker file is next to it, the package starts its
- * embedded worker.
- */
-async function assertLeads(folder, file, [program, ...flags] = [process.execPath]) {
-  for (const isolation of ["worker", "none"]) {
-    assert.deepEqual(await run(program, [...flags, join(folder, file), isolation], folder), {
-      stdout: "led\n",
-      stderr: "",
-    });
-  }
-}
-
-/** Asserts that the bundle has a thread for its witness, too. */
-async function assertLeadsBlocked(folder, file, [program, ...flags] = [process.execPath]) {
-  const result = await run(program, [...flags, join(folder, file), "blocked"], folder);
-  assert.deepEqual(result, { stdout: "led\n", stderr: "" });
-}
 
 /** Returns the command for a Node whose permission model hides every other file. */
 function nodeThatReadsOnly(file) {
@@ -181,88 +123,7 @@ describe("bundlers", () => {
     assert.doesNotMatch(/^WorkerError: .*/m.exec(failed.stderr)[0], /bundler/);
   });
 
-  for (const [format, extension] of [["es", "mjs"], ["cjs", "cjs"]]) {
-    it(`Rollup, ${format}`, TIMEOUT, async () => {
-      const { rollup } = require("rollup");
-      const { nodeResolve } = require("@rollup/plugin-node-resolve");
-      const folder = await output();
-      const warnings = [];
-      const bundle = await rollup({
-        input: await source("rollup.mjs"),
-        plugins: [nodeResolve()],
-        external: /^node:/,
-        onwarn: ({ message }) => warnings.push(message),
-      });
-      await bundle.write({ file: join(folder, `app.${extension}`), format, inlineDynamicImports: true });
-      assert.deepEqual(warnings, []);
-      await assertLeads(folder, `app.${extension}`);
-      await assertLeadsBlocked(folder, `app.${extension}`);
-    });
-  }
-
-  for (const module of [true, false]) {
-    it(
-      `webpack, ${module ? "ES modules" : "CommonJS, as the servers of Next.js"}: the worker is copied by itself`,
-      TIMEOUT,
-      async () => {
-        const webpack = require("webpack");
-        const folder = await output();
-        const filename = module ? "server/app.mjs" : "server/app.cjs";
-        const stats = await promisify(webpack)({
-          mode: "production",
-          target: "node20",
-          context: here,
-          entry: await source("webpack.mjs", PROGRAM),
-          experiments: { outputModule: module },
-          output: {
-            path: folder,
-            filename,
-            assetModuleFilename: "media/[hash][ext]",
-            ...(module
-              ? { module, chunkFormat: "module", library: { type: "module" } }
-              : { library: { type: "commonjs2" } }),
-          },
-        });
-        const { errors, warnings } = stats.toJson({ all: false, errors: true, warnings: true });
-        assert.deepEqual([...errors, ...warnings.filter(({ message }) => !/size|performance/i.test(message))], []);
-        assert.equal((await readdir(join(folder, "media"))).length, 1, "the worker is an asset");
-        await assertLeads(folder, filename);
-      },
-    );
-  }
-
-  for (const noExternal of [true, undefined]) {
-    it(`Vite (SSR), ${noExternal ? "with packages bundled" : "with external packages"}`, TIMEOUT, async () => {
-      const { build } = await import(join(here, "node_modules/vite/dist/node/index.js"));
-      const folder = noExternal ? await output() : join(here, "dist_vite");
-      await build({
-        root: here,
-        configFile: false,
-        logLevel: "error",
-        ssr: { noExternal },
-        build: { ssr: await source("vite.mjs"), outDir: folder, emptyOutDir: true },
-      });
-      const [file = ""] = (await readdir(folder)).filter((name) => /\.m?js$/.test(name));
-      await writeFile(join(folder, "package.json"), '{"type":"module"}');
-      await assertLeads(folder, file);
-      await assertLeadsBlocked(folder, file);
-    });
-  }
-
-  const bun = join(here, "node_modules/bun/bin/bun.exe");
-  it("bun build, for Bun and for Node, and as an executable", TIMEOUT, async (test) => {
-    const there = await run(bun, ["--version"], here).catch((error) => error);
-    if (there instanceof Error) return test.skip(`there is no Bun: ${there.message}`);
-    const entry = await source("bun.mjs");
-    const folder = await output();
-    for (const [target, program] of [["bun", [bun, "run"]], ["node", [process.execPath]]]) {
-      await run(bun, ["build", entry, `--target=${target}`, "--outfile", join(folder, `${target}.mjs`)], here);
-      await assertLeads(folder, `${target}.mjs`, program);
-      await assertLeadsBlocked(folder, `${target}.mjs`, program);
-    }
-    await run(bun, ["build", entry, "--compile", "--outfile", join(folder, "app")], here);
-    assert.deepEqual(await run(join(folder, "app"), [], folder), { stdout: "led\n", stderr: "" });
-  });
+  testWebpack({ module: false });
 
   it("Deno runs the npm package with or without --allow-read", {
     ...TIMEOUT,

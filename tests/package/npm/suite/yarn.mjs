@@ -1,7 +1,7 @@
 // Under Yarn's Plug'n'Play, the worker's file is in a zip archive, which only Yarn's own preloads can read.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, it } from "node:test";
@@ -27,9 +27,9 @@ async function yarn(...args) {
 
 it("Yarn's preloads reach the worker, and no others", async () => {
   for (const file of ["democracy.tgz", "local_job.mjs", "preload.cjs"]) copyFileSync(file, join(cwd, file));
-  // Yarn does not read npm's settings, so it takes the dependencies from the folders that npm has installed.
+  // Yarn does not read npm's settings, so it takes the dependencies from the folders that are already installed.
   const { dependencies } = JSON.parse(readFileSync("node_modules/@polis/democracy/package.json", "utf8"));
-  const folders = Object.keys(dependencies).map((name) => [name, `file:${resolve("node_modules", name)}`]);
+  const folders = Object.keys(dependencies).map((name) => [name, `file:${realpathSync(`node_modules/${name}`)}`]);
   const manifest = {
     type: "module",
     dependencies: { "@polis/democracy": "file:./democracy.tgz" },

@@ -1,0 +1,16 @@
+/** The npm package with further bundlers. */
+
+import { dirname } from "node:path";
+import { OUTPUT } from "../../../scripts/build_npm.ts";
+import { fetchRuntime, runtimeAt } from "../../../scripts/npm/runtimes.ts";
+import { createProject, installByDeno, testFile } from "./project.ts";
+
+const BUNDLERS = ["rollup@^4", "@rollup/plugin-node-resolve@^16", "vite@^7", "webpack@^5"];
+
+const node = await runtimeAt("Node", "node");
+const folder = await createProject(installByDeno);
+
+await installByDeno(`${folder}/bundlers`, ...BUNDLERS);
+const bun = await fetchRuntime("Bun", "1", OUTPUT);
+await Deno.symlink(dirname(dirname(bun.program)), `${folder}/bundlers/node_modules/bun`);
+testFile(node, folder, "further_bundlers.mjs");
