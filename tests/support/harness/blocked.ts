@@ -45,8 +45,8 @@ export async function runBlocked(
   ]);
   const map = `--import-map=data:application/json,${encodeURIComponent(JSON.stringify({ imports }))}`;
   const program = ["run", "-A", "--quiet", "--no-check", "--unstable-kv", map, import.meta.url, ...store];
-  const { stdout, stderr } = await capture(Deno.execPath(), program, { env, timeout: 120_000 });
-  return stdout || stderr;
+  const { stdout, stderr, code, timedOut } = await capture(Deno.execPath(), program, { env, timeout: 120_000 });
+  return stdout || `${stderr}It ${timedOut ? "timed out" : `ended with ${code}`}`;
 }
 
 async function witnessOf([url = "", serviceAccount]: string[]) {
@@ -66,4 +66,5 @@ if (import.meta.main) {
   const token = member.token;
   outlastOutage();
   if (member.isLeader() && member.token === token) console.log("kept");
+  else console.error(`It led under ${token}, and now ${member.isLeader() ? `under ${member.token}` : "does not"}`);
 }

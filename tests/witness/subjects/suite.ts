@@ -24,8 +24,10 @@ export async function testStore(subject: Subject): Promise<void> {
     sanitizeResources: false,
     async fn({ step }) {
       await using store = await subject.start();
-      // It mostly waits, so it runs beside the next steps.
-      const blocked = runBlocked([store.url], store.environment);
+      // It runs alone. Beside the other steps and their servers, a busy machine can starve it for a whole lease.
+      await step("a blocked leader stays", async () => {
+        assertEquals(await runBlocked([store.url], store.environment), "kept\n");
+      });
       await step("two clients keep the contract", async () => {
         await using client = await store.byClient();
         await checkWitness(await store.byUrl(), { second: client.witness });
@@ -37,7 +39,6 @@ export async function testStore(subject: Subject): Promise<void> {
         for (const count of [2, 2]) await fleet.grow(count).then(() => fleet.works());
       });
       await step("the commands read the store", () => servesCommands(store));
-      await step("a blocked leader stays", async () => assertEquals(await blocked, "kept\n"));
       for (const fault of ["restart", "losePrimary"] as const) {
         if (store[fault] === undefined) continue;
         await step(fault === "restart" ? "the server restarts" : "the primary is lost", async () => {

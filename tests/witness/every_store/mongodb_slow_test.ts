@@ -1,0 +1,4 @@
+import { MONGODB_REPLICA_SET, MONGODB_STANDALONE } from "../subjects/mongodb.ts";
+import { testStore } from "../subjects/suite.ts";
+
+for (const subject of [MONGODB_REPLICA_SET, MONGODB_STANDALONE]) await testStore(subject);
