@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
-import { capture, NPM_IMPORTS, ROOT, type RunResult } from "../../scripts/base/process.ts";
+import { capture, LOOPBACK_ONLY, type RunResult } from "../../scripts/base/process.ts";
 import { installBundle } from "../support/harness/bundled.ts";
 import { until } from "../support/harness/waiting.ts";
 import { Democracy } from "../../mod.ts";
@@ -30,7 +30,7 @@ async function run(runtime: readonly string[], text: string, env: Record<string,
   const [program = "", ...args] = runtime;
   const result = await capture(program, [...args, file], {
     cwd: INSTALLED,
-    env: { DENO_KV_ACCESS_TOKEN: KV_TOKEN, ...env },
+    env: { ...LOOPBACK_ONLY, DENO_KV_ACCESS_TOKEN: KV_TOKEN, ...env },
     timeout: 60_000,
   });
   assert(result.ok, `${result.timedOut ? "it did not end: " : ""}${result.stderr}`);
@@ -140,20 +140,6 @@ await serverTest([], "denoKv: a newcomer with another database warns, if it hear
   } finally {
     console.warn = warn;
   }
-});
-
-await serverTest([], "denoKv: the types of both clients fit", async () => {
-  const file = `${INSTALLED}/types.ts`;
-  await Deno.writeTextFile(
-    file,
-    `/// <reference lib="deno.unstable" />
-    import { openKv } from "npm:@deno/kv@^0.14";
-    import { denoKv } from "${ROOT}/src/witness/deno_kv.ts";
-    denoKv(await openKv());
-    denoKv(await Deno.openKv());`,
-  );
-  const { ok, stderr } = await capture(Deno.execPath(), ["check", "-c", `${ROOT}/deno.json`, NPM_IMPORTS, file]);
-  assert(ok, stderr);
 });
 
 await serverTest([], "docs/deno-kv.md: the programs lead", async () => {

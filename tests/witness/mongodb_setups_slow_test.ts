@@ -2,18 +2,13 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { inspect } from "node:util";
 import { administer, startMongodb, startReplicaSet } from "../support/harness/mongodb_servers.ts";
 import { capture, mustRun, NPM_IMPORTS } from "../../scripts/base/process.ts";
-import type { Server } from "../support/harness/servers.ts";
 import { isDenial } from "../../src/jobs/records/denial.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { docBlock } from "../doc_pages.ts";
+import { checkDrivers } from "./mongodb_drivers.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 import { join } from "./url_support.ts";
-
-function failOnce(server: Server, command: string, how: object): Promise<unknown> {
-  const data = { failCommands: [command], ...how };
-  return administer(server, { configureFailPoint: "failCommand", mode: { times: 1 }, data });
-}
 
 /** Runs a program, which must end by itself. */
 async function outputOf(program: string, url: string): Promise<string> {
@@ -23,31 +18,11 @@ async function outputOf(program: string, url: string): Promise<string> {
   return stdout;
 }
 
-Deno.test("mongodb: the types of the real clients fit", async () => {
-  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/witness/mongodb_clients.ts"]);
-  assert(ok, stderr);
-});
-
-await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", async (t) => {
+await serverTest(["mongodb"], "mongodb: failures, load and a crash in a replica set", async (t) => {
   await using set = await startReplicaSet(10_000);
   const primary = await set.primary();
 
-  for (const version of ["6.0.0", "^6.20", "^7", "^8"]) {
-    await t.step(`mongodb@${version} keeps the contract, and throws if an outcome is unknown`, async () => {
-      const driver = await import(`npm:mongodb@${version}`);
-      // With `raw`, version 6.0 cannot connect at all.
-      const options = { raw: version !== "6.0.0", promoteValues: version === "6.0.0" };
-      const client = new driver.MongoClient(`${set.url}&w=0&readPreference=secondary`, options);
-      await using _closing = { [Symbol.asyncDispose]: () => client.close() };
-      const witness = mongoWitness(client);
-      await checkWitness(mongoWitness(set.url, { driver }), { second: witness });
-      await failOnce(primary, "insert", { writeConcernError: { code: 64, errmsg: "replication timed out" } });
-      await assertRejects(() => witness.swap(version, undefined, "a", NEVER), Error, "replication timed out");
-      await failOnce(primary, "update", { closeConnection: true });
-      await assertRejects(() => witness.swap(version, "a", "b", NEVER));
-      assertEquals(await eventually(() => witness.read(version, NEVER)), "a", "the write is not retried");
-    });
-  }
+  await checkDrivers(t, set, ["^7"]);
 
   await t.step("a transaction of Mongoose does not undo a swap", async () => {
     const { default: mongoose } = await import("npm:mongoose@^9");
@@ -63,11 +38,6 @@ await serverTest(["mongodb"], "mongodb: drivers and failures in a replica set", 
     assertEquals(await witness.read("mongoose", NEVER), "kept");
     assertEquals(await mongoWitness(connection.useDb("other")).read("mongoose", NEVER), "kept");
   });
-});
-
-await serverTest(["mongodb"], "mongodb: load and a crash in a replica set", async (t) => {
-  await using set = await startReplicaSet(10_000);
-  const primary = await set.primary();
 
   await t.step("a burst of calls queues, and the voters' record overtakes it", async () => {
     await using client = openMongo(set.url);

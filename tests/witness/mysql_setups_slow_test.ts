@@ -97,11 +97,6 @@ await serverTest(["mariadb"], "mysql: drivers, limits and the documentation", as
   });
 });
 
-Deno.test("mysql: the types of the real clients fit", async () => {
-  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/witness/mysql_clients.ts"]);
-  assert(ok, stderr);
-});
-
 await serverTest(["mariadb", "rsync"], "mysql: two nodes of Galera are one store", async () => {
   const start = async (port: number, peer: string): Promise<Server> =>
     await startMariadb({

@@ -12,11 +12,6 @@ import { attach, eventually, NEVER, serverTest } from "./support.ts";
 
 const MISMATCH = refusal(412, "PreconditionFailed");
 
-Deno.test("s3: the types of the real client fit", async () => {
-  const { ok, stderr } = await capture(Deno.execPath(), ["check", "--quiet", "tests/witness/subjects/s3.ts"]);
-  assert(ok, stderr);
-});
-
 await serverTest(["minio"], "s3: races and ETags", async (t) => {
   await using server = await startMinio();
   await allowProxies(server, ...RIGHTS);

@@ -69,6 +69,7 @@ export const MARIADB: Store = {
     "URL": BY_URL,
     "pool": { open: (seat) => onClient(promises.createPool(urlOf(seat))) },
     "connection": {
+      isNightly: true,
       isSingle: true,
       without: ["noPassword"],
       open: async (seat) => onClient((await promises.createConnection(urlOf(seat))).on("error", () => {})),

@@ -66,7 +66,7 @@ export const POSTGRES: Store = {
   needs: ["postgres"],
   clients: {
     "URL with pg": byUrl(pg),
-    "URL with postgres.js": byUrl(postgres4),
+    "URL with postgres.js": { ...byUrl(postgres4), isNightly: true },
     "pg Pool": POOL,
     "pg Client": {
       isShared: true,
@@ -76,6 +76,7 @@ export const POSTGRES: Store = {
       open: async (seat) => onPg(await openClient(urlOf(seat)), seat),
     },
     "postgres.js": {
+      isNightly: true,
       lendsIn: ["full"],
       open(seat) {
         const sql = postgres3(urlOf(seat), { max: 1 });
@@ -93,7 +94,7 @@ export const POSTGRES: Store = {
 export const PGBOUNCER: Store = {
   name: "PgBouncer",
   needs: ["postgres", "pgbouncer"],
-  clients: { "URL with postgres.js": byUrl(postgres3), "pg Pool": POOL },
+  clients: { "URL with postgres.js": byUrl(postgres3), "pg Pool": { ...POOL, isNightly: true } },
   async start(stack, names) {
     const { primary, standby, faults, sessions } = await startPair(stack, names);
     const start = async (server: Server, password: string, max_client_conn = "600") => {

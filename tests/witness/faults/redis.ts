@@ -70,8 +70,8 @@ export const REDIS: Store = {
   without: ["lockedRows", "lockedTable"],
   clients: {
     "URL with ioredis": byUrl(ioredis6),
-    "URL with node-redis": byUrl(redis6),
-    "ioredis": byClient(({ authority }) => io(new ioredis6.Redis(`redis://${authority}`))),
+    "URL with node-redis": { ...byUrl(redis6), isNightly: true },
+    "ioredis": { ...byClient(({ authority }) => io(new ioredis6.Redis(`redis://${authority}`))), isNightly: true },
     "node-redis": byClient(({ authority }) => connect(redis6.createClient({ url: `redis://${authority}` }))),
     "ioredis with Sentinel": byClient(
       (seat, { sentinel }) =>
@@ -110,15 +110,18 @@ export const REDIS_CLUSTER: Store = {
     "ioredis": byClient((seat) =>
       io(new ioredis6.Cluster([at(seat)], { redisOptions: loginOf(seat), natMap: () => at(seat) }))
     ),
-    "node-redis": byClient((seat) =>
-      connect(
-        redis6.createCluster({
-          rootNodes: [{ socket: at(seat) }],
-          defaults: loginOf(seat),
-          nodeAddressMap: () => at(seat),
-        }),
-      )
-    ),
+    "node-redis": {
+      isNightly: true,
+      ...byClient((seat) =>
+        connect(
+          redis6.createCluster({
+            rootNodes: [{ socket: at(seat) }],
+            defaults: loginOf(seat),
+            nodeAddressMap: () => at(seat),
+          }),
+        )
+      ),
+    },
   },
   async start(stack, names) {
     const cluster = {

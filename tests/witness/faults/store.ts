@@ -32,6 +32,8 @@ export interface Opened {
 
 /** One way to give a store to the library. */
 export interface Client {
+  /** Whether it runs only at night, because other clients cover its driver and its store. */
+  readonly isNightly?: boolean;
   /** Whether the library has to use the application's connections, because it cannot copy the client. */
   readonly isShared?: boolean;
   /** Whether the application's client is one connection, which never reconnects. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertLess } from "@std/assert";
 import { capture } from "../../../scripts/base/process.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { local } from "../../../src/witness/local.ts";
@@ -14,6 +14,8 @@ import { type Logged, type Runner, Stage } from "./stage.ts";
 export const BRISK = { interval: 100, timeout: 600, outage: 600_000 };
 /** No test lasts for a lease either. */
 const ENDLESS = { interval: 100, timeout: 60_000, outage: 600_000 };
+/** In Bun, the daemon of PM2 6 can crash if an instance takes over 500 ms to listen: it reports it as online twice. */
+export const PM2_PACKAGE = "pm2@^7.0.4";
 const PM2 = "node_modules/pm2/bin/pm2";
 
 type Scene = (installed: string, runner: Runner) => Promise<unknown>;
@@ -36,6 +38,15 @@ export async function killLeader(installed: string, runner: Runner, count: numbe
   const next = await stage.event("leads", ({ token }) => token > first.token);
   stage.assertSafe();
   return next.at - first.since;
+}
+
+/** Asserts that nobody waits for the lease of a killed leader. It takes half a minute. */
+export async function assertNoWait(installed: string, ...runners: readonly Runner[]): Promise<void> {
+  // New members take up to two timeouts to become voters, so the lease cannot be endless here.
+  const options = { ...BRISK, timeout: 10_000 };
+  const gaps = runners.flatMap((runner) => [2, 3].map((count) => killLeader(installed, runner, count, options)));
+  await Promise.allSettled(gaps);
+  assertLess(Math.max(...await Promise.all(gaps)), options.timeout / 2);
 }
 
 /** The scenes by name. */
@@ -101,6 +112,11 @@ const MEMBER_SCENES: Readonly<Record<string, Scene>> = {
     stage.assertSafe();
   },
 };
+
+/** Whether every change plays this scene in Deno and Bun too. The others follow at night. */
+export function isInEveryRuntime(name: string): boolean {
+  return /survivor of two|--watch/u.test(name);
+}
 
 /** Registers these scenes as tests. */
 export function testMembers(installed: string, runner: Runner, isWanted = (_name: string) => true): void {

@@ -1,4 +1,4 @@
-/** `local()` among real processes. `runtimes_slow_test.ts` runs each scene in the remaining runtimes. */
+/** `local()` among real processes. The tests named `runtimes` play each scene in Deno and Bun. */
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
@@ -10,7 +10,6 @@ import { DENO, install, NODE, Stage } from "./stage.ts";
 const installed = await install();
 
 testMembers(installed, NODE);
-testMembers(installed, DENO, (name) => name.includes("--watch"));
 await testProofs(installed, NODE);
 
 Deno.test("Deno: one thread of deno serve --parallel leads, also after the process is killed", async () => {

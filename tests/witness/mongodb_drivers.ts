@@ -1,0 +1,38 @@
+/**
+ * What each version of MongoDB's driver must do.
+ *
+ * @module
+ */
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { checkWitness } from "../../src/testing/check_witness.ts";
+import { administer, type ReplicaSet } from "../support/harness/mongodb_servers.ts";
+import type { Server } from "../support/harness/servers.ts";
+import { mongoWitness } from "./mongodb_support.ts";
+import { eventually, NEVER } from "./support.ts";
+
+function failOnce(server: Server, command: string, how: object): Promise<unknown> {
+  const data = { failCommands: [command], ...how };
+  return administer(server, { configureFailPoint: "failCommand", mode: { times: 1 }, data });
+}
+
+/** Runs a step for each version. */
+export async function checkDrivers(t: Deno.TestContext, set: ReplicaSet, versions: readonly string[]): Promise<void> {
+  const primary = await set.primary();
+  for (const version of versions) {
+    await t.step(`mongodb@${version} keeps the contract, and throws if an outcome is unknown`, async () => {
+      const driver = await import(`npm:mongodb@${version}`);
+      // With `raw`, version 6.0 cannot connect at all.
+      const options = { raw: version !== "6.0.0", promoteValues: version === "6.0.0" };
+      const client = new driver.MongoClient(`${set.url}&w=0&readPreference=secondary`, options);
+      await using _closing = { [Symbol.asyncDispose]: () => client.close() };
+      const witness = mongoWitness(client);
+      await checkWitness(mongoWitness(set.url, { driver }), { second: witness });
+      await failOnce(primary, "insert", { writeConcernError: { code: 64, errmsg: "replication timed out" } });
+      await assertRejects(() => witness.swap(version, undefined, "a", NEVER), Error, "replication timed out");
+      await failOnce(primary, "update", { closeConnection: true });
+      await assertRejects(() => witness.swap(version, "a", "b", NEVER));
+      assertEquals(await eventually(() => witness.read(version, NEVER)), "a", "the write is not retried");
+    });
+  }
+}
