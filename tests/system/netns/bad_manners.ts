@@ -54,6 +54,6 @@ export function badManners(relay?: RelayProcess): Scene[] {
         return endure(stage, relay);
       },
     },
-    { name: `the same, ${ISOLATED.name}`, play: ISOLATED.play },
+    { name: `${name}, ${ISOLATED.name}`, isVariant: true, play: ISOLATED.play },
   ];
 }

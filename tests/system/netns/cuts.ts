@@ -21,6 +21,7 @@ function places(members: readonly MemberProcess[]): string[] {
 /** Isolates the leader in both directions. */
 export const ISOLATED: Scene = displacing({
   name: "leader alone",
+  isVariant: true,
   strike: (stage, leader) => stage.impose(...isolated(leader.id)),
   cutsOff: true,
 });
@@ -85,11 +86,13 @@ export const CUTS: readonly Scene[] = [
   }),
   displacing({
     name: "leader hears, sends nothing",
+    isVariant: true,
     strike: (stage, leader) => stage.impose(...mute(leader.id)),
     cutsOff: true,
   }),
   displacing({
     name: "two heaviest are deaf to three",
+    isVariant: true,
     company: (stage, leader) => stage.others(leader).slice(0, 1),
     strike: (stage, leader, company) => {
       const deafened = [leader, ...company];
@@ -97,6 +100,6 @@ export const CUTS: readonly Scene[] = [
     },
     cutsOff: true,
   }),
-  { name: "star around the lightest", play: starAroundLightest },
+  { name: "star around the lightest", isVariant: true, play: starAroundLightest },
   { name: "2 | 2 | 1", play: splitInThree },
 ];

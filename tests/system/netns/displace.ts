@@ -13,8 +13,7 @@ import type { Outcome, Scene } from "./scene.ts";
 import type { Stage } from "./stage.ts";
 
 /** A fault that targets the leader. */
-export interface Blow {
-  readonly name: string;
+export interface Blow extends Pick<Scene, "name" | "isVariant"> {
   /** Returns the members affected along with the leader. Defaults to none. */
   company?(stage: Stage, leader: MemberProcess): MemberProcess[];
   /** Injects the fault. Resolves to the machine time at or just before the injection. */
@@ -30,7 +29,7 @@ export interface Blow {
 
 /** Creates the scene for a fault. */
 export function displacing(blow: Blow): Scene {
-  return { name: blow.name, play: (stage) => displace(stage, blow) };
+  return { name: blow.name, isVariant: blow.isVariant, play: (stage) => displace(stage, blow) };
 }
 
 async function displace(stage: Stage, blow: Blow): Promise<Outcome> {

@@ -45,7 +45,7 @@ async function loseAtRandom(stage: Stage): Promise<Outcome> {
 
 /** All scenes with packet loss. */
 export const LOSSES: readonly Scene[] = [
-  { name: `${PERCENT} % loss`, play: loseAtRandom },
+  { name: `${PERCENT} % loss`, isVariant: true, play: loseAtRandom },
   displacing({
     name: `${PERCENT} % loss, leader killed`,
     async strike(stage, leader): Promise<number> {
@@ -57,6 +57,7 @@ export const LOSSES: readonly Scene[] = [
   }),
   displacing({
     name: `${PERCENT} % loss, leader deaf, another stopped`,
+    isVariant: true,
     company: (stage, leader) => stage.others(leader).slice(0, 1),
     strike(stage, leader, company): Promise<number> {
       for (const member of company) member.signal("SIGSTOP");

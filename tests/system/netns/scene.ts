@@ -33,6 +33,8 @@ export interface Scene {
   readonly name: string;
   /** Whether its members elect without a majority, so that there may be several leaders. */
   readonly plain?: boolean;
+  /** Whether another scene has the same kind of fault, so that this one runs only at night. */
+  readonly isVariant?: boolean;
   play(stage: Stage): Promise<Outcome>;
 }
 

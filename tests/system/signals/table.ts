@@ -38,6 +38,7 @@ export interface Row {
   readonly exitsEarly?: true;
 }
 
+const KINDS = ["none", "idle", "working"] as const;
 const DRAINS = { ends: 0, prints: ["drained"] };
 const DIES = { ends: "SIGTERM" } as const;
 const EXITS = { ends: 7, exitsEarly: true } as const;
@@ -127,6 +128,16 @@ export const ROWS: readonly Row[] = [
   { habit: "stops Bun.serve", ends: 0, prints: ["answered", "drained"], only: ["Bun"] },
 ];
 
+/** Returns a group's share of the table in Deno. A row that is the same as in Node has only its last kind in `slow`. */
+export function rowsInDeno(group: "slow" | "nightly"): Row[] {
+  return ROWS.flatMap((row) => {
+    const all = row.kinds ?? KINDS;
+    const split = row.only || row.warnsInDeno ? 0 : -1;
+    const kinds = group === "slow" ? all.slice(split) : all.slice(0, split);
+    return kinds.length > 0 ? { ...row, kinds } : [];
+  });
+}
+
 const CONTAINER = ["unshare", "--pid", "--fork", "--kill-child"];
 const NO_CONTAINER = !(await capture(CONTAINER[0], [...CONTAINER.slice(1), "true"])).ok &&
   "this user cannot create namespaces";
@@ -157,7 +168,8 @@ export async function play({ cwd }: Folder, runtime: Runtime, row: Row, kind: Ki
     directory.cwd,
   ];
   const [node, ...rest] = [...row.isProcessOne ? CONTAINER : [], runtime.program, ...args];
-  await using program = new Running({ cwd, node }, rest, { NO_COLOR: "1" });
+  // Each program has a new home, where Deno would build its caches again.
+  await using program = new Running({ cwd, node }, rest, { NO_COLOR: "1", DENO_DIR: `${cwd}/deno_cache` });
   await until("the program is up", () => program.lines.includes("up") || program.isOver, 60_000);
   if (row.isProcessOne) Deno.kill(await childOf(program.pid), signal);
   else program.signal(signal);
@@ -177,7 +189,7 @@ async function childOf(pid: number): Promise<number> {
 /** Registers a test for each of these rows that the runtime can play. */
 export function testRows(project: Folder, runtime: Runtime, rows = ROWS): void {
   for (const row of rows.filter(({ only }) => only?.includes(runtime.name) ?? true)) {
-    const { habit, signal = "SIGTERM", kinds = ["none", "idle", "working"], prints = [] } = row;
+    const { habit, signal = "SIGTERM", kinds = KINDS, prints = [] } = row;
     const name = `${runtime.name}, ${signal}${row.isProcessOne ? " to pid 1" : ""}: a program that ${habit}`;
     Deno.test(skipIf(row.isProcessOne && NO_CONTAINER, name), async () => {
       await Promise.all(kinds.map(async (kind) => {

@@ -2,11 +2,11 @@
 
 import { OUTPUT } from "../../../scripts/build_npm.ts";
 import { fetchRuntime, runtimeAt } from "../../../scripts/npm/runtimes.ts";
-import { installProgram, ROWS, testRows } from "./table.ts";
+import { installProgram, ROWS, rowsInDeno, testRows } from "./table.ts";
 
 const project = await installProgram();
 addEventListener("unload", () => project[Symbol.dispose]());
 
 testRows(project, await runtimeAt("Node", "node"));
-testRows(project, await runtimeAt("Deno", Deno.execPath()));
+testRows(project, await runtimeAt("Deno", Deno.execPath()), rowsInDeno("slow"));
 testRows(project, await fetchRuntime("Bun", "1", OUTPUT), ROWS.filter(({ only }) => only !== undefined));

@@ -1,0 +1,3 @@
+import { testScenes } from "./suite.ts";
+
+await testScenes("nightly");

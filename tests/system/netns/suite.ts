@@ -1,0 +1,81 @@
+/**
+ * Plays the scenes with five processes: one of each kind of fault for every change, and their variants at night.
+ *
+ * @module
+ */
+
+import { reasonAgainst } from "../../support/harness/netns/ability.ts";
+import { badManners, JITTER, TWICE } from "./bad_manners.ts";
+import { CUTS } from "./cuts.ts";
+import { LOSSES } from "./losses.ts";
+import type { Network } from "../../support/harness/netns/network.ts";
+import { PLAIN } from "./plain.ts";
+import { RelayProcess } from "./relay_process.ts";
+import { Runtimes } from "./runtimes.ts";
+import { perform, type Report, type Scene, summary } from "./scene.ts";
+import { SIGNALS } from "./signals.ts";
+import { makeNetwork, RELAY, RELAY_ADDRESSES, SOURCES, Stage } from "./stage.ts";
+
+const TITLE = "network namespaces";
+
+/** Plays those of the scenes that are due, and clears the stage. */
+type Play = (stage: Stage, scenes: readonly Scene[]) => Promise<void>;
+
+async function playDirect(network: Network, runtimes: Runtimes, play: Play): Promise<void> {
+  const stage = await Stage.set(network, runtimes);
+  await play(stage, [...CUTS, ...SIGNALS, ...LOSSES]);
+}
+
+async function playRelayed(network: Network, runtimes: Runtimes, play: Play): Promise<void> {
+  const manners = { bound: SOURCES, at: RELAY_ADDRESSES, jitter: JITTER, twice: TWICE };
+  const relay = await RelayProcess.start(network, RELAY, manners);
+  try {
+    const stage = await Stage.set(network, runtimes, { relay: () => Promise.resolve(RELAY_ADDRESSES) });
+    await play(stage, badManners(relay));
+  } finally {
+    await relay.end();
+  }
+}
+
+async function playPlain(network: Network, runtimes: Runtimes, play: Play): Promise<void> {
+  const stage = await Stage.set(network, runtimes, { quorum: "none" });
+  await play(stage, [PLAIN]);
+}
+
+async function suite({ step }: Deno.TestContext, isDue: (scene: Scene) => boolean): Promise<void> {
+  const reports: Report[] = [];
+  const play: Play = async (stage, scenes) => {
+    try {
+      for (const scene of scenes.filter(isDue)) {
+        await step(scene.name, async () => void reports.push(await perform(scene, stage)));
+      }
+    } finally {
+      await stage.clear();
+    }
+  };
+  const runtimes = await Runtimes.prepare();
+  try {
+    const network = await makeNetwork();
+    try {
+      await playDirect(network, runtimes, play);
+      await playRelayed(network, runtimes, play);
+      if (isDue(PLAIN)) await playPlain(network, runtimes, play);
+    } finally {
+      await network.remove();
+    }
+  } finally {
+    await runtimes.remove();
+    console.log(summary(reports));
+  }
+}
+
+/** Registers a group's scenes, or skips them with the reason. */
+export async function testScenes(group: "slow" | "nightly"): Promise<void> {
+  const isDue = ({ isVariant }: Scene): boolean => group === (isVariant ? "nightly" : "slow");
+  const reason = await reasonAgainst();
+  if (reason === undefined) return Deno.test(`${TITLE}: five processes under network faults`, (t) => suite(t, isDue));
+  console.log(`${TITLE}: tests are skipped: ${reason}`);
+  for (const { name } of [...CUTS, ...SIGNALS, ...LOSSES, ...badManners(), PLAIN].filter(isDue)) {
+    Deno.test({ name: `${TITLE}: ${name} (skipped: ${reason})`, ignore: true, fn: () => {} });
+  }
+}
