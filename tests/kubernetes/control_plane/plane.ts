@@ -9,6 +9,9 @@ import { ControlPlane } from "../../support/kubernetes/control_plane.ts";
 import type { Json } from "../../support/kubernetes/admin_client.ts";
 import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 
+// The servers and kubectl inherit this, and spend less of their short lives collecting garbage.
+Deno.env.set("GOGC", "400");
+
 /** Obtains programs before any test begins, so that a build counts against no time limit. Returns why it cannot. */
 export async function available<Found>(
   obtain: (say: (line: string) => void) => Promise<Found>,

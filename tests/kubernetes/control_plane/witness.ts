@@ -1,12 +1,19 @@
+/**
+ * The witness in a Lease, on a real API server.
+ *
+ * @module
+ */
+
 import { assertEquals, assertRejects } from "@std/assert";
 import { PermissionError, WitnessError } from "../../../src/base/errors.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
-import { LEASES, makePodAccess, type Mount, planeTest } from "./plane.ts";
+import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import { LEASES, makePodAccess, type Mount } from "./plane.ts";
 
 const { signal } = new AbortController();
 
-planeTest("the witness in a Lease", async (plane, t) => {
+export async function checkLeaseWitness(plane: ControlPlane, t: Deno.TestContext): Promise<void> {
   const mounts: Mount[] = [];
   const pathIn = (namespace: string): string => `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/app`;
   const witnessIn = async (POD_NAMESPACE: string, verbs = LEASES.verbs) => {
@@ -53,4 +60,4 @@ planeTest("the witness in a Lease", async (plane, t) => {
   } finally {
     await Promise.all(mounts.map((mount) => mount.remove()));
   }
-});
+}

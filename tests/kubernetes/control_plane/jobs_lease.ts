@@ -1,3 +1,9 @@
+/**
+ * The jobs' Lease, on a real API server.
+ *
+ * @module
+ */
+
 import { assertEquals, assertRejects } from "@std/assert";
 import { PermissionError, WitnessError } from "../../../src/base/errors.ts";
 import { LIMITS } from "../../../src/base/limits.ts";
@@ -11,11 +17,12 @@ import { annotationOf } from "../../../src/kubernetes/annotated_lease.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
 import { largestRecord } from "../largest_record.ts";
 import { FINE } from "../manifest_objects.ts";
-import { LEASES, makePodAccess, type Mount, planeTest } from "./plane.ts";
+import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import { LEASES, makePodAccess, type Mount } from "./plane.ts";
 
 const { signal } = new AbortController();
 
-planeTest("the jobs' Lease", async (plane, t) => {
+export async function checkJobsLease(plane: ControlPlane, t: Deno.TestContext): Promise<void> {
   const role = manifests(manifestOptions({ ...FINE, witness: true })).find(({ kind }) => kind === "Role");
   const generated = at(role?.toJSON(), "rules") as typeof LEASES[];
   const mounts: Mount[] = [];
@@ -29,7 +36,7 @@ planeTest("the jobs' Lease", async (plane, t) => {
   };
   try {
     await t.step("keeps the contract with the generated Role", async () => {
-      const member = await membersIn("one");
+      const member = await membersIn("jobs");
       await checkWitness(member().jobs!, { second: member().jobs! });
     });
     await t.step("takes the most and the largest jobs from 20 members at once", async () => {
@@ -60,4 +67,4 @@ planeTest("the jobs' Lease", async (plane, t) => {
   } finally {
     await Promise.all(mounts.map((mount) => mount.remove()));
   }
-});
+}

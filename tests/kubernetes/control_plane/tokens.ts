@@ -1,9 +1,15 @@
+/**
+ * Tokens on a Lease, on a real API server.
+ *
+ * @module
+ */
+
 import { assert, assertEquals, assertGreater, assertMatch, assertRejects } from "@std/assert";
 import { TOKEN } from "../../../src/kubernetes/labels.ts";
 import type { Json } from "../../support/kubernetes/admin_client.ts";
 import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
 import { Proxy } from "../proxy.ts";
-import { allow, LEASES, makeNamespace, makePodAccess, planeTest } from "./plane.ts";
+import { allow, LEASES, makeNamespace, makePodAccess } from "./plane.ts";
 import { type Line, type Pod, PodStarter, type Runtime } from "./pods.ts";
 
 interface Scene {
@@ -168,7 +174,7 @@ async function refusesStaleWrites(plane: ControlPlane): Promise<void> {
   assertEquals((await plane.admin.request("PUT", path, created)).status, 409);
 }
 
-planeTest("tokens on a Lease", async (plane, t) => {
+export async function checkTokens(plane: ControlPlane, t: Deno.TestContext): Promise<void> {
   const starter = await PodStarter.make();
   try {
     const scenes = {
@@ -190,4 +196,4 @@ planeTest("tokens on a Lease", async (plane, t) => {
   } finally {
     await starter.remove();
   }
-});
+}

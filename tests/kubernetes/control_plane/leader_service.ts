@@ -1,14 +1,21 @@
+/**
+ * The leader's Service, on a real API server.
+ *
+ * @module
+ */
+
 import { assertEquals, assertRejects } from "@std/assert";
 import { parseAllDocuments } from "yaml";
 import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import type { ApiRequest } from "../../../src/kubernetes/api_link.ts";
 import { SERVICE, SERVICES, SLICE, SteppedRoute } from "../stepped_route.ts";
-import { makeNamespace, Mount, planeTest } from "./plane.ts";
+import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";
+import { makeNamespace, Mount } from "./plane.ts";
 
 const VALUES = { name: "app", image: "app:1", namespace: "shop", leaderService: "leader", leaderPort: 8080 };
 
-planeTest("the leader's Service, with the generated Role", async (plane, t) => {
+export async function checkLeaderService(plane: ControlPlane, t: Deno.TestContext): Promise<void> {
   const { admin } = plane;
   await makeNamespace(plane, "shop");
   for (const document of parseAllDocuments(await manifestYaml(manifestOptions(VALUES)))) {
@@ -71,4 +78,4 @@ planeTest("the leader's Service, with the generated Role", async (plane, t) => {
   } finally {
     await mount.remove();
   }
-});
+}
