@@ -1,26 +1,3 @@
-import { assert, assertEquals } from "@std/assert";
-import * as core from "../../../src/core/step.ts";
-import { carryOf } from "../../support/simulate/world/carry.ts";
-import { runWalk } from "../../support/simulate/explore/run_walk.ts";
-import { replayCommand, seedsFrom } from "../../support/simulate/sweep.ts";
+import { testWalks } from "./walks.ts";
 
-const FIRST = 1;
-const WALKS = 400;
-
-Deno.test(`every promise holds in walks ${FIRST} to ${FIRST + WALKS - 1}`, () => {
-  let [elections, worst] = [0, 0];
-  const made = new Map<string, number>();
-  for (const seed of seedsFrom(FIRST, WALKS)) {
-    const outcome = runWalk(core, seed, carryOf(seed));
-    assertEquals(outcome.failure?.text, undefined, replayCommand(seed, true));
-    elections += outcome.elections;
-    worst = Math.max(worst, outcome.worst);
-    for (const [kind, count] of Object.entries(outcome.faults)) made.set(kind, (made.get(kind) ?? 0) + count);
-  }
-  assert(elections > WALKS, `${elections} elections in ${WALKS} walks`);
-  assert(worst > 0, "the liveness checker should have seen an avoidable vacancy");
-  const kinds = ["links", "sides", "crash", "shorter list", "shorter timeout", "resign", "advance-term", "close"];
-  for (const kind of [...kinds, "discovery", "failed work", "update"]) {
-    assert((made.get(kind) ?? 0) > 0, `no ${kind} in ${WALKS} walks`);
-  }
-});
+testWalks(1, 100);

@@ -1,3 +1,3 @@
-import { FIRST, PART, SEEDS, testParts } from "./sweep_parts.ts";
+import { FIRST, PART, SEEDS, testPart } from "./sweep_parts.ts";
 
-testParts(FIRST + PART, SEEDS / PART - 1);
+for (let from = FIRST; from < FIRST + SEEDS; from += PART) testPart(from, PART);

@@ -18,23 +18,19 @@ function failures({ failures }: Totals): string {
   return failures.map(({ seed, text }) => `${replayCommand(seed)}    ${text}`).join("\n");
 }
 
-/** Registers one test for each of `parts` parts, starting at seed `first`. */
-export function testParts(first: number, parts: number): void {
-  for (let part = 0; part < parts; part++) testPart(first + part * PART);
-}
-
-function testPart(from: number): void {
-  Deno.test(`every promise holds in seeds ${from} to ${from + PART - 1}`, () => {
-    const totals = sweep(core, seedsFrom(from, PART));
+/** Registers a test of `count` seeds. */
+export function testPart(from: number, count: number): void {
+  Deno.test(`every promise holds in seeds ${from} to ${from + count - 1}`, () => {
+    const totals = sweep(core, seedsFrom(from, count));
     assertEquals(failures(totals), "", "seeds in which a promise did not hold");
-    assertEquals(totals.seeds, PART, "seeds that were run");
+    assertEquals(totals.seeds, count, "seeds that were run");
     const kinds = [
       ...["crash", "close", "pause", "suspend", "wall-step", "clock-rate", "partition", "one-way partition"],
       ...["link", "link heal", "voter rollout", "timeout rollout", "anew", "advance-term"],
       ...["peers", "update", "failed work", "last-resort", "step-down", "cpu-limit"],
     ];
-    for (const kind of kinds) assert((totals.faults[kind] ?? 0) > 0, `no ${kind} in ${PART} seeds`);
-    assert(totals.elections > PART, `${totals.elections} elections`);
+    for (const kind of kinds) assert((totals.faults[kind] ?? 0) > 0, `no ${kind} in ${count} seeds`);
+    assert(totals.elections > count, `${totals.elections} elections`);
     assert(totals.worst > 0, "the liveness checker should have seen an avoidable vacancy");
     assert(totals.handovers > 0, "no hand-over");
   });

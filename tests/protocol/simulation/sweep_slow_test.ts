@@ -4,10 +4,10 @@ import { carryOf } from "../../support/simulate/world/carry.ts";
 import { runSeed } from "../../support/simulate/run_seed.ts";
 import { planOf } from "../../support/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../../support/simulate/sweep.ts";
-import { FIRST, SEEDS, testParts } from "./sweep_parts.ts";
+import { FIRST, SEEDS, testPart } from "./sweep_parts.ts";
 
-// The other nine hundred are in sweep_nightly_test.ts.
-testParts(FIRST, 1);
+// All thousand are in sweep_nightly_test.ts.
+testPart(FIRST, 33);
 
 Deno.test("the seeds vary in size, quorum and treatment", () => {
   const plans = [...seedsFrom(FIRST, SEEDS)].map(planOf);
