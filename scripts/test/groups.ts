@@ -34,8 +34,7 @@ export const PLACES = {
   ],
   /** They spend most of their time in waits, so they share a lane of their own, in this order. */
   waiting: [
-    "tests/package/releases/stored_slow_test.ts",
-    "tests/witness/every_store_slow_test.ts",
+    "tests/witness/every_store",
     "tests/cli/job_faults_slow_test.ts",
     "tests/cli/job_limits_slow_test.ts",
     "tests/cli/store_witness_slow_test.ts",
@@ -48,6 +47,7 @@ export const PLACES = {
     "tests/package/docs/benchmarks_nightly_test.ts",
     "tests/kubernetes/cluster",
     "tests/kubernetes/migration",
+    "tests/system/netns/netns_nightly_test.ts",
     "tests/system/netns/netns_slow_test.ts",
   ],
   /** Nothing runs beside a flood: the sender needs one processor, and the member another to drain its socket. */
@@ -58,6 +58,9 @@ export const PLACES = {
   first: [
     "tests/api/democracy_test.ts",
     "tests/system/end_to_end/processes_test.ts",
+    "tests/package/npm/package_slow_test.ts",
+    "tests/package/releases/stored_slow_test.ts",
+    "tests/package/install_slow_test.ts",
     "tests/kubernetes/control_plane",
     "tests/system/netns",
     "tests/package/npm",
@@ -67,8 +70,10 @@ export const PLACES = {
     "tests/fence",
     "tests/ui/browser",
     "tests/system/signals",
-    "tests/package/install_slow_test.ts",
     "tests/nestjs",
+    "tests/cli",
+    "tests/sidecar",
+    "tests/system/end_to_end",
   ],
 } as const;
 
