@@ -50,8 +50,8 @@ export interface NonceCall {
   readonly nonce: string;
   /** The boot, which is the random id of one start, of the member that the nonce belongs to. */
   readonly sender: string;
-  /** For a write: seeds the choice of the key. */
-  readonly seed?: number;
+  /** For a write: eight bytes in hex that choose the key. */
+  readonly seed?: string;
 }
 
 /** Whether a nonce is in the store. `"unsupported"` means that the store cannot hold nonces. */

@@ -8,8 +8,6 @@
 
 import { describe } from "../base/errors.ts";
 import { type CheckedStore, WITNESS_FIELD } from "../contracts/store_calls.ts";
-import { hashOf } from "../core/util/hash.ts";
-import { nextRandom } from "../core/util/random.ts";
 import type { NonceOutcome } from "../ipc/protocol.ts";
 
 const NONCES_FIELD = "democracy-admission";
@@ -29,17 +27,18 @@ const DENIED = /\bNOPERM\b/u;
 
 /**
  * Stores a nonce and returns it. It is the random `drawn`, with its last byte replaced by the number of the chosen key.
- * If that key is full, its oldest nonce is dropped. `seed` decides which keys are tried, and need not be secret.
+ * If that key is full, its oldest nonce is dropped. `seed`, in hex, chooses the keys, and need not be secret.
  */
 export async function storeNonce(
   store: CheckedStore,
   cluster: string,
   drawn: string,
-  seed: number = hashOf(drawn),
+  seed: string = drawn,
 ): Promise<string> {
-  const random = { word: seed };
   for (let attempt = 0; attempt < STORE_ATTEMPTS; attempt++) {
-    const number = Math.floor(nextRandom(random) * (attempt === 0 ? NONCE_KEYS.usual : NONCE_KEYS.all));
+    // Each attempt chooses its key by another of the seed's first seven bytes.
+    const byte = parseInt(seed.slice(attempt % 7 * 2).slice(0, 2), 16);
+    const number = byte % (attempt === 0 ? NONCE_KEYS.usual : NONCE_KEYS.all);
     const nonce = drawn.slice(0, -2) + number.toString(16).padStart(2, "0");
     const key = nonceKey(cluster, nonce);
     // The cluster's record must exist. Otherwise a witness that ignores the key, and keeps only one text, would store

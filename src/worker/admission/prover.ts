@@ -70,7 +70,8 @@ export class Prover {
     remember(this.#askers, LIMITS.waitingProcesses, address, true);
     if (!this.#writes.begin(now, WRITE_TIMEOUTS * config.timeout)) return;
     // The nonce must not choose its key, because the seed of a memory network does not repeat the nonce.
-    const seed = hashOf(`${config.seed} ${config.address} ${now}`);
+    const words = [0, 1].map((index) => hashOf(`${index} ${config.seed} ${config.address} ${now}`));
+    const seed = words.map((word) => word.toString(16).padStart(8, "0")).join("");
     this.#link.call({ action: "store", nonce: drawNonceText(member, now), sender: this.#boot, seed });
   }
 
