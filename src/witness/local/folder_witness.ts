@@ -29,7 +29,8 @@ export function folderWitness(directory: string | undefined): Witness {
     swap(key, expected, next, signal): Promise<boolean> {
       const swap = async (): Promise<boolean> => {
         const folder = folderOf(directory, key);
-        await folder.create();
+        if (expected === undefined) await folder.create();
+        else if (!await folder.exists()) return false;
         return await swapText(folder.path, expected, next, signal);
       };
       return copies.run(() => unlessAborted(onDisk(signal, swap), signal), signal, JSON.stringify([key, next]));

@@ -131,3 +131,10 @@ Deno.test("a bad name or option is refused at once", () => {
   ];
   for (const [options, why] of refusals) assertThrows(() => local("test", options as LocalOptions), TypeError, why);
 });
+
+Deno.test("a swap that expects a text creates no folder", async () => {
+  await using stack = new AsyncDisposableStack();
+  const home = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
+  const { witness } = local("test", { directory: `${home}/state` });
+  assertEquals([await witness.swap("test", "first", "second", signal), [...Deno.readDirSync(home)]], [false, []]);
+});
