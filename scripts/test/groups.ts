@@ -74,6 +74,7 @@ export const PLACES = {
     "tests/cli",
     "tests/sidecar",
     "tests/system/end_to_end",
+    "tests/worker/healthy_life_slow_test.ts",
   ],
 } as const;
 

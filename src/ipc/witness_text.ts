@@ -105,8 +105,8 @@ const END_THE_WAIT = " If no old member runs, as after an uninstall, you can end
 
 function unheardText(addresses: readonly string[], waits: string): string {
   const named = addresses.slice(0, NAMED_ADDRESSES).join(", ");
-  return `Nobody can be elected yet: the witness has no record, and listed members are silent, which is normal ` +
-    `while they start: ${named}. This member ${waits}, unless they answer. Start or remove them, or let UDP pass; ` +
+  return `Nobody can be elected yet: the witness has no record, and listed members are silent (which is normal ` +
+    `while they start): ${named}. This member ${waits}, unless they answer. Start or remove them, or let UDP pass; ` +
     'at a first start, "patient": false (in a pod, DEMOCRACY_PATIENT=false) skips the wait.';
 }
 
