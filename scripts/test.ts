@@ -9,7 +9,7 @@
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { ROOT } from "./base/process.ts";
-import { lastFailed } from "./test/failed.ts";
+import { lastFailed, saveFailed } from "./test/failed.ts";
 import { type Group, groupOf, isIn, testFiles } from "./test/groups.ts";
 import { runFiles } from "./test/run_files.ts";
 import { conclude } from "./test/tally.ts";
@@ -40,7 +40,12 @@ if (import.meta.main) {
   try {
     const { files, flags } = select(Deno.args);
     if (files.length === 0 && Deno.args.includes("--failed")) console.log("No file failed in the last run");
-    else conclude(await runFiles(files, flags));
+    else {
+      const results = await runFiles(files, flags);
+      // A filter may have left the failing test out.
+      if (!flags.some((flag) => flag.startsWith("--filter"))) saveFailed(files, results);
+      conclude(results);
+    }
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     conclude([{ name: error.message, outcome: "failed" }]);

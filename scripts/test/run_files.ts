@@ -8,10 +8,9 @@ import { subLane } from "../../tests/support/harness/addresses.ts";
 import { type Job, runJobs } from "../../tests/support/harness/lanes.ts";
 import { NPM_IMPORTS } from "../base/process.ts";
 import { Costs } from "./costs.ts";
-import { saveFailed } from "./failed.ts";
 import { fetchFor } from "./fetch.ts";
 import { groupOf, inOrderOf, placeOf } from "./groups.ts";
-import { IS_CI, judged, type Result } from "./tally.ts";
+import type { Result } from "./tally.ts";
 import { runTestProcess, type TestProcess } from "./test_process.ts";
 
 const CORES = navigator.hardwareConcurrency;
@@ -38,13 +37,12 @@ function limitOf(file: string): number | undefined {
   return groupOf(file) === "slow" ? 15 * MINUTE : undefined;
 }
 
-/** Runs test files, with further `flags` for `deno test`. Prints the dearest, and remembers those that fail. */
+/** Runs test files, with further `flags` for `deno test`. Prints the dearest. A result's name begins with its file. */
 export async function runFiles(files: readonly string[], flags: readonly string[] = []): Promise<Result[]> {
   const folder = await Deno.makeTempDir({ prefix: "democracy_" });
   addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
   const locked = await fetchFor(files, folder);
   const costs = new Costs();
-  const failed: string[] = [];
   const results = await runInLanes(files, async (file, options) => {
     const started = performance.now();
     const args = ["--no-check", ...groupOf(file) === "quick" ? locked : [], file, ...flags];
@@ -55,10 +53,8 @@ export async function runFiles(files: readonly string[], flags: readonly string[
     });
     costs.add(file, (performance.now() - started) / 1000);
     if (own.length === 0 && flags.length === 0) own.push({ name: `${file} has no test`, outcome: "failed" });
-    if (own.some((result) => judged(result, IS_CI).outcome === "failed")) failed.push(file);
     return own;
   });
-  saveFailed(failed.sort());
   if (files.length > 1) console.log(costs.table());
   return results;
 }

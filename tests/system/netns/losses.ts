@@ -45,7 +45,7 @@ async function loseAtRandom(stage: Stage): Promise<Outcome> {
 
 /** All scenes with packet loss. */
 export const LOSSES: readonly Scene[] = [
-  { name: `${PERCENT} % loss`, isVariant: true, play: loseAtRandom },
+  { name: `${PERCENT} % loss`, play: loseAtRandom },
   displacing({
     name: `${PERCENT} % loss, leader killed`,
     async strike(stage, leader): Promise<number> {

@@ -69,7 +69,6 @@ export const MARIADB: Store = {
     "URL": BY_URL,
     "pool": { open: (seat) => onClient(promises.createPool(urlOf(seat))) },
     "connection": {
-      isNightly: true,
       isSingle: true,
       without: ["noPassword"],
       open: async (seat) => onClient((await promises.createConnection(urlOf(seat))).on("error", () => {})),

@@ -76,7 +76,6 @@ export const POSTGRES: Store = {
       open: async (seat) => onPg(await openClient(urlOf(seat)), seat),
     },
     "postgres.js": {
-      isNightly: true,
       lendsIn: ["full"],
       open(seat) {
         const sql = postgres3(urlOf(seat), { max: 1 });

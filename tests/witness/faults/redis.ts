@@ -71,7 +71,7 @@ export const REDIS: Store = {
   clients: {
     "URL with ioredis": byUrl(ioredis6),
     "URL with node-redis": { ...byUrl(redis6), isNightly: true },
-    "ioredis": { ...byClient(({ authority }) => io(new ioredis6.Redis(`redis://${authority}`))), isNightly: true },
+    "ioredis": byClient(({ authority }) => io(new ioredis6.Redis(`redis://${authority}`))),
     "node-redis": byClient(({ authority }) => connect(redis6.createClient({ url: `redis://${authority}` }))),
     "ioredis with Sentinel": byClient(
       (seat, { sentinel }) =>
