@@ -11,7 +11,7 @@ const RUNTIMES = [["node"], [Deno.execPath(), "test", "-A", "--no-check"]];
 
 Deno.test("the recipes neither hang nor stop silently", async (t) => {
   await using project = new Project();
-  await project.install(["pg@^8", "ws@^8"]);
+  await project.install(["pg@^8", "ws@^8", "adapter-1@npm:@hono/node-server@^1"]);
   project.add(
     await docBlock("js", "// coordinator.mjs"),
     await docBlock("js", "// consume.mjs"),
@@ -37,6 +37,9 @@ Deno.test("the recipes neither hang nor stop silently", async (t) => {
 
   await t.step("a signal that has aborted already", () => run("aborted.mjs"));
   await t.step("forward", () => run("forward.mjs"));
+  for (const ADAPTER of ["adapter-1", "@hono/node-server"]) {
+    await t.step(`forward behind ${ADAPTER}`, () => run("forward_adapters.mjs", { ADAPTER }));
+  }
   await t.step("a long connection", () => run("feed.mjs"));
   await t.step({
     ...skipIf(await missingServer("postgres"), "a replication slot"),
