@@ -12,6 +12,7 @@ import { sleep, until } from "../support/harness/waiting.ts";
 import { CLEANS_UP, ENDLESS, linuxTest, LOOP, MAX_WAIT, Trial } from "./trial.ts";
 
 const STUBBORN = `sh -c 'trap "" TERM; echo $$; exec sleep 100'`;
+const OBEDIENT = `sh -c 'trap "echo TERM; exit" TERM; ${LOOP}'`;
 const WRAPPERS = {
   "a group of its own": `timeout 100 ${STUBBORN}; true`,
   "a group that the command makes": `exec timeout 100 ${STUBBORN}`,
@@ -68,11 +69,25 @@ linuxTest("a program gets no second SIGTERM behind a wrapper that signals its ow
 });
 
 linuxTest("a program gets SIGTERM before SIGKILL behind a wrapper that passes nothing on", async () => {
-  const program = `sh -c 'trap "echo TERM; exit" TERM; ${LOOP}'`;
-  await using trial = new Trial(`exec setsid sh -c '"$@"; true' sh ${program}`, 1, 4000);
+  await using trial = new Trial(`exec setsid sh -c '"$@"; true' sh ${OBEDIENT}`, 1, 4000);
   await trial.logs("on");
   trial.signals.receive("SIGTERM");
   await trial.endsWith(143, "on TERM");
+});
+
+linuxTest("in a hand-over, such a program gets SIGTERM within the grace period", async () => {
+  await using trial = new Trial(`exec setsid sh -c '"$@"; true' sh ${OBEDIENT}`, 4000, ENDLESS);
+  await trial.logs("on");
+  trial.lose("requested");
+  await trial.endsWith(LOST, "on TERM");
+});
+
+linuxTest("an orphan gets SIGTERM while the command waits for it", async () => {
+  const script = `trap : TERM; exec 3>&1; _=$(bash -c 'set -m; ("$@" 4>&1 >&3 &); true' sh ${OBEDIENT}); exit 0`;
+  await using trial = new Trial(script, 1000);
+  await trial.logs("on");
+  trial.signals.receive("SIGTERM");
+  await trial.endsWith(0, "on TERM");
 });
 
 for (const [mode, launch] of [["group", "setsid"], ["mixed", ""]] as const) {

@@ -12,6 +12,7 @@
 
 import type { ChildProcess } from "node:child_process";
 import process from "node:process";
+import { setTimeout } from "node:timers";
 import type { ProcessTree } from "./process_tree.ts";
 import type { KillMode } from "./protocol.ts";
 import { trySignal } from "./signals.ts";
@@ -24,7 +25,7 @@ export class CommandSignals {
   readonly #tree: ProcessTree;
   readonly #mode: KillMode;
   /** The latest request to stop, and the pids of the orphans that have got it. */
-  #request: { readonly name: NodeJS.Signals; readonly halfway: number; readonly asked: Set<number> } | undefined;
+  #request: { readonly name: NodeJS.Signals; isHalfway: boolean; readonly asked: Set<number> } | undefined;
 
   constructor(command: ChildProcess, tree: ProcessTree, mode: KillMode = "group") {
     this.#command = command;
@@ -54,7 +55,12 @@ export class CommandSignals {
       this.hasStoppedLeftovers ||= await this.#tree.isBusy();
       this.send(name);
     }
-    this.#request = { name, halfway: performance.now() + ms / 2, asked: new Set() };
+    const request = { name, isHalfway: false, asked: new Set<number>() };
+    this.#request = request;
+    setTimeout(() => {
+      request.isHalfway = true;
+      this.askOrphans();
+    }, ms / 2);
     await searched;
     this.askOrphans();
   }
@@ -62,10 +68,10 @@ export class CommandSignals {
   /** Gives the request to stop, if there is one, to the processes that have lost their parent since. */
   askOrphans(): void {
     if (this.#request === undefined) return;
-    const { name, halfway, asked } = this.#request;
+    const { name, isHalfway, asked } = this.#request;
     for (const each of this.#tree.walk()) {
       if (each.group === process.pid || asked.has(each.pid) || !this.#tree.isOrphan(each)) continue;
-      if (each.group !== each.pid && performance.now() < halfway) continue;
+      if (each.group !== each.pid && !isHalfway) continue;
       asked.add(each.pid);
       trySignal(each.pid, name);
     }

@@ -84,7 +84,8 @@ class Guard {
         this.#armed = true;
         return this.#beat();
       case "signal":
-        return command.ends ? this.#askToStop(command.name, this.#patience) : this.#signals?.send(command.name);
+        if (!command.ends) return this.#signals?.send(command.name);
+        return this.#askToStop(command.name, Math.min(this.#patience, command.killAfter ?? Infinity));
       case "cancel":
         if (this.#child === undefined) this.#kill();
         return;
