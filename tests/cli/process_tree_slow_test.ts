@@ -82,6 +82,16 @@ linuxTest("in a hand-over, such a program gets SIGTERM within the grace period",
   await trial.endsWith(LOST, "on TERM");
 });
 
+linuxTest("it also does so if the hand-over cuts a shutdown short", async () => {
+  const wrapper = `trap "echo wrapper; exit 0" TERM; "$@" & wait`;
+  await using trial = new Trial(`exec setsid sh -c '${wrapper}' sh ${OBEDIENT}`, 4000, ENDLESS);
+  await trial.logs("on");
+  trial.signals.receive("SIGTERM");
+  await trial.logs("on wrapper");
+  trial.lose("requested");
+  await trial.logs("on wrapper TERM");
+});
+
 linuxTest("an orphan gets SIGTERM while the command waits for it", async () => {
   const script = `trap : TERM; exec 3>&1; _=$(bash -c 'set -m; ("$@" 4>&1 >&3 &); true' sh ${OBEDIENT}); exit 0`;
   await using trial = new Trial(script, 1000);

@@ -25,7 +25,9 @@ export class CommandSignals {
   readonly #tree: ProcessTree;
   readonly #mode: KillMode;
   /** The latest request to stop, and the pids of the orphans that have got it. */
-  #request: { readonly name: NodeJS.Signals; isHalfway: boolean; readonly asked: Set<number> } | undefined;
+  #request: { readonly name: NodeJS.Signals; readonly asked: Set<number> } | undefined;
+  /** Whether half of the time for that request has passed. */
+  #isHalfway = false;
 
   constructor(command: ChildProcess, tree: ProcessTree, mode: KillMode = "group") {
     this.#command = command;
@@ -51,27 +53,32 @@ export class CommandSignals {
     const searched = this.#tree.search();
     if (wasRunning) this.send(name);
     if (this.#mode === "mixed") return;
+    this.#isHalfway = false;
+    this.expectKill(ms);
     if (!wasRunning) {
       this.hasStoppedLeftovers ||= await this.#tree.isBusy();
       this.send(name);
     }
-    const request = { name, isHalfway: false, asked: new Set<number>() };
-    this.#request = request;
-    setTimeout(() => {
-      request.isHalfway = true;
-      this.askOrphans();
-    }, ms / 2);
+    this.#request = { name, asked: new Set() };
     await searched;
     this.askOrphans();
+  }
+
+  /** Notes that SIGKILL may come after `ms`. Of several such deadlines, the earliest counts. */
+  expectKill(ms: number): void {
+    setTimeout(() => {
+      this.#isHalfway = true;
+      this.askOrphans();
+    }, ms / 2);
   }
 
   /** Gives the request to stop, if there is one, to the processes that have lost their parent since. */
   askOrphans(): void {
     if (this.#request === undefined) return;
-    const { name, isHalfway, asked } = this.#request;
+    const { name, asked } = this.#request;
     for (const each of this.#tree.walk()) {
       if (each.group === process.pid || asked.has(each.pid) || !this.#tree.isOrphan(each)) continue;
-      if (each.group !== each.pid && !isHalfway) continue;
+      if (each.group !== each.pid && !this.#isHalfway) continue;
       asked.add(each.pid);
       trySignal(each.pid, name);
     }

@@ -84,8 +84,9 @@ class Guard {
         this.#armed = true;
         return this.#beat();
       case "signal":
-        if (!command.ends) return this.#signals?.send(command.name);
-        return this.#askToStop(command.name, Math.min(this.#patience, command.killAfter ?? Infinity));
+        return command.ends ? this.#askToStop(command.name, this.#patience) : this.#signals?.send(command.name);
+      case "deadline":
+        return this.#signals?.expectKill(command.ms);
       case "cancel":
         if (this.#child === undefined) this.#kill();
         return;
@@ -206,8 +207,9 @@ class Guard {
     if (!this.#orphaned) this.#say({ type: "ending" });
     // Send no SIGTERM if the group has got one within the grace period. Many programs take a second signal as the order
     // to skip their clean-up.
-    if (performance.now() - this.#terminatedAt >= grace) this.#askToStop("SIGTERM", grace);
-    else void this.#tree.search();
+    if (performance.now() - this.#terminatedAt >= grace) return this.#askToStop("SIGTERM", grace);
+    this.#signals?.expectKill(grace);
+    void this.#tree.search();
   }
 
   /** Handles the death of the member's process, which ends lease renewals. */

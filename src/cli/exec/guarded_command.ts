@@ -74,7 +74,7 @@ export class GuardedCommand {
     this.#grace = assignment.timing.grace;
     this.#stops = new StopRequests(spreadOf(assignment.timing), {
       inquire: (name) => this.#tell({ type: "inquire", name }),
-      forward: (name, killAfter) => this.#forward(name, true, killAfter),
+      forward: (name) => this.#forward(name, true),
     });
     this.#child = startGuard(assignment, environment);
     const { pid } = this.#child;
@@ -126,8 +126,8 @@ export class GuardedCommand {
   }
 
   /** The guard sends every signal but SIGKILL, because it must know which processes have been asked to stop. */
-  #forward(name: NodeJS.Signals, ends: boolean, killAfter?: number): void {
-    this.#tell({ type: "signal", name, ends, killAfter });
+  #forward(name: NodeJS.Signals, ends: boolean): void {
+    this.#tell({ type: "signal", name, ends });
     // Somebody may have stopped the guard.
     if (this.#child.connected && this.#tree !== undefined) trySignal(this.#child.pid!, "SIGCONT");
   }
@@ -144,7 +144,8 @@ export class GuardedCommand {
     if (this.#result === undefined && !this.#justGot("SIGTERM")) this.#stops.add("SIGTERM");
     // A request to stop is normally held back until it is known whether the command already has it. The grace period
     // begins now, so forward all held signals at once.
-    this.#stops.flush(grace);
+    this.#stops.flush();
+    this.#tell({ type: "deadline", ms: grace });
     this.#result ??= { kind: "lost" };
     const limit = setTimeout(() => this.kill(), grace);
     return this.outcome.finally(() => clearTimeout(limit));

@@ -47,11 +47,10 @@ export type GuardReport =
 export type GuardCommand =
   /** This member leads. The guard starts polling and runs the command after the first sufficient lease. */
   | { readonly type: "arm" }
-  /**
-   * A signal for the command, which is dropped if that has not started. `ends` marks a request to stop. If SIGKILL
-   * will follow, `killAfter` is the time until then, in ms.
-   */
-  | { readonly type: "signal"; readonly name: NodeJS.Signals; readonly ends: boolean; readonly killAfter?: number }
+  /** A signal for the command, which is dropped if that has not started. `ends` marks a request to stop. */
+  | { readonly type: "signal"; readonly name: NodeJS.Signals; readonly ends: boolean }
+  /** The member will kill the command after `ms`. */
+  | { readonly type: "deadline"; readonly ms: number }
   /** Prevents the start of the command, unless it is too late for that. */
   | { readonly type: "cancel" }
   /** Asks whether the sender of a signal to the member has given it to the command too. */

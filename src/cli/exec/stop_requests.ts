@@ -21,7 +21,7 @@ const ANSWER_TIME = 2000;
 export interface StopRoutes {
   /** Asks the guard whether a sweep has brought this signal. {@linkcode StopRequests.answer} takes the reply. */
   inquire(name: NodeJS.Signals): void;
-  forward(name: NodeJS.Signals, killAfter?: number): void;
+  forward(name: NodeJS.Signals): void;
 }
 
 /** The requests to stop that are on their way to one command. */
@@ -49,20 +49,12 @@ export class StopRequests {
 
   /** Ends the hold on a signal. Does nothing if it has already ended. */
   answer(name: NodeJS.Signals, { isSwept }: { readonly isSwept: boolean }): void {
-    if (this.#release(name) && !isSwept) this.#routes.forward(name);
-  }
-
-  /** Forwards all held signals now. `killAfter` is the time until SIGKILL, in ms. */
-  flush(killAfter?: number): void {
-    for (const name of this.#held.keys()) {
-      this.#release(name);
-      this.#routes.forward(name, killAfter);
-    }
-  }
-
-  /** Returns whether the signal was held. */
-  #release(name: NodeJS.Signals): boolean {
     clearTimeout(this.#held.get(name));
-    return this.#held.delete(name);
+    if (this.#held.delete(name) && !isSwept) this.#routes.forward(name);
+  }
+
+  /** Forwards all held signals now. */
+  flush(): void {
+    for (const name of this.#held.keys()) this.answer(name, { isSwept: false });
   }
 }
