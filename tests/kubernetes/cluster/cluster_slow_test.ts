@@ -10,7 +10,7 @@ import { chosenScenes } from "./scenes.ts";
 
 const NODES = [1, 2, 3];
 /** `short`, `all` or part of a scene's name. */
-const ASKED = Deno.env.get("DEMOCRACY_CLUSTER_SCENES");
+const ASKED = Deno.env.get("DEMOCRACY_SCENES");
 const SCENES = chosenScenes(ASKED || "short").map(({ name }) => name);
 /** In ms: 15 minutes for the images and the start, and two for each scene. */
 const TIME_LIMIT = (15 + 2 * SCENES.length) * 60_000;
@@ -87,7 +87,7 @@ async function playAll(ground: Ground, programs: Programs, { step }: Deno.TestCo
   assertEquals(lines.slice(1).map(({ scene }) => scene).sort(), SCENES.toSorted(), "every scene should report");
 }
 
-assert(SCENES.length > 0, `DEMOCRACY_CLUSTER_SCENES should be short, all or part of a scene's name, got "${ASKED}"`);
+assert(SCENES.length > 0, `DEMOCRACY_SCENES should be short, all or part of a scene's name, got "${ASKED}"`);
 const programs = await ensurePrograms((line) => console.log(`cluster: ${line}`)).catch((error) => {
   // Scenes that were requested explicitly must run.
   if (!(error instanceof UnavailableError) || ASKED) throw error;
