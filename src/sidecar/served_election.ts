@@ -13,7 +13,8 @@ import { onAbort } from "../base/abort.ts";
 import { sleep } from "../base/waits.ts";
 import type { LeaderInfo } from "../core/effect.ts";
 import { onEach, type TypedEvents } from "../host/events/events.ts";
-import { type LeadContext, resignReasonOf } from "../host/work/lead_tasks.ts";
+import type { LeadContext } from "../host/work/lead_tasks.ts";
+import { resignReasonOf } from "../host/work/resign_reason.ts";
 
 /** How the member waits for clients that do the leader's work, in ms. */
 export interface ClientWaits {

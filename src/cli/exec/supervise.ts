@@ -9,7 +9,7 @@ import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
 import { onAbort } from "../../base/abort.ts";
 import type { ResignReason } from "../../core/effect.ts";
-import { resignReasonOf } from "../../host/work/lead_tasks.ts";
+import { resignReasonOf } from "../../host/work/resign_reason.ts";
 import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import { CancelledRun } from "../../jobs/context.ts";
 import type { GuardedCommand, Outcome, Renewal } from "./guarded_command.ts";

@@ -11,6 +11,7 @@ import { LIMITS } from "../../base/limits.ts";
 import { REAL_TIMERS } from "../../base/real_timers.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { listenerCount } from "./clean_up.ts";
+import { withResignReason } from "./resign_reason.ts";
 
 /** The context passed to a leader's work. */
 export interface LeadContext {
@@ -96,7 +97,7 @@ export class LeadTasks {
   /** Aborts one task, unless it has aborted already. */
   abort({ token, signal }: LeadContext, reason: ResignReason): void {
     if (this.#tasks.get(signal)?.isDetached) this.hasStoppedDetached ||= listenerCount(signal) > 0;
-    this.#remove(signal)?.abort(new AbortError(`Lost the lead (token ${token}): ${reason}`));
+    this.#remove(signal)?.abort(withResignReason(new AbortError(`Lost the lead (token ${token}): ${reason}`), reason));
   }
 
   /** Aborts all tasks, except those under the token `spared`. */
@@ -128,9 +129,4 @@ export class LeadTasks {
     }
     return task.controller;
   }
-}
-
-/** Returns why the signal of a lead or of a job's run has aborted, which ends the message of its reason. */
-export function resignReasonOf({ reason }: AbortSignal): string | undefined {
-  return reason instanceof Error ? reason.message.split(": ").at(-1) : undefined;
 }

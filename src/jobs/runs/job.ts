@@ -12,6 +12,7 @@ import { onAbort } from "../../base/abort.ts";
 import { describe, JobError } from "../../base/errors.ts";
 import type { ElectionHandle, Runs } from "../../host/election_handle.ts";
 import type { JobHost } from "../../host/job_host.ts";
+import { withResignReason } from "../../host/work/resign_reason.ts";
 import type { NamedHandle } from "../../host/named_handles.ts";
 import { JOB_PREFIX } from "../../contracts/job_prefix.ts";
 import { watchForStuck } from "../../host/work/stuck_work.ts";
@@ -138,8 +139,10 @@ export class Job {
       onHandOver: () => this.current?.onHandOver(),
       lastWrite: (store) => store === this.settings.store ? this.current?.lastWrite() : undefined,
       reviewLease: () => this.current?.runLease.review(),
-      abort: (reason) =>
-        this.current?.runLease.expire(`The run has outlasted the job's "patience", and its lead ends: ${reason}`),
+      abort: (reason) => {
+        const error = new Error(`The run has outlasted the job's "patience", and its lead ends: ${reason}`);
+        this.current?.runLease.expire(withResignReason(error, reason));
+      },
     };
     this.#named = this.host.enter(JOB_PREFIX + this.name, runs, this);
     this.#named.handle.setObstacle(this.hasObstacle);

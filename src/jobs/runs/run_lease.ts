@@ -213,7 +213,7 @@ export class RunLease {
     const remaining = this.remaining();
     if (remaining <= 0) {
       this.wasStoreAway = !this.signal.aborted && this.isStoreAway();
-      return this.expire(this.#whyLost());
+      return this.expire(new Error(this.#whyLost()));
     }
     if (this.#writing === undefined && waits.pollDelay(this.#untilWrite()) <= 0) {
       this.#writing = this.#write().finally(() => {
@@ -235,11 +235,11 @@ export class RunLease {
   }
 
   /** As `lose`, with a warning. */
-  expire(why: string): void {
+  expire(error: Error): void {
     if (!this.signal.aborted) {
-      this.#job.warn("run-aborted", `is aborted on this member. ${why}`, this.#job.current?.fields);
+      this.#job.warn("run-aborted", `is aborted on this member. ${error.message}`, this.#job.current?.fields);
     }
-    this.lose(new Error(why));
+    this.lose(error);
   }
 
   #leftOfLead(): number {
@@ -295,7 +295,7 @@ export class RunLease {
     if (lease === undefined) this.#lease = undefined;
     try {
       if (!await store.amend(lease === undefined ? { ...record, renewals } : { ...record, lease }, over, "lease")) {
-        return this.expire("Another member has taken the job over");
+        return this.expire(new Error("Another member has taken the job over"));
       }
     } catch {
       this.#writesAt = clock.now() + this.#backoff.next();
