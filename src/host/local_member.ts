@@ -459,7 +459,7 @@ export class LocalMember {
 
   #follow({ election, leader }: Extract<News, { type: "leader" }>): void {
     this.roster.setLeader(election, leader);
-    if (election === undefined) this.idleLeader.noteLeader();
+    if (election === undefined) this.idleLeader.review();
     this.#handleOf(election)?.follow(leader);
   }
 

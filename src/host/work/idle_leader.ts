@@ -1,9 +1,10 @@
 /**
- * Warns when the work of `whileLeading` runs nowhere, because the default election was won by an _idle leader_: a
- * member that has never called `lead` or `whileLeading`. An idle leader announces itself on a channel, and each member
- * that waits in `whileLeading` logs one warning. A leader with work sends nothing.
+ * Notices when work runs nowhere, because the default election was won by an _idle leader_. Such a leader says so on a
+ * channel, and a leader with work sends nothing. There are two kinds:
  *
- * The lead is not moved, because the leader may do its work in handlers of the `elected` event.
+ * - It has never called `lead` or `whileLeading`. Each member that waits in `whileLeading` logs one warning. The lead is
+ *   not moved, because the leader may do its work in handlers of the `elected` event.
+ * - Its last `lead` was cut short. It offers the lead, and hands over to a member which answers that it waits in a call.
  *
  * @module
  */
@@ -11,7 +12,9 @@
 import { onAbort } from "../../base/abort.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { LoopCommand } from "../../ipc/protocol.ts";
-import { encodeValue } from "../../wire/value.ts";
+import type { Settings } from "../../ipc/settings.ts";
+import { decodeValue, encodeValue } from "../../wire/value.ts";
+import type { ElectionHandle } from "../election_handle.ts";
 import type { Roster } from "../roster.ts";
 import { worksElsewhere } from "./works_elsewhere.ts";
 
@@ -21,18 +24,25 @@ const IDLE_CHANNEL = "@polis/democracy/idle-leader";
 const QUIET_TIME = 30_000;
 /** The ms between two announcements. They are repeated for members that missed one, or began to wait later. */
 const PERIOD = 10_000;
+/** The ms before a leader's first offer, in which its application can call `lead` again. */
+const OFFER_AFTER = 1000;
+
+/** What is said on the channel. Up to 0.8.0, members send `null`, and take every message of the leader for that. */
+type Announcement = null | "offer" | "waiting";
 
 /** What the watch needs of its member. */
 interface WatchedMember {
   readonly loop: { readonly clock: Clock; post(command: LoopCommand): void };
   readonly roster: Roster;
+  readonly settings: Pick<Settings, "preemptAfter">;
+  readonly handle: Pick<ElectionHandle, "token" | "work" | "giveAway">;
   readonly over: AbortSignal;
   readonly channels: Map<string, (body: Uint8Array, from: string) => void>;
   mayLead(): boolean;
   advise(text: string): void;
 }
 
-/** Announces this member while it is an idle leader, and warns when it waits behind another that is. */
+/** Announces this member while it is an idle leader, and acts when it waits behind another that is. */
 export class IdleLeaderWatch {
   readonly #member: WatchedMember;
   readonly #democracy: object;
@@ -45,52 +55,77 @@ export class IdleLeaderWatch {
   constructor(member: WatchedMember, democracy: object) {
     this.#member = member;
     this.#democracy = democracy;
+    // Aborted work can end after its member has won again.
+    member.handle.work.onCutShort = () => this.review();
     onAbort(member.over, () => this.#cancel?.());
   }
 
-  /** Records that the application has called `lead`, so this member never announces itself as idle. */
+  /** Records a call of `lead`, and listens for idle leaders. */
   noteWork(): void {
+    const { loop, channels, over } = this.#member;
     this.#hasHadWork = true;
     this.#cancel?.();
+    if (channels.has(IDLE_CHANNEL) || over.aborted || worksElsewhere(this.#democracy)) return;
+    channels.set(IDLE_CHANNEL, (body, from) => this.#hear(decodeValue(body)?.value, from));
+    loop.post({ type: "subscribe", channel: IDLE_CHANNEL });
   }
 
-  /** Records a call of `whileLeading`, and listens for idle leaders. Returns a function to call when that call ends. */
+  /** As `noteWork`, for a call of `whileLeading`. Returns a function to call when that call ends. */
   noteLoop(): () => void {
-    const { loop, channels, over } = this.#member;
     this.noteWork();
-    if (!channels.has(IDLE_CHANNEL) && !over.aborted && !worksElsewhere(this.#democracy)) {
-      channels.set(IDLE_CHANNEL, (_, from) => this.#hear(from));
-      loop.post({ type: "subscribe", channel: IDLE_CHANNEL });
-    }
-    const call = { since: loop.clock.now() };
+    const call = { since: this.#member.loop.clock.now() };
     this.#calls.add(call);
     return () => void this.#calls.delete(call);
   }
 
-  /** Called when the leader has changed. */
-  noteLeader(): void {
+  /** Starts or stops the announcements. Call it when the leader has changed. */
+  review(): void {
     this.#cancel?.();
-    this.#tellAfter(QUIET_TIME);
+    if (!this.#hasHadWork) this.#announceAfter(QUIET_TIME, null);
+    else if (this.#offersLead()) this.#announceAfter(OFFER_AFTER, "offer");
   }
 
-  #tellAfter(ms: number): void {
+  #offersLead(): boolean {
+    const { handle, settings } = this.#member;
+    // With `preempt`, the successor would hand the lead straight back.
+    return handle.work.isLeftUndone && settings.preemptAfter === undefined;
+  }
+
+  #announceAfter(ms: number, announcement: Announcement): void {
     const { loop, roster, over } = this.#member;
-    if (this.#hasHadWork || over.aborted || roster.leaderOf(undefined)?.id !== roster.self.id) return;
+    if (over.aborted || roster.leaderOf(undefined)?.id !== roster.self.id) return;
     this.#cancel = loop.clock.after(ms, () => {
       if (worksElsewhere(this.#democracy)) return;
-      if (roster.size > 1) loop.post({ type: "send", name: IDLE_CHANNEL, channel: true, body: encodeValue(null) });
-      this.#tellAfter(PERIOD);
+      if (roster.size > 1) this.#say(announcement);
+      this.#announceAfter(PERIOD, announcement);
     });
   }
 
-  #hear(from: string): void {
+  #say(announcement: Announcement): void {
+    this.#member.loop.post({ type: "send", name: IDLE_CHANNEL, channel: true, body: encodeValue(announcement) });
+  }
+
+  #hear(announcement: unknown, from: string): void {
+    const member = this.#member;
+    if (announcement === "waiting") return this.#handOver(from);
+    if (member.roster.leaderOf(undefined)?.id !== from || !member.mayLead()) return;
+    if (announcement === null) this.#warnOf(from);
+    else if (announcement === "offer" && member.handle.work.isWaiting) this.#say("waiting");
+  }
+
+  #handOver(to: string): void {
+    const { handle } = this.#member;
+    // If that member cannot lead now, this one keeps the lead and offers it again.
+    if (handle.token !== null && this.#offersLead()) handle.giveAway({ to }).catch(() => {});
+  }
+
+  #warnOf(leader: string): void {
     const member = this.#member;
     const [oldest] = this.#calls;
     if (this.#hasWarned || oldest === undefined || member.loop.clock.now() - oldest.since < QUIET_TIME) return;
-    if (member.roster.leaderOf(undefined)?.id !== from || !member.mayLead()) return;
     this.#hasWarned = true;
     member.advise(
-      `This member waits in whileLeading(), but the leader ${from} has never called that or lead(), so the work may ` +
+      `This member waits in whileLeading(), but the leader ${leader} has never called that or lead(), so the work may ` +
         "run nowhere. Give eligible: false to the members without this work, or move it to a named election that " +
         "only its members enter: election(name).whileLeading(work)",
     );

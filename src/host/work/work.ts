@@ -91,6 +91,8 @@ export interface WorkContext extends LeaseChecks {
 /** Runs a member's leader-only work. */
 export class Work {
   readonly calls: Calls;
+  /** Called when the work of a `lead` has been cut short. See `isLeftUndone`. */
+  onCutShort: (() => void) | undefined;
   readonly #office: Office;
   readonly #context: WorkContext;
   readonly #tasks: LeadTasks;
@@ -108,6 +110,8 @@ export class Work {
   #cancelWarnings: WarningLimiter | undefined;
   /** When `pardon` was last called, in monotonic ms. */
   #pardonedAt = -Infinity;
+  /** Whether the latest work of a `lead` has been cut short, and the application has made no call since. */
+  #wasCutShort = false;
 
   constructor(office: Office, context: WorkContext) {
     this.#office = office;
@@ -124,6 +128,19 @@ export class Work {
   /** Whether any work has a signal that has yet to abort. Its function may have returned. */
   get needsAbort(): boolean {
     return this.#tasks.size > 0;
+  }
+
+  /** On a follower: whether a call would begin its work if the member led. */
+  get isWaiting(): boolean {
+    return this.calls.open > this.#runningCount;
+  }
+
+  /**
+   * Whether the member has no work, and its last `lead` was _cut short_: the work threw, or the lead ended before the
+   * work returned. The caller's own cancel does not count.
+   */
+  get isLeftUndone(): boolean {
+    return this.#wasCutShort && this.calls.open === 0 && !this.needsAbort;
   }
 
   /**
@@ -160,6 +177,9 @@ export class Work {
       throw error;
     } finally {
       this.calls.leave(ending);
+      // A throw has aborted the work's signal too.
+      if (lead !== undefined) this.#wasCutShort = lead.signal.aborted && signal?.aborted !== true;
+      if (this.#wasCutShort) this.onCutShort?.();
     }
   }
 
@@ -198,6 +218,7 @@ export class Work {
   #enter(): void {
     // The new call may be the application's way to start stopped work again.
     this.#tasks.hasStoppedDetached = false;
+    this.#wasCutShort = false;
     this.calls.enter();
   }
 
