@@ -364,3 +364,9 @@ function nextTick(self: MemberState): number {
   const closingDue = closing === undefined ? Infinity : nextClosingDue(closing);
   return closingDue > now ? Math.min(due, closingDue) : due;
 }
+
+/** Whether peers keep a named election from this member, because its work has kept failing here. */
+export function isHeldDown({ election: { named } }: MemberState, election: ElectionName): boolean {
+  const participation = named.participations.get(election);
+  return participation !== undefined && named.heldDown.has(participation);
+}

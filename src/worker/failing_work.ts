@@ -18,7 +18,7 @@ const LONGEST_GAP = 2 * HEALTHY_LEAD;
 interface Streak {
   readonly firstAt: number;
   readonly lastAt: number;
-  readonly expiresAt: number;
+  expiresAt: number;
   /** When the current lead will count as healthy, or Infinity if nobody leads. */
   healthyAt: number;
 }
@@ -27,6 +27,11 @@ interface Streak {
 export class FailingWork {
   /** By the election's name, which is undefined for the default election. */
   readonly #streaks = new Map<string | undefined, Streak>();
+  readonly #isHeldDown: (election: string) => boolean;
+
+  constructor(isHeldDown: (election: string) => boolean) {
+    this.#isHeldDown = isHeldDown;
+  }
 
   /** Notes a command of the application's thread. Jobs are left out, because their records count their failures. */
   noteCommand(command: ElectionCommand, now: number): void {
@@ -48,7 +53,13 @@ export class FailingWork {
   review(now: number): number {
     if (this.#streaks.size === 0) return 0;
     let longest = 0;
-    for (const [election, { firstAt, lastAt, expiresAt, healthyAt }] of this.#streaks) {
+    for (const [election, streak] of this.#streaks) {
+      // A member that is held down gets no try, so neither that time nor a peer's lead shows that it has recovered.
+      if (election !== undefined && this.#isHeldDown(election)) {
+        streak.expiresAt = Math.max(streak.expiresAt, now + LONGEST_GAP);
+        streak.healthyAt = Math.max(streak.healthyAt, now + HEALTHY_LEAD);
+      }
+      const { firstAt, lastAt, expiresAt, healthyAt } = streak;
       if (now >= Math.min(expiresAt, healthyAt)) this.#streaks.delete(election);
       else longest = Math.max(longest, lastAt - firstAt);
     }

@@ -12,6 +12,7 @@ import {
   createMember,
   hasClockJumped,
   hasHandedOver,
+  isHeldDown,
   isLeftOut,
   leaveAddressees,
   type MemberState,
@@ -94,7 +95,7 @@ export class Loop {
   readonly #link: WitnessLink;
   readonly #route: WitnessRoute;
   readonly #latch: Latch;
-  readonly #failing = new FailingWork();
+  readonly #failing = new FailingWork((election) => isHeldDown(this.#member, election));
   /** Whether a handover is still waiting for the voters' acknowledgements. */
   #handingOver = false;
   /** Whether the core has got its first list of peers, which must come before any other input. */

@@ -12,6 +12,7 @@ import { nextRandom } from "../util/random.ts";
 import { reviewLead, scheduleRebalance, setEntry, updateEntry } from "./announce/lists.ts";
 import { applyLastResort, leaveOffice, overtake, stand, stepBack } from "./candidacy.ts";
 import { mayLead } from "./eligibility.ts";
+import { considerHoldDown, liftHoldDown } from "./named/hold_down.ts";
 import { forgetFailures, noteFailure } from "./named/probation.ts";
 import { rankedRivals } from "./named/standing.ts";
 import { roomToStand } from "./pacing.ts";
@@ -42,6 +43,8 @@ export function enter(self: ElectionState, election: ElectionName, ranking: Rank
     target: undefined,
     handedBy: undefined,
     failedAt: -Infinity,
+    returnsAt: -Infinity,
+    repeats: 0,
     ...newParticipation(election, nextRandom(random)),
   };
   named.participations.set(election, participation);
@@ -62,6 +65,7 @@ export function withdraw(self: ElectionState, election: ElectionName): void {
   named.placement.shards.delete(participation);
   named.open.delete(participation);
   named.retired.delete(participation);
+  named.heldDown.delete(participation);
   setEntry(self, { election, stands: false, term: 0 });
 }
 
@@ -76,7 +80,10 @@ export function resign(self: ElectionState, resignation: Resignation): void {
   if (retires) participation.retiredUntil = now + Math.max(aside, RETIREMENT * config.timeout);
   if (isNamedParticipation(participation)) {
     if (retires) named.retired.add(participation);
-    if (reason === "failed") noteFailure(self, participation);
+    if (reason === "failed") {
+      noteFailure(self, participation);
+      considerHoldDown(self, participation, now - lead.startedAt);
+    }
   } else if (reason === "outweighed") noteOffer(self, to);
   handOver(self, lead, reason, { to });
 }
@@ -93,6 +100,7 @@ export function pardon(self: ElectionState, election: ElectionName, failedAt: nu
   if (!isNamedParticipation(participation)) return void effects.push({ kind: "pardon" });
   effects.push({ kind: "pardon", election });
   named.isDirty = true;
+  liftHoldDown(self, participation);
   if (participation.isShard) forgetFailures(self);
 }
 

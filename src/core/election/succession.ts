@@ -78,7 +78,7 @@ export function obstacleTo(self: ElectionState, election: ElectionName, to: stri
   const peer = membership.byId.get(to);
   if (peer === undefined) return "no member with that id is alive";
   if (isNamedParticipation(participation)) {
-    return "it is not a candidate in that election, has just resigned, or is not ready to lead";
+    return "it is not a candidate in that election, has just resigned, or is not ready to lead (as after its work has kept failing)";
   }
   const isUnlisted = voters.discovered?.size !== 0 && voters.discovered?.has(peer.address) === false;
   if (!peer.eligible) return isUnlisted ? `${UNWILLING}, or discovery does not list it` : UNWILLING;

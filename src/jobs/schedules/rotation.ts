@@ -23,6 +23,8 @@ export class Rotation {
    * Set while this member stands aside after a failed run. It competes again once the record's `failures` reach this.
    */
   #returnsAt: number | undefined;
+  /** When this member's latest run ended, in monotonic ms. */
+  #ranUntil = -Infinity;
 
   constructor(job: Job) {
     this.#job = job;
@@ -38,13 +40,16 @@ export class Rotation {
     // A member that knows no peers assumes `MOST_TURNS` others, because members that it cannot reach may share the
     // store.
     const others = Math.min(this.#job.host.roster.size - 1 || Infinity, MOST_TURNS);
+    this.#ranUntil = this.#job.host.clock.now();
     this.#standAside(last!.outcome === "failed" ? failures + others : undefined);
   }
 
-  /** Stops standing aside once the others have failed too, or a firing is overdue by more than `MISSED_AFTER` ms. */
+  /** Stops standing aside once the others have failed too, or have let a firing pass for `MISSED_AFTER` ms. */
   review(overdueFor: number): void {
     if (this.#returnsAt === undefined) return;
-    if (this.#failures() >= this.#returnsAt || overdueFor > MISSED_AFTER) this.#standAside(undefined);
+    // The others could not take a firing while this member's own run lasted.
+    const openFor = Math.min(overdueFor, this.#job.host.clock.now() - this.#ranUntil);
+    if (this.#failures() >= this.#returnsAt || openFor > MISSED_AFTER) this.#standAside(undefined);
   }
 
   #failures(): number {

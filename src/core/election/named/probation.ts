@@ -133,7 +133,7 @@ function bestTrial(self: ElectionState, shards: readonly NamedParticipation[]): 
   const { key } = ownRank(self);
   let best: NamedParticipation | undefined;
   for (const shard of shards) {
-    if (standsLast(shard) || self.named.retired.has(shard)) continue;
+    if (standsLast(shard) || self.named.retired.has(shard) || self.named.heldDown.has(shard)) continue;
     if (best === undefined || shard.failedAt < best.failedAt) best = shard;
     else if (shard.failedAt === best.failedAt && affinity(shard.election, key) > affinity(best.election, key)) {
       best = shard;

@@ -15,6 +15,7 @@ import { healthyPeers, isReady } from "../standing.ts";
 import { type ElectionState, namedCandidacies, windowTo } from "../state.ts";
 import { handsOverFrom } from "../waits.ts";
 import { challengeStaleLeads } from "./challenge.ts";
+import { reviewHoldDowns } from "./hold_down.ts";
 import { placeShards } from "./placement.ts";
 import { reviewProbation } from "./probation.ts";
 import { ownRank, precedes, type Rival } from "./rank.ts";
@@ -36,6 +37,7 @@ export function considerRebalance(self: ElectionState): void {
   const { named, context: { now, config } } = self;
   reviewReach(self);
   challengeStaleLeads(self);
+  reviewHoldDowns(self);
   reviewProbation(self);
   // Future voters (learners) are still being asked for their votes. Moves would take room in their congestion windows.
   if (now < named.rebalanceAt || !haveCaughtUp(self)) return;

@@ -28,6 +28,17 @@ export interface NamedParticipation extends Participation, Ranking {
   handedBy: { readonly boot: Boot; readonly at: number } | undefined;
   /** When the shard's work, or the minting of its token, last failed on this member. `-Infinity` if it never has. */
   failedAt: number;
+  /** When the backoff or hold-down after the latest failure ends, or has ended. `-Infinity` without a failure. */
+  returnsAt: number;
+  /** How many failures in a row have come soon after such a return. */
+  repeats: number;
+}
+
+/** A time in which peers do not hand this member an election that has kept failing here. See `hold_down.ts`. */
+export interface HoldDown {
+  readonly until: number;
+  /** The first leader after the failure. Undefined until one is known. */
+  successor: Boot | undefined;
 }
 
 /** What this member knows of a partial partition. See `reach.ts`. */
@@ -140,6 +151,7 @@ export interface NamedState {
   readonly open: Set<NamedParticipation>;
   /** The entered elections that this member has resigned from, and stays out of until their `retiredUntil`. */
   readonly retired: Set<NamedParticipation>;
+  readonly heldDown: Map<NamedParticipation, HoldDown>;
   /** How many of this member's named candidacies have not won yet. */
   candidates: number;
   /** Whether a candidacy has begun since the last request. */
@@ -196,11 +208,11 @@ export interface NamedState {
 }
 
 /**
- * Whether this member asks its peers not to hand it the election: because it is cut off from the quorum, or because it
- * is on probation and the election is a shard other than the one that it tries.
+ * Whether this member asks its peers not to hand it the election: because it is cut off from the quorum or held down,
+ * or because it is on probation and the election is a shard other than the one that it tries.
  */
-export function isUnfitFor({ reach, probation }: NamedState, participation: NamedParticipation): boolean {
-  if (reach.isCutOff) return true;
+export function isUnfitFor({ reach, probation, heldDown }: NamedState, participation: NamedParticipation): boolean {
+  if (reach.isCutOff || heldDown.has(participation)) return true;
   return participation.isShard === true && probation.trialAt !== undefined && participation !== probation.trial;
 }
 
@@ -211,6 +223,7 @@ export function createNamed(): NamedState {
     participations: new Map(),
     open,
     retired: new Set(),
+    heldDown: new Map(),
     candidates: 0,
     hasStood: false,
     claimedAt: -Infinity,
