@@ -93,4 +93,13 @@ export const RELEASES: readonly Release[] = [
     hasJobControl: true,
     fences: ["postgres", "mysql"],
   },
+  {
+    commit: "e258c760",
+    version: "0.8.0",
+    wire: 2,
+    consumers: ["failing_work.mts", "fake_broadcast.mts"],
+    stores: ["postgres", "redis", "mysql", "mongodb", "denoKv", "s3", "kubernetes", "local"],
+    hasJobControl: true,
+    fences: ["postgres", "mysql"],
+  },
 ];
