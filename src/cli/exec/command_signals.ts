@@ -15,6 +15,7 @@ import process from "node:process";
 import { setTimeout } from "node:timers";
 import type { ProcessTree } from "./process_tree.ts";
 import type { KillMode } from "./protocol.ts";
+import { SignalSender } from "./signal_sender.ts";
 import { trySignal } from "./signals.ts";
 
 /** Sends signals to one command that has been started. */
@@ -24,6 +25,7 @@ export class CommandSignals {
   readonly #command: ChildProcess;
   readonly #tree: ProcessTree;
   readonly #mode: KillMode;
+  readonly #sender = new SignalSender();
   /** The latest request to stop, and the pids of the orphans that have got it. */
   #request: { readonly name: NodeJS.Signals; readonly asked: Set<number> } | undefined;
   /** Whether half of the time for that request has passed. */
@@ -35,6 +37,11 @@ export class CommandSignals {
     this.#mode = mode;
   }
 
+  /** See {@linkcode SignalSender.sent}. */
+  get sent(): Promise<void> {
+    return this.#sender.sent;
+  }
+
   get #isRunning(): boolean {
     return this.#command.exitCode === null && this.#command.signalCode === null;
   }
@@ -43,8 +50,9 @@ export class CommandSignals {
   send(name: NodeJS.Signals): void {
     const pid = this.#command.pid!;
     const hasLeftGroup = this.#tree.walk().some((each) => each.pid === pid && each.group !== process.pid);
-    if (this.#isRunning && (hasLeftGroup || this.#mode === "mixed")) trySignal(pid, name);
-    if (this.#mode === "group") trySignal(-process.pid, name);
+    if (this.#isRunning && hasLeftGroup) trySignal(pid, name);
+    if (this.#mode === "group") this.#sender.send(-process.pid, name);
+    else if (this.#isRunning && !hasLeftGroup) this.#sender.send(pid, name);
   }
 
   /** Sends a request to stop, for which the processes have `ms`. A running command gets it at once. */
@@ -61,6 +69,7 @@ export class CommandSignals {
     }
     this.#request = { name, asked: new Set() };
     await searched;
+    await this.sent;
     this.askOrphans();
   }
 

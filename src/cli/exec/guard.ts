@@ -84,6 +84,7 @@ class Guard {
         this.#armed = true;
         return this.#beat();
       case "signal":
+        if (this.#drained) return;
         return command.ends ? this.#askToStop(command.name, this.#patience) : this.#signals?.send(command.name);
       case "deadline":
         return this.#signals?.expectKill(command.ms);
@@ -91,7 +92,8 @@ class Guard {
         if (this.#child === undefined) this.#kill();
         return;
       case "inquire":
-        return void this.#answer(command.name);
+        void this.#answer(command.name);
+        return;
       case "lease":
         return this.#renew(command);
     }
@@ -111,6 +113,8 @@ class Guard {
   }
 
   async #answer(name: NodeJS.Signals): Promise<void> {
+    // `takeSweep` starts a sentinel, which is born in the group and must not catch a signal that is on its way there.
+    await this.#signals?.sent;
     this.#say({ type: "answer", name, isSwept: await this.#outside?.takeSweep(name) ?? false });
   }
 
@@ -177,6 +181,8 @@ class Guard {
     const rest = began + linger - performance.now();
     if (rest > 0 && !this.#orphaned) await sleep(rest);
     const wasSwept = await this.#outside?.end() ?? false;
+    // A shell that outlived the guard would stay a zombie where nothing reaps orphans.
+    await this.#signals?.sent;
     // If the member lives, it kills the group when it gets this report. If the guard did so itself, the member might
     // see the guard's death before the message with the command's exit code.
     if (this.#orphaned) this.#kill();
