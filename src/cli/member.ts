@@ -12,7 +12,6 @@ import type { Options } from "../options/options.ts";
 import { followSecretFile } from "../options/secret_file.ts";
 import { refuseEmptySecret, secretsOfFile } from "../options/secret_text.ts";
 import { withTraits } from "../contracts/store_traits.ts";
-import { type LeaveListener, withLeaveListener } from "../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "./check/checked_democracy.ts";
 import { readCheck } from "./check/health_check.ts";
 import { clusterOf, isPodsVoters, readClusterOptions } from "./settings/cluster_options.ts";
@@ -80,11 +79,15 @@ function tell(message: string, ...details: unknown[]): void {
 }
 
 /**
- * Joins the election that the settings describe.
+ * Joins the election that the settings describe. `adapt` may add to the options that they result in.
  *
  * Throws a UsageError, TypeError or RangeError that says which setting is missing or wrong.
  */
-export async function startMember(values: Values, environment: Environment, onLeave?: LeaveListener): Promise<Member> {
+export async function startMember(
+  values: Values,
+  environment: Environment,
+  adapt: (options: Options) => Options = (options) => options,
+): Promise<Member> {
   const given = Object.fromEntries(
     MEMBER_SETTINGS.filter(({ name }) => values[name] !== undefined && !Object.hasOwn(READ_HERE, name))
       .map(({ name }) => [name, values[name]]),
@@ -112,7 +115,7 @@ export async function startMember(values: Values, environment: Environment, onLe
     );
   }
   if (options.witness !== undefined) withTraits(options.witness, { thread: "needless" });
-  const joining = withLeaveListener(options, onLeave);
+  const joining = adapt(options);
   const check = readCheck(values, environment);
   const democracy = check === undefined ? new Democracy(joining) : new CheckedDemocracy(joining, check, complain);
   if (values.secretFile !== undefined) {

@@ -5,6 +5,7 @@ import process from "node:process";
 import { assertEquals } from "@std/assert";
 import { until } from "../support/harness/waiting.ts";
 import { execute, type Execution } from "../../src/cli/exec/execute.ts";
+import { LeadHold } from "../../src/cli/exec/lead_hold.ts";
 import { SignalRelay } from "../../src/cli/exec/signal_relay.ts";
 import type { ResignReason } from "../../src/core/effect.ts";
 import { LeadTasks } from "../../src/host/work/lead_tasks.ts";
@@ -30,6 +31,7 @@ export class Trial {
   code: number | undefined;
   readonly told: string[] = [];
   readonly signals = new SignalRelay(TIMEOUT, () => this.now);
+  readonly hold = new LeadHold();
   readonly checked: NonNullable<Execution["checked"]> = { drain: () => undefined };
   readonly #folder = Deno.makeTempDirSync({ prefix: "democracy_" });
   readonly #tasks = new LeadTasks({ token: () => 1, remaining: () => ENDLESS }, { clock: STOPPED_CLOCK, period: 1 });
@@ -51,6 +53,7 @@ export class Trial {
       timing: { grace, patience, margin: 10, period: 20 },
       killMode,
       signals: this.signals,
+      hold: this.hold,
       leave: () => [],
       once: true,
       checked: this.checked,

@@ -1,6 +1,8 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { HandOverError } from "../../mod.ts";
 import { DEFAULTS } from "../../src/base/limits.ts";
+import { LeadHold } from "../../src/cli/exec/lead_hold.ts";
+import { CLEANS_UP, linuxTest, Trial } from "../cli/trial.ts";
 import { READY, TERMINATING, UNREADY, VirtualPods } from "./virtual_pods.ts";
 
 /** Too short for a last resort to stand, in virtual ms. */
@@ -112,6 +114,35 @@ for (const [what, conditions] of Object.entries({ stuck: UNREADY, terminating: T
     await assertLeaders(pods, "b");
     await pods.set({ b: TERMINATING });
     await assertLeaders(pods, "b", "a");
+  });
+}
+
+for (const [what, conditions] of Object.entries({ starting: UNREADY, terminating: TERMINATING })) {
+  linuxTest(`under exec, a pod that is ${what} keeps the lead until its command has ended`, async () => {
+    await using trial = new Trial(CLEANS_UP);
+    await trial.logs("on");
+    await using pods = await VirtualPods.start({ a: UNREADY, b: UNREADY }, { holds: { a: trial.hold } });
+    await pods.set({ a: conditions, b: READY });
+    await assertLeaders(pods, "a");
+    trial.signals.receive("SIGTERM");
+    await trial.logs("on TERM");
+    await assertLeaders(pods, "a");
+    await pods.routedTo("a");
+    await trial.finishesWith(0, "on TERM");
+    await assertLeaders(pods, "a", "b");
+  });
+
+  Deno.test(`under exec, a pod that is ${what} is a last resort until its command runs`, async () => {
+    const hold = new LeadHold();
+    await using pods = await VirtualPods.start({ b: READY }, { holds: { a: hold } });
+    await pods.add({ a: conditions });
+    await assertRejects(() => pods.members.b.resign({ to: "a" }), HandOverError, "not eligible");
+    await pods.members.b.update({ eligible: false });
+    await assertLeaders(pods, "b", "a");
+    await hold.during(async () => {
+      await pods.members.b.update({ eligible: true });
+      await assertLeaders(pods, "b", "a");
+    });
   });
 }
 

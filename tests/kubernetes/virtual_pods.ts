@@ -6,6 +6,7 @@
  */
 
 import type { Democracy, Discovery, DiscoveryUpdate } from "../../mod.ts";
+import type { LeadHold } from "../../src/cli/exec/lead_hold.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes, type KubernetesOptions } from "../../src/kubernetes/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
@@ -22,7 +23,11 @@ export const READY: Conditions = { serving: true, terminating: false };
 export const UNREADY: Conditions = { serving: false, terminating: false };
 export const TERMINATING: Conditions = { serving: true, terminating: true };
 
-type Setting = KubernetesOptions & { readonly preempt?: boolean };
+type Setting = KubernetesOptions & {
+  readonly preempt?: boolean;
+  /** The hold of each pod that runs `exec`. */
+  readonly holds?: Record<string, LeadHold>;
+};
 
 /** Pods with one-letter names. Of two pods, the earlier letter is the heavier. */
 export class VirtualPods implements AsyncDisposable {
@@ -113,8 +118,9 @@ export class VirtualPods implements AsyncDisposable {
     const { server, serviceAccount } = this.api.options;
     const environment = { POD_NAME: name, POD_IP: ipOf(name), POD_NAMESPACE: "shop" };
     const common = { server, serviceAccount, environment, service: "app", witness: true, leaderService: "leader" };
-    const { preempt, ...own } = this.#options;
-    const options = kubernetes({ ...common, ...own });
+    const { preempt, holds, ...own } = this.#options;
+    const plain = kubernetes({ ...common, ...own });
+    const options = holds?.[name]?.applyTo(plain) ?? plain;
     const peers = noting(options.peers, (version) => this.#read.has(name) && this.#read.set(name, version));
     this.#read.set(name, 0);
     const weight = 200 - name.charCodeAt(0);

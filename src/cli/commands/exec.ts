@@ -8,11 +8,12 @@ import { once } from "node:events";
 import process from "node:process";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { markWorkElsewhere } from "../../host/work/works_elsewhere.ts";
-import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
+import { type PreparedLeave, withLeaveListener } from "../../ipc/prepared_leave.ts";
 import { CheckedDemocracy } from "../check/checked_democracy.ts";
 import { openHttpServer } from "../http/http_server.ts";
 import { execute, type Execution } from "../exec/execute.ts";
 import { yieldToInit } from "../exec/init.ts";
+import { LeadHold } from "../exec/lead_hold.ts";
 import { SignalRelay } from "../exec/signal_relay.ts";
 import { exitCodeOf } from "../exec/signals.ts";
 import { type Pace, timingOf } from "../exec/timing.ts";
@@ -23,7 +24,10 @@ import { complain } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
 
 /** What `exec` needs to run its command, both as a service (whenever this member leads) and as a job (with `--job`). */
-type Launch = Pick<Execution, "command" | "timing" | "killMode" | "signals" | "environment" | "leave" | "tell">;
+type Launch = Pick<
+  Execution,
+  "command" | "timing" | "killMode" | "signals" | "environment" | "hold" | "leave" | "tell"
+>;
 
 /** One of the two ways to run the command, as a service or as a job, with the settings that its member needs. */
 interface Mode {
@@ -121,14 +125,18 @@ async function joinAndRun(
   const { signals } = given;
   const server = values.http === undefined ? undefined : await openHttpServer(values.http);
   let leave: PreparedLeave = [];
+  const onLeave = (prepared: PreparedLeave): void => {
+    leave = prepared;
+  };
+  const hold = new LeadHold();
   let member: Member | undefined;
   try {
-    member = await startMember(values, environment, (prepared) => leave = prepared);
+    member = await startMember(values, environment, (options) => withLeaveListener(hold.applyTo(options), onLeave));
     markWorkElsewhere(member.democracy);
     await server?.serve(member, values);
     if (signals.request !== undefined) return exitCodeOf(signals.request);
     const inherited = withoutSecrets(process.env, values.witness, values.store);
-    return await run(member, { ...given, environment: inherited, leave: () => leave, tell: complain });
+    return await run(member, { ...given, environment: inherited, hold, leave: () => leave, tell: complain });
   } finally {
     // From here on, another SIGINT or SIGTERM ends the process at once. With a witness the handlers stay, because a
     // signal must not cut off the member's last write to it.

@@ -19,6 +19,7 @@ import type { PreparedLeave } from "../../ipc/prepared_leave.ts";
 import type { CheckedDemocracy } from "../check/checked_democracy.ts";
 import { commandLineOf } from "../passwords.ts";
 import type { Environment } from "../settings/settings.ts";
+import type { LeadHold } from "./lead_hold.ts";
 import type { KillMode } from "./protocol.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
@@ -39,6 +40,7 @@ export interface Execution {
   readonly timing: Timing;
   readonly killMode?: KillMode;
   readonly signals: SignalRelay;
+  readonly hold: LeadHold;
   /**
    * Returns the newest datagrams with which the member's departure can be announced to its peers if its process dies.
    */
@@ -99,7 +101,7 @@ class Run {
   }
 
   async #runLeading(token: number, lost: AbortSignal): Promise<Outcome> {
-    const { command, election, environment, killMode, leave, signals, timing, tell } = this.#execution;
+    const { command, election, environment, hold, killMode, leave, signals, timing, tell } = this.#execution;
     // After an immediate handover, the previous leader may still be killing its command.
     await sleep(timing.margin, undefined, { signal: lost }).catch(() => {});
     if (lost.aborted) return { kind: "lost" };
@@ -108,7 +110,7 @@ class Run {
     const renewals = renewalsOf({ token, signal: lost, remaining }, leave);
     const guarded = new GuardedCommand({ member: process.pid, command, timing, killMode }, environment, renewals);
     this.#guarded = signals.recipient = guarded;
-    const outcome = await supervise(guarded, { signal: lost, renewals }, timing, tell);
+    const outcome = await hold.during(() => supervise(guarded, { signal: lost, renewals }, timing, tell));
     this.#guarded = signals.recipient = undefined;
     if (guarded.cancelledBy !== undefined) signals.receive(guarded.cancelledBy);
     if (outcome.kind === "lost" && signals.request === undefined) tell(`Lost the lead (token ${token})`);
