@@ -55,7 +55,7 @@ export class FailingWork {
     let longest = 0;
     for (const [election, streak] of this.#streaks) {
       // A member that is held down gets no try, so neither that time nor a peer's lead shows that it has recovered.
-      if (election !== undefined && this.#isHeldDown(election)) {
+      if (election !== undefined && streak.lastAt > streak.firstAt && this.#isHeldDown(election)) {
         streak.expiresAt = Math.max(streak.expiresAt, now + LONGEST_GAP);
         streak.healthyAt = Math.max(streak.healthyAt, now + HEALTHY_LEAD);
       }

@@ -177,3 +177,13 @@ Deno.test("work counts as failing while its member is held down, and until it ha
   await service.network.advance(65 * SECOND);
   assertEquals(failingFor(), 0);
 });
+
+Deno.test("a hold-down does not join a failure to one that came after a long lead", async () => {
+  await using service = new Service();
+  await service.start(named(), 70 * SECOND);
+  await service.failure(2);
+  await service.timeAway();
+  await service.broken.election("feed").lead(() => Promise.reject(new Error("Reset"))).catch(ignore);
+  await service.network.advance(5 * SECOND);
+  assertEquals(service.broken.stats().failingFor, undefined);
+});

@@ -59,6 +59,14 @@ Deno.test("the lead is offered if the aborted work ends only after the next win"
   assert(third.isLeader());
 });
 
+Deno.test("a call that is cancelled before its work begins does not end the offers", async () => {
+  await using network = memoryNetwork();
+  const { first, third } = await winAgain(network, fail, { third: (member) => member.lead(aborted) });
+  await first.lead(ignore, { signal: AbortSignal.abort() }).catch(ignore);
+  await network.advance(1100);
+  assert(third.isLeader());
+});
+
 const STAYS = {
   "its work had finished": { work: ignore },
   "it has preempt": { work: fail, options: { preempt: true } },

@@ -22,7 +22,7 @@ import { worksElsewhere } from "./works_elsewhere.ts";
 const IDLE_CHANNEL = "@polis/democracy/idle-leader";
 /** The ms for which an idle leader must have led, and a peer must have waited in `whileLeading`, before the warning. */
 const QUIET_TIME = 30_000;
-/** The ms between two announcements. They are repeated for members that missed one, or began to wait later. */
+/** The most ms between two announcements. They are repeated for members that missed one, or could not act on it. */
 const PERIOD = 10_000;
 /** The ms before a leader's first offer, in which its application can call `lead` again. */
 const OFFER_AFTER = 1000;
@@ -56,7 +56,7 @@ export class IdleLeaderWatch {
     this.#member = member;
     this.#democracy = democracy;
     // Aborted work can end after its member has won again.
-    member.handle.work.onCutShort = () => this.review();
+    member.handle.work.onLeftUndone = () => this.review();
     onAbort(member.over, () => this.#cancel?.());
   }
 
@@ -97,7 +97,7 @@ export class IdleLeaderWatch {
     this.#cancel = loop.clock.after(ms, () => {
       if (worksElsewhere(this.#democracy)) return;
       if (roster.size > 1) this.#say(announcement);
-      this.#announceAfter(PERIOD, announcement);
+      this.#announceAfter(Math.min(2 * ms, PERIOD), announcement);
     });
   }
 

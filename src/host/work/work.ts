@@ -91,8 +91,8 @@ export interface WorkContext extends LeaseChecks {
 /** Runs a member's leader-only work. */
 export class Work {
   readonly calls: Calls;
-  /** Called when the work of a `lead` has been cut short. See `isLeftUndone`. */
-  onCutShort: (() => void) | undefined;
+  /** Called when a call ends, and `isLeftUndone` holds. */
+  onLeftUndone: (() => void) | undefined;
   readonly #office: Office;
   readonly #context: WorkContext;
   readonly #tasks: LeadTasks;
@@ -110,7 +110,7 @@ export class Work {
   #cancelWarnings: WarningLimiter | undefined;
   /** When `pardon` was last called, in monotonic ms. */
   #pardonedAt = -Infinity;
-  /** Whether the latest work of a `lead` has been cut short, and the application has made no call since. */
+  /** Whether the work of a `lead` has been cut short, and no work has begun since. */
   #wasCutShort = false;
 
   constructor(office: Office, context: WorkContext) {
@@ -176,10 +176,9 @@ export class Work {
       else if (!willCallAgain && !this.needsAbort && this.#office.hearsElected?.() !== true) ending = "failed";
       throw error;
     } finally {
-      this.calls.leave(ending);
       // A throw has aborted the work's signal too.
-      if (lead !== undefined) this.#wasCutShort = lead.signal.aborted && signal?.aborted !== true;
-      if (this.#wasCutShort) this.onCutShort?.();
+      this.#wasCutShort ||= lead?.signal.aborted === true && signal?.aborted !== true;
+      this.#leave(ending);
     }
   }
 
@@ -210,7 +209,7 @@ export class Work {
       const isCancelled = signal?.aborted === true && error === signal.reason;
       if (!isCancelled && !(error instanceof ClosedError)) throw error;
     } finally {
-      this.calls.leave(signal?.aborted === true ? "cancelled" : "finished");
+      this.#leave(signal?.aborted === true ? "cancelled" : "finished");
       onEnd?.();
     }
   }
@@ -218,8 +217,12 @@ export class Work {
   #enter(): void {
     // The new call may be the application's way to start stopped work again.
     this.#tasks.hasStoppedDetached = false;
-    this.#wasCutShort = false;
     this.calls.enter();
+  }
+
+  #leave(ending: CallEnding): void {
+    this.calls.leave(ending);
+    if (this.isLeftUndone) this.onLeftUndone?.();
   }
 
   /** Returns the token if work may begin under it. */
@@ -332,6 +335,7 @@ export class Work {
     const holder = this.#office.holder(lead.token);
     setHolder(lead.signal, holder);
     this.calls.clearFailure();
+    this.#wasCutShort = false;
     this.#runningCount += 1;
     // The work gets a copy, which it may change.
     const call = (): Result | Promise<Result> => work({ ...lead });
