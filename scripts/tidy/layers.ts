@@ -32,6 +32,7 @@ const DEPENDENCIES = ["@logtape/logtape", "devalue"];
  */
 const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
   fence: [],
+  http: [],
   jobs: ["croner"],
   kubernetes: ["kubernetes-models"],
   metrics: ["@opentelemetry/api"],

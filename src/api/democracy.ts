@@ -14,6 +14,7 @@ import type { NodeInfo } from "../host/roster.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "../host/work/work.ts";
 import { hostJobs } from "../host/job_host.ts";
+import { hostRequests } from "../host/work/request_gate.ts";
 import { LocalMember } from "../host/local_member.ts";
 import { NamedElection } from "./named_election.ts";
 import { type ElectionOptions, readElection, readWaits } from "../options/election_options.ts";
@@ -64,6 +65,7 @@ export class Democracy extends TypedEvents implements Election {
     this.#member = new LocalMember(options, { target: this, hears: (name) => this.hears(name) });
     this.ready = this.#member.ready;
     hostJobs(this, this.#member, options);
+    hostRequests(this, this.#member.handle);
   }
 
   /** This member's id. */

@@ -11,6 +11,7 @@ import type { ElectionHandle } from "../host/election_handle.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
 import type { LeadWork, WhileLeadingOptions } from "../host/work/work.ts";
 import type { NamedHandle } from "../host/named_handles.ts";
+import { hostRequests } from "../host/work/request_gate.ts";
 
 /** The member operations that a named election uses. */
 export interface NamedElectionOwner {
@@ -58,6 +59,7 @@ export class NamedElection extends TypedEvents implements Election {
     const { handle, withdraw } = owner.enter(this);
     this.#handle = handle;
     this.#withdraw = withdraw;
+    hostRequests(this, handle);
   }
 
   /** This member's id. */

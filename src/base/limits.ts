@@ -35,6 +35,8 @@ export const DEFAULTS = {
   /** Initial and maximum backoff after a leader's work fails. */
   firstBackoff: 1000,
   longestBackoff: 60_000,
+  /** How long an HTTP request waits for a leader. */
+  hold: 5000,
 } as const;
 
 /** Allowed option ranges. */
@@ -125,6 +127,8 @@ export const LIMITS = {
   leases: 65,
   /** Calls of `lead()` that have returned, and whose signals are kept until the lead ends, in one election. */
   returnedLeads: 1000,
+  /** HTTP requests that wait for the leader of one election. */
+  heldRequests: 4096,
   /** Concurrent token requests. */
   mints: 8,
   /** Messages per reply to an election list request. */

@@ -8,7 +8,7 @@
  *   goes on.
  * - The work is aborted, and gets `patience` to end. The lease is kept meanwhile, but the view is _silenced_, so that
  *   `isLeader()` is false. Work whose function has returned is aborted too, but nothing can wait for it. A job's
- *   run first gets time to finish by itself, and so may a shard's `start`.
+ *   run first gets time to finish by itself, and so may a shard's `start`. HTTP requests are aborted last.
  * - The loop is told to resign.
  *
  * `quit` aborts the work in the same way when the member closes or withdraws, and no work ever begins after it.
@@ -28,6 +28,7 @@ import type { FenceHolder, Identity } from "./holder.ts";
 import { type Minter, Minting } from "./minting.ts";
 import type { Requests } from "./requests.ts";
 import type { Roster } from "./roster.ts";
+import { RequestGate } from "./work/request_gate.ts";
 import { RunningWork } from "./work/running_work.ts";
 import type { Witness } from "../contracts/witness.ts";
 import type { LastWrite } from "../ipc/exit.ts";
@@ -135,6 +136,7 @@ export class ElectionHandle {
   readonly #isShard: boolean;
   readonly #runs: Runs | undefined;
   readonly #minting: Minting | undefined;
+  #gate: RequestGate | undefined;
   #office: LifecycleEvents["elected"] | undefined;
   /** The number of hand-overs that are under way. No work begins while there is one. */
   #handOvers = 0;
@@ -196,12 +198,12 @@ export class ElectionHandle {
       token: () => this.token,
       remaining: () => view.remaining(),
       holder: (token) => this.#holder(token),
-      isHandingOver: () => this.#handOvers > 0 || this.#hasQuit,
+      isHandingOver: () => this.#isHandingOver,
       giveAway: (reason, aside) => {
         const handOver = this.giveAway({ reason, aside });
         // If other work of this election still runs, do not make the caller wait for the hand-over. The hand-over waits
-        // for that work, which may in turn be awaiting the caller, as with nested calls of `lead`.
-        return this.work.isRunning ? Promise.resolve() : handOver;
+        // for that work, which may in turn be awaiting the caller, as with a `lead` inside other work or a request.
+        return this.work.isRunning || this.#gate?.isRunning ? Promise.resolve() : handOver;
       },
       setUnfit: (isUnfit) => {
         this.#isUnfit = isUnfit;
@@ -226,10 +228,33 @@ export class ElectionHandle {
     });
   }
 
+  /** Returns the gate for this election's HTTP requests. Most elections never need one. */
+  gate(): RequestGate {
+    const { identity, roster, over, log } = this.#owner;
+    return this.#gate ??= new RequestGate({
+      name: this.election,
+      cluster: identity.cluster,
+      log,
+      patience: this.patience,
+      token: () => this.token,
+      remaining: () => this.view.remaining(),
+      holder: (token) => this.#holder(token),
+      settledToken: () => this.work.settledToken(),
+      isHandingOver: () => this.#isHandingOver,
+      isOver: () => over.aborted || this.hasWithdrawn,
+      leadingPeer: () => this.known?.id === roster.self.id ? null : this.known,
+      isEligible: (id) => roster.isEligible(id),
+    }, this.#owner);
+  }
+
+  get #isHandingOver(): boolean {
+    return this.#handOvers > 0 || this.#hasQuit;
+  }
+
   #leadsIdly(): boolean {
     // With jobs, shards or named elections, the default election often has no work, and its handlers only log.
     const worksElsewhere = this.election === undefined && this.#owner.roster.elections().length > 0;
-    return this.token !== null && !this.hasWork && this.work.calls.open === 0 && !worksElsewhere;
+    return this.token !== null && !this.work.needsAbort && this.work.calls.open === 0 && !worksElsewhere;
   }
 
   /** Returns this handle for a question of the application about its own lead. */
@@ -273,12 +298,12 @@ export class ElectionHandle {
 
   /** Whether the lease has to be kept for work that has not ended. */
   get isBusy(): boolean {
-    return this.work.isRunning || this.running.isRunning;
+    return this.work.isRunning || this.running.isRunning || this.#gate?.isRunning === true;
   }
 
   /** Whether the loop must keep the lead until this thread resigns, because there is work to abort or to wait for. */
   get hasWork(): boolean {
-    return this.isBusy || this.work.needsAbort;
+    return this.isBusy || this.work.needsAbort || this.#gate?.needsAbort === true;
   }
 
   /** Returns the leader as seen by the member, or `null`. */
@@ -418,9 +443,14 @@ export class ElectionHandle {
       if (finished !== undefined) return finished.then(abort);
     }
     abort();
+    const finish = (): void => {
+      this.view.silence(true);
+      this.#gate?.end(reason);
+    };
+    if (this.#gate?.isRunning) this.running.addRequests(this.#gate.finished());
     const ended = this.running.ended();
-    if (ended !== undefined) return ended.then(() => this.view.silence(true));
-    this.view.silence(true);
+    if (ended !== undefined) return ended.then(finish);
+    finish();
     // The caller now gives the lead up, as when `close()` follows `resign({ to })` at once. The answer to the check
     // would come too late to name the successor.
     if (this.#unchecked !== undefined) void this.#ask(this.#unchecked);
@@ -484,6 +514,7 @@ export class ElectionHandle {
     // Reports arrive later than the shared view changes, so work may already run under a newer token. Such work is not
     // aborted.
     this.work.end(reason, this.view.term());
+    this.#gate?.end(reason, this.view.term());
     this.#tell("resigned", { ...office, reason });
   }
 

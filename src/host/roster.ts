@@ -70,6 +70,12 @@ export class Roster {
     return [...this.#peers.values()].some(({ eligible }) => eligible);
   }
 
+  /** Whether a live peer with this id is willing to lead. */
+  isEligible(id: string): boolean {
+    for (const peer of this.#peers.values()) if (peer.id === id && peer.eligible) return true;
+    return false;
+  }
+
   /**
    * Returns an election's last reported leader. If that is the local member, check its lease, which may have expired.
    */

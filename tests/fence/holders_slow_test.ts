@@ -5,6 +5,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { Democracy, StateError } from "../../mod.ts";
 import { fence, FencedError } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/holder.ts";
+import { leadOf, onLeader } from "../../src/http/mod.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { RunOnce, Scheduled, WhileLeading } from "../../src/nestjs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
@@ -33,6 +34,19 @@ async function heldSchedule(options = {}) {
 }
 
 const SCENES = {
+  async "a request commits under its lead, and is refused once a later lead has"(db) {
+    await using democracy = new FakeDemocracy();
+    const leadOfRequest = async () => {
+      await democracy.elect();
+      return onLeader(democracy, leadOf)(new Request("http://shop.test"));
+    };
+    const earlier = await leadOfRequest();
+    await db.commit(earlier);
+    await democracy.lose();
+    await db.commit(await leadOfRequest());
+    await assertRejects(() => db.commit(earlier), FencedError);
+  },
+
   async "a firing and a trigger of the same time each keep their progress through their retries"(db) {
     const { democracy, runs, end } = await heldSchedule({ retries: 1 });
     await democracy.advance(MINUTE);

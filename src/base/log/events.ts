@@ -49,6 +49,7 @@ export type LogEvent =
   | "fence-blocked"
   | "work-failed"
   | "work-stuck"
+  | "request-failed"
   | "job-paused"
   | "job-resumed"
   | "run-started"

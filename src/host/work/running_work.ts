@@ -20,6 +20,8 @@ interface Task {
   readonly owner: RunningWork;
   /** The signal of a `lead` or `whileLeading`. Shards and jobs give none. */
   readonly signal: AbortSignal | undefined;
+  /** Set if the task stands for all HTTP requests that a hand-over waits for. */
+  readonly isRequests?: true;
   /** Whether a warning has said that this task is stuck. */
   isReported: boolean;
   /** How many calls that ask for a hand-over, such as `resign()`, this task has made that have not resolved. */
@@ -121,6 +123,24 @@ export class RunningWork {
   }
 
   /**
+   * Makes `ended` wait for HTTP requests too. They do not go through `run`, because AsyncLocalStorage would cost a
+   * large part of a small request's time.
+   */
+  addRequests(finished: Promise<void>): void {
+    const task: Task = {
+      owner: this,
+      signal: undefined,
+      isRequests: true,
+      isReported: true,
+      calls: 0,
+      handOvers: new Set(),
+    };
+    this.#tasks.add(task);
+    taskCount += 1;
+    void finished.then(() => this.#forget(task));
+  }
+
+  /**
    * Waits until all work has ended. With `grace`, the work first gets that much time and is then aborted. After that
    * the wait lasts for at most `patience`. Returns undefined if no work runs.
    */
@@ -157,13 +177,19 @@ export class RunningWork {
   }
 
   async #wait(grace: GracePeriod | undefined): Promise<void> {
-    const { patience, timers } = this.#options;
+    const { patience, timers, warn } = this.#options;
     const idle = this.#until(() => this.#tasks.size === 0);
     if (grace !== undefined && !await endsWithin(idle, grace.ms, timers)) grace.abort();
     const hasEnded = await endsWithin(idle, patience, timers);
     this.#ending = undefined;
     if (hasEnded) return;
     if ([...this.#tasks].some(({ isReported }) => !isReported)) this.#warn(MAY_OVERLAP);
+    if (patience > 0 && [...this.#tasks].some(({ isRequests }) => isRequests)) {
+      warn(
+        `A request is still running ${patience} ms after the hand-over began, and ${MAY_OVERLAP}. ` +
+          'Keep "patience" above the slowest request, and await no hand-over inside a request',
+      );
+    }
     this.abandon();
   }
 

@@ -152,6 +152,12 @@ export class Work {
     return token === null ? Infinity : Math.max(0, this.#settlesIn(token));
   }
 
+  /** Returns the token if work may begin under it now, otherwise `null`. */
+  settledToken(): number | null {
+    const token = this.#openToken();
+    return token !== null && this.#settlesIn(token) <= 0 ? token : null;
+  }
+
   /** Waits for leadership and runs `work` once. If it throws, aborts it and resigns before rejecting. */
   async lead<Result>(work: LeadWork<Result>, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Result> {
     LEAD.callable("work", work);

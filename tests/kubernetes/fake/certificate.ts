@@ -66,7 +66,7 @@ function issue(name: string, extension: Buffer, issuer: Authority | undefined): 
     der(0xa3, sequence(extension)),
   );
   const signature = der(0x03, Buffer.from([0]), sign("sha256", body, issuer?.key ?? privateKey));
-  const lines = sequence(body, ECDSA_WITH_SHA256, signature).toString("base64").replace(/.{64}/g, "$&\n");
+  const lines = sequence(body, ECDSA_WITH_SHA256, signature).toString("base64").replace(/.{64}(?!$)/g, "$&\n");
   return {
     certificate: `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`,
     key: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),

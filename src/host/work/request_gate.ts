@@ -1,0 +1,140 @@
+/**
+ * Lets `@polis/democracy/http` run requests under the lead of one election.
+ *
+ * A request differs from the work of `lead` in three ways. A hand-over waits for it before its signal aborts, and not
+ * after. Its error is the server's business. And it says nothing about whether the member has work, so it counts for
+ * neither the last resort nor the idle leader.
+ *
+ * @module
+ */
+
+import { builtin } from "../../base/builtin.ts";
+import type { Log } from "../../base/log/events.ts";
+import type { LeaderInfo, ResignReason } from "../../core/effect.ts";
+import { setHolder } from "../holder.ts";
+import { type LeadContext, LeadTasks, type LeaseChecks } from "./lead_tasks.ts";
+import type { Office } from "./work.ts";
+
+/** What requests need to know of their election. None of it counts as the application's look at the lead. */
+export interface GatedElection extends Pick<Office, "token" | "remaining" | "holder"> {
+  /** The name; undefined for the default election. */
+  readonly name: string | undefined;
+  readonly cluster: string;
+  readonly log: Log;
+  /** How long a hand-over waits for requests, in ms. */
+  readonly patience: number;
+  /** Returns the token if work may begin under it now, otherwise `null`. */
+  settledToken(): number | null;
+  isHandingOver(): boolean;
+  /** Whether the member has closed, failed or withdrawn. */
+  isOver(): boolean;
+  /** Returns the known leader, unless that is this member. */
+  leadingPeer(): LeaderInfo | null;
+  /** Whether the peer with this id is alive and willing to lead, which a peer with a blocked thread is not. */
+  isEligible(id: string): boolean;
+}
+
+/** The requests of one leadership. Those that outlast it are forgotten with this object. */
+interface Tenure {
+  readonly gate: RequestGate;
+  /** Shared by the requests, so that its signal also reaches what a finished request has left running. */
+  readonly lead: LeadContext;
+  runningCount: number;
+  /** Called when no request runs any more. */
+  readonly waiting: (() => void)[];
+}
+
+/** A request that runs under the lead, or has run. */
+export class AdmittedRequest {
+  readonly #tenure: Tenure;
+  #isRunning = true;
+
+  constructor(tenure: Tenure) {
+    this.#tenure = tenure;
+    tenure.runningCount += 1;
+  }
+
+  get lead(): LeadContext {
+    return this.#tenure.lead;
+  }
+
+  isRunningBehind(gate: RequestGate): boolean {
+    return this.#isRunning && this.#tenure.gate === gate;
+  }
+
+  /** Lets a hand-over go on. Further calls do nothing. */
+  end(): void {
+    if (!this.#isRunning) return;
+    const tenure = this.#tenure;
+    this.#isRunning = false;
+    tenure.runningCount -= 1;
+    while (tenure.runningCount === 0 && tenure.waiting.length > 0) tenure.waiting.pop()!();
+  }
+}
+
+/** Admits one election's requests while the member leads, and counts those that run. */
+export class RequestGate {
+  readonly election: GatedElection;
+  readonly #tasks: LeadTasks;
+  /** The latest leadership that has had a request. It has ended unless `needsAbort` holds. */
+  #tenure: Tenure | undefined;
+
+  constructor(election: GatedElection, checks: LeaseChecks) {
+    this.election = election;
+    this.#tasks = new LeadTasks({
+      // A hand-over hides the token, although the member keeps its lease.
+      token: () => election.isHandingOver() ? this.#tenure!.lead.token : election.token(),
+      remaining: () => election.remaining(),
+    }, checks);
+  }
+
+  /** Whether requests have got a signal that has yet to abort. */
+  get needsAbort(): boolean {
+    return this.#tasks.size > 0;
+  }
+
+  /** Whether a hand-over would have to wait. */
+  get isRunning(): boolean {
+    return this.needsAbort && this.#tenure!.runningCount > 0;
+  }
+
+  /** Admits a request if it may begin now. The caller must run it at once, and end it. */
+  admit(): AdmittedRequest | undefined {
+    const token = this.election.settledToken();
+    if (token === null) return undefined;
+    if (this.#tenure?.lead.token !== token || !this.needsAbort) this.#tenure = this.#begin(token);
+    return new AdmittedRequest(this.#tenure);
+  }
+
+  #begin(token: number): Tenure {
+    this.end("lease-expired");
+    const lead = Object.freeze(this.#tasks.begin(token, undefined));
+    setHolder(lead.signal, this.election.holder(token));
+    // Each running request may have a listener, and Node would warn of a leak from the eleventh.
+    builtin("node:events").setMaxListeners(Infinity, lead.signal);
+    return { gate: this, lead, runningCount: 0, waiting: [] };
+  }
+
+  /** Resolves once no request runs. Call it only while `isRunning` holds. */
+  finished(): Promise<void> {
+    return new Promise((resolve) => this.#tenure!.waiting.push(resolve));
+  }
+
+  /** Aborts the requests' signal, unless they run under the token `spared`. */
+  end(reason: ResignReason, spared?: number): void {
+    this.#tasks.end(reason, spared);
+  }
+}
+
+// Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
+const GATE_OWNER = Symbol.for("@polis/democracy/request-gate");
+
+/** Lets {@linkcode gateOf} find the gate of a public `election`. */
+export function hostRequests(election: object, owner: { gate(): RequestGate }): void {
+  Object.defineProperty(election, GATE_OWNER, { value: owner });
+}
+
+/** Returns the gate of a `Democracy` or a named election, or undefined for anything else. */
+export function gateOf(election: unknown): RequestGate | undefined {
+  return Object(election)[GATE_OWNER]?.gate();
+}

@@ -1,0 +1,66 @@
+/**
+ * Wakes the waiting requests of an election when the place for them changes. One timer polls for all of them, and only
+ * while any waits, because no event reports the end of `settle`, or a lease that a late renewal has restored.
+ *
+ * @module
+ */
+
+import { onAbort } from "../base/abort.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
+import type { GatedElection } from "../host/work/request_gate.ts";
+
+/** The ms between two looks at the election. */
+const PERIOD = 10;
+
+/** The waits for a change in one election. */
+export class Changes {
+  readonly #election: GatedElection;
+  /** The function that ends each wait, with the destination at its start. */
+  readonly #waits = new Map<() => void, string>();
+  #cancelPoll: (() => void) | undefined;
+
+  constructor(election: GatedElection) {
+    this.#election = election;
+  }
+
+  /** Resolves at the next change, after `ms`, when `signal` aborts, or with `other`, whichever comes first. */
+  next(ms: number, signal: AbortSignal, other?: Promise<void>): Promise<void> {
+    if (signal.aborted) return Promise.resolve();
+    return new Promise((resolve) => {
+      const end = (): void => {
+        if (!this.#waits.delete(end)) return;
+        cancelTimer();
+        stopListening();
+        this.#schedulePoll();
+        resolve();
+      };
+      const cancelTimer = SYSTEM_CLOCK.after(Math.ceil(ms), end);
+      const stopListening = onAbort(signal, end);
+      void other?.then(end);
+      this.#waits.set(end, this.#destination());
+      this.#schedulePoll();
+    });
+  }
+
+  #schedulePoll(): void {
+    if (this.#waits.size > 0) {
+      this.#cancelPoll ??= SYSTEM_CLOCK.after(PERIOD, () => this.#poll());
+    } else {
+      this.#cancelPoll?.();
+      this.#cancelPoll = undefined;
+    }
+  }
+
+  #poll(): void {
+    this.#cancelPoll = undefined;
+    const endsAll = this.#election.isOver() || this.#election.settledToken() !== null;
+    const destination = this.#destination();
+    for (const [end, before] of this.#waits) if (endsAll || destination !== before) end();
+    this.#schedulePoll();
+  }
+
+  #destination(): string {
+    const leader = this.#election.leadingPeer();
+    return JSON.stringify([leader?.token, leader?.metadata?.url]);
+  }
+}

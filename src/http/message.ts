@@ -1,0 +1,59 @@
+/**
+ * Requests and answers in the form that both kinds of server share.
+ *
+ * @module
+ */
+
+import type { Readable } from "node:stream";
+
+/** Names and values. A name may repeat. */
+export type HeaderList = [name: string, value: string][];
+
+/** A request that this member may have to pass on. */
+export interface Incoming {
+  readonly method: string;
+  /** The path and the query, as the client has sent them. */
+  readonly target: string;
+  readonly headers: HeaderList;
+  /** Aborts if the client is known to have left. */
+  readonly left: AbortSignal;
+  /** Whether the application has read from the body, which then cannot be passed on. */
+  isBodyUsed(): boolean;
+  /** Returns the body, if there is one. After this call, the request cannot run on this member. */
+  takeBody(): Readable | undefined;
+}
+
+/** The leader's answer, or this member's refusal. */
+export interface Answer {
+  readonly status: number;
+  readonly statusText?: string;
+  readonly headers: HeaderList;
+  /** A stream must be read to its end, or destroyed. */
+  readonly body: Readable | string;
+}
+
+/** The headers that describe one connection, and the pseudo-headers of HTTP/2. */
+const HOP_BY_HOP = /^(?:(?:proxy-)?connection|keep-alive|te|trailer|transfer-encoding|upgrade|expect|:.*)$/iu;
+
+/** Returns the headers that are meant for the other end. */
+export function endToEnd(headers: HeaderList): HeaderList {
+  return headers.filter(([name]) => !HOP_BY_HOP.test(name));
+}
+
+/** Converts the `rawHeaders` of `node:http`. */
+export function listOf(raw: readonly string[]): HeaderList {
+  const headers: HeaderList = [];
+  for (let index = 0; index < raw.length; index += 2) headers.push([raw[index]!, raw[index + 1]!]);
+  return headers;
+}
+
+/** Returns the values by their names in lower case, as `node:http` takes them. */
+export function byName(headers: HeaderList): Record<string, string | string[]> {
+  const values: Record<string, string | string[]> = Object.create(null);
+  for (const [given, value] of headers) {
+    const name = given.toLowerCase();
+    const earlier = values[name];
+    values[name] = earlier === undefined ? value : [earlier, value].flat();
+  }
+  return values;
+}

@@ -1,0 +1,124 @@
+/**
+ * The wrapper for Express and `node:http`.
+ *
+ * @module
+ */
+
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Election } from "../api/election.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
+import type { AdmittedRequest } from "../host/work/request_gate.ts";
+import { isAdmitted, markAdmitted } from "./lead_of.ts";
+import { type Answer, byName, type Incoming, listOf } from "./message.ts";
+import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
+import { routerOf } from "./router.ts";
+
+/**
+ * Calls `next` on the leader, and answers the request itself elsewhere. The types name little, so that they need
+ * neither Node's nor Express's.
+ *
+ * @param request The `IncomingMessage` of `node:http`.
+ * @param response Its `ServerResponse`.
+ * @param next Handles the request.
+ */
+export type LeaderMiddleware = (
+  request: { readonly rawHeaders: readonly string[] },
+  response: { readonly writableEnded: boolean },
+  next: () => void,
+) => void;
+
+/**
+ * Creates middleware for Express or `node:http`, after which a request runs only on the leader. A follower passes the
+ * request to the `url` in the leader's `metadata`, so put it before any body parser.
+ *
+ * A hand-over waits for the running requests, up to `patience`. A request runs until `response.end()` is called, or for
+ * `patience` after its connection has closed.
+ *
+ * @param election A `Democracy`, one of its named elections, or a fake.
+ * @param options `hold` is the longest wait for a leader, in ms.
+ * @returns The middleware. It answers 503 if the request has not run, and 502 if it may have.
+ * @throws {TypeError | RangeError} If an argument is invalid.
+ */
+export function leaderMiddleware(election: Election, options: RoutingOptions = {}): LeaderMiddleware {
+  const gate = readGate(election);
+  const hold = readHold(options);
+  const middleware = (request: IncomingMessage, response: ServerResponse, next: () => void): void => {
+    if (!("rawHeaders" in Object(request))) throw ROUTE.wrongType("request", "a request of node:http", request);
+    ROUTE.callable("next", next);
+    if (isAdmitted(request, gate)) return next();
+    const run = (admitted: AdmittedRequest): void => {
+      markAdmitted(request, admitted);
+      onEnd(response, gate.election.patience, () => admitted.end());
+      next();
+    };
+    const admitted = gate.admit();
+    if (admitted !== undefined) return run(admitted);
+    void routerOf(gate).route(incomingOf(request, response), hold, { run, reply: (answer) => send(answer, response) });
+  };
+  return middleware as LeaderMiddleware;
+}
+
+/**
+ * Calls `act` when the handler ends the response, or `patience` ms after the connection has closed. It wraps `end`,
+ * because the event `finish` waits for a slow client, and never comes if the client has left.
+ */
+function onEnd(response: ServerResponse, patience: number, act: () => void): void {
+  if (response.writableEnded) return act();
+  const { end } = response;
+  let hasEnded = false;
+  let cancelTimer: (() => void) | undefined;
+  response.end = (...given: unknown[]): ServerResponse => {
+    hasEnded = true;
+    cancelTimer?.();
+    act();
+    return Reflect.apply(end, response, given);
+  };
+  onClose(response, () => {
+    if (!hasEnded) cancelTimer = SYSTEM_CLOCK.after(patience, act);
+  });
+}
+
+function onClose(response: ServerResponse, act: () => void): void {
+  if (response.destroyed) act();
+  else response.on("close", act);
+}
+
+function incomingOf(request: IncomingMessage & { readonly originalUrl?: string }, response: ServerResponse): Incoming {
+  const left = new AbortController();
+  onClose(response, () => left.abort(null));
+  // Earlier middleware runs on the leader too, so it gets what the client has sent.
+  const headers = listOf(request.rawHeaders);
+  const { host, ":authority": authority, "content-length": length, "transfer-encoding": encoding } = request.headers;
+  if (host === undefined && typeof authority === "string") headers.push(["host", authority]);
+  const method = request.method!;
+  // In HTTP/2, no header has to announce a body.
+  const hasBody = (length ?? encoding) !== undefined || (authority !== undefined && !["GET", "HEAD"].includes(method));
+  return {
+    method,
+    target: request.originalUrl ?? request.url!,
+    headers,
+    left: left.signal,
+    isBodyUsed: () => request.readableDidRead,
+    takeBody: () => hasBody ? request : undefined,
+  };
+}
+
+function send({ status, statusText, headers, body }: Answer, response: ServerResponse): void {
+  // Earlier middleware may have answered meanwhile, as at a time limit. The response's close then ends the hop.
+  if (response.headersSent || response.destroyed) return;
+  if (typeof body !== "string") {
+    // The leader's answer has those headers of earlier middleware that it should have. `connection` is a drain's.
+    for (const name of response.getHeaderNames()) if (name !== "connection") response.removeHeader(name);
+  }
+  for (const [name, value] of Object.entries(byName(headers))) response.setHeader(name, value);
+  response.statusCode = status;
+  if (statusText && response.req.httpVersionMajor === 1) response.statusMessage = statusText;
+  if (typeof body === "string") {
+    response.end(body);
+    return;
+  }
+  // A stream of events may have nothing to say for a while.
+  if (body.readableLength === 0) response.flushHeaders();
+  body.on("error", () => response.destroy());
+  body.pipe(response);
+}

@@ -1,0 +1,24 @@
+/**
+ * Handles HTTP requests on the leader, whichever replica they reach. A follower passes them to the `url` in the
+ * leader's `metadata`, and a hand-over waits for those that have begun.
+ *
+ * @example
+ * ```ts
+ * import { leadOf, onLeader } from "@polis/democracy/http";
+ * import { FakeDemocracy } from "@polis/democracy/testing";
+ *
+ * await using democracy = new FakeDemocracy();
+ * const handler = onLeader(democracy, (request) => Response.json({ token: leadOf(request).token })); // for Deno.serve
+ *
+ * await democracy.elect();
+ * const response = await handler(new Request("http://shop.example/orders", { method: "POST" }));
+ * console.log(await response.json()); // { token: 1 }
+ * ```
+ *
+ * @module
+ */
+
+export { leadOf } from "./lead_of.ts";
+export { type LeaderMiddleware, leaderMiddleware } from "./middleware.ts";
+export { onLeader } from "./on_leader.ts";
+export type { RoutingOptions } from "./options.ts";

@@ -1,0 +1,115 @@
+/**
+ * The wrapper for servers whose handlers take a `Request` and return a `Response`.
+ *
+ * @module
+ */
+
+import type { Readable } from "node:stream";
+import type { Election } from "../api/election.ts";
+import { builtin } from "../base/builtin.ts";
+import type { AdmittedRequest } from "../host/work/request_gate.ts";
+import { isAdmitted, markAdmitted } from "./lead_of.ts";
+import type { Answer, HeaderList, Incoming } from "./message.ts";
+import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
+import { routerOf } from "./router.ts";
+
+/** The statuses for which `Response` refuses a body. */
+const WITHOUT_BODY = [204, 205, 304];
+
+/**
+ * Wraps a handler of `Deno.serve`, `Bun.serve` or a framework, so that it runs only on the leader. A follower passes
+ * the request to the `url` in the leader's `metadata`. A hand-over waits for the running handlers, up to `patience`.
+ *
+ * @param election A `Democracy`, one of its named elections, or a fake.
+ * @param handler Gets the server's arguments unchanged. Its errors go to the server, and do not cost the lead.
+ * @param options `hold` is the longest wait for a leader, in ms.
+ * @returns The handler for the server. It answers 503 if the request has not run, and 502 if it may have.
+ * @throws {TypeError | RangeError} If an argument is invalid.
+ */
+export function onLeader<Given extends Request, Rest extends unknown[]>(
+  election: Election,
+  handler: (request: Given, ...rest: Rest) => Response | Promise<Response>,
+  options: RoutingOptions = {},
+): (request: Given, ...rest: Rest) => Response | Promise<Response> {
+  const gate = readGate(election);
+  ROUTE.callable("handler", handler);
+  const hold = readHold(options);
+  const run = (admitted: AdmittedRequest, request: Given, rest: Rest): Response | Promise<Response> => {
+    try {
+      markAdmitted(request, admitted);
+      const result = handler(request, ...rest);
+      endAfter(result, admitted);
+      return result;
+    } catch (error) {
+      admitted.end();
+      throw error;
+    }
+  };
+  return (request, ...rest) => {
+    // Checked on the leader too, or the mistake would show only once there is a second replica.
+    if (!("bodyUsed" in Object(request))) {
+      throw ROUTE.wrongType("request", "a Request, such as Hono's c.req.raw (Express needs leaderMiddleware)", request);
+    }
+    if (isAdmitted(request, gate)) return handler(request, ...rest);
+    const admitted = gate.admit();
+    if (admitted !== undefined) return run(admitted, request, rest);
+    return routerOf(gate).route(incomingOf(request), hold, {
+      run: (admitted) => run(admitted, request, rest),
+      reply: (answer) => responseOf(answer, request.method),
+    });
+  };
+}
+
+/** Ends the request once its handler has finished. The result is not wrapped, because a promise slows a server down. */
+function endAfter(result: Response | Promise<Response>, admitted: AdmittedRequest): void {
+  if (typeof (result as Partial<Promise<Response>> | undefined)?.then !== "function") return admitted.end();
+  const end = (): void => admitted.end();
+  Promise.resolve(result).then(end, end);
+}
+
+function incomingOf(request: Request): Incoming {
+  const { host, pathname, search } = new URL(request.url);
+  const headers: HeaderList = [];
+  request.headers.forEach((value, name) => headers.push([name, value]));
+  if (!request.headers.has("host")) headers.push(["host", host]);
+  return {
+    method: request.method,
+    target: pathname + search,
+    headers,
+    // Deno prints a warning when `request.signal` is read.
+    left: "Deno" in globalThis ? new AbortController().signal : request.signal,
+    isBodyUsed: () => request.bodyUsed,
+    takeBody: () => request.body === null ? undefined : readableOf(request.body),
+  };
+}
+
+function responseOf({ body, ...head }: Answer, method: string): Response {
+  if (typeof body === "string") return new Response(body, head);
+  if (method !== "HEAD" && !WITHOUT_BODY.includes(head.status)) return new Response(streamOf(body), head);
+  body.resume();
+  return new Response(null, head);
+}
+
+function readableOf(stream: ReadableStream<Uint8Array>): Readable {
+  const reader = stream.getReader();
+  return new (builtin("node:stream").Readable)({
+    read(): void {
+      reader.read().then(({ done, value }) => this.push(done ? null : value), (error) => this.destroy(error));
+    },
+  });
+}
+
+/** Reads only on demand. In some runtimes, `Readable.toWeb` buffers thousands of chunks for a slow client. */
+function streamOf(readable: Readable): ReadableStream<Uint8Array> {
+  const chunks = readable[Symbol.asyncIterator]();
+  return new ReadableStream({
+    async pull(controller): Promise<void> {
+      const { done, value } = await chunks.next();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel(): void {
+      readable.destroy();
+    },
+  });
+}

@@ -1,0 +1,36 @@
+/**
+ * The arguments that both wrappers take.
+ *
+ * @module
+ */
+
+import { Checks } from "../base/checks.ts";
+import { BOUNDS, DEFAULTS } from "../base/limits.ts";
+import { gateOf, type RequestGate } from "../host/work/request_gate.ts";
+
+/** Options for `onLeader` and `leaderMiddleware`. */
+export interface RoutingOptions {
+  /**
+   * How long a request waits for a leader that can take it, in ms. It then gets a 503. Keep this above the election's
+   * `patience` plus `settle`.
+   *
+   * @default 5000
+   */
+  readonly hold?: number;
+}
+
+export const ROUTE: Checks = new Checks("route requests to the leader");
+
+/** Returns the gate of the argument `election`. Throws a TypeError if it has none. */
+export function readGate(election: unknown): RequestGate {
+  const gate = gateOf(election);
+  if (gate === undefined) throw ROUTE.wrongType("election", "a Democracy or one of its named elections", election);
+  return gate;
+}
+
+/** Returns `hold`, in ms. Throws a TypeError or a RangeError if the options are invalid. */
+export function readHold(options: RoutingOptions): number {
+  ROUTE.object("options", options);
+  ROUTE.known(options, ["hold"]);
+  return ROUTE.number("hold", options.hold ?? DEFAULTS.hold, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" });
+}

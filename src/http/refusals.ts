@@ -1,0 +1,60 @@
+/**
+ * Answers the requests that have not got the leader's answer, and logs why. The client learns only whether its request
+ * may have run, because the cause names private addresses.
+ *
+ * @module
+ */
+
+import { SYSTEM_CLOCK } from "../base/clock.ts";
+import { LIMITS } from "../base/limits.ts";
+import { WarningLimiter } from "../base/log/warning_limiter.ts";
+import type { GatedElection } from "../host/work/request_gate.ts";
+import type { Answer } from "./message.ts";
+
+const CAUSES = {
+  "over": "this member has closed, failed or withdrawn. Drain the server before that",
+  "full": `${LIMITS.heldRequests} others are waiting for the leader`,
+  "no-leader": 'no member was known to lead within "hold"',
+  "moving": 'a hand-over or "settle" has outlasted "hold". Keep "hold" above "patience" plus "settle"',
+  "no-url": 'the leader has no valid "url". Give each member its own, as in metadata: { url: "http://10.0.0.7:8080" }',
+  "unreachable": 'no connection to the "url" of the leader has opened',
+  "misdirected": 'it was passed to the leader, but has reached this member. Each "url" must reach only its own process',
+  "body-used": "its body has been read, and cannot be passed on. Put body parsers after the routing to the leader",
+  "unanswered": "it was passed to the leader, which has not answered",
+} as const;
+
+/** Why a request has failed. */
+export interface Refusal {
+  readonly cause: keyof typeof CAUSES;
+  /** The leader's id, or the origin of its `url`. */
+  readonly leader?: string;
+  readonly err?: unknown;
+}
+
+/** The answer to a request that has not run. */
+export const NOT_RUN: Answer = {
+  status: 503,
+  headers: [["content-type", "text/plain"], ["retry-after", "1"]],
+  body: "No leader has taken this request. It has not run.\n",
+};
+
+/** The answer to a request that has been sent to the leader. */
+export const MAY_HAVE_RUN: Answer = {
+  status: 502,
+  headers: [["content-type", "text/plain"]],
+  body: "The leader has not answered this request. It may have run.\n",
+};
+
+/** Returns the function that answers an election's failed requests. It logs each cause once a minute. */
+export function refuserFor({ log }: GatedElection): (refusal: Refusal) => Answer {
+  const limiter = new WarningLimiter({ quietPeriod: 60_000 });
+  return (refusal) => {
+    const { cause, leader } = refusal;
+    const answer = cause === "unanswered" ? MAY_HAVE_RUN : NOT_RUN;
+    if (limiter.allows(SYSTEM_CLOCK.now(), cause)) {
+      const text = `A request for ${leader ?? "the leader"} gets a ${answer.status}, because ${CAUSES[cause]}`;
+      log("warn", "request-failed", text, { ...refusal });
+    }
+    return answer;
+  };
+}

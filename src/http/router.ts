@@ -1,0 +1,149 @@
+/**
+ * Finds the place for a request that cannot run on this member at once. The request is _held_, with its body unread,
+ * until this member can run it, or a connection to the leader has opened. It is sent at most once.
+ *
+ * A header says under which token a request was last passed on. A member passes it on again only under a higher token,
+ * so members that disagree about the leader cannot send it in a circle.
+ *
+ * The waits are in real time even for a test's member, because so are the sockets.
+ *
+ * @module
+ */
+
+import { onAbort } from "../base/abort.ts";
+import { Backoff } from "../base/backoff.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
+import { LIMITS } from "../base/limits.ts";
+import type { LeaderInfo } from "../core/effect.ts";
+import { hashOf } from "../core/util/hash.ts";
+import type { AdmittedRequest, RequestGate } from "../host/work/request_gate.ts";
+import { Changes } from "./changes.ts";
+import { Hop, parseUrl } from "./hop.ts";
+import type { Answer, Incoming } from "./message.ts";
+import { MAY_HAVE_RUN, NOT_RUN, type Refusal, refuserFor } from "./refusals.ts";
+
+/** The ms between two tries to connect to the same leader. */
+const RECONNECT = { first: 100, longest: 1000 };
+/** The ms that a request has to connect, however short `hold` is. */
+const LEAST_TO_CONNECT = 1000;
+/** The ms between two looks at a leader that has been sent a request. */
+const WATCH_PERIOD = 250;
+
+/** The two ways in which a server goes on. The router calls one of them, once. */
+export interface Outlet<Result> {
+  /** Runs the request on this member. */
+  run(admitted: AdmittedRequest): Result | Promise<Result>;
+  reply(answer: Answer): Result;
+}
+
+/** An open connection to a leader. */
+interface Destination {
+  readonly hop: Hop;
+  readonly leader: LeaderInfo;
+}
+
+const routers = new WeakMap<RequestGate, Router>();
+
+/** Returns the router that all wrappers of an election share, and with it their limits. */
+export function routerOf(gate: RequestGate): Router {
+  if (!routers.has(gate)) routers.set(gate, new Router(gate));
+  return routers.get(gate)!;
+}
+
+/** Routes the requests of one election. */
+export class Router {
+  readonly #gate: RequestGate;
+  readonly #changes: Changes;
+  readonly #refuse: (refusal: Refusal) => Answer;
+  /** Each election has its own header, because a handler may pass the headers on to another, whose tokens differ. */
+  readonly #header: string;
+  #heldCount = 0;
+
+  constructor(gate: RequestGate) {
+    const { election } = gate;
+    this.#gate = gate;
+    this.#changes = new Changes(election);
+    this.#refuse = refuserFor(election);
+    this.#header = `democracy-token-${hashOf(`${election.cluster}/${election.name ?? ""}`).toString(16)}`;
+  }
+
+  /** Holds a request for at most `hold` ms, and then runs it here, passes it on or refuses it. */
+  async route<Result>(request: Incoming, hold: number, { run, reply }: Outlet<Result>): Promise<Result> {
+    if (this.#heldCount >= LIMITS.heldRequests) return reply(this.#refuse({ cause: "full" }));
+    const since = SYSTEM_CLOCK.now();
+    const leftOf = (ms: number): number => since + ms - SYSTEM_CLOCK.now();
+    const backoff = new Backoff(RECONNECT.first, RECONNECT.longest, SYSTEM_CLOCK);
+    let refusal: Refusal | undefined;
+    this.#heldCount += 1;
+    // No `return` below awaits its promise, because the request is no longer held by then.
+    try {
+      while (!request.left.aborted) {
+        const admitted = this.#gate.admit();
+        if (admitted !== undefined) return run(admitted);
+        if (this.#gate.election.isOver()) return reply(this.#refuse({ cause: "over" }));
+        if (refusal !== undefined && leftOf(hold) <= 0) return reply(this.#refuse(refusal));
+        const leader = this.#gate.election.leadingPeer();
+        const found = await this.#connect(request, leader, leftOf(Math.max(hold, LEAST_TO_CONNECT)));
+        if ("hop" in found) return this.#pass(request, found, hold).then(reply);
+        if (found.cause === "body-used") return reply(this.#refuse(found));
+        refusal = found;
+        if (this.#gate.election.leadingPeer() !== leader) continue;
+        const pause = found.cause === "unreachable" ? backoff.next() : Infinity;
+        await this.#changes.next(Math.max(0, Math.min(pause, leftOf(hold))), request.left);
+      }
+      return reply(NOT_RUN);
+    } finally {
+      this.#heldCount -= 1;
+    }
+  }
+
+  /** Opens a connection to the leader within `ms`, or returns why the request cannot go there. */
+  async #connect(request: Incoming, leader: LeaderInfo | null, ms: number): Promise<Destination | Refusal> {
+    const { election } = this.#gate;
+    if (leader === null) {
+      return { cause: election.isHandingOver() || election.token() !== null ? "moving" : "no-leader" };
+    }
+    const passedUnder = Number(request.headers.find(([name]) => name.toLowerCase() === this.#header)?.[1]);
+    if (leader.token <= passedUnder) return { cause: "misdirected", leader: leader.id };
+    if (request.isBodyUsed()) return { cause: "body-used" };
+    const url = parseUrl(leader.metadata?.url);
+    if (url === undefined) return { cause: "no-url", leader: leader.id };
+    try {
+      const hop = new Hop(url);
+      await this.#changes.next(ms, request.left, hop.settled);
+      if (hop.hasOpened && !request.left.aborted) return { hop, leader };
+      hop.close();
+      return { cause: "unreachable", leader: url.origin, err: hop.error };
+    } catch (err) {
+      // Deno throws at once if it lacks the permission for that address.
+      return { cause: "unreachable", leader: url.origin, err };
+    }
+  }
+
+  async #pass(request: Incoming, destination: Destination, hold: number): Promise<Answer> {
+    const { hop, leader } = destination;
+    void hop.closed.then(onAbort(request.left, () => hop.close()));
+    // A former leader may hold the request in its turn, and its successor then needs time to run it.
+    this.#watch(destination, hold + this.#gate.election.patience);
+    try {
+      return await hop.send(request, { [this.#header]: String(leader.token) }) ?? MAY_HAVE_RUN;
+    } catch (err) {
+      hop.close();
+      return request.left.aborted ? MAY_HAVE_RUN : this.#refuse({ cause: "unanswered", leader: hop.url.origin, err });
+    }
+  }
+
+  /** Ends a hop whose leader has given no sign of life for `grace` ms. A frozen process would never end it. */
+  #watch({ hop, leader: { id } }: Destination, grace: number): void {
+    const { election } = this.#gate;
+    let traffic = hop.traffic;
+    let silentFor = 0;
+    const timer = setInterval(() => {
+      const isAlive = hop.traffic > traffic || election.leadingPeer()?.id === id || election.isEligible(id);
+      traffic = hop.traffic;
+      silentFor = isAlive ? 0 : silentFor + WATCH_PERIOD;
+      if (silentFor > grace) hop.close(new Error(`It no longer leads, and has been silent for ${grace} ms`));
+    }, WATCH_PERIOD);
+    void hop.closed.then(() => clearInterval(timer));
+  }
+}

@@ -1,0 +1,35 @@
+/** Plays `scenes.mjs` with the packed package. The runtimes' servers and sockets differ in many details. */
+
+import { assertEquals } from "@std/assert";
+import { once } from "node:events";
+import { OUTPUT } from "../../scripts/build_npm.ts";
+import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
+import { makeAuthority, makeCertificate } from "../kubernetes/fake/certificate.ts";
+import { Project } from "../package/recipes/project.ts";
+
+const COMMANDS = {
+  Node: ["node"],
+  Deno: [Deno.execPath(), "run", "-A"],
+  Bun: [(await fetchRuntime("Bun", "1", OUTPUT)).program],
+};
+
+Deno.test("requests pass through a follower", async (t) => {
+  await using project = new Project();
+  await project.install(["express@^5"]);
+  for (const name of ["scenes.mjs", "replicas.mjs"]) {
+    project.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
+  }
+  const authority = makeAuthority("shop");
+  const { certificate, key } = makeCertificate(1, authority);
+  project.write("authority.pem", authority.certificate);
+  project.write("certificate.pem", certificate);
+  project.write("key.pem", key);
+  const trust = { NODE_EXTRA_CA_CERTS: "authority.pem", DENO_CERT: "authority.pem" };
+  for (const [runtime, command] of Object.entries(COMMANDS)) {
+    await t.step(runtime, async () => {
+      await project.reset();
+      const [code] = await once(project.start([...command, "scenes.mjs"], trust), "close");
+      assertEquals([code, project.output.match(/warning|legacy/i)], [0, null], project.output);
+    });
+  }
+});
