@@ -18,26 +18,34 @@ export function markAdmitted(request: Marked, admitted: AdmittedRequest): void {
   request[ADMITTED] = admitted;
 }
 
-/** Whether the request runs already. A second wrapper must not hold it, because a hand-over may be waiting for it. */
+/**
+ * Whether the request runs already. A second wrapper must not hold it, because a hand-over may be waiting for it.
+ * Throws a TypeError if it runs under another election, whose leader can be another member.
+ */
 export function isAdmitted(request: Marked, gate: RequestGate): boolean {
-  return request[ADMITTED]?.isRunningBehind(gate) === true;
+  const runsBehind = request[ADMITTED]?.runsBehind;
+  if (runsBehind === undefined) return false;
+  if (runsBehind === gate) return true;
+  throw new TypeError("Cannot route one request to the leaders of two elections: wrap each route for only one");
 }
 
 /**
  * Returns the lead under which a request runs. `fence` accepts it.
  *
  * The signal aborts when the lead ends. In a hand-over, that is once all requests have finished, or after `patience`.
- * The requests of one lead share the signal, so remove a listener when its request is done.
+ * It does not abort when the client leaves. Requests may share it, so remove a listener when its request is done.
  *
  * @param request The object that `onLeader` or `leaderMiddleware` has let through.
  * @returns The fencing token and the signal.
  * @throws {TypeError} If neither has let that object through.
  */
-export function leadOf(request: object): LeadContext {
+export function leadOf(
+  request: { readonly bodyUsed: boolean } | { readonly rawHeaders: readonly string[] },
+): LeadContext {
   const admitted: AdmittedRequest | undefined = Object(request)[ADMITTED];
   if (admitted !== undefined) return admitted.lead;
   throw new TypeError(
     "Cannot find the lead of this request: pass the very object that onLeader() or leaderMiddleware() has let " +
-      "through, and not a copy or a framework's wrapper",
+      "through, such as Hono's c.req.raw, and not a copy",
   );
 }

@@ -11,9 +11,9 @@ import { WarningLimiter } from "../base/log/warning_limiter.ts";
 import type { GatedElection } from "../host/work/request_gate.ts";
 import type { Answer } from "./message.ts";
 
-const CAUSES = {
-  "over": "this member has closed, failed or withdrawn. Drain the server before that",
-  "full": `${LIMITS.heldRequests} others are waiting for the leader`,
+const REASONS = {
+  "closed": "this member has closed, failed or withdrawn. Drain the server before that",
+  "too-many-waiting": `${LIMITS.heldRequests} others are waiting for the leader`,
   "no-leader": 'no member was known to lead within "hold"',
   "moving": 'a hand-over or "settle" has outlasted "hold". Keep "hold" above "patience" plus "settle"',
   "no-url": 'the leader has no valid "url". Give each member its own, as in metadata: { url: "http://10.0.0.7:8080" }',
@@ -25,9 +25,11 @@ const CAUSES = {
 
 /** Why a request has failed. */
 export interface Refusal {
-  readonly cause: keyof typeof CAUSES;
-  /** The leader's id, or the origin of its `url`. */
+  readonly reason: keyof typeof REASONS;
+  /** The leader's id. */
   readonly leader?: string;
+  /** The origin of its `url`, which leaves out any password. */
+  readonly url?: string;
   readonly err?: unknown;
 }
 
@@ -49,11 +51,11 @@ export const MAY_HAVE_RUN: Answer = {
 export function refuserFor({ log }: GatedElection): (refusal: Refusal) => Answer {
   const limiter = new WarningLimiter({ quietPeriod: 60_000 });
   return (refusal) => {
-    const { cause, leader } = refusal;
-    const answer = cause === "unanswered" ? MAY_HAVE_RUN : NOT_RUN;
-    if (limiter.allows(SYSTEM_CLOCK.now(), cause)) {
-      const text = `A request for ${leader ?? "the leader"} gets a ${answer.status}, because ${CAUSES[cause]}`;
-      log("warn", "request-failed", text, { ...refusal });
+    const { reason, leader, url } = refusal;
+    const answer = reason === "unanswered" ? MAY_HAVE_RUN : NOT_RUN;
+    if (limiter.allows(SYSTEM_CLOCK.now(), reason)) {
+      const text = `A request for ${url ?? leader ?? "the leader"} gets a ${answer.status}, because ${REASONS[reason]}`;
+      log("warn", "request-failed", text, { status: answer.status, ...refusal });
     }
     return answer;
   };

@@ -16,7 +16,7 @@ import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { LeaderInfo } from "../core/effect.ts";
 import { hashOf } from "../core/util/hash.ts";
-import type { AdmittedRequest, RequestGate } from "../host/work/request_gate.ts";
+import type { AdmittedRequest, GatedElection, RequestGate } from "../host/work/request_gate.ts";
 import { Changes } from "./changes.ts";
 import { Hop, parseUrl } from "./hop.ts";
 import type { Answer, Incoming } from "./message.ts";
@@ -42,6 +42,14 @@ interface Destination {
   readonly leader: LeaderInfo;
 }
 
+/**
+ * Returns the name of the header, which all releases must agree on. Each election has its own, because a handler may
+ * pass its request's headers on to another service, whose tokens differ.
+ */
+export function hopHeaderOf({ cluster, name = "" }: Pick<GatedElection, "cluster" | "name">): string {
+  return `x-democracy-hop-${hashOf(`${cluster}/${name}`).toString(16)}`;
+}
+
 const routers = new WeakMap<RequestGate, Router>();
 
 /** Returns the router that all wrappers of an election share, and with it their limits. */
@@ -55,7 +63,6 @@ export class Router {
   readonly #gate: RequestGate;
   readonly #changes: Changes;
   readonly #refuse: (refusal: Refusal) => Answer;
-  /** Each election has its own header, because a handler may pass the headers on to another, whose tokens differ. */
   readonly #header: string;
   #heldCount = 0;
 
@@ -64,12 +71,12 @@ export class Router {
     this.#gate = gate;
     this.#changes = new Changes(election);
     this.#refuse = refuserFor(election);
-    this.#header = `democracy-token-${hashOf(`${election.cluster}/${election.name ?? ""}`).toString(16)}`;
+    this.#header = hopHeaderOf(election);
   }
 
   /** Holds a request for at most `hold` ms, and then runs it here, passes it on or refuses it. */
   async route<Result>(request: Incoming, hold: number, { run, reply }: Outlet<Result>): Promise<Result> {
-    if (this.#heldCount >= LIMITS.heldRequests) return reply(this.#refuse({ cause: "full" }));
+    if (this.#heldCount >= LIMITS.heldRequests) return reply(this.#refuse({ reason: "too-many-waiting" }));
     const since = SYSTEM_CLOCK.now();
     const leftOf = (ms: number): number => since + ms - SYSTEM_CLOCK.now();
     const backoff = new Backoff(RECONNECT.first, RECONNECT.longest, SYSTEM_CLOCK);
@@ -80,15 +87,15 @@ export class Router {
       while (!request.left.aborted) {
         const admitted = this.#gate.admit();
         if (admitted !== undefined) return run(admitted);
-        if (this.#gate.election.isOver()) return reply(this.#refuse({ cause: "over" }));
+        if (this.#gate.election.isOver()) return reply(this.#refuse({ reason: "closed" }));
         if (refusal !== undefined && leftOf(hold) <= 0) return reply(this.#refuse(refusal));
         const leader = this.#gate.election.leadingPeer();
         const found = await this.#connect(request, leader, leftOf(Math.max(hold, LEAST_TO_CONNECT)));
         if ("hop" in found) return this.#pass(request, found, hold).then(reply);
-        if (found.cause === "body-used") return reply(this.#refuse(found));
+        if (found.reason === "body-used") return reply(this.#refuse(found));
         refusal = found;
         if (this.#gate.election.leadingPeer() !== leader) continue;
-        const pause = found.cause === "unreachable" ? backoff.next() : Infinity;
+        const pause = found.reason === "unreachable" ? backoff.next() : Infinity;
         await this.#changes.next(Math.max(0, Math.min(pause, leftOf(hold))), request.left);
       }
       return reply(NOT_RUN);
@@ -101,22 +108,22 @@ export class Router {
   async #connect(request: Incoming, leader: LeaderInfo | null, ms: number): Promise<Destination | Refusal> {
     const { election } = this.#gate;
     if (leader === null) {
-      return { cause: election.isHandingOver() || election.token() !== null ? "moving" : "no-leader" };
+      return { reason: election.isHandingOver() || election.token() !== null ? "moving" : "no-leader" };
     }
     const passedUnder = Number(request.headers.find(([name]) => name.toLowerCase() === this.#header)?.[1]);
-    if (leader.token <= passedUnder) return { cause: "misdirected", leader: leader.id };
-    if (request.isBodyUsed()) return { cause: "body-used" };
+    if (leader.token <= passedUnder) return { reason: "misdirected", leader: leader.id };
+    if (request.isBodyUsed()) return { reason: "body-used" };
     const url = parseUrl(leader.metadata?.url);
-    if (url === undefined) return { cause: "no-url", leader: leader.id };
+    if (url === undefined) return { reason: "no-url", leader: leader.id };
     try {
       const hop = new Hop(url);
       await this.#changes.next(ms, request.left, hop.settled);
       if (hop.hasOpened && !request.left.aborted) return { hop, leader };
       hop.close();
-      return { cause: "unreachable", leader: url.origin, err: hop.error };
+      return { reason: "unreachable", leader: leader.id, url: url.origin, err: hop.error };
     } catch (err) {
       // Deno throws at once if it lacks the permission for that address.
-      return { cause: "unreachable", leader: url.origin, err };
+      return { reason: "unreachable", leader: leader.id, url: url.origin, err };
     }
   }
 
@@ -129,7 +136,9 @@ export class Router {
       return await hop.send(request, { [this.#header]: String(leader.token) }) ?? MAY_HAVE_RUN;
     } catch (err) {
       hop.close();
-      return request.left.aborted ? MAY_HAVE_RUN : this.#refuse({ cause: "unanswered", leader: hop.url.origin, err });
+      return request.left.aborted
+        ? MAY_HAVE_RUN
+        : this.#refuse({ reason: "unanswered", leader: leader.id, url: hop.url.origin, err });
     }
   }
 

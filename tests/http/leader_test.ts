@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertStrictEquals, assertThrows } from "@std/assert";
 import { LIMITS } from "../../src/base/limits.ts";
 import { leaderMiddleware, leadOf, onLeader } from "../../src/http/mod.ts";
+import { hopHeaderOf } from "../../src/http/router.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 
 const ignore = () => {};
@@ -171,6 +172,11 @@ Deno.test("a closed member and a withdrawn election refuse held and new requests
   }
 });
 
+Deno.test("the header keeps its name, which replicas of two releases exchange in a deploy", () => {
+  assertEquals(hopHeaderOf({ cluster: "shop" }), "x-democracy-hop-6f2672f2");
+  assertEquals(hopHeaderOf({ cluster: "shop", name: "orders" }), "x-democracy-hop-6fa9003b");
+});
+
 Deno.test("wrong arguments are named", async () => {
   await using fake = new FakeDemocracy();
   await fake.elect();
@@ -183,5 +189,6 @@ Deno.test("wrong arguments are named", async () => {
   assertThrows(() => onLeader(fake, ok)({ req: { raw: order() } }), TypeError, "c.req.raw");
   assertThrows(() => leaderMiddleware(fake)(order(), ignore), TypeError, '"request"');
   assertThrows(() => leaderMiddleware(fake)({ rawHeaders: [] }, {}), TypeError, '"next"');
+  assertThrows(() => onLeader(fake, onLeader(fake.election("a"), ok))(order()), TypeError, "two elections");
   assertThrows(() => leadOf(order()), TypeError, "Cannot find the lead");
 });

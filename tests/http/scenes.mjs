@@ -167,7 +167,9 @@ const WITH_BOTH = {
   async "a client that sets the header fails only its own request, in one election"(form) {
     const { port } = await follower(form, echo, SHORT);
     const other = await follower(form, echo, SHORT);
-    const name = Object.keys(JSON.parse((await ask(port)).text).headers).find((each) => each.startsWith("democracy"));
+    const name = Object.keys(JSON.parse((await ask(port)).text).headers).find((each) =>
+      each.startsWith("x-democracy-hop-")
+    );
     const statusOf = async (to, value) => (await ask(to, { headers: { [name]: value } })).status;
     assert.deepEqual([await statusOf(port, "9"), await statusOf(port, "x"), await statusOf(other.port, "9")], [
       503,

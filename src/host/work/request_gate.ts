@@ -58,8 +58,9 @@ export class AdmittedRequest {
     return this.#tenure.lead;
   }
 
-  isRunningBehind(gate: RequestGate): boolean {
-    return this.#isRunning && this.#tenure.gate === gate;
+  /** The gate that has admitted the request, or undefined once it has ended. */
+  get runsBehind(): RequestGate | undefined {
+    return this.#isRunning ? this.#tenure.gate : undefined;
   }
 
   /** Lets a hand-over go on. Further calls do nothing. */
