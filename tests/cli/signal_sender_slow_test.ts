@@ -115,3 +115,13 @@ linuxTest("signals keep their order, and copies of a waiting one are merged", as
   await sender.sent;
   assertEquals(readFileSync(`${shell}.log`, "utf8").match(/[A-Z]+/gu), ["WINCH", "CONT", "WINCH"]);
 });
+
+linuxTest("the last signal of a burst is sent last", async () => {
+  using folder = temporaryFolder();
+  const shell = `${folder.cwd}/sh`;
+  writeFileSync(shell, '#!/bin/sh\necho "$2" >>"$0.log"', { mode: 0o755 });
+  const sender = new SignalSender(shell);
+  for (const name of ["SIGWINCH", "SIGCONT", "SIGWINCH"] as const) sender.send(Deno.pid, name);
+  await sender.sent;
+  assertEquals(readFileSync(`${shell}.log`, "utf8").match(/[A-Z]+/gu), ["CONT", "WINCH"]);
+});

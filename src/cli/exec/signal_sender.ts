@@ -19,8 +19,8 @@ const WAKE_PERIOD = 50;
 /** Sends signals in order. This process sends those that a shell cannot, as on a system without one. */
 export class SignalSender {
   readonly #shell: string;
-  /** The scripts that wait for their turn. */
-  readonly #waiting = new Set<string>();
+  /** The signals that wait for their turn, in order, by the script that sends each. */
+  readonly #waiting = new Map<string, { readonly pid: number; readonly name: NodeJS.Signals }>();
   #sent: Promise<void> = Promise.resolve();
 
   constructor(shell: string = "/bin/sh") {
@@ -36,12 +36,16 @@ export class SignalSender {
   send(pid: number, name: NodeJS.Signals): void {
     const script = `kill -${name.slice("SIG".length)} ${pid}`;
     // Copies of a waiting signal are merged, as in the kernel, so that a flood of them cannot delay a request to stop.
-    if (this.#waiting.has(script)) return;
-    this.#waiting.add(script);
-    this.#sent = this.#sent.then(async () => {
-      this.#waiting.delete(script);
-      if (!await this.#succeeds(script)) trySignal(pid, name);
-    });
+    // The latest copy sets the place, because of two opposite signals, such as pause and resume, the last must win.
+    const wasWaiting = this.#waiting.delete(script);
+    this.#waiting.set(script, { pid, name });
+    if (!wasWaiting) this.#sent = this.#sent.then(() => this.#sendFirst());
+  }
+
+  async #sendFirst(): Promise<void> {
+    const [script, { pid, name }] = [...this.#waiting][0]!;
+    this.#waiting.delete(script);
+    if (!await this.#succeeds(script)) trySignal(pid, name);
   }
 
   async #succeeds(script: string): Promise<boolean> {
