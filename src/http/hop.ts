@@ -8,13 +8,16 @@
  * @module
  */
 
-import type { ClientRequest } from "node:http";
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
+import type { Readable } from "node:stream";
 import { builtin } from "../base/builtin.ts";
-import { type Answer, byName, endToEnd, type Incoming, listOf } from "./message.ts";
+import { type Answer, byName, endToEnd, type Incoming, listOf, sendHead } from "./message.ts";
 
-/** A body of at most this many bytes is written before the leader can answer. */
+/** A body of at most this many bytes is collected, and written together with the head. */
 const SMALL_BODY = 16_384;
+/** The ms for which an upload may stall once it has been answered. A server may not report that its client has left. */
+const LONGEST_STALL = 30_000;
 
 /** Returns the `url` of a member's metadata, or undefined unless it is one of HTTP or HTTPS. */
 export function parseUrl(text: unknown): URL | undefined {
@@ -36,6 +39,8 @@ export class Hop {
   readonly url: URL;
   readonly #socket: Socket;
   #call: ClientRequest | undefined;
+  /** Whether the whole answer has been read. */
+  #isAnswered = false;
   #onClose!: () => void;
 
   /** Begins to connect. */
@@ -48,6 +53,7 @@ export class Hop {
     this.#socket = isSecure
       ? builtin("node:tls").connect({ host, port, servername: isIP(host) === 0 ? host : undefined })
       : connect({ host, port });
+    ignoreWriteErrors(this.#socket);
     this.closed = new Promise((resolve) => this.#onClose = resolve);
     this.settled = new Promise((resolve) => {
       this.#socket.once(isSecure ? "secureConnect" : "connect", () => {
@@ -78,43 +84,65 @@ export class Hop {
       if (body === undefined) delete headers["content-length"];
       else if (headers["content-length"] === undefined) headers["transfer-encoding"] = "chunked";
       // The side that closes first keeps the connection in TIME_WAIT, which would use up this member's ports. But a
-      // leader that refuses a large upload and closes would reset the connection, and so lose its answer.
+      // leader must not close after an early answer while it still reads the upload.
       const isSmall = body === undefined || Number(headers["content-length"]) <= SMALL_BODY;
       headers.connection = isSmall ? "close" : "keep-alive";
-      const client = this.url.protocol === "https:" ? builtin("node:https") : builtin("node:http");
-      const { method, target: path } = request;
-      const call = client.request(this.url.origin, { method, path, headers, createConnection: () => this.#socket });
-      this.#call = call;
+      const call = this.#begin(request, headers);
       call.on("error", reject);
       call.once("response", (answer) => {
-        // The stream's reader learns of an error, but may not have begun to read.
-        answer.on("error", () => {});
-        answer.once("close", () => this.close());
-        const { statusCode, statusMessage, rawHeaders } = answer;
-        resolve({
-          status: statusCode!,
-          statusText: statusMessage,
-          headers: endToEnd(listOf(rawHeaders)),
-          body: answer,
-        });
+        this.#closeAfter(call, answer);
+        const { statusCode, statusMessage: statusText, rawHeaders } = answer;
+        resolve({ status: statusCode!, statusText, headers: endToEnd(listOf(rawHeaders)), body: answer });
       });
-      void this.closed.then(() => {
-        reject(this.error);
-        // The rest of an upload is discarded. Destroying it would cut the client off before it has its answer.
-        body?.unpipe(call).resume();
-      });
-      if (body === undefined) {
-        call.end();
-        return;
-      }
-      body.on("error", () => {
+      void this.closed.then(() => reject(this.error));
+      body?.on("error", () => {
         resolve(undefined);
         this.close();
       });
-      // The leader may answer before the client sends any of the body.
-      call.flushHeaders();
-      body.pipe(call);
+      if (body === undefined || body.readableEnded) call.end();
+      else if (isSmall) sendWhole(body, call);
+      else this.#upload(body, call);
     });
+  }
+
+  #begin({ method, target: path }: Incoming, headers: OutgoingHttpHeaders): ClientRequest {
+    const client = this.url.protocol === "https:" ? builtin("node:https") : builtin("node:http");
+    // Deno's default agent would address the request to the environment's proxy, and add that proxy's password.
+    const agent = Object.assign(new client.Agent({ proxyEnv: {} } as object), { createConnection: () => this.#socket });
+    this.#call = client.request(this.url.origin, { method, path, headers, agent });
+    return this.#call;
+  }
+
+  /** Sends the body at the leader's pace. `pipe` would stall after an early answer, which ends the events `drain`. */
+  #upload(body: Readable, call: ClientRequest): void {
+    const write = (chunk: Uint8Array): void => {
+      body.pause();
+      call.write(chunk, () => body.resume());
+    };
+    sendHead(call);
+    body.on("data", write).once("end", () => call.end()).resume();
+    // The rest of an upload is discarded. Destroying it would cut the client off before it has its answer.
+    void this.closed.then(() => body.off("data", write).resume());
+  }
+
+  /** Closes with the answer, unless the leader has accepted an upload that is still under way. */
+  #closeAfter(call: ClientRequest, answer: IncomingMessage): void {
+    const close = (): void => this.close();
+    // The stream's reader learns of an error, but may not have begun to read.
+    answer.on("error", () => {});
+    answer.once("end", () => this.#isAnswered = true);
+    answer.once("close", () => {
+      if (!this.#isAnswered || answer.statusCode! >= 400 || call.writableFinished || this.#socket.destroyed) {
+        return close();
+      }
+      call.once("finish", close);
+      this.#socket.setTimeout(LONGEST_STALL, close).once("close", close);
+    });
+  }
+
+  /** Called when the client wants no more of the answer. */
+  dropAnswer(): void {
+    if (!this.#isAnswered) this.close();
   }
 
   /** Ends the connection. An unanswered `send` rejects with `error`, and an unfinished answer fails. */
@@ -124,4 +152,26 @@ export class Hop {
     this.#socket.destroy();
     this.#onClose();
   }
+}
+
+function sendWhole(body: Readable, call: ClientRequest): void {
+  const chunks: Uint8Array[] = [];
+  body.on("data", (chunk) => chunks.push(chunk)).resume();
+  body.once("end", () => {
+    for (const chunk of chunks) call.write(chunk);
+    call.end();
+  });
+}
+
+/**
+ * Makes a failed write stall, and leaves it to the reading side to report the end of the connection. A leader may
+ * refuse an upload and close. The next write then fails, which would destroy the socket with the answer unread.
+ */
+function ignoreWriteErrors(socket: Socket): void {
+  const { _write: write, _writev: writev } = socket;
+  const unlessFailed = (done: () => void) => (error?: Error | null): void => {
+    if (!error) done();
+  };
+  socket._write = (chunk, encoding, done) => write.call(socket, chunk, encoding, unlessFailed(done));
+  if (writev) socket._writev = (chunks, done) => writev.call(socket, chunks, unlessFailed(done));
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Readable } from "node:stream";
+import type { Readable, Writable } from "node:stream";
 
 /** Names and values. A name may repeat. */
 export type HeaderList = [name: string, value: string][];
@@ -56,4 +56,9 @@ export function byName(headers: HeaderList): Record<string, string | string[]> {
     values[name] = earlier === undefined ? value : [earlier, value].flat();
   }
   return values;
+}
+
+/** Sends a message's head without waiting for its body. `flushHeaders` would change the bytes above 127. */
+export function sendHead(message: Writable): void {
+  message.write("", "latin1");
 }

@@ -9,7 +9,7 @@ import type { Election } from "../api/election.ts";
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import type { AdmittedRequest } from "../host/work/request_gate.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
-import { type Answer, byName, type Incoming, listOf } from "./message.ts";
+import { type Answer, byName, type Incoming, listOf, sendHead } from "./message.ts";
 import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
 import { routerOf } from "./router.ts";
 
@@ -53,7 +53,15 @@ export function leaderMiddleware(election: Election, options: RoutingOptions = {
     };
     const admitted = gate.admit();
     if (admitted !== undefined) return run(admitted);
-    void routerOf(gate).route(incomingOf(request, response), hold, { run, reply: (answer) => send(answer, response) });
+    const reply = (answer: Answer): void => {
+      try {
+        send(answer, response);
+      } catch (error) {
+        // HTTP/2 refuses some headers that HTTP/1.1 allows, and nobody could catch that error.
+        response.destroy(error as Error);
+      }
+    };
+    void routerOf(gate).route(incomingOf(request, response), hold, { run, reply });
   };
   return middleware as LeaderMiddleware;
 }
@@ -117,8 +125,7 @@ function send({ status, statusText, headers, body }: Answer, response: ServerRes
     response.end(body);
     return;
   }
-  // A stream of events may have nothing to say for a while.
-  if (body.readableLength === 0) response.flushHeaders();
+  sendHead(response);
   body.on("error", () => response.destroy());
   body.pipe(response);
 }

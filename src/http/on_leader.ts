@@ -9,7 +9,7 @@ import type { Election } from "../api/election.ts";
 import { builtin } from "../base/builtin.ts";
 import type { AdmittedRequest } from "../host/work/request_gate.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
-import type { Answer, HeaderList, Incoming } from "./message.ts";
+import { type Answer, byName, type HeaderList, type Incoming } from "./message.ts";
 import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
 import { routerOf } from "./router.ts";
 
@@ -68,13 +68,14 @@ function endAfter(result: Response | Promise<Response>, admitted: AdmittedReques
 }
 
 function incomingOf(request: Request): Incoming {
-  const { host, pathname, search } = new URL(request.url);
+  const { url } = request;
   const headers: HeaderList = [];
   request.headers.forEach((value, name) => headers.push([name, value]));
-  if (!request.headers.has("host")) headers.push(["host", host]);
+  if (!request.headers.has("host")) headers.push(["host", new URL(url).host]);
   return {
     method: request.method,
-    target: pathname + search,
+    // `URL` would normalize the target, which breaks a signature over it.
+    target: url.replace(/^[^/]*\/\/[^/]*/u, ""),
     headers,
     // Deno prints a warning when `request.signal` is read.
     left: "Deno" in globalThis ? new AbortController().signal : request.signal,
@@ -85,7 +86,8 @@ function incomingOf(request: Request): Incoming {
 
 function responseOf({ body, ...head }: Answer, method: string): Response {
   if (typeof body === "string") return new Response(body, head);
-  if (method !== "HEAD" && !WITHOUT_BODY.includes(head.status)) return new Response(streamOf(body), head);
+  const isEmpty = byName(head.headers)["content-length"] === "0";
+  if (!isEmpty && method !== "HEAD" && !WITHOUT_BODY.includes(head.status)) return new Response(streamOf(body), head);
   body.resume();
   return new Response(null, head);
 }

@@ -129,7 +129,7 @@ export class Router {
 
   async #pass(request: Incoming, destination: Destination, hold: number): Promise<Answer> {
     const { hop, leader } = destination;
-    void hop.closed.then(onAbort(request.left, () => hop.close()));
+    void hop.closed.then(onAbort(request.left, () => hop.dropAnswer()));
     // A former leader may hold the request in its turn, and its successor then needs time to run it.
     this.#watch(destination, hold + this.#gate.election.patience);
     try {
@@ -151,7 +151,7 @@ export class Router {
       const isAlive = hop.traffic > traffic || election.leadingPeer()?.id === id || election.isEligible(id);
       traffic = hop.traffic;
       silentFor = isAlive ? 0 : silentFor + WATCH_PERIOD;
-      if (silentFor > grace) hop.close(new Error(`It no longer leads, and has been silent for ${grace} ms`));
+      if (silentFor > grace) hop.close(new Error(`It is no longer known to lead, and has been silent for ${grace} ms`));
     }, WATCH_PERIOD);
     void hop.closed.then(() => clearInterval(timer));
   }

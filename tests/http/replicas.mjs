@@ -74,7 +74,7 @@ export function open(port, options) {
 
 export async function ask(port, { body, ...options } = { body: "a=1" }) {
   const { call, head } = open(port, options);
-  call.end(body);
+  call.end(body && Buffer.from(body));
   const response = await head;
   const bytes = await bytesOf(response);
   return { status: response.statusCode, headers: response.headers, bytes, text: bytes.toString() };

@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import https from "node:https";
 import process from "node:process";
+import { setImmediate } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { leaderMiddleware, leadOf, onLeader } from "@polis/democracy/http";
@@ -53,7 +54,7 @@ async function fill(stream) {
 const WITH_BOTH = {
   async "the leader gets the request as it was sent"(form) {
     const { port } = await follower(form, echo);
-    const headers = { host: "shop.test", cookie: "a=1; b=2", "accept-encoding": "x-own" };
+    const headers = { host: "shop.test", cookie: "a=1; b=2", "accept-encoding": "x-own", "x-file": "résumé" };
     for (const path of ["/shop/a%2Fb?c=%20&d", "//127.0.0.3/shop"]) {
       for (
         const [method, body, framing] of [["GET"], ["POST"], ["PUT", "é"], ["DELETE", "a", {
@@ -87,6 +88,32 @@ const WITH_BOTH = {
     const { call, head } = open(port);
     call.write(MIB.subarray(0, 30_000));
     assert.equal(String(await bytesOf(await head)), "too large");
+  },
+
+  async "an upload that the leader accepts early arrives whole"(form) {
+    let upload;
+    const { port } = await follower(form, (request, response) => {
+      upload = bytesOf(request);
+      setImmediate(() => response.writeHead(202).end("accepted"));
+    });
+    // Deno.serve and Bun.serve themselves drop the rest of an upload once a streamed answer has ended.
+    const lengths = (globalThis.Deno ?? globalThis.Bun) && form === FORMS.onLeader ? [4] : [4, 4_000_000];
+    for (const length of lengths) {
+      const { call, head } = open(port, { headers: { "content-length": length } });
+      call.write("ab");
+      await sleep(50);
+      call.end(Buffer.alloc(length - 2));
+      assert.deepEqual([(await head).statusCode, (await upload).length], [202, length]);
+    }
+  },
+
+  async "a leader that closes during an upload is heard if it has answered"(form) {
+    const { port } = await follower(form, ({ url, socket }) => {
+      socket.write(url === "/413" ? "HTTP/1.1 413 No\r\ncontent-length: 0\r\n\r\n" : "", () => socket.destroy());
+    });
+    for (const status of [413, 502]) {
+      assert.equal((await ask(port, { path: `/${status}`, body: MIB.subarray(0, 500_000) })).status, status);
+    }
   },
 
   async "an upload goes at the leader's pace"(form) {
@@ -245,6 +272,13 @@ const ALONE = {
     await sleep(100);
     await member.resign();
     assert.deepEqual(member.warnings, []);
+  },
+
+  async "in Express, the head of a silent stream arrives unchanged"() {
+    const begin = (_, response) => response.setHeader("x-file", "résumé").write("", "latin1");
+    const { call, head } = open((await follower(FORMS.leaderMiddleware, begin)).port);
+    call.end();
+    assert.equal((await head).headers["x-file"], "résumé");
   },
 
   async "in Express, an error goes to the application's handler"() {
