@@ -136,6 +136,11 @@ export class Application {
     await eventually("all pods are gone", async () => (await this.pods()).length === 0);
   }
 
+  /** Returns the ClusterIP of a Service. */
+  serviceAddress(name: string): Promise<string> {
+    return this.shell(`kubectl get service ${name} -o jsonpath='{.spec.clusterIP}'`);
+  }
+
   /** The pods of the application. */
   async pods(): Promise<readonly PodState[]> {
     const { items } = await this.#admin.call("GET", `/api/v1/namespaces/${this.namespace}/pods`) as { items?: Json[] };

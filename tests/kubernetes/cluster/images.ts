@@ -113,4 +113,26 @@ async function installApplication(folder: string, cache: string): Promise<void> 
   if (!program.includes(made)) throw new Error(`The documented program should contain ${made}`);
   const watched = program.replace(made, '(await import("./sample.mjs")).sampled(kubernetes())');
   await Deno.writeTextFile(`${folder}/main.mjs`, watched);
+  await writeServers(folder);
+}
+
+/** Writes a server for each runtime, from the member of docs/http.md, `orders.mjs` and the documented drain. */
+async function writeServers(folder: string): Promise<void> {
+  await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/orders.mjs`, `${folder}/orders.mjs`);
+  const member = (await docBlock("js", "// democracy.mjs")).replace("new Democracy(", "sampled(");
+  const servers = [
+    ["js", "drain.mjs", "const server = nodeServer(democracy).listen(8080);"],
+    ["ts", "drain.ts", "const handle = denoHandler(democracy);"],
+  ];
+  for (const [language, name, server] of servers) {
+    const drain = await docBlock(language, `// ${name}`);
+    const program = `import { setTimeout as sleep } from "node:timers/promises";
+      import { denoHandler, nodeServer, serveProbes } from "./orders.mjs";
+      import { sampled } from "./sample.mjs";
+      ${member}
+      ${server}
+      ${drain.slice(drain.indexOf("let stopping")).replace("port: 3000", "port: 8080")}
+      serveProbes(democracy);`;
+    await Deno.writeTextFile(`${folder}/${name}`, program);
+  }
 }

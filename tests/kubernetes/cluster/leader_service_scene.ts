@@ -57,14 +57,14 @@ async function play(app: Application, cluster: Cluster): Promise<void> {
 
   await app.shell(`kubectl delete service ${SERVICE} --cascade=foreground`);
   await app.apply();
-  await leaderAnswers(await addressOf(app), 0);
+  await leaderAnswers(await app.serviceAddress(SERVICE), 0);
 
   await crash(app, "node is cut off", () => cutOffLeader(app, cluster));
 }
 
 /** Expects the next leader's answer in time. The pods' stalls do not count. */
 async function crash(app: Application, what: string, disrupt: () => Promise<void>): Promise<void> {
-  const host = await addressOf(app);
+  const host = await app.serviceAddress(SERVICE);
   const { token } = await app.leader();
   await leaderAnswers(host, token! - 1);
   const [answeredAt] = await Promise.all([leaderAnswers(host, token!), disrupt()]);
@@ -109,7 +109,7 @@ function applyWith(app: Application, variables: Record<string, number>): Promise
 
 /** Expects leaders to answer steady requests during `disrupt`. The pods' stalls do not count. */
 async function keepsAnswering(app: Application, what: string, disrupt: () => Promise<void>): Promise<void> {
-  const host = await addressOf(app);
+  const host = await app.serviceAddress(SERVICE);
   const answers = [await leaderAnswers(host, 0)];
   const tokens = new Set<number>();
   const requests = setInterval(() => ask(host, (token) => (answers.push(Date.now()), tokens.add(token))), PACE);
@@ -122,10 +122,6 @@ async function keepsAnswering(app: Application, what: string, disrupt: () => Pro
     `${ms} ms, with ${stalled} ms of stalls`;
   console.error(`cluster: ${text}`);
   assert(tokens.size > 1 && ms - stalled <= BOUND, text);
-}
-
-function addressOf(app: Application): Promise<string> {
-  return app.shell(`kubectl get service ${SERVICE} -o jsonpath='{.spec.clusterIP}'`);
 }
 
 /** Returns when a leader with a token above `after` first answered. No request waits for the one before. */

@@ -66,7 +66,7 @@ async function playScene(scene: Scene, cluster: Cluster, folder: string): Promis
   const events = app.events();
   const verdict = period && scene.expected && judge(events, period, scene.expected);
   const problems = [...safetyProblems(events), ...verdict?.problems ?? [], ...errors];
-  const story = events.filter(({ event }) => event !== "leads" && event !== "stall").slice(-150)
+  const story = events.filter(({ event }) => !["leads", "stall", "request"].includes(event)).slice(-150)
     .map(({ at, pod, event, text = "" }) => `${at} ${pod} ${event} ${text}`);
   const failure = [...problems, ...story, ...cluster.logs.plain(app.namespace)].join("\n");
   await keepEvents(app);

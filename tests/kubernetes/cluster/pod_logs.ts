@@ -12,11 +12,21 @@ export interface PodEvent {
   readonly at: number;
   readonly pod: string;
   /** `fault` comes from the scene, which is about to kill the pod or cut it off. */
-  readonly event: "start" | "leads" | "follows" | "stall" | "mint" | "resigned" | "log" | "SIGTERM" | "fault";
-  /** The time at which a sample, a stall or the minting of a token began. It ended at `at`. */
+  readonly event:
+    | "start"
+    | "leads"
+    | "follows"
+    | "stall"
+    | "mint"
+    | "request"
+    | "resigned"
+    | "log"
+    | "SIGTERM"
+    | "fault";
+  /** The time at which a sample, a stall, a request or the minting of a token began. It ended at `at`. */
   readonly since?: number;
   readonly token?: number;
-  /** The reason of a resignation, or the logged message. */
+  /** The reason of a resignation, a request's body, or the logged message. */
   readonly text?: string;
 }
 

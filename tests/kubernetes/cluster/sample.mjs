@@ -15,7 +15,7 @@ const PACE = 20;
 /** The lateness above which a thread counts as stalled, in ms. */
 const STALL = 50;
 
-function tell(event, details) {
+export function tell(event, details) {
   console.log(JSON.stringify({ at: Date.now(), pod: process.env.POD_NAME, event, ...details }));
 }
 
@@ -80,7 +80,8 @@ export function sampled(options) {
     reportStalls();
   };
   setInterval(look, PACE);
-  if (process.env.DEMOCRACY_LEADER_SERVICE && !process.env.SAMPLE_HANGS) serveToken(democracy);
+  const hasOwnServer = options.metadata?.url !== undefined;
+  if (process.env.DEMOCRACY_LEADER_SERVICE && !hasOwnServer && !process.env.SAMPLE_HANGS) serveToken(democracy);
   democracy.on("resigned", ({ reason }) => tell("resigned", { text: reason }));
   process.once("SIGTERM", () => tell("SIGTERM"));
   process.once("exit", reportStalls);

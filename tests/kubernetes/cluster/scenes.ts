@@ -31,6 +31,7 @@ import {
   rollOutByEviction,
   rotateSecret,
 } from "./recipes.ts";
+import { REQUEST_SCENES } from "./request_scenes.ts";
 import { CRASH, GRACEFUL, type Scene, UNTOUCHED } from "./scene.ts";
 import { WITNESS_SCENES } from "./witness_scenes.ts";
 
@@ -74,6 +75,7 @@ export const SCENES: readonly Scene[] = [
   { name: "the leader's node cut off and healed", short: true, alone: true, play: cutOffLeader, expected: CRASH },
   LEADER_SERVICE_SCENE,
   LEADER_SERVICE_ROLLOUT_SCENE,
+  ...REQUEST_SCENES,
   { name: "a dead node under a StatefulSet", alone: true, play: loseNode, expected: CRASH },
   { name: "most of a Deployment cut off", alone: true, values: DEPLOYMENT, play: cutOffMajority, expected: UNTOUCHED },
   { name: "the API server away for a minute", alone: true, play: stopApiServer, expected: UNTOUCHED },
