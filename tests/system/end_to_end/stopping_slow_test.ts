@@ -111,7 +111,7 @@ for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
   });
 }
 
-/** An order is saved, and the job ends, at a line of input. */
+/** An order is saved, and the pause and the job end, at a line of input. */
 const SHOP = `
   import { schedule } from "@polis/democracy/jobs";
   const told = (word) => new Promise((resolve) => process.stdin.on("data", (text) => text.includes(word) && resolve()));
@@ -119,6 +119,12 @@ const SHOP = `
     console.log("Saving");
     await told("save");
     console.log("Saved, leading:", democracy.isLeader());
+  }
+  async function pause() {
+    if (process.argv[2] === "successor") return;
+    console.log("Pausing");
+    await told("close");
+    setTimeout(() => console.log("Closing"));
   }
   if (process.argv[2] === "job") {
     schedule(democracy, "report", "@every 1s", async ({ signal }) => {
@@ -128,34 +134,45 @@ const SHOP = `
     });
   }
   democracy.whileLeading(() => console.log("Leading"));
-  democracy.on("added", () => console.log("Added")).on("resigned", () => console.log("Resigned"));
-  process.on("SIGTERM", () => console.log("Signalled"));\n`;
+  democracy.on("added", () => console.log("Added")).on("resigned", () => console.log("Resigned"));\n`;
 const SERVERS = [
   ["Node", NODE, "drain.mjs", await docBlock("js", "// drain.mjs")],
   ["Deno", DENO, "drain.ts", await docBlock("ts", "// drain.ts")],
 ];
 
+async function urlOf(child) {
+  await printed(child, /^Port \d+\n/mu);
+  return `http://127.0.0.1:${/^Port (\d+)/mu.exec(child.stdout)[1]}`;
+}
+
+async function endPause(child) {
+  await printed(child, /^Pausing$/mu);
+  await child.say("close");
+  await printed(child, /^Closing$/mu);
+}
+
 for (const [runtime, command, name, printedText] of SERVERS) {
   const text = printedText.replace("listen(3000)", 'listen(0, "127.0.0.1", () => show(server.address()))')
-    .replace("port: 3000", 'port: 0, hostname: "127.0.0.1", onListen: show').replace("signals:", "timeout: 4000, $&") +
+    .replace("port: 3000", 'port: 0, hostname: "127.0.0.1", onListen: show').replace("signals:", "timeout: 4000, $&")
+    .replace("sleep(3000)", "pause()") +
     `function show({ port }) { console.log("Port", port); }${SHOP}`;
 
-  /** Sends SIGTERM to a leader while it has an open request. */
+  /** Sends SIGTERM to a leader while it has an open request, and lets it close its port. */
   const interrupt = async (child) => {
-    await Promise.all([printed(child, /^Port \d+\n/mu), printed(child, /^Leading$/mu)]);
-    const url = `http://127.0.0.1:${/^Port (\d+)/mu.exec(child.stdout)[1]}`;
+    const url = await urlOf(child);
+    await printed(child, /^Leading$/mu);
     const answer = fetch(url, { headers: { connection: "close" } }).then((reply) => reply.text(), () => "none");
     await printed(child, /^Saving$/mu);
     child.signal("SIGTERM");
-    await printed(child, /^Signalled$/mu);
+    await endPause(child);
     return { url, ending: async () => [await answer, (await child.overWithin(WAIT)).code] };
   };
 
   Deno.test(`the manual's server hands over before it drains, and lets its job finish, in ${runtime}`, async () => {
-    await using program = saved(name, text);
+    await using program = saved(name, text.replace("sleep(5000)", "sleep(100)"));
     const child = program.start(command, "job");
     await Promise.all([printed(child, /^Reporting$/mu), printed(child, /^Leading$/mu)]);
-    const successor = program.start(command);
+    const successor = program.start(command, "successor");
     await printed(child, /^Added$/mu);
     const { url, ending } = await interrupt(child);
     await Promise.all([printed(successor, /^Leading$/mu), printed(child, /^Resigned$/mu)]);
@@ -177,18 +194,44 @@ for (const [runtime, command, name, printedText] of SERVERS) {
     assertMatch(child.stdout, /^Saved, leading: true\nResigned$/mu);
   });
 
-  Deno.test(`the manual's server drains a connection that keeps sending in ${runtime}`, async () => {
-    const busy = text.replace('told("save")', "new Promise((resolve) => setTimeout(resolve, 200))");
-    await using program = saved(name, busy.replace("10_000", "600_000"));
+  Deno.test(`the manual's server outlives a failure, and ends keep-alive in its pause, in ${runtime}`, async () => {
+    const quick = text.replace("saveOrder() {", "saveOrder({ url }) {")
+      .replace('await told("save")', 'if (url.endsWith("/fail")) throw new Error("No stock")');
+    await using program = saved(name, quick.replace("10_000", "600_000"));
     const child = program.start(command);
-    await printed(child, /^Port \d+\n/mu);
-    const url = `http://127.0.0.1:${/^Port (\d+)/mu.exec(child.stdout)[1]}`;
-    const signalled = printed(child, /^Saving$/mu).then(() => child.signal("SIGTERM"));
-    await assertRejects(async () => {
-      for (let request = 0; request < 100; request++) await (await fetch(url)).text();
-    });
-    await signalled;
+    const url = await urlOf(child);
+    const ask = async (path) => {
+      const answer = await fetch(url + path);
+      await answer.text();
+      return { status: answer.status, closes: answer.headers.get("connection") === "close" };
+    };
+    assertEquals((await ask("/fail")).status, 500);
+    assertEquals(await ask("/"), { status: 200, closes: false });
+    child.signal("SIGTERM");
+    await printed(child, /^Pausing$/mu);
+    for (const connection of ["kept", "new"]) assertEquals(await ask("/"), { status: 200, closes: true }, connection);
+    await child.say("close");
     assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
+  });
+
+  Deno.test(`the manual's server hands a named election over before its pause in ${runtime}`, async () => {
+    const named = `const orders = democracy.election("orders", { patience: ${WAIT} });
+      orders.on("resigned", () => console.log("Handed over"));
+      orders.whileLeading(async ({ signal }) => {
+        console.log("Ordering");
+        await new Promise((resolve) => signal.addEventListener("abort", resolve));
+        await sleep(200);
+      });\n`;
+    await using program = saved(name, text.replace("sleep(5000)", "sleep(600_000)") + named);
+    const child = program.start(command);
+    await printed(child, /^Ordering$/mu);
+    program.start(command, "successor");
+    await printed(child, /^Added$/mu);
+    child.signal("SIGTERM");
+    await printed(child, /^Pausing$/mu);
+    await child.say("close");
+    assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
+    assertMatch(child.stdout, /^Handed over$[^]*^Pausing$/mu);
   });
 
   Deno.test(`the manual's server ends although a request hangs in ${runtime}`, async () => {
