@@ -121,11 +121,10 @@ async function writeServers(folder: string): Promise<void> {
   await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/orders.mjs`, `${folder}/orders.mjs`);
   const member = (await docBlock("js", "// democracy.mjs")).replace("new Democracy(", "sampled(");
   const servers = [
-    ["js", "drain.mjs", "const server = nodeServer(democracy).listen(8080);"],
-    ["ts", "drain.ts", "const handle = denoHandler(democracy);"],
+    ["drain.mjs", await docBlock("js", "// drain.mjs"), "const server = nodeServer(democracy).listen(8080);"],
+    ["drain.ts", await docBlock("ts", "// drain.ts"), "const handle = denoHandler(democracy);"],
   ];
-  for (const [language, name, server] of servers) {
-    const drain = await docBlock(language, `// ${name}`);
+  for (const [name, drain, server] of servers) {
     const program = `import { setTimeout as sleep } from "node:timers/promises";
       import { denoHandler, nodeServer, serveProbes } from "./orders.mjs";
       import { sampled } from "./sample.mjs";

@@ -24,6 +24,7 @@ const SUITE = [
   "election.mjs",
   "lifecycle.mjs",
   "update.mjs",
+  "http.mjs",
   "cli.mjs",
   "proxy.mjs",
   "manifests.mjs",

@@ -1,4 +1,4 @@
-/** How the recipes behave when a lead, a leader or a connection ends. The tests in `endings` run in Node and in Deno. */
+/** How the recipes behave when a lead or a connection ends. The tests in `endings` run in Node and in Deno. */
 
 import { assert } from "@std/assert";
 import { docBlock } from "../../doc_pages.ts";
@@ -11,15 +11,13 @@ const RUNTIMES = [["node"], [Deno.execPath(), "test", "-A", "--no-check"]];
 
 Deno.test("the recipes neither hang nor stop silently", async (t) => {
   await using project = new Project();
-  await project.install(["pg@^8", "ws@^8", "adapter-1@npm:@hono/node-server@^1"]);
+  await project.install(["pg@^8", "ws@^8"]);
   project.add(
     await docBlock("js", "// coordinator.mjs"),
     await docBlock("js", "// consume.mjs"),
-    await docBlock("js", "// server.mjs"),
     await docBlock("js", "// feed.mjs"),
     await docBlock("js", "// slot.mjs"),
   );
-  project.write("forward.mjs", await docBlock("js", "export function forward("));
   // tests/package/npm runs this recipe with the real BullMQ.
   project.edit("consume.mjs", 'import { Worker } from "bullmq";', "class Worker { on() {} close() {} }");
   for (const { name } of Deno.readDirSync(`${ROOT}/tests/package/recipes/endings`)) {
@@ -36,10 +34,6 @@ Deno.test("the recipes neither hang nor stop silently", async (t) => {
   }
 
   await t.step("a signal that has aborted already", () => run("aborted.mjs"));
-  await t.step("forward", () => run("forward.mjs"));
-  for (const ADAPTER of ["adapter-1", "@hono/node-server"]) {
-    await t.step(`forward behind ${ADAPTER}`, () => run("forward_adapters.mjs", { ADAPTER }));
-  }
   await t.step("a long connection", () => run("feed.mjs"));
   await t.step({
     ...skipIf(await missingServer("postgres"), "a replication slot"),

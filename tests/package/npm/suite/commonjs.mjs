@@ -105,7 +105,7 @@ for (const jest of ["jest29", "jest"]) {
 const flag = "--no-experimental-require-module";
 const flags = process.allowedNodeEnvironmentFlags.has(flag) ? [flag] : [];
 
-it("errors, options and the worker pass between both forms in one process", async () => {
+it("errors, options, requests and the worker pass between both forms in one process", async () => {
   await writeFile(join(cwd, "worker.cjs"), 'require("@polis/democracy/worker");');
   await writeFile(
     join(cwd, "both.mjs"),
@@ -126,6 +126,10 @@ it("errors, options and the worker pass between both forms in one process", asyn
       }
       const workerUrl = new URL("worker.cjs", import.meta.url);
       const democracy = new one.default({ source: "127.0.0.1:0", peers: [], timeout: 30_000, quarantine: "until-idle", workerUrl });
+      const { onLeader } = await import("@polis/democracy/http");
+      const { leadOf } = createRequire(import.meta.url)("@polis/democracy/http");
+      const handle = onLeader(democracy, (request) => Response.json(leadOf(request).token), { hold: 60_000 });
+      assert.equal(await (await handle(new Request("http://shop.test"))).json(), democracy.token);
       await democracy.lead(() => democracy.close());
       assert.throws(() => democracy.send("ciao"), other.ClosedError);
     }

@@ -1,7 +1,6 @@
 // The examples of the documentation that need no other package.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { it } from "node:test";
@@ -13,7 +12,6 @@ import { importExample } from "./support.mjs";
 
 await importExample("cluster.test.mjs");
 const { operate } = await importExample("operator.mjs");
-const { createApp } = await importExample("server.mjs");
 
 it("the fake is a Democracy, and throws the library's errors", async () => {
   const fake = new FakeDemocracy();
@@ -28,26 +26,6 @@ it("the example of threads works under the lead, and ends", async () => {
   const { stdout } = await promisify(execFile)(process.execPath, ["examples/crunch.mjs"], options)
     .finally(() => rm(HOME, { recursive: true }));
   assert.match(stdout, /^(?:job \d under token \d+\n){3}$/);
-});
-
-it("the HTTP server reads everywhere, and writes only while it leads", async () => {
-  const fake = new FakeDemocracy();
-  const writes = [];
-  const server = createApp(fake, { read: () => writes.join(), write: (body, token) => writes.push(body + token) });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  try {
-    const url = `http://127.0.0.1:${server.address().port}/`;
-    const put = async (body) => (await fetch(url, { method: "PUT", body })).status;
-    assert.equal(await put("a"), 503);
-    await fake.elect();
-    assert.equal(await put("b"), 204);
-    await fake.lose();
-    assert.equal(await put("c"), 503);
-    assert.equal(await (await fetch(url)).text(), "b1");
-  } finally {
-    server.close();
-    server.closeAllConnections();
-  }
 });
 
 it("the operator stops within a round, and resumes at its next lead", async () => {
@@ -67,14 +45,6 @@ it("the operator stops within a round, and resumes at its next lead", async () =
   assert.deepEqual(done, ["a1", "a2", "b2"]);
 });
 
-it("the HTTP server and the operator finish their running job before they hand over", async () => {
-  const put = async (fake, job) => {
-    const server = createApp(fake, { write: job });
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    await fetch(`http://127.0.0.1:${server.address().port}/`, { method: "PUT" });
-    server.close();
-    server.closeAllConnections();
-  };
-  await assertFinishesJob(put);
+it("the operator finishes its running job before it hands over", async () => {
   await assertFinishesJob((fake, job) => operate(fake, { list: () => ["a"], reconcile: job }));
 });

@@ -73,6 +73,15 @@ describe("package", () => {
     assert.ok(!loaded.has("./mod.js"), `view.js should not load mod.js, and loads ${[...loaded]}`);
   });
 
+  it("has an entry for HTTP, whose code is not in the main one", async () => {
+    for (const name of ["dist/http.js", "dist/mod.js"]) {
+      const text = await readFile(join(root, name), "utf8");
+      for (const part of ["x-democracy-hop", '"node:http"']) {
+        assert.equal(text.includes(part), name === "dist/http.js", `${part} in ${name}`);
+      }
+    }
+  });
+
   it("has an entry for witnesses that imports no driver", async () => {
     const loaded = new Set(["./witness.js"]);
     for (const name of loaded) {

@@ -2,7 +2,7 @@
 import { it } from "node:test";
 import { importRecipe, Lead } from "./support.mjs";
 
-const FILES = { coordinator: "coordinator.mjs", consume: "consume.mjs", createApp: "server.mjs" };
+const FILES = { coordinator: "coordinator.mjs", consume: "consume.mjs" };
 
 for (const [name, file] of Object.entries(FILES)) {
   it(`the work of ${name} ends if its signal has aborted already`, async () => {

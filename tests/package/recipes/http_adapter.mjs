@@ -3,16 +3,19 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import process from "node:process";
-import { forward } from "../forward.mjs";
+import { onLeader } from "@polis/democracy/http";
+import { FakeDemocracy } from "@polis/democracy/testing";
 
-const { serve } = await import(process.env.ADAPTER);
+const { serve } = await import(process.argv[2]);
 const urlOf = (server) => `http://127.0.0.1:${server.address().port}`;
 const COOKIES = ["a=1", "b=2"];
 
 const leader = createServer((_, response) => response.writeHead(201, { "set-cookie": COOKIES }).end("saved"));
 await once(leader.listen(0, "127.0.0.1"), "listening");
-const member = { leader: () => ({ id: "a", metadata: { url: urlOf(leader) } }) };
-const follower = serve({ fetch: (request) => forward(member, request), port: 0, hostname: "127.0.0.1" });
+const member = new FakeDemocracy();
+await member.addPeer("a", { metadata: { url: urlOf(leader) } });
+await member.elect({ id: "a" });
+const follower = serve({ fetch: onLeader(member, assert.fail), port: 0, hostname: "127.0.0.1" });
 await once(follower, "listening");
 
 const response = await fetch(urlOf(follower), { method: "POST", body: "job" });
