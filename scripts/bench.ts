@@ -18,6 +18,7 @@ import { LONE } from "./bench/latency/lone.ts";
 import { median, percentile } from "../tests/support/harness/statistics.ts";
 import { benchPeers } from "./bench/peers/peers.ts";
 import { benchRecovery } from "./bench/recovery/recovery.ts";
+import { REQUESTS } from "./bench/requests/requests.ts";
 import { benchSchedules } from "./bench/schedules/schedules.ts";
 import { STATE } from "./bench/latency/state.ts";
 import { STORE_RETURN } from "./bench/latency/store_return.ts";
@@ -27,7 +28,7 @@ import { table } from "../tests/support/harness/table.ts";
 import { Arguments, readWanted } from "./base/wanted.ts";
 
 /** These need much time or quiet, so they run only if `--only` names them. */
-const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT, STORE_RETURN];
+const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT, STORE_RETURN, ...REQUESTS];
 
 const SECTIONS: readonly Section[] = [
   ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS, FENCE],

@@ -21,7 +21,7 @@ export interface Entries {
 }
 
 /** Memoizes an async function. */
-function once<Result>(make: () => Promise<Result>): () => Promise<Result> {
+export function once<Result>(make: () => Promise<Result>): () => Promise<Result> {
   let made: Promise<Result> | undefined;
   return () => made ??= make();
 }

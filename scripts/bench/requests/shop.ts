@@ -1,0 +1,128 @@
+/**
+ * A service whose replicas are real processes, with the npm package and the manual's drain.
+ *
+ * @module
+ */
+
+import { docBlock } from "../../../tests/doc_pages.ts";
+import { freeAddresses } from "../../../tests/support/harness/addresses.ts";
+import { Child } from "../../../tests/support/harness/child.ts";
+import { installWith } from "../../../tests/support/harness/packages.ts";
+import { until } from "../../../tests/support/harness/waiting.ts";
+import { LOOPBACK_ONLY } from "../../base/process.ts";
+import { currentNpm } from "../../build_npm.ts";
+import { Quota } from "../cpu_limit/quota.ts";
+
+/** The kinds of server. "Node" is `node:http` alone. */
+export const FORMS = ["Node", "Deno", "Express"] as const;
+/** The ms after which a wait has failed. */
+export const LIMIT = 90_000;
+
+const IMPORTS = `import { setTimeout as sleep } from "node:timers/promises";
+import { democracy, handle, place, serve } from "./replica.mjs";
+`;
+
+/** What all replicas of a service share. */
+export interface Settings {
+  readonly form: typeof FORMS[number];
+  /** The result of {@linkcode installShop}. */
+  readonly folder: string;
+  /** Node's program. */
+  readonly node: string;
+  readonly options?: { readonly timeout: number; readonly patience: number };
+  readonly hold?: number;
+  readonly hasDrain?: boolean;
+  /** Leaves out the wrapper. */
+  readonly isBare?: boolean;
+  /** Each replica's CPU limit, from its start. */
+  readonly millicores?: number;
+  /** The command prefix that enters a network namespace. */
+  readonly enter?: readonly string[];
+}
+
+/** One call of an order's handler, in Unix ms. */
+interface Run {
+  readonly id: string;
+  readonly from: number;
+  readonly to?: number;
+}
+
+/** Returns a temporary folder with the replicas' programs. It is removed at exit. */
+export async function installShop(): Promise<string> {
+  const folder = await Deno.makeTempDir({ prefix: "shop-" });
+  globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
+  await installWith(folder, await currentNpm(), ["express@^5"]);
+  await Deno.copyFile(new URL("replica.mjs", import.meta.url), `${folder}/replica.mjs`);
+  const programs = {
+    "plain.mjs": "serve();",
+    "drain.mjs": `const server = serve();\n${await printedDrain("js", "drain.mjs")}`,
+    "drain.ts": (await printedDrain("ts", "drain.ts")).replace(/\{ port: \d+ \}/u, "place"),
+  };
+  for (const [file, text] of Object.entries(programs)) await Deno.writeTextFile(`${folder}/${file}`, IMPORTS + text);
+  return folder;
+}
+
+async function printedDrain(language: string, file: string): Promise<string> {
+  const drain = /^let stopping[^]*/mu.exec(await docBlock(language, `// ${file}`));
+  if (drain === null) throw new Error(`The manual's ${file} has no line that starts with "let stopping"`);
+  return drain[0];
+}
+
+/** One process, and what it has reported. */
+export class Replica extends Child {
+  readonly address: string;
+  readonly begun: Run[] = [];
+  readonly finished: Required<Run>[] = [];
+  isReady = false;
+  leads = false;
+  leadCount = 0;
+
+  constructor(settings: Settings, address: string, directory: string) {
+    const { form, node, folder, hasDrain, enter = [] } = settings;
+    const program = form === "Deno" ? [Deno.execPath(), "run", "-A"] : [node];
+    const drain = form === "Deno" ? "drain.ts" : "drain.mjs";
+    const argument = JSON.stringify({ ...settings, address, directory });
+    super([...enter, ...program, hasDrain ? drain : "plain.mjs", argument], { cwd: folder, env: LOOPBACK_ONLY });
+    this.address = address;
+  }
+
+  protected override hear(line: string): void {
+    const { run, isReady, leads } = JSON.parse(line);
+    if (run !== undefined) (run.to === undefined ? this.begun : this.finished).push(run);
+    if (isReady) this.isReady = true;
+    if (leads) this.leadCount += 1;
+    this.leads = leads ?? this.leads;
+  }
+}
+
+/** One cluster. Disposal kills its replicas. */
+export class Shop implements AsyncDisposable {
+  /** Also those that have ended. */
+  readonly replicas: Replica[] = [];
+  readonly #settings: Settings;
+  readonly #directory: string;
+  readonly #stack = new AsyncDisposableStack();
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+    this.#directory = Deno.makeTempDirSync({ dir: settings.folder });
+  }
+
+  /** Starts a replica, and waits until it listens. The first one also leads by then. */
+  async add(): Promise<Replica> {
+    const { millicores } = this.#settings;
+    const quota = millicores === undefined ? undefined : this.#stack.use(new Quota(millicores));
+    const [address] = await freeAddresses(1);
+    const replica = this.#stack.use(new Replica(this.#settings, address!, this.#directory));
+    quota?.confine(replica.pid);
+    this.replicas.push(replica);
+    const isUp = (): boolean => replica.isReady && (replica.leads || this.replicas.length > 1);
+    await until("a replica is ready", () => isUp() || replica.isOver, LIMIT, 20);
+    if (replica.isOver) throw new Error(`A replica has ended at its start: ${replica.stderr}`);
+    return replica;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#stack.disposeAsync();
+  }
+}
