@@ -13,7 +13,7 @@ declare -A debian=(
   [containerd]=containerd [runc]=runc [/usr/lib/cni/bridge]=containernetworking-plugins [buildah]=buildah
   [chromium]=chromium [redis-server]=redis-server [etcd]=etcd-server [initdb]=postgresql
   [pgbouncer]=pgbouncer [mariadbd]=mariadb-server [rsync]=rsync [systemd-analyze]=systemd [openssl]=openssl
-  [sysctl]=procps [wine]=wine [python3]=python3 [busybox]=busybox
+  [sysctl]=procps [wine]=wine [python3]=python3 [busybox]=busybox [wrk]=wrk
 )
 # MariaDB installs itself as /usr/sbin/mysqld, so MySQL goes by a path that comes earlier.
 declare -A conda=(

@@ -81,6 +81,8 @@ export class Hop {
     return new Promise((resolve, reject) => {
       const body = request.takeBody();
       const headers = Object.assign(byName(endToEnd(request.headers)), added);
+      // A server of `node:http` takes the first of several, whereas its client refuses them.
+      if (Array.isArray(headers.host)) headers.host = headers.host[0]!;
       if (body === undefined) delete headers["content-length"];
       else if (headers["content-length"] === undefined) headers["transfer-encoding"] = "chunked";
       // The side that closes first keeps the connection in TIME_WAIT, which would use up this member's ports. But a
@@ -132,11 +134,11 @@ export class Hop {
     answer.on("error", () => {});
     answer.once("end", () => this.#isAnswered = true);
     answer.once("close", () => {
-      if (!this.#isAnswered || answer.statusCode! >= 400 || call.writableFinished || this.#socket.destroyed) {
+      if (!this.#isAnswered || answer.statusCode! >= 400 || call.writableFinished || !this.#socket.readable) {
         return close();
       }
       call.once("finish", close);
-      this.#socket.setTimeout(LONGEST_STALL, close).once("close", close);
+      this.#socket.setTimeout(LONGEST_STALL, close).once("end", close).once("close", close);
     });
   }
 

@@ -62,3 +62,8 @@ export function byName(headers: HeaderList): Record<string, string | string[]> {
 export function sendHead(message: Writable): void {
   message.write("", "latin1");
 }
+
+/** Whether HTTP allows a body in this answer. */
+export function mayHaveBody(method: string, status: number): boolean {
+  return method !== "HEAD" && ![204, 205, 304].includes(status);
+}

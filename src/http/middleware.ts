@@ -9,7 +9,7 @@ import type { Election } from "../api/election.ts";
 import { SYSTEM_CLOCK } from "../base/clock.ts";
 import type { AdmittedRequest } from "../host/work/request_gate.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
-import { type Answer, byName, type Incoming, listOf, sendHead } from "./message.ts";
+import { type Answer, byName, type Incoming, listOf, mayHaveBody, sendHead } from "./message.ts";
 import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
 import { routerOf } from "./router.ts";
 
@@ -125,7 +125,7 @@ function send({ status, statusText, headers, body }: Answer, response: ServerRes
     response.end(body);
     return;
   }
-  sendHead(response);
+  if (mayHaveBody(response.req.method!, status)) sendHead(response);
   body.on("error", () => response.destroy());
   body.pipe(response);
 }

@@ -9,12 +9,9 @@ import type { Election } from "../api/election.ts";
 import { builtin } from "../base/builtin.ts";
 import type { AdmittedRequest } from "../host/work/request_gate.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
-import { type Answer, byName, type HeaderList, type Incoming } from "./message.ts";
+import { type Answer, byName, type HeaderList, type Incoming, mayHaveBody } from "./message.ts";
 import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
 import { routerOf } from "./router.ts";
-
-/** The statuses for which `Response` refuses a body. */
-const WITHOUT_BODY = [204, 205, 304];
 
 /**
  * Wraps a handler of `Deno.serve`, `Bun.serve` or a framework, so that it runs only on the leader. A follower passes
@@ -74,8 +71,8 @@ function incomingOf(request: Request): Incoming {
   if (!request.headers.has("host")) headers.push(["host", new URL(url).host]);
   return {
     method: request.method,
-    // `URL` would normalize the target, which breaks a signature over it.
-    target: url.replace(/^[^/]*\/\/[^/]*/u, ""),
+    // `URL` would normalize the target, which breaks a signature over it. Deno lets raw UTF-8 through.
+    target: url.replace(/^[^/]*\/\/[^/]*/u, "").replace(/\P{ASCII}+/gu, encodeURI),
     headers,
     // Deno prints a warning when `request.signal` is read.
     left: "Deno" in globalThis ? new AbortController().signal : request.signal,
@@ -87,7 +84,7 @@ function incomingOf(request: Request): Incoming {
 function responseOf({ body, ...head }: Answer, method: string): Response {
   if (typeof body === "string") return new Response(body, head);
   const isEmpty = byName(head.headers)["content-length"] === "0";
-  if (!isEmpty && method !== "HEAD" && !WITHOUT_BODY.includes(head.status)) return new Response(streamOf(body), head);
+  if (!isEmpty && mayHaveBody(method, head.status)) return new Response(streamOf(body), head);
   body.resume();
   return new Response(null, head);
 }

@@ -88,8 +88,10 @@ export class Router {
         const admitted = this.#gate.admit();
         if (admitted !== undefined) return run(admitted);
         if (this.#gate.election.isOver()) return reply(this.#refuse({ reason: "closed" }));
-        if (refusal !== undefined && leftOf(hold) <= 0) return reply(this.#refuse(refusal));
         const leader = this.#gate.election.leadingPeer();
+        if (refusal !== undefined && leftOf(hold) <= 0) {
+          return reply(this.#refuse(leader === null ? this.#withoutLeader() : refusal));
+        }
         const found = await this.#connect(request, leader, leftOf(Math.max(hold, LEAST_TO_CONNECT)));
         if ("hop" in found) return this.#pass(request, found, hold).then(reply);
         if (found.reason === "body-used") return reply(this.#refuse(found));
@@ -104,12 +106,15 @@ export class Router {
     }
   }
 
+  /** Returns why a request has no place while no peer is known to lead. That can change during a wait. */
+  #withoutLeader(): Refusal {
+    const { election } = this.#gate;
+    return { reason: election.isHandingOver() || election.token() !== null ? "moving" : "no-leader" };
+  }
+
   /** Opens a connection to the leader within `ms`, or returns why the request cannot go there. */
   async #connect(request: Incoming, leader: LeaderInfo | null, ms: number): Promise<Destination | Refusal> {
-    const { election } = this.#gate;
-    if (leader === null) {
-      return { reason: election.isHandingOver() || election.token() !== null ? "moving" : "no-leader" };
-    }
+    if (leader === null) return this.#withoutLeader();
     const passedUnder = Number(request.headers.find(([name]) => name.toLowerCase() === this.#header)?.[1]);
     if (leader.token <= passedUnder) return { reason: "misdirected", leader: leader.id };
     if (request.isBodyUsed()) return { reason: "body-used" };

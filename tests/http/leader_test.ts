@@ -162,6 +162,15 @@ Deno.test("the wrappers of an election hold a limited number of requests, with t
   assertEquals((await next).status, 200);
 });
 
+Deno.test("the log blames no hand-over that has ended during the wait", async () => {
+  const { logger, warnings } = listening();
+  await using fake = new FakeDemocracy({ logger });
+  await fake.elect();
+  void fake.resign();
+  assertEquals((await onLeader(fake, ok, { hold: 20 })(order())).status, 503);
+  assertMatch(warnings[0], /no member was known to lead/);
+});
+
 Deno.test("a closed member and a withdrawn election refuse held and new requests", async () => {
   const fake = new FakeDemocracy({ logger: listening().logger });
   for (const [election, method] of [[fake.election("a"), "withdraw"], [fake, "close"]]) {

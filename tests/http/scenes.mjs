@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import http from "node:http";
 import https from "node:https";
 import process from "node:process";
 import { setImmediate } from "node:timers";
@@ -279,6 +280,26 @@ const ALONE = {
     const { call, head } = open((await follower(FORMS.leaderMiddleware, begin)).port);
     call.end();
     assert.equal((await head).headers["x-file"], "résumé");
+  },
+
+  async "a target with raw UTF-8 is passed on"() {
+    const { member } = await follower(ignore, echo);
+    const request = {
+      url: "http://shop.test/?q=€",
+      method: "GET",
+      headers: new Headers(),
+      body: null,
+      bodyUsed: false,
+    };
+    const response = await onLeader(member, ignore)({ signal: new AbortController().signal, ...request });
+    assert.equal((await response.json()).url, "/?q=%E2%82%AC");
+  },
+
+  async "a strict server passes on an answer without a body"() {
+    const form = (member) =>
+      listen(http.createServer({ rejectNonStandardBodyWrites: true }, express().use(leaderMiddleware(member))));
+    const { port } = await follower(form, (_, response) => response.writeHead(204).end());
+    assert.equal((await ask(port)).status, 204);
   },
 
   async "in Express, an error goes to the application's handler"() {
