@@ -9,7 +9,7 @@ import { Project } from "../package/recipes/project.ts";
 
 const COMMANDS = {
   Node: ["node"],
-  Deno: [Deno.execPath(), "run", "-A"],
+  Deno: [Deno.execPath(), "run", "--quiet", "-A"],
   Bun: [(await fetchRuntime("Bun", "1", OUTPUT)).program],
 };
 

@@ -79,7 +79,7 @@ export class Replica extends Child {
 
   constructor(settings: Settings, address: string, directory: string) {
     const { form, node, folder, hasDrain, enter = [] } = settings;
-    const program = form === "Deno" ? [Deno.execPath(), "run", "-A"] : [node];
+    const program = form === "Deno" ? [Deno.execPath(), "run", "--quiet", "-A"] : [node];
     const drain = form === "Deno" ? "drain.ts" : "drain.mjs";
     const argument = JSON.stringify({ ...settings, address, directory });
     super([...enter, ...program, hasDrain ? drain : "plain.mjs", argument], { cwd: folder, env: LOOPBACK_ONLY });

@@ -6,7 +6,7 @@ import { capture, LOOPBACK_ONLY } from "../../../scripts/base/process.ts";
 import { freePort } from "../../support/harness/servers.ts";
 import { Project } from "./project.ts";
 
-const DENO = [Deno.execPath(), "run", "-A"];
+const DENO = [Deno.execPath(), "run", "--quiet", "-A"];
 const COMMANDS = { Express: ["node", "orders_express.mjs"], Deno: [...DENO, "orders_deno.mjs"] };
 
 /** The order "slow" begins a hand-over, and goes on working. */
