@@ -10,7 +10,7 @@ import { SYSTEM_CLOCK } from "../base/clock.ts";
 import type { AdmittedRequest } from "../host/work/request_gate.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
 import { type Answer, byName, type Incoming, listOf, mayHaveBody, sendHead } from "./message.ts";
-import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
+import { checkRuntime, readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
 import { routerOf } from "./router.ts";
 
 /**
@@ -37,9 +37,10 @@ export type LeaderMiddleware = (
  * @param election A `Democracy`, one of its named elections, or a fake.
  * @param options `hold` is the longest wait for a leader, in ms.
  * @returns The middleware. It answers 503 if the request has not run, and 502 if it may have.
- * @throws {TypeError | RangeError} If an argument is invalid.
+ * @throws {TypeError | RangeError} If an argument is invalid, or Deno is older than 2.8.
  */
 export function leaderMiddleware(election: Election, options: RoutingOptions = {}): LeaderMiddleware {
+  checkRuntime();
   const gate = readGate(election);
   const hold = readHold(options);
   const middleware = (request: IncomingMessage, response: ServerResponse, next: () => void): void => {

@@ -10,7 +10,7 @@ import { builtin } from "../base/builtin.ts";
 import type { AdmittedRequest } from "../host/work/request_gate.ts";
 import { isAdmitted, markAdmitted } from "./lead_of.ts";
 import { type Answer, byName, type HeaderList, type Incoming, mayHaveBody } from "./message.ts";
-import { readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
+import { checkRuntime, readGate, readHold, ROUTE, type RoutingOptions } from "./options.ts";
 import { routerOf } from "./router.ts";
 
 /**
@@ -21,13 +21,14 @@ import { routerOf } from "./router.ts";
  * @param handler Gets the server's arguments unchanged. Its errors go to the server, and do not cost the lead.
  * @param options `hold` is the longest wait for a leader, in ms.
  * @returns The handler for the server. It answers 503 if the request has not run, and 502 if it may have.
- * @throws {TypeError | RangeError} If an argument is invalid.
+ * @throws {TypeError | RangeError} If an argument is invalid, or Deno is older than 2.8.
  */
 export function onLeader<Given extends Request, Rest extends unknown[]>(
   election: Election,
   handler: (request: Given, ...rest: Rest) => Response | Promise<Response>,
   options: RoutingOptions = {},
 ): (request: Given, ...rest: Rest) => Response | Promise<Response> {
+  checkRuntime();
   const gate = readGate(election);
   ROUTE.callable("handler", handler);
   const hold = readHold(options);

@@ -1,9 +1,10 @@
 /**
- * The arguments that both wrappers take.
+ * What both wrappers check when they are created.
  *
  * @module
  */
 
+import process from "node:process";
 import { Checks } from "../base/checks.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { gateOf, type RequestGate } from "../host/work/request_gate.ts";
@@ -20,6 +21,14 @@ export interface RoutingOptions {
 }
 
 export const ROUTE: Checks = new Checks("route requests to the leader");
+
+/**
+ * Throws a TypeError in a Deno whose `node:http` may not work on an open socket. Only followers would fail there, so a
+ * lone replica would not show the fault.
+ */
+export function checkRuntime(deno: string = process.versions.deno ?? ""): void {
+  if (/^2\.[0-7]\./u.test(deno)) throw new TypeError(ROUTE.message(`that needs Deno 2.8 or newer, got ${deno}`));
+}
 
 /** Returns the gate of the argument `election`. Throws a TypeError if it has none. */
 export function readGate(election: unknown): RequestGate {

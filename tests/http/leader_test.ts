@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertRejects, assertStrictEquals, assertThrows } from "@std/assert";
 import { LIMITS } from "../../src/base/limits.ts";
 import { leaderMiddleware, leadOf, onLeader } from "../../src/http/mod.ts";
+import { checkRuntime } from "../../src/http/options.ts";
 import { hopHeaderOf } from "../../src/http/router.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 
@@ -184,6 +185,11 @@ Deno.test("a closed member and a withdrawn election refuse held and new requests
 Deno.test("the header keeps its name, which replicas of two releases exchange in a deploy", () => {
   assertEquals(hopHeaderOf({ cluster: "shop" }), "x-democracy-hop-6f2672f2");
   assertEquals(hopHeaderOf({ cluster: "shop", name: "orders" }), "x-democracy-hop-6fa9003b");
+});
+
+Deno.test("a Deno before 2.8 is refused", () => {
+  for (const version of ["2.1.14", "2.7.0"]) assertThrows(() => checkRuntime(version), TypeError, "Deno 2.8");
+  for (const version of ["", "2.8.0", "2.10.1", "3.0.0"]) checkRuntime(version);
 });
 
 Deno.test("wrong arguments are named", async () => {
