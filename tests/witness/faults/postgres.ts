@@ -21,6 +21,7 @@ function onPg(client: pg.Pool | pg.Client, { name }: Seat): Opened {
   return {
     witness: postgres(client, { ...NO_PROOFS, schema: name }),
     use: async () => (await client.query(SETTINGS)).rows,
+    idle: () => client.idleCount ?? 0,
     end: () => client.end(),
   };
 }

@@ -110,8 +110,9 @@ async function play(store: Store, servers: Servers, part: Part, during: During):
     const seat = { name, relay, port, authority: `${name}${hasPassword ? `:${PASSWORD}` : ""}@127.0.0.1:${port}` };
     await using trial = part.trial = new Trial(seat, client, await client.open(seat, servers));
     if (hasPassword) await trial.startApplication();
-    await (client.lendsIn?.includes(part.scene) ? borrows : scene.play)(trial, during);
-    await trial.finish(Boolean(scene.cutsAll && client.isSingle));
+    const lends = client.lendsIn?.includes(part.scene) === true;
+    await (lends ? borrows : scene.play)(trial, during);
+    await trial.finish(Boolean(scene.cutsAll && client.isSingle), lends);
   } catch (cause) {
     const { errors = [], warnings = [] } = part.trial ?? {};
     part.failure = new Error([cause, ...errors, ...new Set(warnings)].join("\n"), { cause });

@@ -27,6 +27,8 @@ export interface Opened {
   readonly witness: Witness;
   /** Uses the client as the application would. Resolves to the settings of its session. */
   use?(): Promise<unknown>;
+  /** How many connections lie idle in the application's pool, if that pool can grow. */
+  idle?(): number;
   end?(): unknown;
 }
 

@@ -135,12 +135,14 @@ export class Trial implements AsyncDisposable {
   }
 
   /** Closes the members, and checks what must hold after every scene. */
-  async finish(isClientLost: boolean): Promise<void> {
+  async finish(isClientLost: boolean, hasLent: boolean): Promise<void> {
     // The latest count must have the time to last.
     const looks = this.#looks.length + LOOKS;
     await this.until("the connections are counted", () => this.#looks.length >= looks);
     await this.#members.disposeAsync();
     assert(this.peak <= 4, `it held ${this.peak} connections`);
+    // Two borrowed calls at once make the application's pool grow. What they have given back is the application's.
+    if (hasLent) this.apart = Math.max(this.apart, this.#opened.idle?.() ?? 0);
     if (!this.client.isShared) await this.time("closed", this.fallsTo(0, "held"));
     if (this.#application === undefined) return;
     if (!isClientLost) {
