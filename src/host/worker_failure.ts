@@ -18,6 +18,8 @@ export interface FailedWorker {
 }
 
 const WORKER_IMPORT = `'import "@polis/democracy/worker";'`;
+const BUNDLE_REMEDY = 'if a bundler left it out, use the package "npm:@polis/democracy", which embeds it; ' +
+  `or build ${WORKER_IMPORT} as a module of its own, and give its URL as "workerUrl"; or`;
 /** Matches the errors by which Node, Deno and Bun report a missing module. */
 const MISSING_MODULE = /Cannot find (?:module|package)|Module ?not ?found/iu;
 /** Longer URLs are truncated in messages, because a data URL may contain the worker's whole source. */
@@ -48,7 +50,7 @@ export function explainWorkerFailure(cause: Error, { url, isGiven, hasStarted }:
   const remedy = isGiven
     ? `"workerUrl" must point to a module that contains ${WORKER_IMPORT}, in a form that this runtime can load; or`
     : isMissing
-    ? `if a bundler left it out, build ${WORKER_IMPORT} as a module of its own, and give its URL as "workerUrl"; or`
+    ? BUNDLE_REMEDY
     : "to do without a worker,";
   return new WorkerError(`Cannot run ${name}: ${message}; ${remedy} use isolation: "none"`, { cause });
 }

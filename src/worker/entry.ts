@@ -20,12 +20,19 @@ export function startLocal(): Thread<LoopCommand, LoopReport> {
  * Returns the URL of the worker entry next to this file. The extension differs between the source and a registry's
  * copy.
  *
- * @throws {Error} If a bundler converted this module to CommonJS, which has no `import.meta.url`.
+ * @throws {Error} If a bundler converted this module to CommonJS, which has no `import.meta.url`, or has put the
+ * application where the worker would be.
  */
 export function workerEntry(): string {
   const { url }: { readonly url?: string } = import.meta;
   if (url === undefined) throw new Error("the module URL is not available in CommonJS");
-  return new URL(`./main${url.slice(url.lastIndexOf("."))}`, url).href;
+  const entry = new URL(`./main${url.slice(url.lastIndexOf("."))}`, url).href;
+  // This module can be inside a bundle named `main.js`, or in a chunk beside it. The application would then start as its
+  // own worker, and so would each of those copies.
+  if (entry === url || entry === Reflect.get(globalThis, "Deno")?.mainModule) {
+    throw new Error("this bundle does not contain it");
+  }
+  return entry;
 }
 
 /**

@@ -31,7 +31,8 @@ export async function commandDriver(
     );
   }
   const module = await load(STORE_KINDS[kind].fetched).catch((cause) => {
-    throw new UsageError(`${lackOfDriver(kind)} In your project, run\n  deno add npm:${name}`, { cause });
+    const advice = `At the root of your project or workspace, run\n  deno add npm:${name}`;
+    throw new UsageError(`${lackOfDriver(kind)} ${advice}`, { cause });
   });
   return throughDriver(kind, module);
 }

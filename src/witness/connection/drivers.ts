@@ -42,10 +42,11 @@ export async function loadDriver(kind: StoreUrl["kind"], load: Load = importDesp
   const connect = await findDriver(kind, load);
   if (connect !== undefined) return connect;
   const [name] = STORE_KINDS[kind].packages;
-  const command = "deno" in process.versions ? `deno add npm:${name}` : `npm install ${name}`;
+  const advice = "deno" in process.versions
+    ? `Run "deno add npm:${name}", at the root if you have a workspace. In a bundle or a member of a workspace, you can`
+    : `Run "npm install ${name}". In a bundle,`;
   throw new WitnessError(
-    `${lackOfDriver(kind)} Run "${command}". In a bundle, import the package yourself and pass it: ` +
-      `${kind}(url, { driver })`,
+    `${lackOfDriver(kind)} ${advice} import the package yourself and pass it: ${kind}(url, { driver })`,
   );
 }
 
