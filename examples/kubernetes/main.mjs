@@ -1,8 +1,9 @@
 import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Democracy } from "@polis/democracy";
 import { kubernetes } from "@polis/democracy/kubernetes";
 
-const democracy = new Democracy(kubernetes());
+const democracy = new Democracy({ ...kubernetes(), patience: 10_000 }); // ms that a hand-over waits for your task
 democracy.on("leader", (leader) => console.log(leader ? `${leader.id} leads` : "nobody leads"));
 democracy.on("elected", ({ token }) => console.log(`I lead, with token ${token}`));
 
@@ -18,4 +19,10 @@ process.once("SIGTERM", async () => {
   process.exit(0);
 });
 
-await democracy.ready;
+const doWork = () => console.log("I work"); // your task, which may be async
+await democracy.whileLeading(async ({ signal }) => {
+  while (!signal.aborted) {
+    await doWork();
+    await sleep(1000, undefined, { signal }); // throws when the lead ends, which is not a failure
+  }
+});

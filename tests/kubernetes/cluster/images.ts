@@ -109,9 +109,10 @@ async function installApplication(folder: string, cache: string): Promise<void> 
   await mustRun(NPM, [...INSTALL, ...lock, `--cache=${cache}`, "./democracy.tgz"], { cwd: folder });
   await Deno.copyFile(`${ROOT}/tests/kubernetes/cluster/sample.mjs`, `${folder}/sample.mjs`);
   const program = readExample("kubernetes/main.mjs");
-  const made = "new Democracy(kubernetes())";
+  const made = "new Democracy(";
   if (!program.includes(made)) throw new Error(`The documented program should contain ${made}`);
-  const watched = program.replace(made, '(await import("./sample.mjs")).sampled(kubernetes())');
+  const watched = program.replace(made, '(await import("./sample.mjs")).sampled(')
+    .replace('console.log("I work")', "{}");
   await Deno.writeTextFile(`${folder}/main.mjs`, watched);
   await writeServers(folder);
 }

@@ -45,7 +45,10 @@ Deno.test("what a page quotes from examples/ is in that file", async () => {
       "ts",
       'import { setTimeout as sleep } from "node:timers/promises";\nimport { Democracy } from "@polis/democracy";\nimport { local }',
     ),
-    "kubernetes/main.mjs": await docBlock("js", 'import { createServer } from "node:http";\nimport { Democracy }'),
+    "kubernetes/main.mjs": await docBlock(
+      "js",
+      'import { createServer } from "node:http";\nimport { setTimeout as sleep }',
+    ),
   };
   for (const [file, text] of Object.entries(wholeFiles)) assertEquals(text, readExample(file), file);
   for (const { path, text } of await docBlocks()) {

@@ -67,7 +67,7 @@ Deno.test("the times in the table of choosing.md are those of the ordinary event
 });
 
 Deno.test("so are the times in its notes", () => {
-  const [short, long] = filledIn(CHOOSING, "the leader stays for …, or for … in a settled cluster");
+  const [short, long] = filledIn(CHOOSING, "the leader stays for at least …, or … in a settled cluster");
   expectStay(short, UNSETTLED);
   expectStay(long, SETTLED);
   expectTime(filledIn(CHOOSING, "the very first leader** comes after about …")[0], ["A first install"], ["Redis"]);
@@ -83,7 +83,7 @@ Deno.test("so are the times in its notes", () => {
 
 Deno.test("so are the times in the README", () => {
   expectTime(filledIn(README, "| New leader after a crash | … |")[0], CRASH, [...STORES, "fixed"]);
-  const [short, long] = filledIn(README, "is down**, the leader stays for [… to …");
+  const [short, long] = filledIn(README, "is down**, the leader stays for at least …, or … in");
   expectStay(short, UNSETTLED);
   expectStay(long, SETTLED);
   filledIn(README, "with a witness can have no leader for [about two minutes]");

@@ -171,3 +171,26 @@ Deno.test("the manual's loop sends invoices only while its member leads", async 
   await network.advance(TIMEOUT);
   assertEquals(sent, [true, true]);
 });
+
+Deno.test("the manual's loop over items keeps the lead for a bad item, and gives it up for a broken member", async () => {
+  await using network = memoryNetwork();
+  const [democracy] = network.cluster(1);
+  const unsent = new Set([{ id: 1 }, { id: 2, isBad: true }, { id: 3 }]);
+  const [logged, reasons] = [[], []];
+  democracy.on("resigned", ({ reason }) => reasons.push(reason));
+  const scope = {
+    democracy,
+    console: { error: (text) => logged.push(text) },
+    sleep: (ms) => network.sleep(ms),
+    unsentInvoices: () => logged.length < 2 ? Promise.resolve([...unsent]) : Promise.reject(new Error("No database")),
+    async send(invoice) {
+      await network.sleep(100);
+      if (invoice.isBad) throw new Error("No address");
+      unsent.delete(invoice);
+    },
+  };
+  new Function(...Object.keys(scope), await docBlock("js", "// One item fails alone"))(...Object.values(scope));
+  await network.until(() => reasons.length > 0);
+  assertEquals([...unsent].map(({ id }) => id), [2]);
+  assertEquals([logged, reasons], [["Cannot send invoice 2:", "Cannot send invoice 2:"], ["failed"]]);
+});

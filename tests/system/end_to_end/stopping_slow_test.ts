@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { parseAllDocuments } from "yaml";
 import { docBlock } from "../../doc_pages.ts";
+import { readExample } from "../../examples.ts";
 import { FakeApiServer } from "../../kubernetes/fake/api_server.ts";
 import { install } from "../../package/releases/projects.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
@@ -67,6 +68,19 @@ async function firstProgram(addresses) {
   return (await docBlock("js", "// member.mjs")).replace(/(?<=peers: )\[.*\]/u, JSON.stringify(addresses));
 }
 
+/** Gives a program a task that fails once. Its next run outlasts the lead by more than the default `patience`. */
+function withRealWork(text) {
+  return `let runs = 0;
+    async function realWork() {
+      if (++runs === 1) throw new Error("The database restarts");
+      console.log("I work");
+      while (democracy.isLeader()) await sleep(20);
+      await sleep(1200);
+      console.log("I have worked");
+    }
+    ${text.replace('console.log("I work")', "realWork()")}`;
+}
+
 /** The README's service, with its server on loopback. It prints its URL although Deno runs quietly. */
 async function service() {
   const onListen = "({ port }) => console.log(`Listening on http://127.0.0.1:${port}/`)";
@@ -90,18 +104,19 @@ async function assertRestarts(name, text, command, leads, ...args) {
 }
 
 for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
-  Deno.test(`the README's first program hands over and ends on SIGTERM and Ctrl-C in ${runtime}`, async () => {
+  Deno.test(`the README's first program outlives a failure, and finishes its task on SIGTERM and Ctrl-C in ${runtime}`, async () => {
     const addresses = await freeAddresses(3);
-    const clearInterval = 'function clearInterval(timer) { globalThis.clearInterval(timer); console.log("I stop"); }\n';
-    await using program = saved("member.mjs", `${await firstProgram(addresses)}${clearInterval}console.log("Up");\n`);
+    const text = withRealWork(await firstProgram(addresses));
+    await using program = saved("member.mjs", `${text}console.log("Up");\n`);
     const children = addresses.map((address) => program.start(command, address));
     await Promise.all(children.map((child) => printed(child, /^Up$/mu)));
-    const leads = ({ stdout }) => stdout.lastIndexOf("I lead, ") > stdout.lastIndexOf("I lead no");
+    const works = (child) => !child.isOver && child.stdout.includes("I work");
     for (const signal of ["SIGTERM", "SIGINT"]) {
-      await until("one leads", () => children.some(leads), WAIT);
-      const leader = children.find(leads);
+      await until("one works", () => children.some(works), WAIT);
+      const leader = children.find(works);
       await assertEnds(leader, signal);
-      assertMatch(leader.stdout, /I stop\n(.*\n)*I lead no longer: closed\n/u);
+      assertMatch(leader.stdout, /I lead no longer: failed\n[^]*I have worked\n[^]*I lead no longer: closed\n/u);
+      assertMatch(leader.stderr, /The database restarts/u);
     }
   });
 
@@ -250,7 +265,8 @@ for (const [runtime, command, name, printedText] of SERVERS) {
   });
 }
 
-Deno.test("the README's pod answers the probes of the README's manifests, works, and ends on SIGTERM", async () => {
+/** Runs a pod's program, which must answer the probes of the README's manifests. */
+async function assertPodWorks(text) {
   const [, flags] = /democracy manifests \\\n +(.*) \|/u.exec(await docBlock("sh", "npm install --no-save"));
   const objects = parseAllDocuments((await runCli(["manifests", ...flags.split(" ")])).stdout).map((it) => it.toJS());
   const [container] = objects.find(({ kind }) => kind === "Deployment").spec.template.spec.containers;
@@ -261,10 +277,10 @@ Deno.test("the README's pod answers the probes of the README's manifests, works,
     ...{ POD_NAME: "app-7d4b9-x2x9z", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SECRET_FILE: undefined },
   };
   const options = { server: api.options.server, serviceAccount: api.options.serviceAccount, port: udp, environment };
-  const text = await docBlock("js", "// main.mjs");
   await using program = saved(
     "main.mjs",
-    text.replace("kubernetes()", `kubernetes(${JSON.stringify(options)})`).replace("(4040)", `(${http}, "127.0.0.1")`),
+    withRealWork(text).replace("kubernetes()", `kubernetes(${JSON.stringify(options)})`)
+      .replace("(4040)", `(${http}, "127.0.0.1")`),
   );
   const child = program.start(NODE);
   await printed(child, /^I work$/mu);
@@ -275,8 +291,13 @@ Deno.test("the README's pod answers the probes of the README's manifests, works,
     assertEquals((await fetch(`http://127.0.0.1:${http}${path}`, { method: "HEAD" })).status, 200, path);
   }
   assert(JSON.stringify(api.get("/apis/coordination.k8s.io/v1/namespaces/shop/leases/app")).includes(`:${udp}`));
-  child.signal("SIGTERM");
-  assertEquals((await child.overWithin(WAIT)).signal, "SIGTERM", child.stderr);
+  await assertEnds(child, "SIGTERM");
+  assertMatch(child.stdout, /^I have worked$/mu);
+}
+
+Deno.test("the printed pods answer their probes, outlive a failure, finish their task and exit with 0", async () => {
+  await assertPodWorks(await docBlock("js", "// main.mjs"));
+  await assertPodWorks(readExample("kubernetes/main.mjs"));
 });
 
 Deno.test("the README's first program ends with the server of deno serve, also without its exit", async () => {
