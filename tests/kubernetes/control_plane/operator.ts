@@ -1,0 +1,165 @@
+/**
+ * Runs `examples/operator` with only the permissions of its Role and of the election.
+ *
+ * @module
+ */
+
+import { assert, assertEquals } from "@std/assert";
+import { isDeepStrictEqual } from "node:util";
+import { parse, parseAllDocuments } from "yaml";
+import { docBlock } from "../../doc_pages.ts";
+import { copyExample, readExample } from "../../examples.ts";
+import { Project } from "../../package/recipes/project.ts";
+import { freePort } from "../../support/harness/servers.ts";
+import { sleep } from "../../support/harness/waiting.ts";
+import { LEASES, makePodAccess } from "./plane.ts";
+
+const NAMESPACE = "operator";
+const UPSTREAMS = `/apis/example.com/v1/namespaces/${NAMESPACE}/upstreams`;
+const HOSTS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
+const WAIT = 60_000;
+
+/** Installs the example, with addresses on loopback, which an EndpointSlice cannot list. */
+async function install(project, plane, mount, port) {
+  const { dependencies } = JSON.parse(readExample("operator/package.json"));
+  copyExample("operator", project.folder);
+  await project.install(Object.entries(dependencies).map((each) => each.join("@")));
+  const access = JSON.stringify({ server: plane.url, serviceAccount: mount.folder, port });
+  const peers = JSON.stringify(HOSTS.map((host) => `${host}:${port}`));
+  project.edit("main.mjs", "kubernetes()", `kubernetes(${access}), peers: ${peers}`);
+  project.edit("main.mjs", "listen(4040)", `listen(${port}, process.env.POD_IP)`);
+  // A second list would hide a watch that has stopped.
+  project.edit("controller.mjs", "RELIST = 60_000", "RELIST = 3_600_000");
+  // The reconcile of "slow" goes on for longer than the default patience after its abort.
+  project.edit("main.mjs", '"./upstreams.mjs"', '"./slow.mjs"');
+  project.write(
+    "slow.mjs",
+    `import { once } from "node:events";
+    import { appendFileSync } from "node:fs";
+    import { setTimeout as sleep } from "node:timers/promises";
+    import * as real from "./upstreams.mjs";
+    export * from "./upstreams.mjs";
+    const log = (type) => appendFileSync(process.env.STEPS, JSON.stringify({ type, pid: process.pid }) + "\\n");
+    export async function reconcile(upstream, lead) {
+      log(upstream.metadata.name);
+      if (upstream.metadata.labels?.slowIn === String(process.pid)) {
+        await once(lead.signal, "abort");
+        await sleep(2000);
+        await real.reconcile(upstream, lead).catch((error) => log(error.name));
+      } else await real.reconcile(upstream, lead);
+    }`,
+  );
+  const kubeconfig = {
+    "clusters": [{ name: "test", cluster: { "server": plane.url, "certificate-authority": plane.certificates.ca } }],
+    "users": [{ name: "app", user: { token: await plane.admin.token(NAMESPACE, "app") } }],
+    "contexts": [{ name: "test", context: { cluster: "test", user: "app" } }],
+    "current-context": "test",
+  };
+  project.write("kubeconfig", JSON.stringify(kubeconfig));
+}
+
+export async function checkOperator(plane, runtime) {
+  const { admin } = plane;
+  await using cleanUp = new AsyncDisposableStack();
+  const mount = await makePodAccess(plane, NAMESPACE, [{ ...LEASES, resourceNames: ["app", "app.jobs"] }]);
+  cleanUp.defer(() => mount.remove());
+  const project = cleanUp.use(new Project());
+  const port = await freePort();
+  const sample = parse(await docBlock("yaml", "# upstream.yaml"));
+
+  function create(object) {
+    const api = object.apiVersion === "v1" ? "/api/v1" : `/apis/${object.apiVersion}`;
+    const scope = object.kind === "CustomResourceDefinition" ? "" : `/namespaces/${NAMESPACE}`;
+    return admin.call("POST", `${api}${scope}/${object.kind.toLowerCase()}s?fieldValidation=Strict`, object);
+  }
+  const addService = (name) =>
+    create({ apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 80 }] } });
+  const start = (host) =>
+    project.start([...runtime, "main.mjs"], {
+      KUBECONFIG: `${project.folder}/kubeconfig`,
+      POD_NAME: `app-${crypto.randomUUID()}`,
+      POD_IP: host,
+      POD_NAMESPACE: NAMESPACE,
+      DEMOCRACY_SERVICE: "app",
+      DEMOCRACY_WITNESS: "kubernetes",
+      DEMOCRACY_SECRET: "0123456789abcdef0123456789abcdef",
+      DEMOCRACY_TIMEOUT: "3s",
+    });
+  async function becomes(what, read, expected) {
+    const end = performance.now() + WAIT;
+    let found;
+    while (!isDeepStrictEqual(found = await read().catch(String), expected) && performance.now() < end) {
+      await sleep(100);
+    }
+    assertEquals(found, expected, `${what}: ${JSON.stringify(found)}\n${project.output}`);
+  }
+  const allReady = () =>
+    becomes(
+      "the probes pass",
+      () =>
+        Promise.all(
+          HOSTS.map(async (host) => (await fetch(`http://${host}:${port}/readyz`, { method: "HEAD" })).status),
+        ),
+      [200, 200, 200],
+    );
+  const expected = { entries: {}, ready: {} };
+  async function state() {
+    const { data = {} } = await admin.call("GET", `/api/v1/namespaces/${NAMESPACE}/configmaps/upstreams`);
+    const { items } = await admin.call("GET", UPSTREAMS);
+    return { entries: data, ready: Object.fromEntries(items.map((each) => [each.metadata.name, each.status?.ready])) };
+  }
+  function published(what, name, address) {
+    expected.entries[name] = address;
+    expected.ready[name] = true;
+    return becomes(what, state, expected);
+  }
+  async function remove(what, name) {
+    await admin.call("DELETE", `${UPSTREAMS}/${name}`);
+    delete expected.entries[name];
+    delete expected.ready[name];
+    await becomes(what, state, expected);
+  }
+  async function terminate(pod) {
+    Deno.kill(pod.pid, "SIGTERM"); // after pod.kill(), Deno reports the signal in place of the exit code
+    await project.until("the pod exits", () => pod.exitCode !== null || pod.signalCode !== null, WAIT);
+    assertEquals(pod.exitCode, 0, project.output);
+  }
+
+  for (const document of parseAllDocuments(readExample("operator/operator.yaml"))) await create(document.toJS());
+  await install(project, plane, mount, port);
+  await becomes("the kind is served", async () => (await admin.request("GET", UPSTREAMS)).status, 200);
+  await addService("app");
+  // They are listed first, and outnumber the workers.
+  for (const name of ["bad-1", "bad-2", "bad-3", "bad-4", "bad-5"]) {
+    await create({ ...sample, metadata: { name }, spec: { service: name } });
+    expected.ready[name] = false;
+  }
+  await create(sample);
+  const pods = HOSTS.map(start);
+  const leader = () => pods.find(({ pid }) => pid === project.steps().at(-1).pid);
+  await published("invalid resources hold up no other", "shop", "app:80");
+  await addService("bad-1");
+  await published("a failed resource is tried again", "bad-1", "bad-1:80");
+  await allReady();
+
+  await plane.stopApiServer();
+  await plane.startApiServer();
+  await admin.call("PATCH", `${UPSTREAMS}/shop`, { spec: { service: "bad-1" } });
+  await published("the watch resumes after a restart of the server", "shop", "bad-1:80");
+  assertEquals(project.output.match(/^I lead/gmu).length, 1, project.output);
+
+  const killed = leader();
+  killed.kill("SIGKILL");
+  await remove("the next leader cleans up after a deletion", "shop");
+  await remove("a leader notices a deletion", "bad-1");
+
+  const leaving = leader();
+  await create({ ...sample, metadata: { name: "slow", labels: { slowIn: `${leaving.pid}` } } });
+  await project.until("the slow reconcile runs", () => project.steps("slow").length > 0, WAIT);
+  await terminate(leaving);
+  await published("the next leader finishes it", "slow", "app:80");
+  assert(project.steps("AbortError").length > 0, "the slow reconcile should end, and its request obey the signal");
+  const turns = project.steps().map(({ pid }) => pid).filter((pid, at, all) => pid !== all[at - 1]);
+  assertEquals(turns, [killed.pid, leaving.pid, leader().pid], "one member should reconcile at a time");
+  await terminate(leader());
+}
