@@ -58,6 +58,52 @@ async function install(project, plane, mount, port) {
   project.write("kubeconfig", JSON.stringify(kubeconfig));
 }
 
+function create(admin, object) {
+  const api = object.apiVersion === "v1" ? "/api/v1" : `/apis/${object.apiVersion}`;
+  const scope = object.kind === "CustomResourceDefinition" ? "" : `/namespaces/${NAMESPACE}`;
+  return admin.call("POST", `${api}${scope}/${object.kind.toLowerCase()}s?fieldValidation=Strict`, object);
+}
+
+function addService(admin, name) {
+  return create(admin, { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 80 }] } });
+}
+
+function start(project, runtime, host) {
+  return project.start([...runtime, "main.mjs"], {
+    KUBECONFIG: `${project.folder}/kubeconfig`,
+    POD_NAME: `app-${crypto.randomUUID()}`,
+    POD_IP: host,
+    POD_NAMESPACE: NAMESPACE,
+    DEMOCRACY_SERVICE: "app",
+    DEMOCRACY_WITNESS: "kubernetes",
+    DEMOCRACY_SECRET: "0123456789abcdef0123456789abcdef",
+    DEMOCRACY_TIMEOUT: "3s",
+  });
+}
+
+async function terminate(project, pod) {
+  Deno.kill(pod.pid, "SIGTERM"); // after pod.kill(), Deno reports the signal in place of the exit code
+  await project.until("the pod exits", () => pod.exitCode !== null || pod.signalCode !== null, WAIT);
+  assertEquals(pod.exitCode, 0, project.output);
+}
+
+async function becomes(project, what, read, expected) {
+  const end = performance.now() + WAIT;
+  let found;
+  while (!isDeepStrictEqual(found = await read().catch(String), expected) && performance.now() < end) {
+    await sleep(100);
+  }
+  assertEquals(found, expected, `${what}: ${JSON.stringify(found)}\n${project.output}`);
+}
+
+/** The entries of the ConfigMap, and whether each Upstream is ready. */
+async function stateOf(admin) {
+  const { data = {} } = await admin.call("GET", `/api/v1/namespaces/${NAMESPACE}/configmaps/upstreams`);
+  const { items } = await admin.call("GET", UPSTREAMS);
+  return { entries: data, ready: Object.fromEntries(items.map((each) => [each.metadata.name, each.status?.ready])) };
+}
+
+/** `runtime` is the command that runs a module. */
 export async function checkOperator(plane, runtime) {
   const { admin } = plane;
   await using cleanUp = new AsyncDisposableStack();
@@ -67,80 +113,36 @@ export async function checkOperator(plane, runtime) {
   const port = await freePort();
   const sample = parse(await docBlock("yaml", "# upstream.yaml"));
 
-  function create(object) {
-    const api = object.apiVersion === "v1" ? "/api/v1" : `/apis/${object.apiVersion}`;
-    const scope = object.kind === "CustomResourceDefinition" ? "" : `/namespaces/${NAMESPACE}`;
-    return admin.call("POST", `${api}${scope}/${object.kind.toLowerCase()}s?fieldValidation=Strict`, object);
-  }
-  const addService = (name) =>
-    create({ apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 80 }] } });
-  const start = (host) =>
-    project.start([...runtime, "main.mjs"], {
-      KUBECONFIG: `${project.folder}/kubeconfig`,
-      POD_NAME: `app-${crypto.randomUUID()}`,
-      POD_IP: host,
-      POD_NAMESPACE: NAMESPACE,
-      DEMOCRACY_SERVICE: "app",
-      DEMOCRACY_WITNESS: "kubernetes",
-      DEMOCRACY_SECRET: "0123456789abcdef0123456789abcdef",
-      DEMOCRACY_TIMEOUT: "3s",
-    });
-  async function becomes(what, read, expected) {
-    const end = performance.now() + WAIT;
-    let found;
-    while (!isDeepStrictEqual(found = await read().catch(String), expected) && performance.now() < end) {
-      await sleep(100);
-    }
-    assertEquals(found, expected, `${what}: ${JSON.stringify(found)}\n${project.output}`);
-  }
-  const allReady = () =>
-    becomes(
-      "the probes pass",
-      () =>
-        Promise.all(
-          HOSTS.map(async (host) => (await fetch(`http://${host}:${port}/readyz`, { method: "HEAD" })).status),
-        ),
-      [200, 200, 200],
-    );
   const expected = { entries: {}, ready: {} };
-  async function state() {
-    const { data = {} } = await admin.call("GET", `/api/v1/namespaces/${NAMESPACE}/configmaps/upstreams`);
-    const { items } = await admin.call("GET", UPSTREAMS);
-    return { entries: data, ready: Object.fromEntries(items.map((each) => [each.metadata.name, each.status?.ready])) };
-  }
   function published(what, name, address) {
     expected.entries[name] = address;
     expected.ready[name] = true;
-    return becomes(what, state, expected);
+    return becomes(project, what, () => stateOf(admin), expected);
   }
   async function remove(what, name) {
     await admin.call("DELETE", `${UPSTREAMS}/${name}`);
     delete expected.entries[name];
     delete expected.ready[name];
-    await becomes(what, state, expected);
-  }
-  async function terminate(pod) {
-    Deno.kill(pod.pid, "SIGTERM"); // after pod.kill(), Deno reports the signal in place of the exit code
-    await project.until("the pod exits", () => pod.exitCode !== null || pod.signalCode !== null, WAIT);
-    assertEquals(pod.exitCode, 0, project.output);
+    await becomes(project, what, () => stateOf(admin), expected);
   }
 
-  for (const document of parseAllDocuments(readExample("operator/operator.yaml"))) await create(document.toJS());
+  for (const document of parseAllDocuments(readExample("operator/operator.yaml"))) await create(admin, document.toJS());
   await install(project, plane, mount, port);
-  await becomes("the kind is served", async () => (await admin.request("GET", UPSTREAMS)).status, 200);
-  await addService("app");
+  await becomes(project, "the kind is served", async () => (await admin.request("GET", UPSTREAMS)).status, 200);
+  await addService(admin, "app");
   // They are listed first, and outnumber the workers.
   for (const name of ["bad-1", "bad-2", "bad-3", "bad-4", "bad-5"]) {
-    await create({ ...sample, metadata: { name }, spec: { service: name } });
+    await create(admin, { ...sample, metadata: { name }, spec: { service: name } });
     expected.ready[name] = false;
   }
-  await create(sample);
-  const pods = HOSTS.map(start);
+  await create(admin, sample);
+  const pods = HOSTS.map((host) => start(project, runtime, host));
   const leader = () => pods.find(({ pid }) => pid === project.steps().at(-1).pid);
   await published("invalid resources hold up no other", "shop", "app:80");
-  await addService("bad-1");
+  await addService(admin, "bad-1");
   await published("a failed resource is tried again", "bad-1", "bad-1:80");
-  await allReady();
+  const probe = async (host) => (await fetch(`http://${host}:${port}/readyz`, { method: "HEAD" })).status;
+  await becomes(project, "all pods are ready", () => Promise.all(HOSTS.map(probe)), [200, 200, 200]);
 
   await plane.stopApiServer();
   await plane.startApiServer();
@@ -154,12 +156,12 @@ export async function checkOperator(plane, runtime) {
   await remove("a leader notices a deletion", "bad-1");
 
   const leaving = leader();
-  await create({ ...sample, metadata: { name: "slow", labels: { slowIn: `${leaving.pid}` } } });
+  await create(admin, { ...sample, metadata: { name: "slow", labels: { slowIn: `${leaving.pid}` } } });
   await project.until("the slow reconcile runs", () => project.steps("slow").length > 0, WAIT);
-  await terminate(leaving);
+  await terminate(project, leaving);
   await published("the next leader finishes it", "slow", "app:80");
   assert(project.steps("AbortError").length > 0, "the slow reconcile should end, and its request obey the signal");
   const turns = project.steps().map(({ pid }) => pid).filter((pid, at, all) => pid !== all[at - 1]);
   assertEquals(turns, [killed.pid, leaving.pid, leader().pid], "one member should reconcile at a time");
-  await terminate(leader());
+  await terminate(project, leader());
 }
