@@ -36,7 +36,6 @@ export async function writeExamples(folder: string): Promise<void> {
     docBlock("js", "// cluster.test.mjs"),
     docBlock("js", "// schedule.mjs"),
     docBlock("js", "// consume.mjs"),
-    docBlock("js", "// operator.mjs"),
   ]);
   await Deno.mkdir(folder, { recursive: true });
   for (const text of examples) {

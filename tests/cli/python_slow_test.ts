@@ -18,6 +18,13 @@ def work(token):
     out.write("%s %s\\n" % (token, sys.argv[2]))
     time.sleep(0.01)
 `;
+const FAILS_ONCE = `good_work, calls = work, 0
+def work(token):
+    global calls
+    calls += 1
+    good_work(token)
+    if calls == 10: raise ValueError("bad row")
+`;
 const STUBBORN = `signal.signal(signal.SIGTERM, signal.SIG_IGN)
 while True: work(os.environ["DEMOCRACY_TOKEN"])`;
 /** The program is in a session of its own, below a group of its own. */
@@ -35,13 +42,15 @@ for (const mode of ["exec", "sidecar"]) {
     await using stack = new AsyncDisposableStack();
     stack.defer(() => relay.close());
     const commands = stack.use(new Commands({ DEMOCRACY_PEERS: peers.join(), DEMOCRACY_TIMEOUT: "3s" }));
+    const programs = [];
     const start = async (index: number) => {
       const flags = ["--source", sources[index], "--advertise", peers[index]];
       const python = (text: string) => ["python3", "-c", WORK + text, log, String(index)];
       if (mode === "exec") return commands.start("exec", ...flags, "--", ...WRAPPER, ...python(STUBBORN));
       const sidecar = commands.start("sidecar", ...flags, "--http", "127.0.0.1:0");
       const http = await commands.until("it serves", () => /serving http:\/\/(\S+)\n/u.exec(sidecar.stderr)?.[1]);
-      stack.use(new Child(python((await docBlock("python", "import json")).replace("127.0.0.1:4040", http))));
+      const printed = (await docBlock("python", "import json")).replace("127.0.0.1:4040", http);
+      programs.push(stack.use(new Child(python(FAILS_ONCE + printed))));
       return sidecar;
     };
     const members = await Promise.all([0, 1, 2].map(start));
@@ -64,5 +73,8 @@ for (const mode of ["exec", "sidecar"]) {
       members[former] = await start(former);
     }
     assertEquals(commands.output.match(/.*still running.*/gu), null);
+    if (mode === "sidecar") {
+      assert(programs.some(({ stderr }) => stderr.includes("bad row")), "a failed step is logged");
+    }
   });
 }

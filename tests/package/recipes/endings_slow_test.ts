@@ -19,7 +19,7 @@ Deno.test("the recipes neither hang nor stop silently", async (t) => {
     await docBlock("js", "// slot.mjs"),
   );
   // tests/package/npm runs this recipe with the real BullMQ.
-  project.edit("consume.mjs", 'import { Worker } from "bullmq";', "class Worker { on() {} close() {} }");
+  project.edit("consume.mjs", 'import { WaitingError, Worker } from "bullmq";', "class Worker { on() {} close() {} }");
   for (const { name } of Deno.readDirSync(`${ROOT}/tests/package/recipes/endings`)) {
     project.write(`endings/${name}`, Deno.readTextFileSync(`${ROOT}/tests/package/recipes/endings/${name}`));
   }

@@ -10,7 +10,17 @@ const { readFeed } = await importRecipe("feed.mjs");
 
 function scene(name, body) {
   const lead = new Lead();
-  it(name, () => withServer((server, url) => body(lead, server, url)).finally(() => lead.abort()));
+  it(name, async () => {
+    const { error } = console;
+    const logged = [];
+    console.error = (...parts) => logged.push(parts.join(" "));
+    try {
+      await withServer((server, url) => body(lead, server, url, logged));
+    } finally {
+      lead.abort();
+      console.error = error;
+    }
+  });
 }
 
 /** Sends two messages to each client. */
@@ -53,8 +63,24 @@ scene("the work fails if the server refuses", async (lead, server, url) => {
   assert.match(String(await outcomeOf(readFeed(lead, url, () => {}))), /503/u);
 });
 
-scene("the work fails and disconnects if its handler throws", async (lead, server, url) => {
-  const [{ clients }, error] = [feedOn(server), new Error("bad message")];
-  assert.equal(await outcomeOf(readFeed(lead, url, () => Promise.reject(error))), error);
-  await until("it has disconnected", () => clients.size === 0);
+scene("it logs a bad message and reads on, even if the server has closed since", async (lead, server, url, logged) => {
+  feedOn(server).on("connection", (socket) => socket.close(1001));
+  const handled = [];
+  await outcomeOf(readFeed(lead, url, async (message) => {
+    await sleep(20);
+    if (message === "a") throw new Error("not JSON");
+    handled.push(message);
+    lead.abort();
+  }));
+  assert.deepEqual(handled, ["b"]);
+  assert.deepEqual(logged, ["Skipped the message a: Error: not JSON"]);
+});
+
+scene("a hand-over is quiet if the handler obeys its signal", async (lead, server, url, logged) => {
+  feedOn(server);
+  let handling;
+  readFeed(lead, url, (_, { signal }) => handling = sleep(300_000, undefined, { signal }));
+  await until("it handles a message", () => handling !== undefined);
+  await lead.handOver();
+  assert.deepEqual(logged, []);
 });

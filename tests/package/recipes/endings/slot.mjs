@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import process from "node:process";
 import { it } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
 import { importRecipe, Lead, outcomeOf, until } from "./support.mjs";
 
@@ -62,6 +63,12 @@ it("a lead that ends during the query does not read", async () => {
   const lead = new Lead();
   readSlot(lead, { query: () => lead.abort() }, "slot", () => assert.fail("it should not read"));
   await lead.handOver();
+});
+
+it("the work waits for its reader, and fails with the error of a change", async () => {
+  const error = new Error("bad change");
+  const read = () => sleep(10).then(() => Promise.reject(error));
+  assert.equal(await outcomeOf(readSlot(new Lead(), { query() {} }, "slot", read)), error);
 });
 
 it("the work fails if the stream ends by itself", async () => {

@@ -1,6 +1,6 @@
 /** The job of docs/recipes.md that also runs at each deploy, in virtual time. */
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import * as jobs from "../../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../../src/testing/mod.ts";
 import { docBlock } from "../../../doc_pages.ts";
@@ -10,7 +10,7 @@ const RECIPE = withPattern(await docBlock("js", "// RELEASE must be new"), "1 0 
 const AsyncFunction = (async () => {}).constructor;
 
 /** Deploys to an empty store, again during the only firing, and then restarts the replicas. */
-async function deploy(recipe) {
+async function deploy(recipe, failingRun?) {
   const body = recipe.replace(/import (.*) from .*/u, "const $1 = jobs;");
   const main = new AsyncFunction("jobs", "democracy", "process", "sync", body);
   await using network = memoryNetwork();
@@ -22,6 +22,7 @@ async function deploy(recipe) {
     mostAtOnce = Math.max(mostAtOnce, ++working);
     await network.sleep(15_000);
     working--;
+    if (begun === failingRun) throw new Error("bad row");
   };
   for (const [index, RELEASE] of ["1", "2", "2"].entries()) {
     if (index === 1) await network.until(() => working === 1);
@@ -40,6 +41,12 @@ async function deploy(recipe) {
 
 Deno.test("each deploy adds one run, which waits for a firing in progress, and a restart adds none", async () => {
   assertEquals(await deploy(RECIPE), { runs: [1, 3, 3], mostAtOnce: 1, warnings: [] });
+});
+
+Deno.test("a deploy's run that fails is logged, and stops neither a replica nor a later run", async () => {
+  const { runs, warnings } = await deploy(RECIPE, 1);
+  assertEquals(runs, [1, 3, 3]);
+  assertStringIncludes(warnings.join(), "bad row");
 });
 
 Deno.test("without the trigger, a deploy's run overlaps with the firing", async () => {
