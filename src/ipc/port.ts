@@ -47,6 +47,13 @@ export function spawn<Sent, Received>(
   return isDeno ? spawnWebWorker(url, name, onFailure) : nodeThread(startNodeWorker(url, name, flags), onFailure);
 }
 
+/** Whether the process was started with the module at `url`. */
+export function isMainModule(url: string): boolean {
+  if (isDeno) return url === Reflect.get(globalThis, "Deno").mainModule;
+  const script = process.argv[1];
+  return script !== undefined && url === builtin("node:url").pathToFileURL(script).href;
+}
+
 /** Returns the flags for a child of this thread. `isConfined` extends Node's `--permission` to it. */
 export function flagsForThread({ isConfined = true }: { readonly isConfined?: boolean } = {}): string[] {
   return isDeno ? [] : threadFlags(process.env.NODE_OPTIONS ?? "", process.execArgv, isConfined);

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { localThread, type Thread } from "../ipc/port.ts";
+import { isMainModule, localThread, type Thread } from "../ipc/port.ts";
 import { failure, type LoopCommand, type LoopReport } from "../ipc/protocol.ts";
 
 /** Starts a loop on this thread. Commands wait until it has loaded. */
@@ -27,11 +27,9 @@ export function workerEntry(): string {
   const { url }: { readonly url?: string } = import.meta;
   if (url === undefined) throw new Error("the module URL is not available in CommonJS");
   const entry = new URL(`./main${url.slice(url.lastIndexOf("."))}`, url).href;
-  // This module can be inside a bundle named `main.js`, or in a chunk beside it. The application would then start as its
-  // own worker, and so would each of those copies.
-  if (entry === url || entry === Reflect.get(globalThis, "Deno")?.mainModule) {
-    throw new Error("this bundle does not contain it");
-  }
+  // This module can be inside a bundle named `main.js`, or in a chunk beside it. The application would then start as
+  // its own worker, and so would each of those copies.
+  if (entry === url || isMainModule(entry)) throw new Error("this bundle does not contain it");
   return entry;
 }
 
