@@ -30,7 +30,7 @@ async function install(project, plane, mount, port) {
   project.edit("main.mjs", "listen(4040)", `listen(${port}, process.env.POD_IP)`);
   // A second list would hide a watch that has stopped.
   project.edit("controller.mjs", "RELIST = 60_000", "RELIST = 3_600_000");
-  // The reconcile of "slow" goes on for longer than the default patience after its abort.
+  // The reconcile of "slow" goes on for longer than the default patience, one `timeout`, after its abort.
   project.edit("main.mjs", '"./upstreams.mjs"', '"./slow.mjs"');
   project.write(
     "slow.mjs",
@@ -44,7 +44,7 @@ async function install(project, plane, mount, port) {
       log(upstream.metadata.name);
       if (upstream.metadata.labels?.slowIn === String(process.pid)) {
         await once(lead.signal, "abort");
-        await sleep(2000);
+        await sleep(4000);
         await real.reconcile(upstream, lead).catch((error) => log(error.name));
       } else await real.reconcile(upstream, lead);
     }`,
