@@ -253,3 +253,6 @@ export const LIMITS = {
  * reached.
  */
 export const UNTOLD_SIZE: number = BOUNDS.maxClusterSize;
+
+/** The least time, in timeouts, for which a member stands aside after resigning. */
+export const RETIREMENT = 2;

@@ -75,6 +75,8 @@ export interface HandleOwner {
   readonly watch?: (handOver: Promise<void>) => Promise<void>;
   /** Time between lease checks, in ms. */
   readonly period: number;
+  /** The member's option `timeout`, in ms. */
+  readonly timeout: number;
   post(command: HandleCommand): void;
   readonly log: Log;
 }
@@ -215,6 +217,7 @@ export class ElectionHandle {
       over,
       clock,
       period,
+      timeout: owner.timeout,
       settle,
       patience,
       log,

@@ -181,6 +181,7 @@ export class LocalMember {
       timers: platform?.timers ?? this.loop.clock,
       watch: platform?.watch,
       period: settings.interval,
+      timeout: settings.timeout,
       post: (command) => this.loop.post(command),
       log: this.log,
     };

@@ -24,7 +24,13 @@ class Stage {
         this.lose(reason);
         return Promise.resolve();
       },
-    }, { over: this.over.signal, clock, period: 5, log: (_level, _event, message) => this.warnings.push(message) });
+    }, {
+      over: this.over.signal,
+      clock,
+      period: 5,
+      timeout: 15,
+      log: (_level, _event, message) => this.warnings.push(message),
+    });
   }
 
   async elect(token: number): Promise<void> {

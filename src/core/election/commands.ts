@@ -17,7 +17,7 @@ import { forgetFailures, noteFailure } from "./named/probation.ts";
 import { rankedRivals } from "./named/standing.ts";
 import { roomToStand } from "./pacing.ts";
 import { newParticipation } from "./participation.ts";
-import { RETIREMENT } from "./waits.ts";
+import { RETIREMENT } from "../../base/limits.ts";
 import { noteOffer } from "./preemption.ts";
 import {
   candidacyIn,

@@ -22,8 +22,6 @@ const LONGEST_WAIT = 32;
  * enough to leave one candidacy unanswered.
  */
 const LONGEST_FIRST_WAIT = 30;
-/** The least time, in timeouts, for which a member stands aside after resigning. */
-export const RETIREMENT = 2;
 /**
  * Timeouts for which a candidate of last resort, which leads only while no other can, leaves a vacancy to the others.
  */

@@ -9,7 +9,7 @@ import { Checks } from "../../base/checks.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { ClosedError } from "../../base/errors.ts";
-import { BOUNDS, DEFAULTS, LIMITS } from "../../base/limits.ts";
+import { BOUNDS, DEFAULTS, LIMITS, RETIREMENT } from "../../base/limits.ts";
 import { explainFailure, type FenceHolder, setHolder } from "../holder.ts";
 import { StandAside } from "../stand_aside.ts";
 import { type CallEnding, Calls, type CallsOwner } from "./calls.ts";
@@ -77,6 +77,8 @@ export interface Office extends Lease, CallsOwner {
 export interface WorkContext extends LeaseChecks {
   /** Aborts with a reason when the member closes or fails. */
   readonly over: AbortSignal;
+  /** The member's option `timeout`, in ms. */
+  readonly timeout: number;
   /** Delay between winning an election and starting work, in ms. */
   readonly settle?: number;
   /** How long aborted work may take to end, in ms. */
@@ -316,11 +318,12 @@ export class Work {
 
   /** Logs the failure before the hand-over aborts the work, because an abort listener may end the process. */
   #fail(token: number, err: unknown, standAside: StandAside, startedAt: number): Promise<void> {
-    const { clock, log } = this.#context;
+    const { clock, log, timeout } = this.#context;
     const hasRunLong = clock.now() - startedAt >= standAside.longest;
     if (hasRunLong || this.#pardonedAt > standAside.failedAt) standAside.reset();
     const ms = standAside.fail();
-    const text = `The work of the leader (token ${token}) failed; this member stands aside for ${ms} ms`;
+    const text = `The work of the leader (token ${token}) failed; this member stands aside for ` +
+      `${Math.max(ms, RETIREMENT * timeout)} ms`;
     log("warn", "work-failed", this.calls.open > 1 ? text + STOPS_OTHERS : text, { token, err });
     return this.#office.giveAway("failed", ms);
   }

@@ -19,7 +19,7 @@ for (const kind of KINDS) {
     await using fake = fakeWith(steps);
     serve(kind, fake, failing(steps));
     await fake.elect(scopeOf(kind));
-    assertMatch(steps[0], /failed; this member stands aside/);
+    assertMatch(steps[0], /failed; this member stands aside for 2000 ms/);
     assertEquals(steps.slice(1), ["AbortError: Lost the lead (token 1): failed"]);
   });
 
