@@ -24,9 +24,10 @@
  *   // Hand over when stopped. In a server, let the open requests finish before the exit.
  *   process.on(name, () => democracy.close({ graceful: true }).then(() => process.exit()));
  * }
- * democracy.whileLeading(async ({ token, signal }) => {
+ * // An error in the work ends the lead, so catch those that concern only one item.
+ * await democracy.whileLeading(async ({ token, signal }) => {
  *   while (!signal.aborted) await doWhatOnlyOneMayDo(token);
- * }).catch(console.error);
+ * });
  * ```
  *
  * @example The processes of one machine, which need no addresses

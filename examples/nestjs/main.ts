@@ -1,6 +1,6 @@
 import { Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
-import { ClosedError } from "@polis/democracy";
+import { ClosedError, Democracy } from "@polis/democracy";
 import { DemocracyModule } from "@polis/democracy/nestjs";
 import { Database } from "./database.js";
 import { options } from "./options.js";
@@ -11,6 +11,10 @@ class AppModule {}
 
 async function bootstrap(): Promise<void> {
   const app = await NestFactory.create(AppModule);
+  app.get(Democracy).on("error", (error) => {
+    console.error(error);
+    process.exit(1); // the member has failed for good, and runs no more jobs
+  });
   app.enableShutdownHooks();
   await app.listen(process.env.PORT ?? 3000, process.env.HOST ?? "127.0.0.1");
 }

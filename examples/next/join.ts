@@ -12,11 +12,17 @@ export async function join(): Promise<void> {
   const democracy = globalThis.democracy = new Democracy(options);
   try {
     await democracy.ready;
+    democracy.on("error", fail); // the member has failed for good, and runs no more jobs
     await runOnce(democracy, "migration-1", () => console.log("Migrating"));
     schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
   } catch (error) {
-    if (!(error instanceof ClosedError)) throw error;
+    if (!(error instanceof ClosedError)) fail(error); // after a throw, Next.js would keep running
     await democracy.close();
     process.exit(); // a signal came before the migration was done, so answer no request
   }
+}
+
+function fail(error: unknown): never {
+  console.error(error);
+  process.exit(1);
 }

@@ -14,6 +14,10 @@ pool.on("connect", (client) => client.on("error", () => {})); // a lost connecti
 
 // 1. The member
 const democracy = new Democracy({ cluster: "billing", witness: postgres(DATABASE_URL), secret, source });
+democracy.on("error", (error) => {
+  console.error(error);
+  process.exit(1); // the member has failed for good, and runs no more jobs
+});
 let isMigrated = false;
 
 // 2. The migration

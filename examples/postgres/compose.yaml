@@ -7,6 +7,7 @@ services:
     volumes: [".:/app:ro"]
     command: ["node", "billing.mjs"] # without a shell or npm, so that SIGTERM reaches it
     stop_grace_period: 35s # for a running job
+    restart: on-failure
     environment:
       - DATABASE_URL=postgres://postgres:${POSTGRES_PASSWORD:-trial}@postgres/postgres
       - DEMOCRACY_SECRET

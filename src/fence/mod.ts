@@ -18,6 +18,7 @@
  *       if (progress === "done") return; // an earlier attempt at this firing has committed
  *       await tx.execute("UPDATE accounts SET balance = balance * 1.0001");
  *       await save("done");
+ *       run.signal.throwIfAborted(); // after a cancel, roll back
  *     }));
  * }
  * ```

@@ -8,6 +8,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import type { ChildProcess } from "node:child_process";
 import { docBlock } from "../doc_pages.ts";
 import { copyExample } from "../examples.ts";
+import { assertExitsOnFailure } from "../package/recipes/failure.ts";
 import { Project } from "../package/recipes/project.ts";
 import { assertHandsOver } from "../package/recipes/shutdown.ts";
 
@@ -129,6 +130,8 @@ export function testInstalled(major: number, type: "commonjs" | "module"): void 
     await test.step("on SIGTERM a report ends before its database closes", async () => {
       assertEquals(await lastStepsOnSigterm(project), ["held", "ended", "closed"]);
     });
+
+    await test.step("it exits with 1 when its member fails", () => assertExitsOnFailure(project, "dist/main.js"));
 
     await test.step("it also ends without enableShutdownHooks()", async () => {
       project.edit("dist/main.js", "app.enableShutdownHooks();", "");

@@ -7,6 +7,7 @@ import { mustRun } from "../../scripts/base/process.ts";
 import { freePort, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
 import { copyExample } from "../examples.ts";
+import { FRAGILE_NODE } from "../package/recipes/failure.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { administer, openClient } from "./postgres_clients.ts";
 import { eventually, serverTest } from "./support.ts";
@@ -20,7 +21,7 @@ class Replica extends Child {
   readonly #port: number;
 
   constructor(cwd: string, url: string, port: number) {
-    super(["node", "billing.mjs"], {
+    super([...FRAGILE_NODE, "billing.mjs"], {
       cwd,
       env: {
         HOME: cwd,
@@ -118,4 +119,11 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
   const stored = dues.map((due) => due.toISOString());
   const written = [...new Set([...first.invoices, ...second.invoices])].sort();
   assertEquals(stored, written, "each write that passed, and no refused one");
+
+  const failing = stack.use(await start());
+  await failing.answers("/readyz", 200);
+  failing.signal("SIGUSR2");
+  await until("the replica exits after its member has failed", () => failing.isOver, LIMIT);
+  assertEquals((await failing.over).code, 1, failing.output);
+  assertStringIncludes(failing.stderr, "WorkerError");
 });

@@ -11,6 +11,10 @@ export async function init() {
   const democracy = globalThis.democracy = new Democracy(options);
   try {
     await democracy.ready;
+    democracy.on("error", (error) => {
+      console.error(error);
+      process.exit(1); // the member has failed for good, and runs no more jobs
+    });
     await runOnce(democracy, "migration-1", () => console.log("Migrating"));
     schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
   } catch (error) {

@@ -1,16 +1,19 @@
-/** The split into web and worker processes, and the Compose file. */
+/** The split into web and worker processes, the small programs with jobs, and the Compose file. */
 
 import { assertEquals } from "@std/assert";
+import { docBlock } from "../../doc_pages.ts";
 import { copyExample } from "../../examples.ts";
 import { mustRun, ROOT } from "../../../scripts/base/process.ts";
 import { freePort } from "../../support/harness/servers.ts";
 import { toolTest } from "../../tools.ts";
-import { Project } from "./project.ts";
+import { assertExitsOnFailure } from "./failure.ts";
+import { Project, withPattern } from "./project.ts";
 
-Deno.test("examples/web-and-worker: each worker leads, although the web process was there first", async () => {
+Deno.test("examples/web-and-worker: each worker leads, despite an earlier web process and a bad message", async () => {
   await using project = new Project();
   copyExample("web-and-worker", project.folder);
   await project.install([]);
+  project.edit("worker.mjs", "console.log(`Sent", 'if (message === "order-1") throw new Error("refused");\n$&');
   const PORT = `${await freePort()}`;
   const web = project.start(["node", "web.mjs"], { HOST: "127.0.0.1", PORT });
   await project.until("the web process listens", () => project.output.includes("Listening on"));
@@ -18,10 +21,23 @@ Deno.test("examples/web-and-worker: each worker leads, although the web process 
   for (const count of [1, 2]) {
     const worker = project.start(["node", "worker.mjs"]);
     await project.until("the worker relays", () => new Set(project.output.match(/outbox on \S+ /gu)).size === count);
+    await project.until(
+      "it sends the next message",
+      () => /refused.*Sent order-2|Sent order-2.*refused/su.test(project.output),
+    );
     Deno.kill(worker.pid, "SIGTERM");
   }
   Deno.kill(web.pid, "SIGTERM");
   await project.until("the web process exits by itself", () => web.exitCode === 0);
+});
+
+Deno.test("the small programs with jobs exit with 1 when their member fails", async () => {
+  await using project = new Project();
+  await project.install([]);
+  project.add(await docBlock("js", "// jobs.mjs"), withPattern(await docBlock("js", "// hot.mjs")));
+  project.edit("jobs.mjs", "*/2", "*");
+  await assertExitsOnFailure(project, "jobs.mjs", () => project.output.includes("I report"));
+  await assertExitsOnFailure(project, "hot.mjs");
 });
 
 const COMPOSE = { program: "docker-compose", probe: ["--version"], debian: "docker-compose" };

@@ -11,6 +11,7 @@ import { ROOT } from "../../../scripts/base/process.ts";
 import { freePort, missingServer, startPostgres } from "../../support/harness/servers.ts";
 import { sleep } from "../../support/harness/waiting.ts";
 import { skipIf } from "../../tools.ts";
+import { assertExitsOnFailure } from "./failure.ts";
 import { Project } from "./project.ts";
 import { assertHandsOver, holdReport, terminateInReport } from "./shutdown.ts";
 
@@ -129,6 +130,18 @@ async function assertStopsUnmigrated(project, { output, entry }) {
   assertEquals(project.output.match(/ClosedError|Listening on/gu), null, project.output);
 }
 
+async function assertExitsUnmigrated(project, { output, entry }) {
+  // The example's migration only prints, so the build needs no change to make it fail.
+  project.write(
+    "refuse.cjs",
+    'console.log = (text) => { if (text === "Migrating") throw new Error("no such column"); };',
+  );
+  const variables = { HOST: "127.0.0.1", HOSTNAME: "127.0.0.1", PORT: `${await freePort()}` };
+  const child = project.start(["node", "--require", "./refuse.cjs", `${output}/${entry}`], variables);
+  await project.until("it prints the error", () => /JobError.*no such column/su.test(project.output));
+  await project.until("it exits with 1", () => child.exitCode === 1);
+}
+
 /** Each server has its own home directory, like a container, so it finds no proof of the last one's end. */
 async function assertDeploys(project, { name, output, entry }) {
   await using postgres = await startPostgres({ settings: { fsync: "off" } });
@@ -167,7 +180,7 @@ async function assertDeploys(project, { name, output, entry }) {
 }
 
 for (const framework of FRAMEWORKS) {
-  const { name, flags, job } = framework;
+  const { name, flags, job, output, entry } = framework;
   Deno.test(skipIf(await missingServer("postgres"), [name, ...flags].join(" ")), async ({ step }) => {
     await using project = new Project();
     const scene = (title, play) => step(title, () => play(project, framework).finally(() => project.reset()));
@@ -177,6 +190,8 @@ for (const framework of FRAMEWORKS) {
     await scene("edits leave one member and one schedule", name === "next" ? assertKeepsMember : assertReplacesMember);
     if (!await scene("the build starts no member", assertBuilds)) return;
     await scene("two servers have a member each, and hand over after a running job", assertTakesTurns);
+    await scene("it exits with 1 when its member fails", () => assertExitsOnFailure(project, `${output}/${entry}`));
+    await scene("it exits with 1 when its migration fails", assertExitsUnmigrated);
     // Nuxt serves before the migration, and answers the requests that wait for it with an error.
     if (name !== "nuxt") await scene("a signal before the migration ends it quietly", assertStopsUnmigrated);
     await scene("on Postgres, a deploy of the only server loses no running job", assertDeploys);

@@ -18,6 +18,7 @@ const ORDERS = `// orders.mjs
   democracy.on("leader", (leader) => leader && leader.id !== democracy.id && democracy.update({ eligible: true }));
   export async function saveOrder({ kind }, { token, signal }) {
     if (kind === "failing") throw new Error("No stock");
+    if (kind === "unprintable") return { id: 1n };
     if (kind === "slow") {
       democracy.update({ eligible: false });
       console.log(name, "resigns");
@@ -69,6 +70,7 @@ Deno.test("the manual's servers pass requests to the leader", async (t) => {
       assertEquals(first.name, leader, project.output);
       for (const name of [leader, follower]) {
         assertEquals(await order(name, "failing"), 500);
+        assertEquals(await order(name, "unprintable"), 500);
         assertEquals(await order(name, "malformed", "{"), leader === "Express" ? 400 : 500);
       }
       const slow = order(follower, "slow");

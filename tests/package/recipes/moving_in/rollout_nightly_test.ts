@@ -58,3 +58,27 @@ for (const [kind, startServer, move, breakLock] of LOCKS) {
     });
   });
 }
+
+Deno.test(
+  skipIf(await missingServer("redis"), "a leader that cannot use the lock's server says why, and resigns"),
+  async () => {
+    using mute = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    await using redis = await startRedis();
+    await mustRun("redis-cli", ["-u", redis.url, "CONFIG", "SET", "min-replicas-to-write", "1"]);
+    await using project = new Project();
+    await project.install(PACKAGES);
+    const faults = [
+      [ADVISORY_LOCK, `postgres://app@127.0.0.1:${mute.addr.port}/app`, "timeout expired"],
+      [REDLOCK, redis.url, "NOREPLICAS"],
+    ];
+    for (const [{ recipe }, url, cause] of faults) {
+      await using service = new Service(project, url);
+      const watched = recipe.replace(
+        "await democracy.whileLeading",
+        'democracy.on("resigned", ({ reason }) => log(reason)); $&',
+      );
+      await service.logs("failed", [service.start(watched)]);
+      await project.until("the log has the cause", () => project.output.includes(cause));
+    }
+  },
+);

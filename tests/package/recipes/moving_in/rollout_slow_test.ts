@@ -1,5 +1,6 @@
 /** The recipes of docs/moving-in.md beside what they replace. NestJS, more replicas and the controls run nightly. */
 
+import { assertStringIncludes } from "@std/assert";
 import { missingServer, startPostgres, startRedis } from "../../../support/harness/servers.ts";
 import { skipIf } from "../../../tools.ts";
 import { Project } from "../project.ts";
@@ -16,4 +17,6 @@ Deno.test(skipIf(await missingServer("postgres", "redis"), "moving in and back d
     moveLock(project, postgres.url, ADVISORY_LOCK, { size: 1 }),
     moveLock(project, redis.url, REDLOCK, { size: 1 }),
   ]);
+  assertStringIncludes(project.output, "Waiting for the advisory lock");
+  assertStringIncludes(project.output, 'Waiting for the lock "relay"');
 });
