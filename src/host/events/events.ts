@@ -27,7 +27,7 @@ export interface LifecycleEvents {
    * must not overlap belongs in `whileLeading`.
    */
   resigned: { readonly id: string; readonly token: number; readonly reason: ResignReason };
-  /** A local failure occurred. Network input never triggers this event. */
+  /** The member has failed for good, so the process needs a restart. Network input never triggers this event. */
   error: Error;
 }
 
