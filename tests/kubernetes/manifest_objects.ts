@@ -107,7 +107,9 @@ export interface AnyObject {
 
 /** Generates the manifests. */
 export async function listOf(values: Values): Promise<readonly AnyObject[]> {
-  return parseAllDocuments(await manifestYaml(manifestOptions({ ...FINE, ...values }))).map((each) => each.toJS());
+  const text = await manifestYaml(manifestOptions({ ...FINE, ...values }));
+  // Kubernetes reads this version.
+  return parseAllDocuments(text, { version: "1.1" }).map((each) => each.toJS());
 }
 
 /** Generates the manifests and returns the last of each kind. */

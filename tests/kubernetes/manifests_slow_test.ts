@@ -374,3 +374,17 @@ Deno.test("neither mod.ts nor the Kubernetes entry point loads what only manifes
   assertEquals(/kubernetes-models|\byaml\b/.test(adapter), false);
   assertEquals(/kubernetes/.test((await graphOf("mod.ts")).replaceAll(ROOT, "")), false);
 });
+
+Deno.test("names that YAML 1.1 would take for other types stay strings", async () => {
+  for (const namespace of ["no", "on", "y", "0b1", "0o7", "1e3", "2026-01-01", "null"]) {
+    const { metadata } = (await objectsOf({ name: "off", namespace })).Service;
+    assertEquals([metadata.name, metadata.namespace], ["off", namespace]);
+  }
+});
+
+Deno.test("the sidecar takes another name only if the application has its name", async () => {
+  for (const [name, sidecar] of [["app", "democracy"], ["elector", "democracy"], ["democracy", "elector"]]) {
+    const { initContainers, containers } = workloadOf(await objectsOf({ name, sidecar: "image:1" })).spec.template.spec;
+    assertEquals([...initContainers, ...containers].map((each) => each.name), [sidecar, name]);
+  }
+});

@@ -106,8 +106,9 @@ async function plainObjects(options: ManifestOptions): Promise<readonly unknown[
   return manifests(options).map((object) => object.toJSON());
 }
 
+/** Kubernetes reads YAML 1.1, in which a bare `no` or `on` is a boolean. */
 function yamlOf(documents: readonly unknown[]): string {
-  return documents.map((document) => stringify(document, { lineWidth: 0 })).join("---\n");
+  return documents.map((document) => stringify(document, { lineWidth: 0, compat: "yaml-1.1" })).join("---\n");
 }
 
 async function writeKustomization(options: ManifestOptions, folder: string): Promise<void> {

@@ -121,7 +121,8 @@ function containersOf(options: ManifestOptions): Pick<PodSpec, "containers" | "i
     // A native sidecar starts before the application and stops after it, so the handover happens after the work has
     // ended.
     initContainers: [{
-      name: "democracy",
+      // The containers of a pod must have different names.
+      name: name === "democracy" ? "elector" : "democracy",
       image: sidecar,
       restartPolicy: "Always",
       args: ["sidecar", `--http=:${probePort}`],
