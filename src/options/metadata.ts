@@ -8,6 +8,8 @@ import { type Checks, JOIN } from "../base/checks.ts";
 import { MACHINE_BYTES, metadataBytes, RECORD_STATUS_BYTES, textBytes } from "../core/message/size.ts";
 import { BOUNDS } from "../base/limits.ts";
 
+const SIZE = `at most ${BOUNDS.maxMetadataBytes} bytes as JSON`;
+
 /** Reads `metadata` as JSON text, and checks that it fits into a datagram of `maxPacketSize` bytes. */
 export function readMetadata(
   value: unknown,
@@ -23,7 +25,7 @@ export function readMetadata(
   const text = JSON.stringify(value);
   const bytes = textBytes(text);
   if (bytes > BOUNDS.maxMetadataBytes) {
-    throw checks.outOfRange("metadata", `at most ${BOUNDS.maxMetadataBytes} bytes as JSON`, bytes);
+    throw checks.outOfRange("metadata", SIZE, bytes);
   }
   // With a witness, messages also carry a status of `RECORD_STATUS_BYTES`. The hash of the machine's name is part of
   // that status, but is not counted, because `minPacketSize` has enough unused bytes for it.
@@ -46,6 +48,10 @@ function checkJson(path: string, value: unknown, parents: readonly unknown[], ch
     throw checks.wrongType(path, "a string, a finite number, a boolean, null, an array or a plain object", value);
   }
   if (parents.includes(value)) throw checks.wrongType(path, "free of cycles", value);
+  // Each level takes at least two bytes. Much deeper values would overflow the stack before they could be measured.
+  if (2 * parents.length > BOUNDS.maxMetadataBytes) {
+    throw new RangeError(checks.message(`"metadata" must be ${SIZE}, got more than ${parents.length} levels`));
+  }
   for (const [key, item] of Object.entries(value)) {
     if (item !== undefined || Array.isArray(value)) checkJson(`${path}.${key}`, item, [...parents, value], checks);
   }

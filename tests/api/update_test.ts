@@ -20,6 +20,7 @@ Deno.test("update: a wrong option throws, and nothing changes", async () => {
     [{ metadata: { a: "x".repeat(504) } }, RangeError, '"maxPacketSize" must be at least'],
     [{ metadata: [] }, TypeError, "a plain object"],
     [{ metadata: { since: new Date() } }, TypeError, '"metadata.since" must be'],
+    [{ metadata: JSON.parse(`{"a":${"[".repeat(20_000)}${"]".repeat(20_000)}}`) }, RangeError, "at most 512 bytes"],
     [{ metadata: cycle }, TypeError, "free of cycles"],
     [{ secret: [null] }, RangeError, "at least one secret"],
     [{ timeout: 5 }, TypeError, 'Cannot update "timeout"'],
