@@ -123,3 +123,8 @@ Deno.test("an invalid argument throws at once, and declares nothing", async () =
   assertThrows(() => schedule(fake, "a", "* * * * *", never), TypeError, "no other job");
   assertThrows(() => runOnce(fake, "a", never), TypeError, "no schedule");
 });
+
+Deno.test("an error of several lines is recorded as in the log, and its indentation takes no room", () => {
+  const cause = new Error(`\nInvalid call:\r\n${" ".repeat(400)}no email\n`);
+  assertEquals(recordedError(new Error("one\n\ttwo\x1b", { cause })), "one two\\u001b: Invalid call: no email");
+});

@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import { escapeUnprintable } from "../../base/printable.ts";
+import { asLogLine } from "../../base/log/error_text.ts";
 import { textBytes } from "../../core/message/size.ts";
 import {
   type Check,
@@ -275,13 +275,16 @@ export function recordedError(error: unknown): string {
   return errorWithin(error, ERROR_BYTES);
 }
 
+/** How much of a message is read. It is more than a record holds, because indentation takes no room there. */
+const READ_ERROR_LENGTH = 4096;
+
 /** As {@linkcode recordedError}, in at most this many bytes. */
 export function errorWithin(error: unknown, bytes: number): string {
   const { message = error } = Object(error);
   const text = typeof message === "object" && message !== null ? "an object was thrown" : String(message);
   const causes = messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES);
   const parts = [text, ...causes].map(withoutPasswords).filter((part) => part !== "")
-    .map((part) => [...escapeUnprintable(part.slice(0, bytes))]);
+    .map((part) => [...asLogLine(part.slice(0, READ_ERROR_LENGTH)).slice(0, bytes)]);
   for (;;) {
     const whole = parts.map((part) => part.join("")).join(": ");
     if (textBytes(JSON.stringify(whole)) <= bytes) return whole;
