@@ -99,6 +99,11 @@ export function withTraits<Store extends Witness>(store: Store, added: StoreTrai
   return Object.assign(store, { [TRAITS]: marking, [OLD_ATTACH]: traits.attach, [OLD_FORMER_LOCK]: traits.formerLock });
 }
 
+/** Whether this package made the store, and it keeps its records outside the process. Those in memory have no traits. */
+export function isRealStore(store: Witness): boolean {
+  return traitsOf(store) !== NO_TRAITS;
+}
+
 /** Returns the traits of a store. Any other value has none, so an option can be passed before it is validated. */
 export function traitsOf(store: unknown): StoreTraits {
   const given = Object(store);

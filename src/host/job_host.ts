@@ -44,6 +44,8 @@ export interface JobHost {
    * Whether this is a fake member, whose elections a test decides. The rules for running jobs must not depend on this.
    */
   readonly isFake: boolean;
+  /** Whether `clock` is that of a test: of a fake, or of a network in memory. */
+  readonly hasVirtualClock: boolean;
   /**
    * Whether a run may be protected by a lease in the job's record, and so outlast the lead. It is false with a former
    * lock. That lock keeps the old pods out only for as long as the elections' leases last, so a run that outlasted the
@@ -131,6 +133,7 @@ export function hostJobs(
     waits: USUAL_WAITS,
     roster,
     isFake: false,
+    hasVirtualClock: platformOf(options)?.scope !== undefined,
     hasRecordLeases,
     clock: loop.clock,
     store: witness?.jobs ?? witness,

@@ -26,7 +26,7 @@ export class MemberJobs implements JobList {
   readonly throttle: Throttle;
   readonly skipLog: SkipLog;
   /** The subjects of the warnings that a member gives only once. */
-  readonly warnedOf = new Set<"shared keys" | "time zone">();
+  readonly warnedOf = new Set<"shared keys" | "real store" | "time zone">();
   /** The number of runs that the member has claimed. */
   claims = 0;
   readonly #clients = new WeakMap<Witness, StoreClient>();

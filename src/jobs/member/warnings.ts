@@ -6,7 +6,7 @@
 
 import { DEFAULTS } from "../../base/limits.ts";
 import type { JobHost } from "../../host/job_host.ts";
-import { traitsOf } from "../../contracts/store_traits.ts";
+import { isRealStore, traitsOf } from "../../contracts/store_traits.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { jobKey } from "../records/record.ts";
 import { killTimeoutToWarnOf, TIMEOUTS_TO_CLOSE } from "../../witness/pm2.ts";
@@ -25,6 +25,19 @@ export function warnOfSharedKeys({ host, warnedOf }: MemberJobs, store: Witness)
   if (!host.isUnnamed || traitsOf(store).isOfOneService || warnedOf.has("shared keys")) return;
   warnedOf.add("shared keys");
   host.log("warn", "configuration", SHARED_KEYS);
+}
+
+/** Warns once if a test's member is about to write to a real store. Some tests pass a throw-away one on purpose. */
+export function warnOfRealStore({ host, warnedOf }: MemberJobs, store: Witness): void {
+  if (!host.hasVirtualClock || !isRealStore(store) || warnedOf.has("real store")) return;
+  warnedOf.add("real store");
+  host.log(
+    "warn",
+    "configuration",
+    `This test records its jobs in a real store, under "${jobKey(host.settings.cluster)}" and at the time ` +
+      `${new Date(host.clock.wall()).toISOString()}. An application that shares these records will skip those jobs. ` +
+      'Unless the store is only for tests, leave out the option "store", and undo each job with "democracy jobs remove".',
+  );
 }
 
 /**

@@ -183,7 +183,9 @@ export class Scheduler implements Agenda {
       const time = new Date(since).toISOString();
       job.warn(
         "job-waiting",
-        `waits, because its record already has the time ${time}. A member's clock is wrong, or was`,
+        `waits, because its record already has the time ${time}. A member's clock is wrong, or was, or a test has ` +
+          'used this store. To begin again from now, remove the job with "democracy jobs remove" or jobAdmin(). ' +
+          "After a test, remove each runOnce that only the test has run too",
       );
     }
   }
