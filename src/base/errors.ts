@@ -5,6 +5,7 @@
  * @module
  */
 
+import { withoutPasswords } from "./passwords.ts";
 import { escapeUnprintable } from "./printable.ts";
 
 /** A machine-readable error code. */
@@ -294,10 +295,17 @@ export function errorFromData(data: ErrorData): Error {
   return error;
 }
 
-/** Describes a value briefly for an error message, without running any of the value's code. */
+/** How much of a text is searched for passwords. The `@` that ends one can lie far beyond the part that is shown. */
+const SEARCHED_LENGTH = 8192;
+
+/**
+ * Describes a value briefly for an error message, without running any of the value's code. Any argument can be a
+ * store's URL in the wrong place, so passwords are masked.
+ */
 export function describe(value: unknown): string {
   if (typeof value === "string") {
-    return escapeUnprintable(JSON.stringify(value.length > 80 ? `${value.slice(0, 80)}...` : value));
+    const text = withoutPasswords(value.slice(0, SEARCHED_LENGTH));
+    return escapeUnprintable(JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}...` : text));
   }
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value === "symbol") return "a symbol";

@@ -26,3 +26,8 @@ export function withoutPasswords(text: string): string {
     "$1***@",
   );
 }
+
+/** Whether the text is a URL with a password. Use it to refuse a path, which the system's own errors would quote. */
+export function isUrlWithPassword(text: string): boolean {
+  return /^[\w+]{2,}:\/\//u.test(text) && withoutPasswords(text) !== text;
+}

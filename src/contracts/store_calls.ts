@@ -203,5 +203,5 @@ export function describeFailure(error: unknown): string {
   if (typeof message !== "string" || message === "") return describe(code ?? error);
   // This package's stores already append the cause after a colon, in clearer words than the driver's. For any other
   // error, append the messages of its causes.
-  return message.includes(": ") ? message : messagesIn(error).map(withoutPasswords).join(": ");
+  return message.includes(": ") ? withoutPasswords(message) : messagesIn(error).map(withoutPasswords).join(": ");
 }

@@ -388,9 +388,10 @@ function readVoters(
   }
   if (given === replicas) return undefined;
   if (ordinalOf(pod.name) === undefined) {
-    const all = replicas === undefined ? "leave it out" : `set "voters", or DEMOCRACY_VOTERS, to ${replicas}`;
+    const all = replicas === undefined ? "leave it out" : `set "voters", or DEMOCRACY_VOTERS, to ${describe(replicas)}`;
+    const among = replicas === undefined ? "" : `of ${describe(replicas)} replicas `;
     throw new TypeError(
-      `Cannot join: ${replicas === undefined ? "" : `of ${replicas} replicas `}${given ?? CHOSEN} vote, chosen by ` +
+      `Cannot join: ${among}${given ?? CHOSEN} vote, chosen by ` +
         `lowest ordinal, but pod "${pod.name}" has no ordinal; run them as a StatefulSet, or ${all}, so that all vote`,
     );
   }

@@ -283,7 +283,8 @@ function listIn(text: string): string {
 function readPeers(option: "peers" | "voters", value: unknown, source?: Address): Address[] {
   if (!Array.isArray(value)) {
     const what = option === "voters" ? "" : " (empty for a cluster of one) or a discovery";
-    const example = typeof value === "string" && value !== "" ? `, like ${listIn(value)}` : "";
+    // A URL is no list of addresses, and splitting it could show a piece of its password.
+    const example = typeof value === "string" && /^[^/=]+$/u.test(value) ? `, like ${listIn(value)}` : "";
     throw JOIN.wrongType(option, `an array of addresses${what}${example}`, value);
   }
   if (value.length > BOUNDS.maxConfiguredPeers) {

@@ -11,6 +11,7 @@ import { isOnMainThread } from "../base/main_thread.ts";
 import type { Fencing } from "../contracts/fencing.ts";
 import { checkMessageName } from "../base/message_name.ts";
 import { BOUNDS, DEFAULTS } from "../base/limits.ts";
+import { isUrlWithPassword } from "../base/passwords.ts";
 import { isLogger, type Logger } from "../base/logger.ts";
 import { ownHostName } from "../base/permission.ts";
 import type { Secrets } from "../wire/wire.ts";
@@ -215,7 +216,9 @@ function readBroadcast(value: unknown): string | false {
 /** Reads `state`, as an absolute path: the working directory may change later. */
 export function readState(value: unknown, quorum: string | number): string | undefined {
   if (value === undefined) return undefined;
-  if (typeof value !== "string" || value === "") throw JOIN.wrongType("state", "the path of a file", value);
+  if (typeof value !== "string" || value === "" || isUrlWithPassword(value)) {
+    throw JOIN.wrongType("state", "the path of a file", value);
+  }
   if (quorum === "none") {
     throw JOIN.outOfRange("state", 'left out with quorum "none", which has no votes to keep', value);
   }
@@ -225,8 +228,11 @@ export function readState(value: unknown, quorum: string | number): string | und
 /** Reads `workerUrl`, as an absolute URL. */
 export function readWorkerUrl(value: unknown): string | undefined {
   if (value === undefined) return undefined;
-  if (value instanceof URL) return value.href;
+  if (value instanceof URL) return readWorkerUrl(value.href);
   if (typeof value !== "string") throw JOIN.wrongType("workerUrl", "a URL or a string", value);
+  if (!/^(?:file|https?):/iu.test(value) && isUrlWithPassword(value)) {
+    throw JOIN.wrongType("workerUrl", "the URL of a module", value);
+  }
   if (!URL.canParse(value)) {
     throw JOIN.wrongType("workerUrl", 'an absolute URL, like new URL("./worker.js", import.meta.url)', value);
   }

@@ -10,6 +10,7 @@ import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
 import { describe } from "../base/errors.ts";
 import { BOUNDS } from "../base/limits.ts";
+import { isUrlWithPassword } from "../base/passwords.ts";
 import { missingNodeFlag } from "../base/permission.ts";
 import { cleaned } from "../base/typed_text.ts";
 
@@ -25,6 +26,7 @@ export function pathAsMeant(typed: string): string {
  * @throws {TypeError} If it is unreadable, too large or cut off. The message never includes its contents.
  */
 export function textOfFile(path: string, what: string): string {
+  if (isUrlWithPassword(path)) throw new TypeError(`Cannot read ${what} ${describe(path)}: it is a URL, not a path`);
   const failed = `Cannot read ${what} ${path === cleaned(path) ? path : describe(path)}`;
   let read: Uint8Array | undefined;
   try {

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { inspect } from "node:util";
 import { LeaseView, SharedLeases } from "../ipc/lease_view.ts";
 import { VIEW_FORMAT, type ViewHandle } from "../ipc/view_handle.ts";
 import { GuestClock } from "./guest_clock.ts";
@@ -77,7 +76,8 @@ class AttachedView implements View {
 function checkHandle(handle: ViewHandle): void {
   if (handle?.format !== VIEW_FORMAT || handle.leases === undefined) {
     // The library's `describe` is not used, because in the npm package importing errors.ts loads the whole library.
-    const given = inspect(handle, { depth: 0 });
+    // The value is not quoted, because `workerData` often holds a store's URL too.
+    const given = handle === null ? "null" : typeof handle;
     throw new TypeError(
       `Cannot attach: "handle" must come from share() of this version of the library, got ${given}`,
     );

@@ -14,7 +14,6 @@ import { isLoopback } from "../../discovery/own_addresses.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { describe } from "../../base/errors.ts";
 import { directStatus } from "../http/direct_request.ts";
-import { withoutPasswords } from "../../base/passwords.ts";
 import type { Environment } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 
@@ -44,7 +43,7 @@ export function probeOf(target: string, environment: Environment): Probe {
   }
   if (/^https?:/iu.test(target) && URL.canParse(target)) return requestProbe(new URL(target), environment);
   throw new UsageError(
-    `The URL of "check" must be a valid http: or https: URL, got ${describe(withoutPasswords(target))}`,
+    `The URL of "check" must be a valid http: or https: URL, got ${describe(target)}`,
   );
 }
 
