@@ -89,7 +89,10 @@ function goOn(self: MemberState, departure: Departure): void {
   if (departure.done) return;
   if (departure.pending.size === 0 || now >= departure.until) {
     const isUnrecorded = self.witness !== undefined && isEndUnrecorded(self.witness);
-    if (isUnrecorded && now < departure.recordsUntil) return void (departure.nextTry = departure.recordsUntil);
+    if (isUnrecorded && now < departure.recordsUntil) {
+      departure.nextTry = departure.recordsUntil;
+      return;
+    }
     departure.done = true;
     effects.push(isUnrecorded ? { kind: "closed", isUnrecorded } : { kind: "closed" });
     return;

@@ -391,7 +391,10 @@ export class ElectionHandle {
   /** Handles the loop's request to move the lead to member `to`, or to any member. */
   relocate(to: string | undefined): void {
     if (to !== undefined && this.#handOvers > 0) return;
-    if (to !== undefined && this.#runs?.isLive()) return void (this.#deferred = to);
+    if (to !== undefined && this.#runs?.isLive()) {
+      this.#deferred = to;
+      return;
+    }
     // If the successor cannot lead any more, this member keeps the lead, and the loop asks again when it has another.
     this.giveAway(to === undefined ? {} : { reason: "outweighed", to }).catch(() => {});
   }

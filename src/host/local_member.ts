@@ -399,7 +399,8 @@ export class LocalMember {
         this.roster.delete(news.member);
         return this.#emit("removed", news.member);
       case "readiness":
-        return void (this.roster.ready = news.ready);
+        this.roster.ready = news.ready;
+        return;
       case "leader":
         return this.#follow(news);
       case "elected":
@@ -419,7 +420,8 @@ export class LocalMember {
       case "message":
         return this.#deliver(news);
       case "quorum":
-        return void (this.#quorumReport = news.quorum);
+        this.#quorumReport = news.quorum;
+        return;
       case "log":
         // A closing member is no candidate, so it does not log failed elections. It can stay for long while its jobs
         // finish.

@@ -79,7 +79,8 @@ export class FakeLoop {
       case "resign":
         return this.#resign(command);
       case "enter":
-        return void this.#views.set(command.election, new LeaseView(this.#leases, command.view));
+        this.#views.set(command.election, new LeaseView(this.#leases, command.view));
+        return;
       case "withdraw":
         this.#giveUp(command.election, "requested");
         this.#views.delete(command.election);
@@ -96,11 +97,14 @@ export class FakeLoop {
         return;
       case "send":
         this.#outgoing.taken(command);
-        return void this.sent.push(command);
+        this.sent.push(command);
+        return;
       case "subscribe":
-        return void this.#channels.add(command.channel);
+        this.#channels.add(command.channel);
+        return;
       case "unsubscribe":
-        return void this.#channels.delete(command.channel);
+        this.#channels.delete(command.channel);
+        return;
       case "close":
         this.#isClosed = true;
         for (const election of this.#views.keys()) this.#giveUp(election, "closed");

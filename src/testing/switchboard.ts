@@ -30,7 +30,10 @@ export class Switchboard {
     return {
       address,
       send: (bytes, to) => this.#send(new Uint8Array(bytes), address, to),
-      close: () => Promise.resolve(void this.#sockets.delete(address)),
+      close: () => {
+        this.#sockets.delete(address);
+        return Promise.resolve();
+      },
     };
   }
 

@@ -99,22 +99,25 @@ type Named = Claims | Votes | ListRequest | ElectionList;
 function writeNamed(writer: ByteWriter, message: Named): void {
   switch (message.kind) {
     case "claims":
-      return void ({
+      void ({
         kind: writer.u8(message.witness ? KINDS["claims-with-witness"] : KINDS.claims),
         request: writeRequest(writer, message.request),
         witness: message.witness && writeRecordStatus(writer, message.witness),
       } satisfies Steps<Claims>);
+      return;
     case "votes":
-      return void ({
+      void ({
         kind: writer.u8(message.witness ? KINDS["votes-with-witness"] : KINDS.votes),
         answer: writeAnswer(writer, message.answer),
         witness: message.witness && writeRecordStatus(writer, message.witness),
       } satisfies Steps<Votes>);
+      return;
     case "list-request":
-      return void ({
+      void ({
         kind: writer.u8(KINDS["list-request"]),
         known: writer.integer(message.known, "known"),
       } satisfies Steps<ListRequest>);
+      return;
     case "list":
       writer.u8(KINDS.list);
       return writeElectionList(writer, message);
@@ -132,27 +135,30 @@ function writeOther(
     case "list":
       return writeNamed(writer, message);
     case "release":
-      return void ({
+      void ({
         kind: writer.u8(KINDS.release),
         nonce: writer.integer(message.nonce, "nonce"),
         sequence: writer.integer(message.sequence, "sequence"),
         terms: writeTerms(writer, message.terms),
       } satisfies Steps<Release>);
+      return;
     case "leave":
-      return void ({
+      void ({
         kind: writer.u8(message.highestTerm === undefined ? KINDS.leave : KINDS["leave-with-term"]),
         nonce: writer.integer(message.nonce, "nonce"),
         idle: writer.u8(message.idle ? FREE_OF_PROMISES : 0),
         highestTerm: message.highestTerm !== undefined && writer.integer(message.highestTerm, "highestTerm"),
       } satisfies Steps<Leave>);
+      return;
     case "probe":
     case "nack":
-      return void ({
+      void ({
         kind: writer.u8(KINDS[message.kind]),
         target: writeAddress(writer, message.target, "target"),
       } satisfies Steps<Probe> satisfies Steps<Nack>);
+      return;
     case "vouch":
-      return void ({
+      void ({
         kind: writer.u8(KINDS.vouch),
         target: writeAddress(writer, message.target, "target"),
         boot: writer.boot(message.boot, "boot"),
@@ -160,25 +166,30 @@ function writeOther(
         // been heard more recently than it was.
         age: writer.microseconds(Math.ceil(message.age * MICROSECONDS), "age"),
       } satisfies Steps<Vouch>);
+      return;
     case "pull":
-      return void ({
+      void ({
         withMetadata: writer.u8(message.withMetadata ? KINDS["pull-with-metadata"] : KINDS.pull),
         after: writeAddressOrNone(writer, message.after, "after"),
       } satisfies Steps<Omit<Pull, "kind">>);
+      return;
     case "record":
-      return void ({
+      void ({
         kind: writer.u8(KINDS.record),
         record: writeRecord(writer, message.record),
       } satisfies Steps<RecordCopy>);
+      return;
     case "metadata-query":
-      return void ({ kind: writer.u8(KINDS["metadata-query"]) } satisfies Steps<MetadataQuery>);
+      void ({ kind: writer.u8(KINDS["metadata-query"]) } satisfies Steps<MetadataQuery>);
+      return;
     case "page":
-      return void ({
+      void ({
         kind: writer.u8(KINDS.page),
         after: writeAddressOrNone(writer, message.after, "after"),
         upTo: writeAddressOrNone(writer, message.upTo, "upTo"),
         rumors: writeRumors(writer, message.rumors),
       } satisfies Steps<Page>);
+      return;
   }
 }
 

@@ -105,7 +105,7 @@ function writeRumor(writer: ByteWriter, rumor: Rumor): void {
   const { address, boot, incarnation } = rumor;
   switch (rumor.kind) {
     case "alive":
-      return void ({
+      void ({
         eligible: writer.u8(ALIVE | (rumor.eligible ? RUMOR_ELIGIBLE : 0) | metadataFlag(rumor)),
         address: writeAddress(writer, address, "rumor.address"),
         boot: writer.boot(boot, "rumor.boot"),
@@ -114,21 +114,24 @@ function writeRumor(writer: ByteWriter, rumor: Rumor): void {
         weight: writer.finite(rumor.weight, "rumor.weight"),
         metadata: typeof rumor.metadata === "string" && writeMetadata(writer, rumor.metadata),
       } satisfies Steps<Omit<Required<AliveRumor>, "kind">>);
+      return;
     case "suspect":
-      return void ({
+      void ({
         kind: writer.u8(SUSPECT),
         address: writeAddress(writer, address, "rumor.address"),
         boot: writer.boot(boot, "rumor.boot"),
         incarnation: writer.integer(incarnation, "rumor.incarnation"),
         by: writer.boot(rumor.by, "rumor.by"),
       } satisfies Steps<SuspectRumor>);
+      return;
     case "dead":
-      return void ({
+      void ({
         left: writer.u8(rumor.left ? LEFT : DEAD),
         address: writeAddress(writer, address, "rumor.address"),
         boot: writer.boot(boot, "rumor.boot"),
         incarnation: writer.integer(incarnation, "rumor.incarnation"),
       } satisfies Steps<Omit<DeadRumor, "kind">>);
+      return;
   }
 }
 

@@ -42,7 +42,11 @@ function inBatches(handler: Handler): (command: LoopCommand) => void {
   };
   return (command) => {
     const last = waiting.at(-1);
-    if (!isBatchable(command)) return last === undefined ? handler(command) : void waiting.push(command);
+    if (!isBatchable(command)) {
+      if (last === undefined) handler(command);
+      else waiting.push(command);
+      return;
+    }
     if (last === undefined) builtin("node:timers").setImmediate(next);
     if (
       last?.type === "batch" && last.commands[0]!.type === command.type &&

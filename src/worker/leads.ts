@@ -99,7 +99,10 @@ export class Leads {
   prolong({ slot, generation, deadline, wallDeadline }: Lease, translated: number): void {
     this.#leases.publish({ slot, generation, deadline: translated, wallDeadline });
     const lease = this.#published[slot];
-    if (lease?.generation !== generation) return void (this.#published[slot] = { generation, deadline });
+    if (lease?.generation !== generation) {
+      this.#published[slot] = { generation, deadline };
+      return;
+    }
     if (deadline < lease.deadline) this.#isShortened = true;
     lease.deadline = deadline;
   }

@@ -108,7 +108,10 @@ function killTree(shell: ChildProcess): void {
   if (shell.pid === undefined) return;
   const killShell = (): void => void shell.kill("SIGKILL");
   try {
-    if (!IS_WINDOWS) return void process.kill(-shell.pid, "SIGKILL");
+    if (!IS_WINDOWS) {
+      process.kill(-shell.pid, "SIGKILL");
+      return;
+    }
     // A bare name would be looked for in the working directory first.
     const taskkill = `${process.env.SystemRoot}\\System32\\taskkill.exe`;
     spawn(taskkill, ["/f", "/t", "/pid", String(shell.pid)], { stdio: "ignore" })

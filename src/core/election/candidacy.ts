@@ -128,7 +128,10 @@ function backOff(self: ElectionState, candidacy: Candidacy): void {
   const participation = participationIn(self, candidacy.election)!;
   const isAnswered = isQuorum(self, ({ address }) => participation.answered.has(address));
   finish(self, candidacy, { unanswered: !isAnswered });
-  if (isAnswered) return void (participation.notBefore = now + RETRY * turnOf(self) * nextRandom(random));
+  if (isAnswered) {
+    participation.notBefore = now + RETRY * turnOf(self) * nextRandom(random);
+    return;
+  }
   participation.notBefore = now + backoffAfter(self, participation.failures++) * (0.5 + nextRandom(random) / 2);
   self.steadySince = undefined;
 }

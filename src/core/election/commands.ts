@@ -97,7 +97,10 @@ export function pardon(self: ElectionState, election: ElectionName, failedAt: nu
   const participation = participationIn(self, election);
   if (participation === undefined) return;
   participation.retiredUntil = Math.min(participation.retiredUntil, failedAt + RETIREMENT * config.timeout);
-  if (!isNamedParticipation(participation)) return void effects.push({ kind: "pardon" });
+  if (!isNamedParticipation(participation)) {
+    effects.push({ kind: "pardon" });
+    return;
+  }
   effects.push({ kind: "pardon", election });
   named.isDirty = true;
   liftHoldDown(self, participation);

@@ -35,17 +35,21 @@ export function respond(self: ElectionState, heard: Heard): Answer | undefined {
   const counts = hasSay(self.membership, peer);
   switch (message.kind) {
     case "release":
-      return void (counts && takeRelease(self, peer, from, message));
+      if (counts) takeRelease(self, peer, from, message);
+      return undefined;
     case "leave":
-      return void (counts && takeLeave(self, peer, from));
+      if (counts) takeLeave(self, peer, from);
+      return undefined;
     case "votes":
-      return void (counts && hearAnswer(self, peer, from, message.answer));
+      if (counts) hearAnswer(self, peer, from, message.answer);
+      return undefined;
     case "record":
       return undefined;
     case "claims":
       return takeRequest(self, message.request, { peer, from, nonce: 0, status: undefined });
     case "list-request":
-      return void answerListRequest(self, peer, message.known);
+      answerListRequest(self, peer, message.known);
+      return undefined;
     case "list":
       takeList(self, peer, message);
       for (const { election, term } of message.entries) {

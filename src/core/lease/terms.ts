@@ -29,7 +29,10 @@ function leastNamedTerm({ terms, acceptor }: LeaseState, election: ElectionName)
  * "none" its leader has to stay above the highest term seen.
  */
 export function noteTerm({ terms }: LeaseState, election: ElectionName, term: number): void {
-  if (election === DEFAULT_ELECTION) return void (terms.seen = Math.max(terms.seen, term));
+  if (election === DEFAULT_ELECTION) {
+    terms.seen = Math.max(terms.seen, term);
+    return;
+  }
   if (term < terms.namedSeen) return;
   if (term > terms.namedSeen) terms.atNamedSeen.clear();
   terms.namedSeen = term;

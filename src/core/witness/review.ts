@@ -145,7 +145,10 @@ export function oweEnd(self: WitnessState, boot: string): void {
 export function reviewWitness(self: WitnessState, isPacket: boolean): void {
   const { recorded, recorded: { record }, election, context: { now, voters } } = self;
   const isLed = election.leader !== undefined;
-  if (voters.discovered === undefined) return void (self.dueAt = Infinity);
+  if (voters.discovered === undefined) {
+    self.dueAt = Infinity;
+    return;
+  }
   if (isPacket && now < self.dueAt && isLed === (self.vacantSince === undefined) && record?.sets.length === 1) return;
   self.vacantSince = isLed ? undefined : self.vacantSince ?? now;
   reviewMoves(recorded);

@@ -76,7 +76,10 @@ function ofAllCopies(): Set<Departing> {
 }
 
 function listen(): void {
-  if (!isDeno) return void process.on("exit", leaveAll);
+  if (!isDeno) {
+    process.on("exit", leaveAll);
+    return;
+  }
   globalThis.addEventListener("unload", leaveAll);
   for (const name of TROUBLE) globalThis.addEventListener(name, handOverAll);
   renewal = setInterval(comeLast, RENEWAL);
@@ -84,7 +87,10 @@ function listen(): void {
 }
 
 function unlisten(): void {
-  if (!isDeno) return void process.off("exit", leaveAll);
+  if (!isDeno) {
+    process.off("exit", leaveAll);
+    return;
+  }
   clearInterval(renewal);
   globalThis.removeEventListener("unload", leaveAll);
   for (const name of TROUBLE) globalThis.removeEventListener(name, handOverAll);

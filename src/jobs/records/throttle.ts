@@ -30,7 +30,10 @@ export class Throttle {
 
   /** Takes a place, unless `holder` has one. Returns a promise if it has to wait. */
   enter(holder: object): Promise<void> | undefined {
-    if (this.#holders.size < THROTTLE_PLACES || this.#holders.has(holder)) return void this.#holders.add(holder);
+    if (this.#holders.size < THROTTLE_PLACES || this.#holders.has(holder)) {
+      this.#holders.add(holder);
+      return undefined;
+    }
     return new Promise((admit) => {
       this.#waiting.push({ holder, admit });
       this.#review();
@@ -48,7 +51,11 @@ export class Throttle {
       this.#holders.add(holder);
       admit();
     }
-    if (this.#waiting.length === 0) return this.#cancelTimer = void this.#cancelTimer?.();
+    if (this.#waiting.length === 0) {
+      this.#cancelTimer?.();
+      this.#cancelTimer = undefined;
+      return;
+    }
     this.#cancelTimer ??= this.#clock.after(THROTTLE_PERIOD, () => {
       this.#cancelTimer = undefined;
       this.#holders.clear();

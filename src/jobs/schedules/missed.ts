@@ -197,7 +197,10 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
   let cancel = (): void => {};
   const watch = (): void => {
     const left = limit - clock.wall();
-    if (left > 0) return void (cancel = clock.after(Math.min(left, LONGEST_SLEEP), watch));
+    if (left > 0) {
+      cancel = clock.after(Math.min(left, LONGEST_SLEEP), watch);
+      return;
+    }
     job.counts.overruns += 1;
     // An aborted run gets no warning here, because the abort has been logged.
     if (job.current?.runLease.signal.aborted) return;

@@ -46,7 +46,10 @@ export function serveWitness<Store>(
   const port = parentPort<ThreadReport, ThreadCommand<Store>>();
   let opening: ThreadWitness | Promise<ThreadWitness>;
   port.receive(async (command) => {
-    if ("store" in command) return void (opening = open(command));
+    if ("store" in command) {
+      opening = open(command);
+      return;
+    }
     const [witness, { guest, request }] = [await opening, command];
     const member = members.get(guest);
     if (request.type === "join") {

@@ -213,7 +213,10 @@ function applyList(self: ElectionState, list: PeerList, { since, through, key, e
 
 function takeEntry(self: ElectionState, list: PeerList, entry: ListEntry): void {
   const { election, stands, term } = entry;
-  if (election === DEFAULT_ELECTION) return void (list.isAside = stands);
+  if (election === DEFAULT_ELECTION) {
+    list.isAside = stands;
+    return;
+  }
   if (isAbsurd(self.lease, term)) return drop(self.context, "absurd-term");
   if (!stands && term === 0 && !entry.isShard) return clear(self, list, election);
   if (!list.entries.has(election) && list.entries.size >= LIMITS.elections) return;
