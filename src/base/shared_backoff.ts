@@ -84,7 +84,10 @@ export class SharedBackoff {
     // A successful read does not show that writes work again: a store may answer reads and refuse writes. A job reads
     // before each retry of its write, so counting that read would cancel the backoff every time.
     if (action === "read" && failure.action === "swap") return;
-    if (!isLatest(failure, fault)) return this.#fault = undefined;
+    if (!isLatest(failure, fault)) {
+      this.#fault = undefined;
+      return;
+    }
     for (const [each, failed] of fault.keys) if (isLatest(failed, fault)) fault.keys.delete(each);
     fault.repeatsAt.latest = fullBudget();
   }

@@ -44,7 +44,8 @@ export function untraced<Result>(act: () => Result): Result {
   let [isOver, result] = [false, undefined as Result];
   const end = (): void => void (isOver = true);
   try {
-    return result = suppressing(act, () => isOver);
+    result = suppressing(act, () => isOver);
+    return result;
   } finally {
     Promise.resolve(result).then(end, end);
   }

@@ -83,6 +83,7 @@ export class LeaseWitness implements Witness {
   }
 
   async #read(signal: AbortSignal): Promise<JsonObject | undefined> {
-    return this.#seen = await this.#lease.read(signal);
+    this.#seen = await this.#lease.read(signal);
+    return this.#seen;
   }
 }

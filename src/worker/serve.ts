@@ -47,7 +47,8 @@ async function open(start: Start, port: LoopPort, bind: Bind, clock: Clock, stop
   });
   const settings = { ...start.settings, maxPacketSize: Math.min(maxPacketSize, socket.sendLimit ?? Infinity) };
   try {
-    return loop = new Loop({ ...start, settings }, port, socket, clock);
+    loop = new Loop({ ...start, settings }, port, socket, clock);
+    return loop;
   } catch (error) {
     await socket.close();
     throw error;

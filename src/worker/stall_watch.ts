@@ -22,7 +22,9 @@ export class StallWatch {
   /** Returns whether the thread is stalled if that has changed, and undefined otherwise. */
   look(): boolean | undefined {
     const isStalled = this.#age() > this.stallTimeout;
-    return isStalled === this.#isStalled ? undefined : this.#isStalled = isStalled;
+    if (isStalled === this.#isStalled) return undefined;
+    this.#isStalled = isStalled;
+    return isStalled;
   }
 
   #age(): number {

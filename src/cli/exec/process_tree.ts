@@ -81,7 +81,9 @@ export class ProcessTree {
    */
   search(): Promise<ProcessStat[]> {
     const leaders = this.walk().filter(({ pid, session }) => pid === session).map(({ pid }) => pid);
-    return this.#searched = this.#searchIn(new Set([this.#guard, ...leaders]));
+    const found = this.#searchIn(new Set([this.#guard, ...leaders]));
+    this.#searched = found;
+    return found;
   }
 
   async #searchIn(sessions: ReadonlySet<number>): Promise<ProcessStat[]> {

@@ -190,7 +190,8 @@ export function reviewDeferred(self: ElectionState): void {
 /** Leaves an answer to the next heartbeat if it only renews support. Returns whether it did. */
 export function deferAnswer(self: ElectionState, peer: Peer, { epoch, votes }: Answer): boolean {
   if (self.lease.acceptor.supports.get(peer.boot)?.epoch !== epoch || votes.length > 0) return false;
-  return recordOf(self, peer).awaitsAnswer = true;
+  recordOf(self, peer).awaitsAnswer = true;
+  return true;
 }
 
 /** Returns the answer that was left for the next heartbeat to this peer, if any, and marks it as sent. */

@@ -64,7 +64,8 @@ export function supportRequest(self: LeaseState): readonly PeerClaim[] | Refusal
   if (request === undefined || !mayAnswer(self.context.voters, witness)) return undefined;
   const known = support(self, boot, request);
   if (typeof known !== "object") return known;
-  return self.acceptor.claims = request.claims.length === 0 ? NO_PEER_CLAIMS : copyClaims(received, request.claims);
+  self.acceptor.claims = request.claims.length === 0 ? NO_PEER_CLAIMS : copyClaims(received, request.claims);
+  return self.acceptor.claims;
 }
 
 /** Copies the claims of a packet, because the next packet overwrites the originals. */

@@ -101,11 +101,12 @@ function takeSnapshot(self: LeaseState, durability: Durability): SavedState {
   durability.holders = [...holders];
   durability.isStale = durability.isUrgent = false;
   durability.before = durability.saved;
-  return durability.saved = {
+  durability.saved = {
     term: durability.term,
     votes,
     timeout: config.timeout,
     quarantine: Math.max(0, acceptor.quarantineUntil - now),
     electorate: self.context.voters.set.fingerprint,
   };
+  return durability.saved;
 }

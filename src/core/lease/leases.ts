@@ -165,7 +165,7 @@ function isGrantedBy(lease: Lease, voters: readonly string[]): boolean {
 }
 
 function addLease({ proposer }: LeaseState, slot: number, voters: readonly string[]): Lease {
-  return proposer.leases[slot] = {
+  const lease: Lease = {
     slot,
     generation: ++proposer.generation,
     voters,
@@ -175,6 +175,8 @@ function addLease({ proposer }: LeaseState, slot: number, voters: readonly strin
     deadline: -Infinity,
     wallDeadline: -Infinity,
   };
+  proposer.leases[slot] = lease;
+  return lease;
 }
 
 /** Moves a lease's deadline to what a quorum supports, which may be earlier. Returns whether the lease holds. */

@@ -85,7 +85,8 @@ export function isInForce(self: LeaseState, { holder }: AcceptorState): boolean 
 
 /** Epochs follow the wall clock, so a machine restored to an earlier state does not reuse one. */
 function nextEpoch({ acceptor, context: { wall } }: LeaseState): number {
-  return acceptor.epoch = Math.max(acceptor.epoch + 1, Math.min(Math.floor(wall), LIMITS.maxTerm));
+  acceptor.epoch = Math.max(acceptor.epoch + 1, Math.min(Math.floor(wall), LIMITS.maxTerm));
+  return acceptor.epoch;
 }
 
 function supportOf(self: LeaseState, from: Boot): Support {

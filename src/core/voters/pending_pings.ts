@@ -37,7 +37,8 @@ export class PendingPings {
     const slot = this.#nextSlot(now - LONGEST_TRIP * config.timeout);
     slot.sentAt = now;
     slot.wall = wall;
-    return slot.nonce = drawNonce(stream);
+    slot.nonce = drawNonce(stream);
+    return slot.nonce;
   }
 
   /**

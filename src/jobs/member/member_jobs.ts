@@ -33,7 +33,8 @@ export class MemberJobs implements JobList {
   #news: JobNews | undefined;
 
   static of(host: JobHost): MemberJobs {
-    return (host.jobs ??= new MemberJobs(host)) as MemberJobs;
+    host.jobs ??= new MemberJobs(host);
+    return host.jobs as MemberJobs;
   }
 
   private constructor(host: JobHost) {

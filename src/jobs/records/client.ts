@@ -105,7 +105,8 @@ export class StoreClient {
 
   /** Creates the `StoreHealth` of a new job, which the job passes with each of its calls. */
   healthFor(job: HealthListener & { readonly host: JobHost }): StoreHealth {
-    return new StoreHealth(this.#waiting ??= new WaitingJobs(job.host), job);
+    this.#waiting ??= new WaitingJobs(job.host);
+    return new StoreHealth(this.#waiting, job);
   }
 
   /** Reads once. */

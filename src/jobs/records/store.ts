@@ -127,7 +127,8 @@ export class RecordStore {
     // see that it is later. Its start time shows that.
     const isNext = before && run && run.token === before.token && run.startedAt > before.startedAt;
     if (!isNext && !isBehind(known, heard)) return false;
-    return this.#note(text).isHeard = true;
+    this.#note(text).isHeard = true;
+    return true;
   }
 
   /** Takes back a claim under which no work has begun. A read that finds it restores `base`. */

@@ -176,8 +176,12 @@ export class Job {
   /** Returns the ms for which this member has known no leader of the job, or undefined if it knows one. */
   vacancy(): number | undefined {
     const now = this.host.clock.now();
-    if (this.leader() !== undefined) return this.#vacantSince = undefined;
-    return now - (this.#vacantSince ??= now);
+    if (this.leader() !== undefined) {
+      this.#vacantSince = undefined;
+      return undefined;
+    }
+    this.#vacantSince ??= now;
+    return now - this.#vacantSince;
   }
 
   /** Handles an event of the job's election, such as a change of leader. */

@@ -136,7 +136,8 @@ class Table {
   }
 
   async #look(signal: AbortSignal): Promise<Layout> {
-    return this.#layout = await look(this.#query, this.#plan, signal);
+    this.#layout = await look(this.#query, this.#plan, signal);
+    return this.#layout;
   }
 
   /** Returns undefined if the layout has changed, and the action has therefore not run. */

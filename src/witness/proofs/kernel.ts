@@ -54,7 +54,8 @@ function kernelIdentity(): string {
   if (!PROOF_PERMISSIONS.every((name) => isGranted({ name }))) return "";
   // Node cannot read a boot id on Windows, so the host name stands in. A machine cloned from this disk may have the
   // same name, but its boot time differs.
-  return IS_WINDOWS ? ownHostName() : bootSession ??= readBootSession();
+  if (IS_WINDOWS) return ownHostName();
+  return bootSession ??= readBootSession();
 }
 
 function readBootSession(): string {

@@ -74,11 +74,17 @@ export class ConditionProbe {
     for (const form of ETAG_FORMS) {
       if (!await isRefused(ifUnchanged({ etag: WRONG_ETAG }, form))) throw ignoredCondition("If-Match");
       const { etag } = await bucket.get(PROBE_OBJECT, signal) ?? {};
-      if (!await isRefused(ifUnchanged({ etag }, form), form)) return this.#form = form;
+      if (!await isRefused(ifUnchanged({ etag }, form), form)) {
+        this.#form = form;
+        return form;
+      }
       // The write was refused. On a store that gives each write a new ETag, another member's test may have changed the
       // object since our read. Each such write has its form as its id, so if that id is this form, the form works.
       const after = await bucket.get(PROBE_OBJECT, signal);
-      if (after?.writeId === form && after.etag !== etag) return this.#form = form;
+      if (after?.writeId === form && after.etag !== etag) {
+        this.#form = form;
+        return form;
+      }
     }
     const message = "If-Match does not match an object's own ETag, with or without quotes, so no record is written. " +
       "Use a store with conditional writes, and no proxy that changes ETags";

@@ -59,7 +59,11 @@ export class QuorumWatch {
   look(report: QuorumReport, hasLeader: boolean, now: number, wall: number, excuses: Excuses = {}): void {
     // During a migration, the members wait for the Kubernetes lock by which the old version's pods elect their leader.
     // That wait is expected, so it is not logged as a blocked election.
-    if (report.errorKind === "former-lock") return this.#blockedSince = this.#vacantSince = undefined;
+    if (report.errorKind === "former-lock") {
+      this.#blockedSince = undefined;
+      this.#vacantSince = undefined;
+      return;
+    }
     const { isQuorum, isLate, wait, reachable, needed } = report;
     const isBlocked = !isQuorum || isLate || wait !== undefined;
     this.#blockedSince = isBlocked ? this.#blockedSince ?? now : undefined;
