@@ -246,7 +246,10 @@ function compress(groups: readonly number[]): string {
   for (let from = 0; from < groups.length; from++) {
     let to = from;
     while (groups[to] === 0) to++;
-    if (to - from > length) [start, length] = [from, to - from];
+    if (to - from > length) {
+      start = from;
+      length = to - from;
+    }
   }
   const hex = groups.map((group) => group.toString(16));
   if (length < 2) return hex.join(":");

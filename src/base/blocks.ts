@@ -25,7 +25,9 @@ const MOST_LOOKS = 5;
  * soon as the timer runs again.
  */
 export function watchBlocks(onBlock?: () => void): () => number {
-  let [ranAt, longest, looks] = [performance.now(), 0, 0];
+  let ranAt = performance.now();
+  let longest = 0;
+  let looks = 0;
   const hasBeenBlocked = (): boolean => {
     const gap = performance.now() - ranAt;
     ranAt += gap;

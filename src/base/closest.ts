@@ -29,7 +29,8 @@ export function editDistance(from: string, to: string): number {
       const swap = isSwap ? (before[column - 1] ?? 0) + 1 : Infinity;
       next.push(Math.min(replace, swap, (row[column + 1] ?? 0) + 1, (next[column] ?? 0) + 1));
     }
-    [before, row] = [row, next];
+    before = row;
+    row = next;
   }
   return row[to.length] ?? 0;
 }

@@ -41,7 +41,8 @@ export function telemetry(): Telemetry {
  */
 export function untraced<Result>(act: () => Result): Result {
   if (telemetry().context === undefined) return act();
-  let [isOver, result] = [false, undefined as Result];
+  let isOver = false;
+  let result: Result | undefined;
   const end = (): void => void (isOver = true);
   try {
     result = suppressing(act, () => isOver);

@@ -18,7 +18,8 @@ export function runningTime(clock: Pick<Clock, "now" | "after">): Pick<Clock, "a
     after(ms, run): () => void {
       let cancel: () => void;
       const wait = (left: number): void => {
-        const [start, step] = [clock.now(), Math.min(left, RUNNING_STEP)];
+        const start = clock.now();
+        const step = Math.min(left, RUNNING_STEP);
         cancel = clock.after(step, () => {
           const elapsed = clock.now() - start;
           left -= elapsed > step && elapsed < 2 * RUNNING_STEP ? elapsed : step;

@@ -143,7 +143,8 @@ export async function callStore<Result>(
   signal.throwIfAborted();
   const controller = new AbortController();
   const ms = Math.max(LIMITS.storeCallTimeout, timeout);
-  let [cancel, suspensions] = [(): void => {}, 1];
+  let cancel = (): void => {};
+  let suspensions = 1;
   const resume = (): void => {
     if (--suspensions > 0) return;
     cancel = clock.after(ms - LAST_WAIT, () => cancel = clock.after(LAST_WAIT, () => controller.abort(noAnswer(ms))));

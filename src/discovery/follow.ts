@@ -52,7 +52,8 @@ const LONGEST_RETRY = 10_000;
 export async function followDiscovery(discovery: Discovery, options: FollowOptions): Promise<void> {
   const { signal, logger, retry = 1000 } = options;
   const backoff = new Backoff(retry, LONGEST_RETRY);
-  let [isFailing, lastProblems] = [false, new Set<string>()];
+  let isFailing = false;
+  let lastProblems = new Set<string>();
   const recover = (): void => {
     if (isFailing && !signal.aborted) logger.info("Peers can be discovered again", RECOVERED);
     isFailing = false;

@@ -73,7 +73,8 @@ const ADAPTERS: readonly (readonly [name: string, methods: readonly string[], ad
   // Prisma 8. Its query plans are built with `affectedCount()`, which names no columns, so the rows come back
   // undecoded.
   ["Prisma", ["query", "execute", "toSql"], (tx) => {
-    const [query, raw] = [methodOf(tx, "query"), tx.raw];
+    const query = methodOf(tx, "query");
+    const { raw } = tx;
     return {
       database: raw.sql`SELECT 1`.affectedCount().build().meta.target,
       sessionEnd: "survives",

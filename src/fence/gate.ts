@@ -60,7 +60,8 @@ export function createGate({ isSerial = true, startsOpen = true, onEnd }: GateOp
   // Set once the database or the fence has rolled the transaction back. Later writes are rejected with this error.
   let failure: unknown;
   return (sql, send) => {
-    const [isRollback, isBegin] = [ROLLBACK.test(sql), BEGIN.test(sql)];
+    const isRollback = ROLLBACK.test(sql);
+    const isBegin = BEGIN.test(sql);
     const mayWrite = !isBegin && !ANY_ROLLBACK.test(sql) && !SETTING.test(sql);
     // After the application's rollback, the pool may have given the connection to another user. So even a BEGIN or a
     // rollback to a savepoint is refused, because it would disturb that user's transaction.

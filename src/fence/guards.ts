@@ -57,7 +57,8 @@ export function guardKnex(handle: Foreign): boolean {
   const client = ownerOf(handle.client, "transacting");
   if (!client?.transacting || client._query === undefined) return false;
   if (GATED.has(client._query)) return true;
-  const [gate, send] = [createGate(), client._query.bind(client)];
+  const gate = createGate();
+  const send = client._query.bind(client);
   client._query = gated((connection: unknown, query: Foreign): unknown => {
     const sql = textOf(query);
     // Knex cancels a statement that times out with a KILL on another connection, which must not queue behind that
@@ -75,7 +76,8 @@ export function guardKysely(handle: Foreign): boolean {
   const executor = handle.isTransaction ? objectBehind(handle.getExecutor?.()) : undefined;
   if (executor?.executeQuery === undefined) return false;
   if (GATED.has(executor.executeQuery)) return true;
-  const [gate, send] = [createGate(), executor.executeQuery.bind(executor)];
+  const gate = createGate();
+  const send = executor.executeQuery.bind(executor);
   executor.executeQuery = gated((...args: Foreign[]): unknown => gate(textOf(args[0]), () => send(...args)));
   return true;
 }

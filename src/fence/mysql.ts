@@ -65,7 +65,8 @@ async function makeReadOnly(tx: Transaction): Promise<void> {
   if (!tx.isOpen) await tx.run("RELEASE SAVEPOINT democracy_fence");
   // The rollback has AND CHAIN, which opens a new transaction. Without that, each later statement would commit by
   // itself if the driver refuses to send START TRANSACTION.
-  const [rollback, start] = [REFUSAL_SQL, "START TRANSACTION READ ONLY"];
+  const rollback = REFUSAL_SQL;
+  const start = "START TRANSACTION READ ONLY";
   await tx.run(rollback);
   // START TRANSACTION commits whatever a concurrent branch of the work has written since the rollback. So a second
   // rollback is sent together with it, which leaves no room for a write in between.
@@ -106,7 +107,8 @@ async function lockRow(tx: Transaction, key: readonly string[], waiter: Waiter):
 }
 
 async function takeRow(tx: Transaction, values: RowValues): Promise<HeldRow | number> {
-  const [key, [token, member, claim]] = [values.key.map(hexOf), values.holder];
+  const key = values.key.map(hexOf);
+  const [token, member, claim] = values.holder;
   const count = await transactionCount(tx);
   await tx.run(
     `UPDATE democracy_fence SET token = ?, \`member\` = ?, claim = ?, tx = ${TRANSACTION_ID} ` +

@@ -44,7 +44,8 @@ interface Keys {
 function keysOf({ key, holder: [token, member] }: RowValues): Keys {
   const [ofRow, ofMember] = [key, [...key, token, member]]
     .map((parts) => createHash("sha256").update(JSON.stringify(parts)).digest());
-  const [mark, check] = [ofRow!.readBigInt64BE(8), ofRow!.readBigInt64BE(16)];
+  const mark = ofRow!.readBigInt64BE(8);
+  const check = ofRow!.readBigInt64BE(16);
   return {
     row: ofRow!.readBigInt64BE(0),
     mark,
@@ -66,7 +67,8 @@ export const TRY_LOCK = `CASE WHEN concat(pg_advisory_xact_lock(${BIGINT}), ${MA
 
 /** Returns the parameters of {@linkcode TRY_LOCK}. */
 export function lockValues(tx: Transaction, values: RowValues): string[] {
-  const [{ row, mark, check, queue }, [token, , claim]] = [keysOf(values), values.holder];
+  const { row, mark, check, queue } = keysOf(values);
+  const [token, , claim] = values.holder;
   const marks = [mark, check].map((key) => tx.sessionEnd === "survives" ? key ^ BigInt(token) : "");
   return [queue ^ BigInt(claim), ...marks, row].map(String);
 }
@@ -182,7 +184,8 @@ const WHY_BLOCKED: Readonly<Record<string, string>> = {
 export async function awaitLock(tx: Transaction, values: RowValues, id: string, waiter: Waiter): Promise<void> {
   const keys = Object.fromEntries(Object.entries(keysOf(values)).map(([name, key]) => [name, String(key)]));
   const [token, , claim] = values.holder;
-  for (let [tries, waited] = [1, 0];; tries++, waited = waiter.waited()) {
+  for (let tries = 1;; tries++) {
+    const waited = tries === 1 ? 0 : waiter.waited();
     const pause = tries % TRIES_PER_LONG_PAUSE === 0 ? LONG_PAUSE : ROW_PAUSE;
     const question = JSON.stringify({ token, claim, waited, pause, isEntitled: waiter.isEntitled(), ...keys });
     if ((await tx.run(ASK_SQL, [question, id])).length === 0) throw noTransactionError();

@@ -76,7 +76,9 @@ export class Waiter {
 
   /** Called after each try that has met another transaction. */
   onRival({ pid, wasEnded, remedy }: Rival): void {
-    const [holder, triedAt, now] = [this.#holder, this.#triedAt, SYSTEM_CLOCK.now()];
+    const holder = this.#holder;
+    const triedAt = this.#triedAt;
+    const now = SYSTEM_CLOCK.now();
     this.#triedAt = now;
     this.hasMetRival = true;
     // If this holder has had the row before, a rival whose session is unknown is probably another transaction of the

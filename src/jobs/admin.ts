@@ -170,7 +170,8 @@ class Admin {
       if (meant !== undefined && !Number.isFinite(meant?.startedAt)) {
         throw new AdminError("refused", `the run must be an object with "startedAt" in ms, got ${describe(meant)}`);
       }
-      const [{ client }, key] = [await this.#find(name), jobKey(this.#cluster, name)];
+      const { client } = await this.#find(name);
+      const key = jobKey(this.#cluster, name);
       let firing: Firing | undefined;
       // The next attempt may begin before any member reads a command, so a firing that waits is ended in its record.
       await client.update(key, (text) => {

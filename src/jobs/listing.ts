@@ -23,7 +23,8 @@ const LISTING_READS = 8;
 /** Returns a job's status without the fields of a schedule. `room` is how many given-up firings can be retried. */
 export function statusFrom(name: string, record: JobRecord | undefined, control: Control, room: number = 0): JobStatus {
   const { failures = 0, last = null } = record ?? {};
-  const [[waiting], retried] = [waitingIn(record), pendingRetries(control, record).map(({ id }) => id)];
+  const [waiting] = waitingIn(record);
+  const retried = pendingRetries(control, record).map(({ id }) => id);
   const givenUp = offeredIn(record, room, retried).map(({ id, at, isTriggered }) => ({
     at,
     isTriggered,
@@ -73,7 +74,8 @@ export function scheduleStatus(
     ...catchUp === "all" && { catchUp },
   };
   if (control.isPaused) return status;
-  const [oldest, next] = [firings.after(pastPauses(firings, control, since)), firings.after(Math.max(since, now))];
+  const oldest = firings.after(pastPauses(firings, control, since));
+  const next = firings.after(Math.max(since, now));
   const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
   return { ...status, next: next === Infinity ? null : next, overdueSince };
 }

@@ -82,7 +82,8 @@ export function firingToRetry(
   { retries }: Control,
   room: number,
 ): Retriable {
-  const [all, unfinished] = [offeredIn(record, room, retries), unfinishedIn(record)];
+  const all = offeredIn(record, room, retries);
+  const unfinished = unfinishedIn(record);
   const matches = all.filter((firing) => firing.at === (at ?? all[0]!.at));
   const firing = matches.find(({ id }) => !retries?.includes(id)) ?? matches[0];
   // If a retry without `at` is given again while the first one runs, it is refused instead of retrying an older firing.

@@ -226,7 +226,8 @@ function updateOf(peers: readonly string[], found: Found, voters: number | undef
     const known = peers.filter((peer) => texts.has(peer));
     return known.length === 0 ? undefined : Object.fromEntries(known.map((peer) => [peer, texts.get(peer)!]));
   };
-  const [names, zones] = [ofPeers(found.names), ofPeers(found.zones)];
+  const names = ofPeers(found.names);
+  const zones = ofPeers(found.zones);
   return {
     peers,
     ...found.size !== undefined && { clusterSize: found.size },

@@ -139,7 +139,8 @@ export class WitnessRelay {
  * while this thread was blocked. Otherwise a missed deadline is `"overdue"`, since a block may have caused it.
  */
 function failureOf(cause: unknown, ignoresBlocks: boolean): Failure {
-  const [error, errorKind] = [describeFailure(cause), kindOf(cause)];
+  const error = describeFailure(cause);
+  const errorKind = kindOf(cause);
   if (errorKind !== "other") return { error, errorKind };
   if (!ignoresBlocks && Object(cause).name === "AbortError") return { error, errorKind: "overdue" };
   return { error, errorKind: TIMED_OUT.test(error) ? "timeout" : "other" };

@@ -214,10 +214,8 @@ export async function checkWitness(witness: Witness, options: WitnessCheckOption
     throw new TypeError(`"key" must be a text of 1 to ${longest} characters, got ${describe(key)}`);
   }
   checkRange("timeout", timeout, 1, LONGEST_SPAN);
-  const [one, other] = [
-    new Register([witness, second], key, timeout),
-    new Register([witness, second], key + SECOND, timeout),
-  ];
+  const one = new Register([witness, second], key, timeout);
+  const other = new Register([witness, second], key + SECOND, timeout);
   for (const [clause, check] of Object.entries(CLAUSES)) {
     await check(one, other).catch((error) => {
       const broken = `The witness breaks the clause "${clause}"`;

@@ -29,7 +29,8 @@ export function readWitnessChanges(changes: Partial<WitnessInfo>): Partial<Witne
     if (!Object.hasOwn(TYPES, name)) {
       throw new TypeError(`Cannot update the witness: it has no field ${describe(name)}`);
     }
-    const [expected, actual] = [TYPES[name as keyof WitnessInfo], typeof value];
+    const expected = TYPES[name as keyof WitnessInfo];
+    const actual = typeof value;
     if (actual === expected || (value === null && !NEVER_NULL.includes(name))) continue;
     throw new TypeError(`Cannot update the witness: "${name}" must be a ${expected}, got ${describe(value)}`);
   }

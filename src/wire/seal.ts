@@ -209,7 +209,10 @@ export class Sealer {
     let silent: Boot | undefined;
     let least = Infinity;
     for (const [boot, { heard }] of this.#senders) {
-      if (heard < least) [silent, least] = [boot, heard];
+      if (heard < least) {
+        silent = boot;
+        least = heard;
+      }
     }
     if (silent !== undefined) this.#senders.delete(silent);
   }

@@ -85,10 +85,8 @@ function throughClient(client: S3Client, { bucket, prefix = "", driver }: S3Opti
   return async () => {
     let module: unknown = driver;
     if (module === undefined) await loadDriver("s3", async (name) => module = await importPackage(name));
-    const [objects, probe] = [
-      new Bucket(client, exportsOf(module) as S3Driver, bucket, folder),
-      new ConditionProbe(),
-    ];
+    const objects = new Bucket(client, exportsOf(module) as S3Driver, bucket, folder);
+    const probe = new ConditionProbe();
     return { open: (owner) => objectLink(objects, probe, owner) };
   };
 }

@@ -186,7 +186,9 @@ export class Loop {
   }
 
   #createInbox(): Inbox {
-    const [member, clock, port] = [this.#member, this.#clock, this.#port];
+    const member = this.#member;
+    const clock = this.#clock;
+    const port = this.#port;
     return new Inbox({
       settings: this.#settings,
       member,

@@ -111,7 +111,8 @@ export class MintGate {
 
   /** Replaces the term with the minted token in an effect about this member's leadership. */
   #withToken(effect: Effect): Effect {
-    const [term, token] = [this.#minted, this.#token];
+    const term = this.#minted;
+    const token = this.#token;
     switch (effect.kind) {
       case "lead":
         return effect.term === term ? { ...effect, term: token } : effect;

@@ -31,7 +31,8 @@ export function renewalsOf(
 ): () => Renewal {
   let last: Lease = { until: -Infinity, wallUntil: -Infinity };
   return () => {
-    const [now, wall] = [performance.now(), Date.now()];
+    const now = performance.now();
+    const wall = Date.now();
     // During a hand-over `remaining()` is 0, although the member keeps its lease until the command has ended. So go on
     // counting down the last lease that it reported.
     if (!isHandOver(signal)) {

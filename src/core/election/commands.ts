@@ -145,7 +145,9 @@ export function standDown(
   keep?: readonly ElectionName[],
   isLeaving = false,
 ): void {
-  const [kept, own, others] = [new Set(keep), candidacyIn(self), namedCandidacies(self)];
+  const kept = new Set(keep);
+  const own = candidacyIn(self);
+  const others = namedCandidacies(self);
   const rivals = others.length > 0 ? rankedRivals(self) : [];
   for (const candidacy of own === undefined ? others : [own, ...others]) {
     if (!candidacy.elected) stepBack(self, candidacy);

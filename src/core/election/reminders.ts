@@ -35,7 +35,8 @@ export function remindOfVacancies(self: ElectionState): void {
 export function remindHolders(self: ElectionState, blocked: readonly ElectionName[]): void {
   const { membership, lease, lease: { acceptor: { supports } }, context: { now, config } } = self;
   const grants = new Map<Peer, Vote[]>();
-  let [room, count] = [config.rumorBytes, 0];
+  let room = config.rumorBytes;
+  let count = 0;
   for (const election of blocked) {
     const state = stateIn(lease, election);
     if (state.holder === undefined || !isInForce(lease, state)) continue;

@@ -120,7 +120,8 @@ export class SendWindow {
   /** Takes the answer to a datagram. */
   acknowledge(flight: Flight): void {
     const { now, config } = this.#membership.context;
-    const [trip, late] = [now - flight.sentAt, lateAfter(this.#membership)];
+    const trip = now - flight.sentAt;
+    const late = lateAfter(this.#membership);
     this.#distance = Math.min(this.#distance, trip, FARTHEST * config.timeout);
     const queueing = trip - this.#distance;
     this.flights.splice(this.flights.indexOf(flight), 1);

@@ -91,7 +91,8 @@ function wordOn(peer: Peer): Rumor | undefined {
 
 /** Returns the index of the first address greater than `after`, by binary search. */
 function firstBehind(directory: readonly string[], after: string): number {
-  let [low, high] = [0, directory.length];
+  let low = 0;
+  let high = directory.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (directory[middle]! > after) high = middle;

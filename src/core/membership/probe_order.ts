@@ -83,7 +83,8 @@ export class ProbeOrder<Item> {
   }
 
   #swap(one: number, other: number): void {
-    const [first, second] = [this.#order[one]!, this.#order[other]!];
+    const first = this.#order[one]!;
+    const second = this.#order[other]!;
     this.#put(second, one);
     this.#put(first, other);
   }

@@ -75,7 +75,8 @@ function beginIndirectProbe(self: Membership, target: Peer, trusts: boolean): In
   const most = trusts ? LIMITS.pendingProbes : LIMITS.pendingProbes / 2;
   if (self.indirectProbes.size >= most || !(target.alive || target.configured)) return undefined;
   const { interval, timeout } = self.context.config;
-  const [nackAt, until] = [self.context.now + NACK_AFTER * interval, self.context.now + timeout];
+  const nackAt = self.context.now + NACK_AFTER * interval;
+  const until = self.context.now + timeout;
   const indirect: IndirectProbe = { askers: new Set(), pinged: false, nackAt, until };
   self.indirectProbes.set(target.address, indirect);
   return indirect;

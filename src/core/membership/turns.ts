@@ -88,7 +88,8 @@ export function findRepeats(self: Membership, owes: (peer: Peer) => boolean, sil
 
 function ownBudget(self: Membership): Budget {
   const { orders, lookups } = self;
-  const [peers, absent] = [orders.credible.size, orders.absent.size];
+  const peers = orders.credible.size;
+  const absent = orders.absent.size;
   return budgetOf({ peers, absent, lookups: lookups.size, strain: strainOf(self) });
 }
 

@@ -20,7 +20,8 @@ function add(state: State, to: number, from: number): void {
 
 /** Rotates the pair at `at` to the left by `bits`, 1 to 31. */
 function rotate(state: State, at: number, bits: number): void {
-  const [low, high] = [state[at]!, state[at + 1]!];
+  const low = state[at]!;
+  const high = state[at + 1]!;
   state[at] = low << bits | high >>> (32 - bits);
   state[at + 1] = high << bits | low >>> (32 - bits);
 }

@@ -16,7 +16,8 @@ import { configurationOf, VoterSet } from "./voter_set.ts";
  */
 export function takeVoters(self: Listed, list: Fact<List>, isDelisted: boolean): void {
   const { dropped, owner: { now, config, voters } } = self;
-  const [before, proposal] = [voters.proposal, proposalOf(list, config.address)];
+  const before = voters.proposal;
+  const proposal = proposalOf(list, config.address);
   if (proposal.size < before.size && before.size !== Infinity) {
     self.former = { size: Math.max(self.former?.size ?? 0, before.size), until: now + config.timeout };
   }

@@ -108,7 +108,8 @@ export function followRecord(self: Recorded): void {
 }
 
 function configurationFor({ voters }: RecordedSet, needed: number): Configuration {
-  const [addresses, boots] = [voters.map(({ address }) => address), voters.map(({ boot }) => boot)];
+  const addresses = voters.map(({ address }) => address);
+  const boots = voters.map(({ boot }) => boot);
   return { addresses, boots, size: voters.length, needed };
 }
 

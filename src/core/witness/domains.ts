@@ -108,7 +108,10 @@ function fill(chosen: Nominee[], nominees: readonly Nominee[], count: number): N
     for (const nominee of nominees) {
       if (chosen.includes(nominee)) continue;
       const neighbours = neighboursOf(nominee, chosen) * count + neighboursOf(nominee, chosen, isSameMachine);
-      if (neighbours < fewest) [best, fewest] = [nominee, neighbours];
+      if (neighbours < fewest) {
+        best = nominee;
+        fewest = neighbours;
+      }
       if (fewest === 0) break;
     }
     if (best === undefined) break;

@@ -115,7 +115,10 @@ export function takeAnswer(
     self.answeredAsOf = Math.max(self.answeredAsOf, sentAt.now);
     // If the witness refuses only writes, at most two requests are unanswered here: the failed write and this read.
     // With more, reads have failed too. The witness was then away and is back, so the backoff of writes ends.
-    if (self.unanswered > 2 && !isWrite) [self.failedWrites, self.writesFrom] = [0, Math.max(now, self.writingUntil)];
+    if (self.unanswered > 2 && !isWrite) {
+      self.failedWrites = 0;
+      self.writesFrom = Math.max(now, self.writingUntil);
+    }
     self.unanswered = 0;
   }
   if (sentAt.now >= self.askedAt) {

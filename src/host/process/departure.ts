@@ -147,7 +147,9 @@ function beginRecording(member: ClosableMember, witness: Witness, onFailure: () 
   const writes = handles.map((handle) => handle.lastWrite(witness));
   // Whether every running job has a last write. A job with a `store` of its own has none.
   const coversRuns = handles.every((handle, index) => writes[index] !== undefined || !handle.isRunWorking());
-  const [mayLeave, mayExit, recorded] = [new Latch(), new Latch(), new Latch()];
+  const mayLeave = new Latch();
+  const mayExit = new Latch();
+  const recorded = new Latch();
   member.loop.post({
     type: "exit",
     writes: writes.filter((write) => write !== undefined),

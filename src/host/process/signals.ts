@@ -166,7 +166,8 @@ class SignalWatch {
   }
 
   #noteArrival(): void {
-    const [name, earlier] = [this.#name, this.#shutdown];
+    const name = this.#name;
+    const earlier = this.#shutdown;
     const isRaise = earlier?.expectsRaise === true;
     const listeners = this.#countListeners() + Number(this.#hasJustRemoved);
     const shutdown = this.#begin(isRaise || listeners > 0 ? "taken" : "fatal");

@@ -210,7 +210,8 @@ export class CommandWatch {
   }
 
   async #learnOrInvalidate(own: Watched, readSince: number): Promise<void> {
-    const [{ job }, { clock, settings: { timeout } }] = [own, this.#host];
+    const { job } = own;
+    const { clock, settings: { timeout } } = this.#host;
     try {
       await this.#learn(own, readSince, job.health);
       job.health.noteAnswer("commands");
@@ -229,7 +230,8 @@ export class CommandWatch {
    * on counts.
    */
   learn(job: WatchedJob, needsNewRead: boolean): Promise<void> {
-    const [own, number] = [this.#jobs.get(job.name)!, this.#readsSent];
+    const own = this.#jobs.get(job.name)!;
+    const number = this.#readsSent;
     return this.#client.persist(job.signal, async () => {
       if (needsNewRead) await this.#readAfter(number, job.signal);
       await this.#learn(own, -Infinity);
@@ -288,7 +290,9 @@ export class CommandWatch {
    */
   change(name: string, change: ControlChange, caller: Caller): Promise<number> {
     return this.#client.sharedWrites.run(async () => {
-      const [before, lastRead, start] = [this.#latest, this.#lastRead, this.#startRead()];
+      const before = this.#latest;
+      const lastRead = this.#lastRead;
+      const start = this.#startRead();
       const latest = await this.#store.change(name, change, caller, before);
       // If a read has overlapped the change, it is unknown which of the two has the later commands. Another read tells.
       if (this.#reading !== undefined || this.#lastRead !== lastRead) await this.reread();
@@ -400,7 +404,8 @@ export class CommandWatch {
 
   /** Applies the answer to a read. `before` is what `#latest` was when that read was sent. */
   #noteRead(answer: Commands, before: Commands | undefined, start: ReadStart): void {
-    const [known, version] = [this.#latest, versionOf(answer)];
+    const known = this.#latest;
+    const version = versionOf(answer);
     // A store may serve overlapping reads in either order, so only the serials show which answer is the newer.
     const isBehind = known !== before && known!.entries.some((entry) => !isStoredIn(answer, entry));
     if (known === undefined || (version !== this.#version && !isBehind)) {
@@ -436,7 +441,8 @@ export class CommandWatch {
     this.#latest = latest;
     const byName = (commands?: Commands): Map<string, ControlEntry> =>
       new Map(commands?.entries.map((each) => [each.name, each]));
-    const [entries, earlier] = [byName(latest), byName(before)];
+    const entries = byName(latest);
+    const earlier = byName(before);
     const mayHaveMissed = latest.moved > (before?.entries.at(-1)?.serial ?? 0);
     for (const [name, own] of this.#jobs) {
       const entry = entries.get(name);
@@ -458,7 +464,8 @@ export class CommandWatch {
   #obey(own: Watched, stored: Control): void {
     const { isPaused, pausedAt, resumedAt } = stored;
     const { clock } = this.#host;
-    const [now, hasEnded] = [Math.floor(clock.wall()), own.control.isPaused === true && !isPaused];
+    const now = Math.floor(clock.wall());
+    const hasEnded = own.control.isPaused === true && !isPaused;
     const earliest = hasEnded ? Math.floor(now - (clock.now() - this.#confirmedAt)) : 0;
     const isSame = resumedAt === own.stored?.resumedAt;
     const ended = isSame && !hasEnded ? own.control.resumedAt : Math.min(now, Math.max(earliest, resumedAt ?? 0));

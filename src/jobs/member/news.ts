@@ -77,7 +77,8 @@ export class JobNews {
 
   /** Follows the commands to a job until `unwatch`. */
   watch(job: WatchedJob, poll: number): CommandWatch {
-    const [host, store] = [this.#host, job.client.witness];
+    const host = this.#host;
+    const store = job.client.witness;
     const watch = this.#watches.get(store) ??
       new CommandWatch(host, job.client, (commands) => host.publish({ commands }));
     this.#watches.set(store, watch);

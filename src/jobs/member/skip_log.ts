@@ -48,7 +48,8 @@ export class SkipLog {
   #write(): void {
     this.#cancelTimer?.();
     this.#callOff?.();
-    const [jobs, count] = [this.#names, this.#count];
+    const jobs = this.#names;
+    const count = this.#count;
     this.#names = [];
     this.#count = 0;
     const subject = count === 1 ? "a runOnce job" : `${count} runOnce jobs`;

@@ -30,7 +30,8 @@ export function hintFor(pattern: string, timezone: string): string | undefined {
     readings.push(reading);
     line = reading.meant;
   }
-  const [meant, literal] = [readings.at(-1)?.meant, readings[0]?.literal];
+  const meant = readings.at(-1)?.meant;
+  const literal = readings[0]?.literal;
   if (meant === undefined || !isReadable(meant)) return undefined;
   const sentences = [...readings.map(({ cause }) => cause), `You probably want ${offer(meant, timezone)}`];
   if (literal !== undefined && isReadable(literal)) sentences.push(`Otherwise write ${offer(literal, timezone)}`);

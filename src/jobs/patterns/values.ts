@@ -9,7 +9,9 @@ export function valuesIn(field: string, min: number, max: number): number[] | un
   const values = new Set<number>();
   for (const part of field.split(",")) {
     const [match, from, to, step] = /^(?:\*|(\d+)(?:-(\d+))?|(?=\/))(?:\/(\d+))?$/u.exec(part) ?? [];
-    const [first, last, stride] = [Number(from ?? min), Number(to ?? (step ? max : from ?? max)), Number(step ?? 1)];
+    const first = Number(from ?? min);
+    const last = Number(to ?? (step ? max : from ?? max));
+    const stride = Number(step ?? 1);
     if (!match || first < min || last > max || first > last || stride < 1 || stride > max - min + 1) return undefined;
     for (let value = first; value <= last; value += stride) values.add(value);
   }

@@ -68,7 +68,8 @@ function cronWords(fields: CronFields, zone: string): string {
 
 /** Says when a pattern fires within an hour. */
 function paceWords(seconds: number[], minutes: number[]): string {
-  const [secondStep, minuteStep] = [stepOf(seconds, 60), stepOf(minutes, 60)];
+  const secondStep = stepOf(seconds, 60);
+  const minuteStep = stepOf(minutes, 60);
   const ofMinutes = minuteStep === undefined ? `${numbered("minute", minutes)} of every hour` : undefined;
   if (secondStep === 60) {
     if (minuteStep === undefined) return `at ${ofMinutes}`;
@@ -82,7 +83,9 @@ function paceWords(seconds: number[], minutes: number[]): string {
 
 function withHours(pace: string, hours: number[]): string {
   if (hours.length === 24) return pace;
-  const [step, runs, isHourly] = [stepOf(hours, 24), runsOf(hours), pace === "every hour"];
+  const step = stepOf(hours, 24);
+  const runs = runsOf(hours);
+  const isHourly = pace === "every hour";
   if (isHourly && step !== undefined) return `every ${counted(step, "hour")}`;
   if (runs.length <= 2) {
     const spans = runs.map(([first, last]) =>
@@ -97,7 +100,8 @@ function withHours(pace: string, hours: number[]): string {
 function dateWords({ day, month, weekday, year }: CronFields): string {
   const needsBoth = weekday.startsWith("+");
   const weekdays = needsBoth ? weekday.slice(1) : weekday;
-  const [ofMonth, ofWeek] = [isAnyDay(day) ? "" : dayWords(day), isAnyDay(weekdays) ? "" : weekdayWords(weekdays)];
+  const ofMonth = isAnyDay(day) ? "" : dayWords(day);
+  const ofWeek = isAnyDay(weekdays) ? "" : weekdayWords(weekdays);
   const hasBoth = ofMonth !== "" && ofWeek !== "";
   const days = hasBoth ? `${ofMonth}${needsBoth ? " if it falls" : " and also"} on ${ofWeek}` : ofMonth || ofWeek;
   const months = valuesOf(withNumbers(month, MONTH_NAMES, 1), 1, 12);

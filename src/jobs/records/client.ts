@@ -142,7 +142,8 @@ export class StoreClient {
    * the time that the try took, so that the wait suits fast and slow stores alike.
    */
   async updateShared(key: string, change: Change, caller: Caller): Promise<string | undefined> {
-    const [{ clock }, { growth, longest }] = [this, CONFLICT_WAIT];
+    const { clock } = this;
+    const { growth, longest } = CONFLICT_WAIT;
     for (let conflicts = 1;; conflicts++) {
       const startedAt = clock.now();
       const text = await this.get(key, caller);

@@ -273,7 +273,8 @@ function stateOf({ last, used = 0 }: StoredFiring, failures: number): FiringStat
  */
 function countersOf({ state, run, tally }: Firing): Pick<StoredFiring, "used" | "thrown" | "outages"> {
   const attempts = tally.failures + tally.losses;
-  const [used, outages] = [attempts === run.attempt ? undefined : attempts, tally.outages || undefined];
+  const used = attempts === run.attempt ? undefined : attempts;
+  const outages = tally.outages || undefined;
   if (state === "running" || state === "waiting") return { used, thrown: tally.failures || undefined, outages };
   if (state === "succeeded") return { used, thrown: undefined, outages: undefined };
   if (run.outcome === "failed") return { used, thrown: run.at === null ? 0 : undefined, outages };

@@ -135,7 +135,8 @@ export class StoreHealth {
    * trouble with this job's record, because all jobs share that read.
    */
   noteFailure(access: Access, sentAt: number, error: unknown): void {
-    const [last, message] = [this.#waiting.host.clock.now(), describeFailure(error)];
+    const last = this.#waiting.host.clock.now();
+    const message = describeFailure(error);
     const failing = this.#failing ??= new Map();
     const since = failing.get(access)?.since ?? sentAt;
     if (access !== "commands") {

@@ -122,7 +122,8 @@ async function* lists(
  * lists.
  */
 async function lastList(client: StoreClient, cluster: string, caller: Caller): Promise<number> {
-  let [present, missing] = [1, Infinity];
+  let present = 1;
+  let missing = Infinity;
   while (missing - present > 1) {
     const list = missing === Infinity ? 2 * present : Math.floor((present + missing) / 2);
     if (await client.get(listKey(cluster, list), caller) === undefined) missing = list;

@@ -79,7 +79,8 @@ export class RecordStore {
       version.readAt = Math.max(version.readAt, sentAt);
       for (let repair; (repair = this.#repairOf(version)) !== undefined;) {
         const isLoss = !this.#unused.has(version.text!);
-        const [base, next] = [version, formatJob(repair)];
+        const base = version;
+        const next = formatJob(repair);
         version = await this.#put(base, next, { signal, health: this.#health });
         if (isLoss && version.text === next) this.#warnOfLoss(base);
       }
@@ -113,8 +114,10 @@ export class RecordStore {
    */
   hear(text: string, token: number): boolean {
     if (this.#needsRead) return false;
-    const [known, heard] = [this.known!.record, parseJob(text, this.#key)];
-    const [before, run] = [known?.last, heard.last];
+    const known = this.known!.record;
+    const heard = parseJob(text, this.#key);
+    const before = known?.last;
+    const run = heard.last;
     const latest = this.#host.clock.wall() + MISSED_AFTER;
     // If the store later loses the record, this member may write this text back. A text with a time in the future, a
     // huge token or a lease could then stop the job. So a message with such a text is ignored, and only a read of the
@@ -252,6 +255,7 @@ function isBehind(stored: JobRecord | undefined, later: JobRecord): boolean {
   }
   const lacksRetry = stored.last.startedAt <= run.startedAt && retriableIn(stored)
     .some((firing) => firing.at === run.at && firing.isTriggered === isTriggered && firing.attempt < run.attempt);
-  const [since, laterSince] = [stored.plan?.since ?? 0, later.plan?.since ?? 0];
+  const since = stored.plan?.since ?? 0;
+  const laterSince = later.plan?.since ?? 0;
   return since < laterSince || (since === laterSince && lacksRetry);
 }

@@ -99,7 +99,8 @@ function nextOfSchedule(record: JobRecord, calendar: Calendar, situation: Situat
   // 4. The next firing begins. It ends the retries of earlier ones, except that with "all" it waits for them.
   const at = isPaused ? undefined : dueFiring(calendar);
   if (at !== undefined && (catchUp !== "all" || waiting.length === 0)) {
-    const [lateBy, stagger] = [now - starts.of(at), calendar.stagger()];
+    const lateBy = now - starts.of(at);
+    const stagger = calendar.stagger();
     return lateBy < stagger ? waitFor("stagger", stagger - lateBy) : due("firing", firstAttempt(at, false), lateBy);
   }
   // 5. A failed or blocked run is tried again after its backoff.
@@ -185,7 +186,8 @@ function begin(next: Due, draft: Draft, situation: Situation): RunStep {
  */
 function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, now }: Situation): Draft {
   if (calendar === undefined) return draft;
-  const [{ record, reports }, { timetable, since, inChargeSince }] = [draft, calendar];
+  const { record, reports } = draft;
+  const { timetable, since, inChargeSince } = calendar;
   const reported = Math.max(since, record.reported ?? 0);
   const skips = timetable.catchUp === "none" && !control.isPaused;
   const tooLate = skips ? lastOwed(calendar, reported, now - MISSED_AFTER) : undefined;

@@ -213,7 +213,8 @@ export class Once implements Agenda {
   }
 
   #reviewPause(isPaused: boolean): void {
-    const [job, before] = [this.#job, this.#pause];
+    const job = this.#job;
+    const before = this.#pause;
     if (!isPaused && before === undefined) return;
     this.#pause = isPaused ? { leader: job.leader() } : undefined;
     this.#waitsSince = job.host.clock.now();

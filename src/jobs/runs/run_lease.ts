@@ -133,7 +133,8 @@ export class RunLease {
   /** Replaces `base` with a record that shows the run. Returns whether the work may begin. */
   async claim(base: Version, record: JobRecord): Promise<boolean> {
     const { store, host } = this.#job;
-    const [sentAt, ms] = [this.#moment(), this.#duration()];
+    const sentAt = this.#moment();
+    const ms = this.#duration();
     const lease = this.#nextLease(ms, 0);
     const claim = { ...record, lease };
     this.#needsWinner = needsWinner(lease);
@@ -289,7 +290,10 @@ export class RunLease {
 
   async #write(): Promise<void> {
     const { store, host: { clock, over } } = this.#job;
-    const [sentAt, ms, renewals, record] = [this.#moment(), this.#duration(), ++this.#renewals, this.#record!];
+    const sentAt = this.#moment();
+    const ms = this.#duration();
+    const renewals = ++this.#renewals;
+    const record = this.#record!;
     const lease = this.#nextLease(ms, renewals);
     this.#needsWinner &&= needsWinner(lease);
     if (lease === undefined) this.#lease = undefined;

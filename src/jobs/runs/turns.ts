@@ -163,7 +163,8 @@ export class Turns {
   }
 
   #turnFacts(base: Version, step: RunStep | WriteStep, situation: Situation, isLeader: boolean): TurnFacts {
-    const [job, agenda] = [this.#job, this.#agenda];
+    const job = this.#job;
+    const agenda = this.#agenda;
     const { clock, roster, settings: { id }, waits } = job.host;
     const runner = base.record?.last?.runner;
     return {
@@ -181,7 +182,8 @@ export class Turns {
   }
 
   #roleWithoutLead(step: RunStep | WriteStep, situation: Situation): TurnFacts["role"] {
-    const [job, agenda] = [this.#job, this.#agenda];
+    const job = this.#job;
+    const agenda = this.#agenda;
     const dueFor = agenda.dueFor(step, situation);
     if (!job.host.mayBypass()) return "needs lead";
     return {
@@ -194,7 +196,8 @@ export class Turns {
   }
 
   async #perform(base: Version, step: RunStep | WriteStep, situation: Situation, token: number | null): Promise<void> {
-    const [job, agenda] = [this.#job, this.#agenda];
+    const job = this.#job;
+    const agenda = this.#agenda;
     const { store, health, signal, host: { clock, settings: { timeout } } } = job;
     const { trouble, failures } = health;
     const onStored = (): void => this.#report(step.reports, situation);

@@ -161,7 +161,8 @@ function causeOf({ health: { trouble }, host: { clock } }: Job, first: number, s
 
 /** Warns that a run that was lost or has failed gets no further attempt, and counts it. */
 export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }: AttemptRules): void {
-  const [{ at, outcome, error }, attempts] = [firing.run, attemptsOf(firing)];
+  const { at, outcome, error } = firing.run;
+  const attempts = attemptsOf(firing);
   const after = firing.tally.outages >= MOST_OUTAGES
     ? `${MOST_OUTAGES} outages of its store`
     : attempts === 1

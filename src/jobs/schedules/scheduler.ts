@@ -91,7 +91,8 @@ export class Scheduler implements Agenda {
 
   status(): JobStatus {
     const { name, store: { known }, host: { clock } } = this.#job;
-    const [{ starts, catchUp }, record] = [this.#settings, known?.record];
+    const { starts, catchUp } = this.#settings;
+    const record = known?.record;
     const schedule = { starts, catchUp, since: this.#sinceIn(record), room: this.rules.retriable };
     return scheduleStatus(name, record, this.#control, schedule, clock.wall());
   }
@@ -160,15 +161,21 @@ export class Scheduler implements Agenda {
 
   factsFor(record: JobRecord | undefined, now: number): Pick<Situation, "control" | "calendar"> {
     if (unlessRemoved(record)?.plan === null) throw new JobError("runOnce has recorded that name");
-    const [job, timetable, control, since] = [this.#job, this.#settings, this.#control, this.#sinceIn(record)];
-    const [backlogSince, inChargeSince] = [this.#backlogAfter(since, now), job.host.inChargeSince()];
+    const job = this.#job;
+    const timetable = this.#settings;
+    const control = this.#control;
+    const since = this.#sinceIn(record);
+    const backlogSince = this.#backlogAfter(since, now);
+    const inChargeSince = job.host.inChargeSince();
     const stagger = (): number => job.enter().token === null ? 0 : staggerOf(job);
     const gapStart = job.host.gapStart();
     return { control, calendar: { timetable, control, now, since, backlogSince, inChargeSince, gapStart, stagger } };
   }
 
   review(step: Step, { record, control: { isPaused, trigger }, calendar, isLeader, now }: Situation): void {
-    const [job, { starts }, { since }] = [this.#job, this.#settings, calendar!];
+    const job = this.#job;
+    const { starts } = this.#settings;
+    const { since } = calendar!;
     job.setObstacle(this, step.kind === "wait" && step.reason === "former lock");
     if (isLeader && trigger !== undefined && trigger === record?.trigger && !isRunning(record)) {
       this.#commands.confirm(job.name, trigger);
@@ -251,7 +258,8 @@ export class Scheduler implements Agenda {
    */
   #agreesWithLeader(stored: JobRecord, dueFor: number): boolean {
     const { store: { known }, host: { clock } } = this.#job;
-    const [{ last }, leader] = [stored, this.#job.leader()];
+    const { last } = stored;
+    const leader = this.#job.leader();
     const seenAt = clock.wall() - (clock.now() - known!.seenAt);
     if (last && last.runner === leader && seenAt - (last.startedAt + (last.duration ?? 0)) <= MOST_AHEAD) return true;
     return dueFor >= ASKS_AFTER && !isRunning(stored) && this.#job.isFollower() &&

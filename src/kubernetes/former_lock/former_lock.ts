@@ -181,7 +181,8 @@ export class FormerLock implements Pick<Witness, "read" | "swap"> {
   async #checkFree(lock: Lock, key: string, signal: AbortSignal): Promise<void> {
     const old = this.#observe(lock);
     await this.#checkRights(key, signal);
-    const [{ title }, user] = [this.#lock, callOptionsOf(signal)?.user];
+    const { title } = this.#lock;
+    const user = callOptionsOf(signal)?.user;
     if (old !== undefined) this.#checkEnded(old, lock);
     if (this.#onlyRenews) throw new Error(`the main thread is blocked, and only it may take the former lock ${title}`);
     const isNew = old === undefined && lock.record === undefined && this.#held === undefined;

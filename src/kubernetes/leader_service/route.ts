@@ -141,7 +141,9 @@ export class LeaderRoute implements LeadObserver {
 
   /** Makes the slice name this pod. Returns an obstacle that only a person can remove, if there is one. */
   async #mend(lead: Lead): Promise<string | undefined> {
-    const [name, pod, { signal }] = [this.#name, this.#pod, lead.ended];
+    const name = this.#name;
+    const pod = this.#pod;
+    const { signal } = lead.ended;
     const service = await this.#get(this.#paths.service, signal);
     if (service === undefined) return `it does not exist in the namespace "${pod.namespace}"`;
     const offer = offerTo(service, pod);
@@ -152,7 +154,8 @@ export class LeaderRoute implements LeadObserver {
       this.#confirm(lead);
       // Create the slice with a server-side apply. A PUT cannot create a slice, and a Role cannot limit a POST to one
       // name.
-      const [body, query] = [emptySlice(name, service, pod), { fieldManager: MANAGER }];
+      const body = emptySlice(name, service, pod);
+      const query = { fieldManager: MANAGER };
       slice = await this.#client.request({ method: "PATCH", path: this.#paths.slice, query, body, signal });
     }
     const obstacle = obstacleIn(slice, name, pod);

@@ -63,7 +63,8 @@ function refusalOf(service: JsonObject, pod: LeaderPod): string | undefined {
     return "it has a selector, so Kubernetes chooses its pods; delete it, and create it again without one";
   }
   if (textAt(service, "spec", "type") === "ExternalName") return "it has the type ExternalName, which takes no pods";
-  const [families, family] = [listAt(service, "spec", "ipFamilies"), familyOf(pod)];
+  const families = listAt(service, "spec", "ipFamilies");
+  const family = familyOf(pod);
   if (families.length === 0 || families.includes(family)) return undefined;
   return `it has no ${family} address, as POD_IP is; create it again with "ipFamilies: [${family}]"`;
 }

@@ -27,7 +27,8 @@ export interface ThreadPlan {
 export function planThread(witness: Witness, settings: Settings, log: Log): ThreadPlan | undefined {
   const { stallTimeout, drift } = settings;
   const longestBlock = Math.floor(settings.witness!.shortOutage * (1 - drift - 1 / LIMITS.readsPerOutage));
-  const [thread, isLasting] = [traitsOf(witness).thread, stallTimeout > longestBlock];
+  const { thread } = traitsOf(witness);
+  const isLasting = stallTimeout > longestBlock;
   if (thread === "needless") return undefined;
   let why =
     'Its witness can be called only on that thread, so give it a URL instead of a client or a "driver", or raise "outage"';

@@ -83,7 +83,8 @@ export class WitnessThread<Store> {
   }
 
   #remove(entry: string, guest: number): void {
-    const [[keeper], user] = [this.#users.values(), this.#users.get(guest)];
+    const [keeper] = this.#users.values();
+    const user = this.#users.get(guest);
     if (!this.#users.delete(guest)) return;
     if (user !== keeper) return keeper!.post({ type: "thread-guest", guest });
     // The thread ends with its keeper, so the next worker becomes the keeper. It gets a new cell, because the old

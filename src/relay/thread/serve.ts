@@ -50,7 +50,8 @@ export function serveWitness<Store>(
       opening = open(command);
       return;
     }
-    const [witness, { guest, request }] = [await opening, command];
+    const witness = await opening;
+    const { guest, request } = command;
     const member = members.get(guest);
     if (request.type === "join") {
       const left = new AbortController();

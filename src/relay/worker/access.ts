@@ -136,7 +136,10 @@ export class ThreadAccess {
       // The remaining replies say that the thread has started or failed. Ignore them if they come from a former keeper.
       else if (port !== this.#port) return;
       else if (reply.type === "failed") this.#fail(reply.reason);
-      else [this.#state, this.#since] = ["joined", this.#owner.clock.now()];
+      else {
+        this.#state = "joined";
+        this.#since = this.#owner.clock.now();
+      }
     });
     if (this.takesCalls) this.#join();
     else if (this.#owner.isLasting) this.need();

@@ -22,7 +22,8 @@ const LOADING_TIME = 15_000;
 export function bearableLag(member: MemberState, call: RelayCall): number {
   const { witness, membership, lease, context: { now, config } } = member;
   const { shortOutage } = witness!.config;
-  const [urgent, period] = [Math.max(config.timeout / 2, LEAST_LAG), shortOutage / LIMITS.readsPerOutage];
+  const urgent = Math.max(config.timeout / 2, LEAST_LAG);
+  const period = shortOutage / LIMITS.readsPerOutage;
   // A voter that is leaving waits only a few timeouts for the write that replaces it, so that write must not be late.
   if (member.closing !== undefined || isVoterGoing(member)) return urgent;
   // A write that is held up could name peers as voters that have left meanwhile.

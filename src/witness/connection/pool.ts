@@ -208,7 +208,9 @@ export class Pool {
   }
 
   #grow(): void {
-    const [lane, now, all] = [this.#nextLane(), this.#clock.now(), this.#connections];
+    const lane = this.#nextLane();
+    const now = this.#clock.now();
+    const all = this.#connections;
     if (lane === undefined || now < this.#opensAt) return;
     const waited = Math.min(this.#time - this.#queue.oldest(lane), now - this.#pauses.of(lane).until);
     if (all.length > 0 && waited < GROW_AFTER) return;

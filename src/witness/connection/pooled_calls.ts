@@ -171,7 +171,8 @@ export class PooledCalls<Opened extends PoolLink> {
    * Waits for the driver, with its own time limit. The pool, which times all other waits, does not exist until then.
    */
   async #untilLoaded(signal: AbortSignal): Promise<void> {
-    const [started, ms] = [unlessAborted(this.#start(), signal), LIMITS.storeCallTimeout];
+    const started = unlessAborted(this.#start(), signal);
+    const ms = LIMITS.storeCallTimeout;
     if (!await endsWithin(started, ms, runningTime(this.#clock))) throw noAnswer(ms);
     await started;
   }

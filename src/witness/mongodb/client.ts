@@ -60,7 +60,8 @@ export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: str
     mongodbConnector((connectingTime) => {
       // The constructor does not accept parsed options. So make a client for a dummy URL, and overwrite its options.
       const copy = new MongoClient("mongodb://placeholder.invalid");
-      const [from, to] = [optionsOf(client)!, optionsOf(copy)!];
+      const from = optionsOf(client)!;
+      const to = optionsOf(copy)!;
       for (const key of Reflect.ownKeys(from)) Reflect.set(to, key, Reflect.get(from, key));
       const pool = { maxPoolSize: 1, minPoolSize: 0, timeoutMS: undefined };
       Object.assign(to, mongodbLimits(connectingTime), pool, { hosts: [...from.hosts] });

@@ -44,7 +44,8 @@ export function replicaError(): Error {
 
 /** Returns the error for a database that has the witness's table in both default places, `_democracy` and `public`. */
 export function twoTablesError(): Error {
-  const [own, released] = [nameOf(OWN), nameOf(RELEASED)];
+  const own = nameOf(OWN);
+  const released = nameOf(RELEASED);
   return withKind(
     new Error(
       `the database has both ${own} and ${released}, so two members could lead. A member of an older release ` +
@@ -82,7 +83,9 @@ export async function explained(cause: unknown, name: TableName, query: Query, s
   const [role, mayUseSchema, mayUseTable] = await query(rightsSql(name), [], signal) ?? [];
   // Row-level security and triggers refuse with the same code, and no GRANT cures that.
   if (mayUseSchema === "true" && mayUseTable === "true") return cause;
-  const [schema, table, isMissing] = [identifier(name.schema), nameOf(name), mayUseTable === undefined];
+  const schema = identifier(name.schema);
+  const table = nameOf(name);
+  const isMissing = mayUseTable === undefined;
   const created = isMissing ? definitionsFor(name) : [];
   const statements = [
     ...mayUseSchema === undefined ? [`CREATE SCHEMA IF NOT EXISTS ${schema}`] : [],

@@ -38,7 +38,8 @@ export async function openPostgresJs(
   { closed, onLost, connectingTime }: Owner,
   open: OpenSocket = inTurn(closed, connectingTime),
 ): Promise<Query> {
-  let [sockets, isReady] = [0, false];
+  let sockets = 0;
+  let isReady = false;
   const socket: OpenSocket = async (options, ...target) => {
     // Refuse to reconnect, which the driver would do at once and forever. Before the first success, allow two attempts
     // for each host, which the driver needs to choose among several.

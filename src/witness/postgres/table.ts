@@ -35,7 +35,8 @@ export function tableConnector(
   options: TableOptions,
   parameters: ConnectionParameters = {},
 ): Connector {
-  const [plan, tag] = [planOf(options), statementTag()];
+  const plan = planOf(options);
+  const tag = statementTag();
   const ignoredSchema = schemaWarning(parameters, options);
   let keyWarning: string | undefined;
   return {

@@ -136,7 +136,8 @@ export class AdmissionGate {
     if (waiting === undefined) return;
     if (outcome === "unsupported") this.#warnOnce(UNSUPPORTED);
     if (outcome === "present" || outcome === "unsupported") return this.#open(sender);
-    const [now, { timeout }] = [this.#link.now(), this.#link.member.context.config];
+    const now = this.#link.now();
+    const { timeout } = this.#link.member.context.config;
     waiting.looks.end(Math.max(waiting.asksFrom, now + timeout));
     if (outcome !== "missing") return;
     waiting.hasKey = true;

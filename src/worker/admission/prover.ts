@@ -82,7 +82,8 @@ export class Prover {
   takeResult({ nonce, outcome, error }: NonceResult): void {
     const isStored = outcome === "present";
     this.#failures = isStored ? 0 : this.#failures + 1;
-    const [now, { timeout }] = [this.#link.now(), this.#link.member.context.config];
+    const now = this.#link.now();
+    const { timeout } = this.#link.member.context.config;
     this.#writes.end(isStored ? now : now + timeout);
     if (isStored) {
       this.#wasRefusedBefore = this.#refused === this.#nonce;

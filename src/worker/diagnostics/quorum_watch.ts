@@ -79,7 +79,8 @@ export class QuorumWatch {
     const cause = topicOf(report);
     if (TIMED_WAITS.has(cause)) this.#waitedAt.set(cause, now);
     if (this.#followsWait(cause, now) || (cause === "" && excuses.awaitsAdmission)) return;
-    const [blockedSince, vacantSince] = [this.#blockedSince ?? now, this.#vacantSince ?? now];
+    const blockedSince = this.#blockedSince ?? now;
+    const vacantSince = this.#vacantSince ?? now;
     const isError = now - vacantSince >= Math.max(LASTING, 2 * this.#quietTime);
     // If an error keeps this member from reading the record, `warnings.ts` warns of that error. A warning about the
     // election would only repeat it.

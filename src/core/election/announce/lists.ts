@@ -139,7 +139,8 @@ function changesSince(self: ElectionState, since: number, most: number): Electio
   const { named: { list }, context: { config } } = self;
   const lists: ElectionList[] = [];
   const { key } = ownRank(self);
-  let [from, through] = [since, since];
+  let from = since;
+  let through = since;
   let entries: ListEntry[] = [];
   let room = config.rumorBytes;
   for (const versioned of list.entries.values()) {
@@ -149,7 +150,9 @@ function changesSince(self: ElectionState, since: number, most: number): Electio
     if (entries.length > 0 && (room < bytes || entries.length >= LIMITS.electionsPerMessage)) {
       lists.push({ kind: "list", since: from, through, key, entries });
       if (lists.length >= most) return lists;
-      [from, entries, room] = [through, [], config.rumorBytes];
+      from = through;
+      entries = [];
+      room = config.rumorBytes;
     }
     entries.push(entry);
     room -= bytes;

@@ -27,7 +27,8 @@ export type Rival = Ranked & { readonly peer: Peer };
 /** Whether `left` comes before `right` in that election. A strict total order as long as ids differ. */
 export function precedes({ election, byWeight }: NamedParticipation, left: Ranked, right: Ranked): boolean {
   if (byWeight) return outranks(left, right);
-  const [first, second] = [affinity(election, left.key), affinity(election, right.key)];
+  const first = affinity(election, left.key);
+  const second = affinity(election, right.key);
   return first !== second ? first > second : left.id > right.id;
 }
 
