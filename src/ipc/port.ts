@@ -47,9 +47,9 @@ export function spawn<Sent, Received>(
   return isDeno ? spawnWebWorker(url, name, onFailure) : nodeThread(startNodeWorker(url, name, flags), onFailure);
 }
 
-/** Whether the process was started with the module at `url`. */
+/** Whether this thread was started with the module at `url`. */
 export function isMainModule(url: string): boolean {
-  if (isDeno) return url === Reflect.get(globalThis, "Deno").mainModule;
+  if (isDeno) return url === (Reflect.get(globalThis, "Deno").mainModule ?? Reflect.get(globalThis, "location")?.href);
   const script = process.argv[1];
   return script !== undefined && url === builtin("node:url").pathToFileURL(script).href;
 }
