@@ -48,9 +48,9 @@ export class Controller {
     }
   }
 
-  #notice({ metadata: { name, uid, generation, resourceVersion } }) {
+  #notice({ metadata: { name, uid, generation, resourceVersion, finalizers } }) {
     // A write of the status keeps the generation, so a reconcile cannot wake itself and skip its back-off.
-    const version = `${uid}/${generation ?? resourceVersion}`;
+    const version = `${uid}/${generation ?? resourceVersion}/${finalizers}`;
     const known = this.#known.get(name);
     if (known?.version === version) return;
     clearTimeout(known?.timer);
@@ -67,6 +67,7 @@ export class Controller {
     for (const name of this.#waiting) {
       if (this.#election.token !== this.#lead?.token || this.#workers.size >= WORKERS) return;
       if (this.#busy.has(name)) continue;
+      if (this.#known.get(name).failures > 0 && this.#workers.size >= WORKERS - 1) continue; // retries leave one free
       this.#waiting.delete(name);
       const abort = new AbortController();
       this.#workers.set(abort, this.#work(name, abort));

@@ -109,3 +109,21 @@ Deno.test("operator: a leader that cannot reach the server resigns", async () =>
   await scene.pass(60_000);
   assertEquals(scene.member.isLeader(), false);
 });
+
+Deno.test("operator: the retries of resources that hang leave room for a healthy one", async () => {
+  const hang = (signal) => new Promise((_, reject) => signal.onabort = () => reject(signal.reason));
+  using scene = await lead(["healthy", ..."abcdefgh"], (name, signal) => name === "healthy" || hang(signal));
+  await scene.pass(2.5 * TIME_LIMIT);
+  await scene.change("healthy", "generation");
+  assertEquals(scene.began.at(-1), "healthy");
+});
+
+Deno.test("operator: a removed finalizer is noticed", async () => {
+  using scene = await lead(["a"]);
+  const { metadata } = scene.stored.get("a");
+  metadata.finalizers = ["example.com/entry"];
+  await scene.change("a", "generation");
+  delete metadata.finalizers;
+  await scene.change("a");
+  assertEquals(scene.began, ["a", "a", "a"]);
+});
