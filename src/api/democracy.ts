@@ -366,7 +366,7 @@ export class Democracy extends TypedEvents implements Election {
    */
   send(name: string, data?: unknown): void {
     checkMessageName("Cannot send", name);
-    this.#member.spread({ name, channel: false, body: encodeValue(data) });
+    this.#member.sendToAll({ name, channel: false, body: encodeValue(data) });
   }
 
   /**
@@ -379,7 +379,7 @@ export class Democracy extends TypedEvents implements Election {
    */
   publish(channel: string, data?: unknown): void {
     checkMessageName("Cannot publish", channel);
-    this.#member.spread({ name: channel, channel: true, body: encodeValue(data) });
+    this.#member.sendToAll({ name: channel, channel: true, body: encodeValue(data) });
   }
 
   /**

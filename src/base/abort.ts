@@ -26,8 +26,8 @@ const waiting = new WeakMap<AbortSignal, Set<() => void>>();
  * import { onAbort } from "./abort.ts";
  *
  * const stop = new AbortController();
- * const callOff = onAbort(stop.signal, () => console.log("stopped"));
- * callOff();
+ * const stopListening = onAbort(stop.signal, () => console.log("stopped"));
+ * stopListening();
  * stop.abort();
  * ```
  */
@@ -56,11 +56,11 @@ export function onAbort(signal: AbortSignal, act: () => void): () => void {
  */
 export class LinkedController {
   readonly #controller = new AbortController();
-  readonly #callOffs: readonly (() => void)[];
+  readonly #cleanups: readonly (() => void)[];
   #cancelTimer = nothing;
 
   constructor(...sources: readonly AbortSignal[]) {
-    this.#callOffs = sources.map((source) => onAbort(source, () => this.abort(source.reason)));
+    this.#cleanups = sources.map((source) => onAbort(source, () => this.abort(source.reason)));
   }
 
   get signal(): AbortSignal {
@@ -80,7 +80,7 @@ export class LinkedController {
   /** Stops following the sources and cancels the time limit. It does not abort. */
   release(): void {
     this.#cancelTimer();
-    for (const callOff of this.#callOffs) callOff();
+    for (const cleanup of this.#cleanups) cleanup();
   }
 }
 

@@ -37,7 +37,7 @@ export class Semaphore {
    */
   run<Result>(task: () => Promise<Result>, signal?: AbortSignal, key = ""): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const callOff = signal && onAbort(signal, () => reject(signal.reason));
+      const stopListening = signal && onAbort(signal, () => reject(signal.reason));
       const runInPlace = async (): Promise<void> => {
         await this.#take(key);
         try {
@@ -45,7 +45,7 @@ export class Semaphore {
         } catch (error) {
           reject(error);
         } finally {
-          callOff?.();
+          stopListening?.();
           this.#free(key);
         }
       };

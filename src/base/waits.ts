@@ -43,10 +43,10 @@ export function sleep(
   if (signals.some(({ aborted }) => aborted)) return Promise.resolve();
   return new Promise((resolve) => {
     const end = (): void => {
-      for (const callOff of callOffs) callOff();
+      for (const cleanup of cleanups) cleanup();
       resolve();
     };
-    const callOffs = [clock.after(ms, end), ...signals.map((each) => onAbort(each, end))];
+    const cleanups = [clock.after(ms, end), ...signals.map((each) => onAbort(each, end))];
   });
 }
 
@@ -54,8 +54,8 @@ export function sleep(
 export function unlessAborted<Result>(promise: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
   if (signal === undefined) return promise;
   return new Promise((resolve, reject) => {
-    const callOff = onAbort(signal, () => reject(signal.reason));
-    promise.then(resolve, reject).finally(callOff);
+    const stopListening = onAbort(signal, () => reject(signal.reason));
+    promise.then(resolve, reject).finally(stopListening);
   });
 }
 

@@ -155,7 +155,7 @@ export async function callStore<Result>(
     return resume;
   };
   Reflect.set(controller.signal, CALL_OPTIONS, { priority, user, onSent, suspendDeadline } satisfies CallOptions);
-  const callOff = onAbort(signal, () => {
+  const stopListening = onAbort(signal, () => {
     suspendDeadline();
     controller.abort(signal.reason);
   });
@@ -167,7 +167,7 @@ export async function callStore<Result>(
     });
   } finally {
     suspendDeadline();
-    callOff();
+    stopListening();
     // Node 20 frees a signal only in a full garbage collection. Detach the options, so that they can be freed sooner.
     Reflect.set(controller.signal, CALL_OPTIONS, undefined);
   }

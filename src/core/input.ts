@@ -33,8 +33,8 @@ export interface Resignation {
    */
   readonly reason?: "requested" | "failed" | "outweighed" | "closed";
   /**
-   * The id of the successor, which must be able to take over (see `obstacleTo`). Defaults to the heaviest peer that
-   * can.
+   * The id of the successor, which must be able to take over (see `whyNotSuccessor`). Defaults to the heaviest peer
+   * that can.
    */
   readonly to?: string;
   /** How long this member stands aside, in ms: at least two timeouts, or 0 for not at all. */

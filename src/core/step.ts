@@ -24,7 +24,7 @@ import { awaitsReleases } from "./election/releases.ts";
 import { nextDue, review, reviewCandidacy } from "./election/review.ts";
 import { postpone } from "./election/standing.ts";
 import { leadIn } from "./election/state.ts";
-import { obstacleTo as findObstacle } from "./election/succession.ts";
+import { whyNotSuccessor as whyNotSuccessorIn } from "./election/succession.ts";
 import { noteLockedOut, noteMismatch } from "./election/witness_news.ts";
 import { fact } from "./fact.ts";
 import { catchUp, heartbeat, isRepeatDue, nextRepeatDue, repeat } from "./heartbeat.ts";
@@ -236,8 +236,8 @@ export function quorumStatusOf({ election, witness }: MemberState): QuorumStatus
 }
 
 /** Returns the reason why leadership cannot be handed to member `id`, or undefined if it can. */
-export function obstacleTo(self: MemberState, id: string, election?: ElectionName): string | undefined {
-  return findObstacle(self.election, election ?? DEFAULT_ELECTION, id);
+export function whyNotSuccessor(self: MemberState, id: string, election?: ElectionName): string | undefined {
+  return whyNotSuccessorIn(self.election, election ?? DEFAULT_ELECTION, id);
 }
 
 /**

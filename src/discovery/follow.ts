@@ -97,7 +97,7 @@ async function* until(
 ): AsyncGenerator<DiscoveryUpdate> {
   let abort = (): void => {};
   const aborted = new Promise<undefined>((resolve) => abort = (): void => resolve(undefined));
-  const callOff = onAbort(signal, () => abort());
+  const stopListening = onAbort(signal, () => abort());
   const iterator = start();
   try {
     while (!signal.aborted) {
@@ -106,7 +106,7 @@ async function* until(
       yield next.value;
     }
   } finally {
-    callOff();
+    stopListening();
     iterator.return?.().catch(() => {});
   }
 }

@@ -256,8 +256,8 @@ export class ElectionHandle {
 
   #leadsIdly(): boolean {
     // With jobs, shards or named elections, the default election often has no work, and its handlers only log.
-    const worksElsewhere = this.election === undefined && this.#owner.roster.elections().length > 0;
-    return this.token !== null && !this.work.needsAbort && this.work.calls.open === 0 && !worksElsewhere;
+    const hasNamedElections = this.election === undefined && this.#owner.roster.elections().length > 0;
+    return this.token !== null && !this.work.needsAbort && this.work.calls.open === 0 && !hasNamedElections;
   }
 
   /** Returns this handle for a question of the application about its own lead. */
@@ -345,9 +345,9 @@ export class ElectionHandle {
         // Abort nothing until the loop confirms that the successor can lead.
         const isCheck = this.hasWork;
         if (isCheck && reason !== "outweighed") this.#unchecked = resignation;
-        const obstacle = await this.#ask({ isCheck, ...resignation });
+        const refusal = await this.#ask({ isCheck, ...resignation });
         if (this.#unchecked === resignation) this.#unchecked = undefined;
-        if (obstacle !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${obstacle}`);
+        if (refusal !== undefined) throw new HandOverError(`Cannot hand the lead to ${describe(to)}: ${refusal}`);
         if (!isCheck) return;
       }
       // Recorded even if the member has begun to close meanwhile, so that `release` still names the chosen successor.

@@ -84,7 +84,7 @@ export class LocalMember {
    */
   readonly #requests = new Requests<string | undefined>();
   /** Unregisters the handlers of the process's exit and signals. */
-  readonly #callOffExit: () => void;
+  readonly #detachFromProcess: () => void;
   #closing: Promise<void> | undefined;
   /** What began the close, unless the application did. */
   #closedBy: CloseCause | undefined;
@@ -153,7 +153,7 @@ export class LocalMember {
       update: (changes) => this.update(changes),
       log,
     });
-    this.#callOffExit = closeWithProcess(
+    this.#detachFromProcess = closeWithProcess(
       {
         loop: this.loop,
         over: this.#over.signal,
@@ -294,7 +294,7 @@ export class LocalMember {
   }
 
   /** Sends a custom message to all peers. A member whose close waits for work is still in the cluster, and may send. */
-  spread(message: EncodedMessage): void {
+  sendToAll(message: EncodedMessage): void {
     if (this.over.aborted) this.#wantMember(message.channel ? "publish" : "send");
     this.loop.post({ type: "send", ...message }, transferOf(message));
   }
@@ -383,7 +383,7 @@ export class LocalMember {
     this.#hasEnded = true;
     this.#requests.end(undefined);
     this.#observer?.stop();
-    this.#callOffExit();
+    this.#detachFromProcess();
   }
 
   #hear(news: News): void {
@@ -428,7 +428,7 @@ export class LocalMember {
         return this.isLeaving() && news.line[1] === "election-failed" ? undefined : this.log(...news.line);
       default:
         // Only `done` remains. Any other unhandled report would fail to compile here.
-        this.#requests.answer(news.request, news.obstacle);
+        this.#requests.answer(news.request, news.refusal);
     }
   }
 

@@ -137,7 +137,7 @@ export type LoopCommand =
   /** The last `peers` list may be stale, or is current again. */
   | { readonly type: "stale"; readonly isStale: boolean }
   /**
-   * Resigns. Answered by a `done` with the same `request`, whose `obstacle` says why the named successor cannot lead,
+   * Resigns. Answered by a `done` with the same `request`, whose `refusal` says why the named successor cannot lead,
    * if so. With `isCheck`, the loop only checks the successor, and does not resign.
    */
   | ({ readonly type: "resign"; readonly request: number; readonly isCheck?: boolean } & Resignation)
@@ -219,10 +219,10 @@ export type LoopReport =
   /** A line for the member's log. */
   | { readonly type: "log"; readonly line: Line }
   /**
-   * Completes a request. `obstacle` is set if a resignation was not carried out, and says why its successor cannot
+   * Completes a request. `refusal` is set if a resignation was not carried out, and says why its successor cannot
    * lead.
    */
-  | { readonly type: "done"; readonly request: number; readonly obstacle?: string }
+  | { readonly type: "done"; readonly request: number; readonly refusal?: string }
   /** The loop has ended and freed its resources. */
   | { readonly type: "closed" };
 

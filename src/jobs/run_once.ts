@@ -67,7 +67,7 @@ export function runOnce(
     return unlessAborted(earlier.result, signal);
   }
   const job = new Job(settings);
-  const callOff = signal && onAbort(signal, () => void job.stop(signal.reason));
+  const stopListening = signal && onAbort(signal, () => void job.stop(signal.reason));
   const explain = (cause: unknown): never => {
     if (cause !== settings.host.over.reason || Object(cause).code !== "closed") throw cause;
     throw new ClosedError(`Cannot wait for the job ${describe(name)}: its member was closed, as by a signal`, {
@@ -77,7 +77,7 @@ export function runOnce(
   const once = new Once(job, work, signal);
   const settled = once.untilSettled(earlier?.status().last?.outcome === "succeeded");
   const stopped = unlessAborted(settled, signal).catch(explain).finally(() => {
-    callOff?.();
+    stopListening?.();
     void job.stop(undefined);
   });
   // The caller's promise gets no handler here, so that a failure that nobody awaits is still reported.

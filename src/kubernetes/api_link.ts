@@ -99,14 +99,14 @@ export class ApiLink implements PoolLink {
         resolve(response);
       });
       let answer: IncomingMessage | undefined;
-      const callOffs = signals.map((each) =>
+      const cleanups = signals.map((each) =>
         onAbort(each, () => {
           answer?.destroy(each.reason);
           request.destroy();
           reject(each.reason);
         })
       );
-      const release = (): void => callOffs.forEach((callOff) => callOff());
+      const release = (): void => cleanups.forEach((cleanup) => cleanup());
       // A proxy may have dropped the socket while it was idle. So a GET on a reused socket is sent again if the socket
       // is reset or stays silent. A write is never sent again, because it may have taken effect.
       let mayRepeat = false;
@@ -119,7 +119,7 @@ export class ApiLink implements PoolLink {
       };
       request.once("socket", () => {
         mayRepeat = request.reusedSocket && method === "GET";
-        if (mayRepeat) callOffs.push(runningTime(UNHELD_CLOCK).after(SILENCE.least + 2 * this.#slowest, repeat));
+        if (mayRepeat) cleanups.push(runningTime(UNHELD_CLOCK).after(SILENCE.least + 2 * this.#slowest, repeat));
         // Hide the reuse from Deno, which would send a failed request again by itself, even a write.
         Reflect.set(request, "reusedSocket", false);
       });

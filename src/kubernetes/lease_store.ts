@@ -79,11 +79,11 @@ export class LeaseStore implements Witness {
       signal.throwIfAborted();
       const ending = <Value>(settle: (value: Value) => void) => (value: Value): void => {
         this.#calls.delete(call);
-        callOff();
+        stopListening();
         settle(value);
       };
       const call: Call = { ...request, conflicts: 0, resolve: ending(resolve), reject: ending(reject) };
-      const callOff = onAbort(signal, () => call.reject(signal.reason));
+      const stopListening = onAbort(signal, () => call.reject(signal.reason));
       this.#calls.add(call);
       if (this.#isServing) return;
       this.#isServing = true;
@@ -96,13 +96,13 @@ export class LeaseStore implements Witness {
     while (this.#calls.size > 0) {
       const batch = new Set<Call>();
       const unneeded = new AbortController();
-      const callOffs: (() => void)[] = [];
+      const cleanups: (() => void)[] = [];
       const abortIfUnneeded = (): void => {
         if (![...batch].some((call) => this.#calls.has(call))) unneeded.abort();
       };
       const admit = (call: Call): void => {
         batch.add(call);
-        callOffs.push(onAbort(call.signal, abortIfUnneeded));
+        cleanups.push(onAbort(call.signal, abortIfUnneeded));
       };
       this.#calls.forEach(admit);
       shareCallOptions(unneeded.signal, [...batch].map(({ signal }) => signal));
@@ -119,7 +119,7 @@ export class LeaseStore implements Witness {
       } catch (error) {
         for (const call of batch) call.reject(error);
       } finally {
-        for (const callOff of callOffs) callOff();
+        for (const cleanup of cleanups) cleanup();
       }
     }
     this.#isServing = false;

@@ -119,8 +119,8 @@ export class FakeLoop {
 
   /** Makes a member the leader, and returns its token. */
   elect(election: Name, id: string): number {
-    const obstacle = this.#obstacle(election, id);
-    if (obstacle !== undefined) throw new RangeError(`Cannot elect ${describe(id)}: ${obstacle}`);
+    const refusal = this.#whyNotElectable(election, id);
+    if (refusal !== undefined) throw new RangeError(`Cannot elect ${describe(id)}: ${refusal}`);
     const current = this.#leaders.get(election);
     if (current?.id === id) return current.token;
     this.#giveUp(election, "lease-expired");
@@ -142,7 +142,7 @@ export class FakeLoop {
    */
   fill(election: string): void {
     const { id } = this.#self;
-    if (this.#isClosed || this.#leaders.has(election) || this.#obstacle(election, id) !== undefined) return;
+    if (this.#isClosed || this.#leaders.has(election) || this.#whyNotElectable(election, id) !== undefined) return;
     this.elect(election, id);
   }
 
@@ -217,7 +217,7 @@ export class FakeLoop {
     for (const [election, leader] of this.#leaders) if (leader.id === id) this.vacate(election, "requested");
   }
 
-  #obstacle(election: Name, id: string): string | undefined {
+  #whyNotElectable(election: Name, id: string): string | undefined {
     const member = id === this.#self.id ? this.#self : this.#peers.get(id);
     if (member === undefined) return "no such peer was added";
     if (!member.eligible) return "it is not eligible";
@@ -235,13 +235,13 @@ export class FakeLoop {
 
   #resign({ request, election, to, isCheck, reason = "requested" }: Command<"resign">): void {
     if (!this.#leads(election)) return this.#port.post({ type: "done", request });
-    if (to === this.#self.id) return this.#port.post({ type: "done", request, obstacle: "it is this member" });
-    const obstacle = to === undefined ? undefined : this.#obstacle(election, to);
-    if (obstacle === undefined && !isCheck) {
+    if (to === this.#self.id) return this.#port.post({ type: "done", request, refusal: "it is this member" });
+    const refusal = to === undefined ? undefined : this.#whyNotElectable(election, to);
+    if (refusal === undefined && !isCheck) {
       this.vacate(election, reason);
       if (to !== undefined) this.elect(election, to);
     }
-    this.#port.post({ type: "done", request, obstacle });
+    this.#port.post({ type: "done", request, refusal });
   }
 
   #reportQuorum(): void {

@@ -116,14 +116,14 @@ async function ask<Answer>(
   const resolver = new dns.Resolver({ timeout, tries });
   if (servers !== undefined) resolver.setServers(servers);
   const bounds = bounded(host, signal);
-  const callOff = onAbort(bounds.signal, () => resolver.cancel());
+  const stopListening = onAbort(bounds.signal, () => resolver.cancel());
   try {
     bounds.signal.throwIfAborted();
     return await question(resolver, bounds.signal);
   } catch (error) {
     throw bounds.signal.aborted ? bounds.signal.reason : error;
   } finally {
-    callOff();
+    stopListening();
     bounds.release();
   }
 }

@@ -16,9 +16,9 @@ import {
   isLeftOut,
   leaveAddressees,
   type MemberState,
-  obstacleTo,
   quorumStatusOf,
   wakeAt,
+  whyNotSuccessor,
 } from "../core/step.ts";
 import type { Effect } from "../core/effect.ts";
 import type { Input, InputEvent } from "../core/input.ts";
@@ -278,7 +278,7 @@ export class Loop {
       case "minted":
         return this.#admit(command);
       case "send":
-        return this.#exchange.spread(command);
+        return this.#exchange.sendToAll(command);
       case "drop-messages":
         return this.#exchange.stop();
       case "subscribe":
@@ -311,16 +311,18 @@ export class Loop {
 
   #changeElections(commands: readonly ElectionCommand[]): void {
     for (const each of commands) this.#failing.noteCommand(each, this.#clock.now());
-    const obstacles = commands.map((each) =>
-      each.type === "resign" && each.to !== undefined ? obstacleTo(this.#member, each.to, each.election) : undefined
+    const refusals = commands.map((each) =>
+      each.type === "resign" && each.to !== undefined
+        ? whyNotSuccessor(this.#member, each.to, each.election)
+        : undefined
     );
-    this.#leads.apply(commands.filter((each, index) => !obstacles[index] && !(each.type === "resign" && each.isCheck)));
+    this.#leads.apply(commands.filter((each, index) => !refusals[index] && !(each.type === "resign" && each.isCheck)));
     if (commands.some(isLatched)) {
       this.#handingOver = true;
       this.#reviewHandOver();
     }
     for (const [index, each] of commands.entries()) {
-      if ("request" in each) this.#port.post({ type: "done", request: each.request, obstacle: obstacles[index] });
+      if ("request" in each) this.#port.post({ type: "done", request: each.request, refusal: refusals[index] });
     }
   }
 

@@ -30,14 +30,14 @@ function counted(): {
 Deno.test("waiters share one listener per signal, which is removed when all have cancelled", () => {
   const { controller, count, most } = counted();
   const acted: number[] = [];
-  const callOffs = Array.from({ length: 20 }, (_, index) => onAbort(controller.signal, () => acted.push(index)));
+  const cleanups = Array.from({ length: 20 }, (_, index) => onAbort(controller.signal, () => acted.push(index)));
   assertEquals([count(), most()], [1, 1]);
-  for (const callOff of [...callOffs, ...callOffs]) callOff();
+  for (const cleanup of [...cleanups, ...cleanups]) cleanup();
   assertEquals(count(), 0);
   onAbort(controller.signal, () => acted.push(100));
-  const callOff = onAbort(controller.signal, () => acted.push(101));
+  const stopListening = onAbort(controller.signal, () => acted.push(101));
   onAbort(controller.signal, () => acted.push(102));
-  callOff();
+  stopListening();
   controller.abort();
   controller.abort();
   assertEquals(acted, [100, 102]);

@@ -33,10 +33,10 @@ function told(rumors: readonly Rumor[]): string {
 
 Deno.test("the least transmitted rumors come first", () => {
   const mill = new BroadcastQueue();
-  mill.spread(dead(1));
-  mill.spread(dead(2));
+  mill.enqueue(dead(1));
+  mill.enqueue(dead(2));
   assertEquals(told(mill.take(PLENTY, 9)), "dead 1, dead 2");
-  mill.spread(dead(3));
+  mill.enqueue(dead(3));
   assertEquals(told(mill.take(LEAST_RUMOR_BYTES, 9)), "dead 3");
   assertEquals(told(mill.take(2 * LEAST_RUMOR_BYTES, 9)), "dead 1, dead 2");
   assertEquals(told(mill.take(LEAST_RUMOR_BYTES, 9)), "dead 3", "one rumor was sent once, the others twice");
@@ -44,7 +44,7 @@ Deno.test("the least transmitted rumors come first", () => {
 
 Deno.test("a rumor is transmitted up to the limit", () => {
   const mill = new BroadcastQueue();
-  mill.spread(dead(1));
+  mill.enqueue(dead(1));
   for (let time = 0; time < 4; time++) assertEquals(told(mill.take(PLENTY, 4)), "dead 1");
   assertEquals(mill.take(PLENTY, 4), []);
   assertEquals(mill.size, 0);
@@ -52,7 +52,7 @@ Deno.test("a rumor is transmitted up to the limit", () => {
 
 Deno.test("a transmission marked as futile does not count", () => {
   const mill = new BroadcastQueue();
-  mill.spread(dead(1));
+  mill.enqueue(dead(1));
   for (let time = 0; time < 9; time++) assertEquals(told(mill.take(PLENTY, 2, true)), "dead 1");
   for (let time = 0; time < 2; time++) assertEquals(told(mill.take(PLENTY, 2)), "dead 1");
   assertEquals(mill.size, 0);
@@ -60,7 +60,7 @@ Deno.test("a transmission marked as futile does not count", () => {
 
 Deno.test("a rumor is retired when the limit falls below its transmit count", () => {
   const mill = new BroadcastQueue();
-  mill.spread(dead(1));
+  mill.enqueue(dead(1));
   for (let time = 0; time < 6; time++) mill.take(PLENTY, 12);
   assertEquals(told(mill.take(PLENTY, 4)), "dead 1");
   assertEquals(mill.size, 0);
@@ -68,8 +68,8 @@ Deno.test("a rumor is retired when the limit falls below its transmit count", ()
 
 Deno.test("rumors fit the available space, and a long one does not block shorter ones", () => {
   const mill = new BroadcastQueue();
-  mill.spread(alive(1, "a".repeat(100)));
-  mill.spread(dead(2));
+  mill.enqueue(alive(1, "a".repeat(100)));
+  mill.enqueue(dead(2));
   const { length } = mill.take(LEAST_RUMOR_BYTES - 1, 9);
   assertEquals(length, 0);
   assertEquals(told(mill.take(LEAST_RUMOR_BYTES, 9)), "dead 2");
@@ -78,13 +78,13 @@ Deno.test("rumors fit the available space, and a long one does not block shorter
 
 Deno.test("a newer rumor about a member replaces the older one and resets the count", () => {
   const mill = new BroadcastQueue();
-  mill.spread(alive(1));
+  mill.enqueue(alive(1));
   mill.take(PLENTY, 9);
-  mill.spread(suspect(1));
+  mill.enqueue(suspect(1));
   assertEquals(mill.size, 1);
   assertEquals(told(mill.take(PLENTY, 9)), "suspect 1");
-  mill.spread(dead(1));
-  mill.spread(alive(1));
+  mill.enqueue(dead(1));
+  mill.enqueue(alive(1));
   for (let time = 0; time < 9; time++) assertEquals(told(mill.take(PLENTY, 9)), "alive 1");
   assertEquals(mill.take(PLENTY, 9), []);
 });
@@ -110,7 +110,7 @@ Deno.test("the queue always holds at most one rumor per member, and respects its
       const times = new Map<string, number>();
       for (const deed of deeds) {
         if ("kind" in deed) {
-          mill.spread(deed);
+          mill.enqueue(deed);
           times.set(deed.address, 0);
         } else {
           const rumors = mill.take(deed.room, limit);

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { obstacleTo } from "../../src/core/step.ts";
+import { whyNotSuccessor } from "../../src/core/step.ts";
 import { Cluster } from "./cluster.ts";
 import { INTERVAL, TIMEOUT } from "./harness.ts";
 
@@ -19,7 +19,7 @@ function configs({ eligible = true }: { readonly eligible?: boolean }) {
 Deno.test("a member that is named gets the lead, though it is lighter than another", () => {
   const cluster = village();
   const at = cluster.now;
-  assertEquals(obstacleTo(cluster.state(1), "m3"), undefined);
+  assertEquals(whyNotSuccessor(cluster.state(1), "m3"), undefined);
   cluster.command(1, { kind: "resign", to: "m3" });
   const took = cluster.runUntil(() => cluster.leaders[0] === "m3", TIMEOUT);
   assert(took <= INTERVAL, `m3 leads within an interval, took ${took} ms`);
@@ -50,14 +50,14 @@ Deno.test("a member that stands aside leads only after that period, even if othe
 
 Deno.test("the reason why a member cannot take the lead is reported", () => {
   const cluster = village({ eligible: false });
-  const obstacles = (id: string): string => obstacleTo(cluster.state(1), id) ?? "none";
-  assertEquals(obstacles("m1"), "it is this member itself");
-  assertEquals(obstacles("m9"), "no member with that id is alive");
-  assertMatch(obstacles("m3"), /^it is not eligible: .*"eligible": false.*aside.*last resort.*stalled or is closing$/);
+  const refusalOf = (id: string): string => whyNotSuccessor(cluster.state(1), id) ?? "none";
+  assertEquals(refusalOf("m1"), "it is this member itself");
+  assertEquals(refusalOf("m9"), "no member with that id is alive");
+  assertMatch(refusalOf("m3"), /^it is not eligible: .*"eligible": false.*aside.*last resort.*stalled or is closing$/);
   cluster.crash(2);
   cluster.start(2);
   cluster.run(INTERVAL);
-  assertEquals(obstacles("m2"), "it has just started, and does not vote yet");
+  assertEquals(refusalOf("m2"), "it has just started, and does not vote yet");
   cluster.run(2 * TIMEOUT);
-  assertEquals(obstacles("m2"), "none");
+  assertEquals(refusalOf("m2"), "none");
 });

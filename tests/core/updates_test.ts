@@ -338,7 +338,7 @@ Deno.test("transmissions to a suspect do not count, since it may be dead", () =>
   const [suspected, healthy] = [about, teller].map(({ address }) => state.membership.peers.get(address)!);
   assert(suspected?.suspicion !== undefined && healthy?.suspicion === undefined);
   const news = alive(puppetOf(4));
-  state.membership.broadcasts.spread(news);
+  state.membership.broadcasts.enqueue(news);
   const isTold = (member: Peer): boolean => rumorsFor(state.membership, member, 0).includes(news);
   for (let time = 0; time < 20; time++) assert(isTold(suspected));
   for (let time = 0; time < transmissions(state.membership.byBoot.size); time++) assert(isTold(healthy!));

@@ -17,7 +17,7 @@ import { scriptArguments } from "./script_arguments.ts";
 import { trySignal } from "./signals.ts";
 import { commandFailure, guardExit, guardFailure, type StartFailure } from "./start_failure.ts";
 import { StopRequests } from "./stop_requests.ts";
-import { spreadOf } from "./timing.ts";
+import { sweepTimeOf } from "./timing.ts";
 
 /** The member's reply to the guard's lease query. */
 export type Renewal = Omit<Extract<GuardCommand, { type: "lease" }>, "type" | "at" | "wall">;
@@ -72,7 +72,7 @@ export class GuardedCommand {
   constructor(assignment: Assignment, environment: Environment, lease: () => Renewal) {
     this.#lease = lease;
     this.#grace = assignment.timing.grace;
-    this.#stops = new StopRequests(spreadOf(assignment.timing), {
+    this.#stops = new StopRequests(sweepTimeOf(assignment.timing), {
       inquire: (name) => this.#tell({ type: "inquire", name }),
       forward: (name) => this.#forward(name, true),
     });

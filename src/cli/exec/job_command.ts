@@ -14,7 +14,7 @@ import { GuardedCommand, type Outcome } from "./guarded_command.ts";
 import { exitCodeOf } from "./signals.ts";
 import { whyUnstarted } from "./start_failure.ts";
 import { isCutShort, renewalsOf, supervise } from "./supervise.ts";
-import { spreadOf } from "./timing.ts";
+import { sweepTimeOf } from "./timing.ts";
 
 /**
  * The share of `patience` between SIGTERM and SIGKILL once a run has reached its time limit. After the whole `patience`
@@ -70,9 +70,9 @@ export class JobCommand {
       if (token !== this.#token) await sleep(timing.margin, signal);
       this.#token = token;
       const run = `attempt ${attempt}${at === undefined ? "" : ` for ${timeOf(at)}`}`;
-      const isCalledOff = signal.aborted || this.#isStopped;
-      if (!isCalledOff) tell(`Running ${run} with token ${token}: ${commandLineOf(command)}`);
-      const outcome: Ending = isCalledOff ? { kind: "lost" } : await this.#guard(context);
+      const isAborted = signal.aborted || this.#isStopped;
+      if (!isAborted) tell(`Running ${run} with token ${token}: ${commandLineOf(command)}`);
+      const outcome: Ending = isAborted ? { kind: "lost" } : await this.#guard(context);
       if (outcome.kind === "failed") {
         const why = whyUnstarted(command, outcome);
         if (!outcome.needsRestart) throw new Error(why);
@@ -106,7 +106,7 @@ export class JobCommand {
     const variables = { ...environment, DEMOCRACY_ATTEMPT: String(attempt), DEMOCRACY_DUE_AT: at && timeOf(at) };
     if (at === undefined) delete variables.DEMOCRACY_DUE_AT;
     const renewals = renewalsOf({ token, signal, remaining }, leave);
-    const assignment = { member: process.pid, command, timing, killMode, linger: spreadOf(timing) };
+    const assignment = { member: process.pid, command, timing, killMode, linger: sweepTimeOf(timing) };
     const guarded = this.guarded = new GuardedCommand(assignment, variables, renewals);
     const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;

@@ -26,14 +26,14 @@ export interface StopRoutes {
 
 /** The requests to stop that are on their way to one command. */
 export class StopRequests {
-  readonly #spread: number;
+  readonly #sweepTime: number;
   readonly #routes: StopRoutes;
   /** Each held signal, with the timer of its next step. */
   readonly #held = new Map<NodeJS.Signals, ReturnType<typeof setTimeout>>();
 
-  /** `spread` is the time that a sweep has to reach all processes, in ms. */
-  constructor(spread: number, routes: StopRoutes) {
-    this.#spread = spread;
+  /** `sweepTime` is the time that a sweep has to reach all processes, in ms. */
+  constructor(sweepTime: number, routes: StopRoutes) {
+    this.#sweepTime = sweepTime;
     this.#routes = routes;
   }
 
@@ -44,7 +44,7 @@ export class StopRequests {
       this.#held.set(name, setTimeout(() => this.answer(name, { isSwept: false }), ANSWER_TIME));
       this.#routes.inquire(name);
     };
-    this.#held.set(name, setTimeout(inquire, this.#spread));
+    this.#held.set(name, setTimeout(inquire, this.#sweepTime));
   }
 
   /** Ends the hold on a signal. Does nothing if it has already ended. */

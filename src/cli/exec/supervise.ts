@@ -71,7 +71,7 @@ export async function supervise(
   timing: Timing,
   tell: (message: string) => void,
 ): Promise<Outcome> {
-  const callOff = onAbort(signal, () => {
+  const stopListening = onAbort(signal, () => {
     if (isCutShort(signal)) {
       const cause = signal.reason instanceof CancelledRun ? "is cancelled" : "has run out of time";
       tell(`The command ${cause}: it gets SIGTERM, and SIGKILL after ${overtime} ms`);
@@ -95,7 +95,7 @@ export async function supervise(
   const outcome = await guarded.outcome;
   clearTimeout(timer);
   process.off("exit", kill);
-  callOff();
+  stopListening();
   if (guarded.hasKilledChildren) {
     tell("Killed the processes that the command left running; --patience gives them longer");
   } else if (guarded.hasStoppedLeftovers) {

@@ -35,10 +35,10 @@ const MOST_MARGIN = 1000;
 const SHORTEST_PERIOD = 10;
 const LONGEST_PERIOD = 250;
 /**
- * The upper bound of {@linkcode spreadOf}, in ms. systemd signals all of a unit's processes within a millisecond, but a
- * busy machine needs longer.
+ * The upper bound of {@linkcode sweepTimeOf}, in ms. systemd signals all of a unit's processes within a millisecond,
+ * but a busy machine needs longer.
  */
-const LONGEST_SPREAD = 100;
+const LONGEST_SWEEP = 100;
 /**
  * The time between two renewals of the lease if one heartbeat is lost, in heartbeat intervals. One lost heartbeat must
  * not cause a SIGTERM.
@@ -116,8 +116,8 @@ function divide(lease: number, interval: number, fullMargin: number): Omit<Timin
  * signal back for that long before it forwards it. The time is well below half of `patience`, when the guard itself
  * signals the children of a command that has exited.
  */
-export function spreadOf({ grace, patience = grace }: Timing): number {
-  return Math.min(LONGEST_SPREAD, patience / 4);
+export function sweepTimeOf({ grace, patience = grace }: Timing): number {
+  return Math.min(LONGEST_SWEEP, patience / 4);
 }
 
 /** The lease deadline on this process's monotonic clock and wall clock. */

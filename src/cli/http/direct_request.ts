@@ -47,17 +47,17 @@ async function exchange<Result>(
     ...headers,
   }).map(([name, value]) => `${name}: ${value}\r\n`);
   const socket = open(url);
-  let callOff = (): void => {};
+  let stopListening = (): void => {};
   try {
     return await new Promise<Result>((resolve, reject) => {
-      callOff = onAbort(signal, () => reject(signal.reason));
+      stopListening = onAbort(signal, () => reject(signal.reason));
       // With several addresses, the error is an AggregateError without a message.
       socket.on("error", (error) => reject(error instanceof AggregateError ? error.errors[0] : error));
       socket.write(Buffer.from(`${method} ${url.pathname}${url.search} HTTP/1.1\r\n${fields.join("")}\r\n`));
       read(new ResponseReader(socket)).then(resolve, reject);
     });
   } finally {
-    callOff();
+    stopListening();
     socket.destroy();
   }
 }

@@ -70,7 +70,7 @@ const UNWILLING = 'it is not eligible: it has "eligible": false, stands aside af
   "(as after its work has failed), has stalled or is closing";
 
 /** Returns the reason why the lead cannot be handed to member `to`, or undefined if it can. */
-export function obstacleTo(self: ElectionState, election: ElectionName, to: string): string | undefined {
+export function whyNotSuccessor(self: ElectionState, election: ElectionName, to: string): string | undefined {
   const { membership, context: { config, voters } } = self;
   const participation = participationIn(self, election);
   if (participation === undefined || findSuccessor(self, election, { to })) return undefined;

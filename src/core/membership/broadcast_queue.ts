@@ -36,7 +36,7 @@ export class BroadcastQueue {
   }
 
   /** Queues a rumor, replacing any earlier rumor about the same member. */
-  spread(rumor: Rumor): void {
+  enqueue(rumor: Rumor): void {
     const before = this.#byAddress.get(rumor.address);
     if (before !== undefined) this.#levels[before.told]?.delete(before);
     const queued = this.size >= CONGESTED ? abridged(rumor) : rumor;

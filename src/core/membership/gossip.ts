@@ -14,8 +14,8 @@ import type { Membership } from "./state.ts";
 import { transmissions } from "./swim.ts";
 
 /** Queues a rumor for gossip. */
-export function spread(self: Membership, rumor: Rumor): void {
-  self.broadcasts.spread(fitted(self, rumor));
+export function queueBroadcast(self: Membership, rumor: Rumor): void {
+  self.broadcasts.enqueue(fitted(self, rumor));
 }
 
 /**
@@ -49,7 +49,7 @@ export function deadRumor({ address, boot, departed, incarnation, suspicion }: P
 
 /** Gossips a peer's latest state again because a member missed it, unless a rumor is already queued. */
 export function retell(self: Membership, peer: Peer): void {
-  if (!self.broadcasts.has(peer.address)) spread(self, aliveRumor(peer));
+  if (!self.broadcasts.has(peer.address)) queueBroadcast(self, aliveRumor(peer));
 }
 
 /** Refutes a false or outdated rumor about this member by announcing an incarnation above `incarnation`. */
@@ -69,7 +69,7 @@ export function tellEligible(self: Membership, eligible: boolean): void {
 export function tellOfSelf(self: Membership): void {
   const { incarnation, toldEligible: eligible, context: { config: { address, boot, id, weight, metadata } } } = self;
   const rumor: Rumor = { kind: "alive", address, boot, incarnation, id, weight, eligible };
-  spread(self, metadata === undefined ? rumor : { ...rumor, metadata });
+  queueBroadcast(self, metadata === undefined ? rumor : { ...rumor, metadata });
 }
 
 /** Returns the rumors to piggyback on a datagram to this peer. The message needs `reserved` bytes more than usual. */

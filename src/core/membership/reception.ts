@@ -29,7 +29,7 @@ import { LIMITS } from "../../base/limits.ts";
 import { answerPull, pullAll, takePage } from "./anti_entropy.ts";
 import { takeToken } from "../util/bucket.ts";
 import { foreignVoters, takeVoterList } from "./voter_lists.ts";
-import { aliveRumor, spread } from "./gossip.ts";
+import { aliveRumor, queueBroadcast } from "./gossip.ts";
 import {
   banish,
   expectedOf,
@@ -49,7 +49,7 @@ import { acceptNack, acceptVouch, answerProbe, noteSign } from "./probing.ts";
 import { ack, askForMetadata, challenge, cookieTo, showCookie, tellMetadata, tellVoters } from "./sending.ts";
 import { type Heard, isCredible, isOutgoing, isVoter, listed, type Membership, orderOf } from "./state.ts";
 import { isMesh } from "./swim.ts";
-import { believe, renew, spreadMetadata } from "./updates.ts";
+import { believe, broadcastMetadata, renew } from "./updates.ts";
 
 type Packet = Extract<InputEvent, { kind: "packet" }>;
 type Question = Exclude<Message, Heard["message"]>;
@@ -297,7 +297,7 @@ function admit(self: Membership, peer: Peer, from: Boot, message: Ack): void {
     // `disputed` makes this member tell the process, which then refutes.
     peer.disputed = incarnation;
     peer.incarnation = incarnation;
-  } else spread(self, aliveRumor(peer));
+  } else queueBroadcast(self, aliveRumor(peer));
   // A process that was taken for dead is back, so a partition has healed. The other side may have more members.
   if (boot === from) pullAll(self, peer);
 }
@@ -318,7 +318,7 @@ function learn(self: Membership, peer: Peer, status: Status, metadata: AliveRumo
   const hasNewMetadata = storeMetadata(peer, status.incarnation, metadata);
   update(self, peer, status, hasNewMetadata);
   renew(self, peer, status.incarnation);
-  if (hasNewMetadata) spreadMetadata(self, peer);
+  if (hasNewMetadata) broadcastMetadata(self, peer);
   if (metadata === null && lacksMetadata(peer)) askForMetadata(self, peer);
   return true;
 }

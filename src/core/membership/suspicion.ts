@@ -7,7 +7,7 @@
 
 import { MOST_SUSPICIONS, suspicionTimeout, WORST_HEALTH } from "./swim.ts";
 import { slowdownOf } from "./congestion.ts";
-import { deadRumor, spread, suspectRumor } from "./gossip.ts";
+import { deadRumor, queueBroadcast, suspectRumor } from "./gossip.ts";
 import { paceOf } from "./pace.ts";
 import type { Peer, Suspicion } from "./peer.ts";
 import type { Boot, DeadRumor } from "../message/message.ts";
@@ -43,7 +43,7 @@ export function suspect(self: Membership, peer: Peer, incarnation: number, by: B
   if (suspicion.by.has(by) || suspicion.by.size >= MOST_SUSPICIONS) return;
   suspicion.by.add(by);
   hasten(self, peer, suspicion);
-  spread(self, suspectRumor(self, peer)!);
+  queueBroadcast(self, suspectRumor(self, peer)!);
 }
 
 /** Clears the suspicion of a peer that refuted it or was heard. */
@@ -68,7 +68,7 @@ export function condemn(self: Membership, peer: Peer, { incarnation, left }: Dea
   self.suspects.add(peer);
   if (left) self.lookups.add(peer);
   hasten(self, peer, peer.suspicion);
-  spread(self, deadRumor(peer));
+  queueBroadcast(self, deadRumor(peer));
 }
 
 /** Removes suspects that did not refute in time. */
@@ -143,7 +143,7 @@ function silentSince(self: Membership, { lastSign }: Peer): number {
 export function declareDead(self: Membership, peer: Peer): void {
   const rumor = deadRumor(peer);
   markDead(self, peer);
-  spread(self, rumor);
+  queueBroadcast(self, rumor);
 }
 
 /** Brings the next removal forward if the updated suspicion expires sooner. */

@@ -9,7 +9,7 @@ import { drop } from "../drop.ts";
 import { clockBound } from "../context.ts";
 import { type AliveRumor, type DeadRumor, type Rumor, type SuspectRumor, UNKNOWN_BOOT } from "../message/message.ts";
 import { LIMITS } from "../../base/limits.ts";
-import { aliveRumor, deadRumor, refute, retell, spread, tellOfSelf } from "./gossip.ts";
+import { aliveRumor, deadRumor, queueBroadcast, refute, retell, tellOfSelf } from "./gossip.ts";
 import { isTaken, lookUp, markAlive, meet, update } from "./membership.ts";
 import { storeMetadata } from "./metadata.ts";
 import type { Peer } from "./peer.ts";
@@ -34,7 +34,7 @@ export function believe(self: Membership, rumor: Rumor): void {
       // The sender suspects a peer that is already removed here. Nobody will confirm that suspicion, so repeat the news
       // of the death.
       if (rumor.kind === "suspect" && rumor.incarnation <= peer.incarnation && !self.broadcasts.has(peer.address)) {
-        spread(self, deadRumor(peer));
+        queueBroadcast(self, deadRumor(peer));
       }
   }
 }
@@ -54,7 +54,7 @@ export function renew(self: Membership, peer: Peer, incarnation: number): void {
   peer.incarnation = incarnation;
   if (peer.disputed !== undefined && peer.disputed < incarnation) peer.disputed = undefined;
   clearSuspicion(self, peer);
-  spread(self, aliveRumor(peer));
+  queueBroadcast(self, aliveRumor(peer));
 }
 
 function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor): void {
@@ -71,7 +71,7 @@ function hearAlive(self: Membership, peer: Peer | undefined, rumor: AliveRumor):
   const newcomer = peer ?? meet(self, rumor.address);
   if (newcomer === undefined) return;
   markAlive(self, newcomer, rumor.boot, rumor);
-  spread(self, rumor);
+  queueBroadcast(self, rumor);
 }
 
 function hearOfLiving(self: Membership, peer: Peer, rumor: AliveRumor): void {
@@ -79,15 +79,15 @@ function hearOfLiving(self: Membership, peer: Peer, rumor: AliveRumor): void {
   const hasNewMetadata = storeMetadata(peer, rumor.incarnation, rumor.metadata);
   update(self, peer, rumor.incarnation > peer.incarnation ? rumor : peer, hasNewMetadata);
   renew(self, peer, rumor.incarnation);
-  if (hasNewMetadata) spreadMetadata(self, peer);
+  if (hasNewMetadata) broadcastMetadata(self, peer);
 }
 
 /**
  * Gossips a peer's metadata, which may have arrived later than its incarnation. A suspect's metadata is not gossiped:
  * the queue holds one rumor per peer, and the suspicion must stay in it.
  */
-export function spreadMetadata(self: Membership, peer: Peer): void {
-  if (peer.suspicion === undefined) spread(self, aliveRumor(peer));
+export function broadcastMetadata(self: Membership, peer: Peer): void {
+  if (peer.suspicion === undefined) queueBroadcast(self, aliveRumor(peer));
 }
 
 function hearIll(self: Membership, peer: Peer, rumor: SuspectRumor | DeadRumor): void {

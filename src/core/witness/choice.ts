@@ -17,7 +17,7 @@ import { currentOf, type RecordedSet, type RecordedVoter, UNKNOWN_MACHINE } from
 import { halfOf, type NewSet, quorumOf } from "../voters/mod.ts";
 import { isPeerCutOff } from "./cut_off.ts";
 import { isDamped, prolongDamping } from "./damping.ts";
-import { inDomains, isLopsided, type Nominee, spreadVoters, trimVoters } from "./domains.ts";
+import { distributeVoters, inDomains, isLopsided, type Nominee, trimVoters } from "./domains.ts";
 import { chooseOutage, isSettled, type OutageChoice, type OutageReason } from "./outage.ts";
 import { withoutTerminating, zonesOf } from "./platform.ts";
 import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
@@ -127,7 +127,9 @@ export function chooseSet(self: WitnessState): NewSet {
   // names no machine may run an older release, which would write an odd number back.
   const mayBeEven = mayTrim || leadIn(election) !== undefined ||
     nominees.every(({ machine }) => machine !== UNKNOWN_MACHINE);
-  const usual = config.isAdaptive ? spreadVoters(nominees, count, { probation, mayBeEven }) : nominees.slice(0, count);
+  const usual = config.isAdaptive
+    ? distributeVoters(nominees, count, { probation, mayBeEven })
+    : nominees.slice(0, count);
   const chosen = mayTrim ? trimIfSettled(self, usual, uptimes) : usual;
   prolongDamping(self, uptimes);
   return { voters: chosen.map(({ voter }) => voter), timeout, outage: outageFor(self, chosen, uptimes).outage };

@@ -62,7 +62,7 @@ function provenAmong(nominees: readonly Nominee[], probation: number): Nominee[]
  * Picks `count` of the nominees, which come in the order of preference. One that has run for less than `probation` ms
  * only fills a vacancy, or a member in a crash loop would displace a voter at each start.
  */
-export function spreadVoters(
+export function distributeVoters(
   nominees: readonly Nominee[],
   count: number,
   { probation, mayBeEven }: { readonly probation: number; readonly mayBeEven: boolean },

@@ -56,7 +56,7 @@ export interface ClosableMember {
  */
 export function closeWithProcess(member: ClosableMember, options: ResolvedOptions, isSimulated: boolean): () => void {
   const signals = closeOnSignals(member, options);
-  const callOff = isSimulated ? undefined : departAtExit(member, options, signals.received);
+  const removeExitHook = isSimulated ? undefined : departAtExit(member, options, signals.received);
   if (!isSimulated) warnOfLostSignal(member, options);
   const { signal, witness } = options;
   if (signal !== undefined) {
@@ -64,7 +64,7 @@ export function closeWithProcess(member: ClosableMember, options: ResolvedOption
   }
   return () => {
     signals.stop();
-    callOff?.();
+    removeExitHook?.();
   };
 }
 

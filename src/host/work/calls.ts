@@ -64,10 +64,10 @@ export class Calls {
   /** Records stuck work. Returns the function to call if it ends after all. */
   noteStuck(call: StuckCall): () => void {
     this.#stuck = [...this.#stuck, call];
-    const callOff = call.cancel && onAbort(call.cancel, () => this.review());
+    const stopListening = call.cancel && onAbort(call.cancel, () => this.review());
     this.review();
     return () => {
-      callOff?.();
+      stopListening?.();
       this.#stuck = this.#stuck.filter((each) => each !== call);
       this.review();
     };

@@ -24,15 +24,15 @@ export interface StuckWatch {
 export async function watchForStuck<Result>(work: () => Result | Promise<Result>, watch: StuckWatch): Promise<Result> {
   const { signal, over, clock } = watch;
   let onUnstuck: (() => void) | undefined;
-  const callOffs: (() => void)[] = [];
-  callOffs.push(onAbort(signal, () => {
+  const cleanups: (() => void)[] = [];
+  cleanups.push(onAbort(signal, () => {
     const cancel = clock.after(watch.grace(), () => onUnstuck = watch.onStuck());
-    callOffs.push(cancel, onAbort(over, cancel));
+    cleanups.push(cancel, onAbort(over, cancel));
   }));
   try {
     return await work();
   } finally {
-    for (const callOff of callOffs) callOff();
+    for (const cleanup of cleanups) cleanup();
     onUnstuck?.();
   }
 }

@@ -390,15 +390,15 @@ export class Work {
   /** Resolves when leadership begins or ends, the member stops, or `signal` aborts. */
   #change(signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
-      const callOffs: (() => void)[] = [];
+      const cleanups: (() => void)[] = [];
       const wake = (): void => {
         this.#waiting.delete(wake);
-        for (const callOff of callOffs) callOff();
+        for (const cleanup of cleanups) cleanup();
         resolve();
       };
       this.#waiting.add(wake);
-      callOffs.push(onAbort(this.#context.over, wake));
-      if (signal) callOffs.push(onAbort(signal, wake));
+      cleanups.push(onAbort(this.#context.over, wake));
+      if (signal) cleanups.push(onAbort(signal, wake));
     });
   }
 }

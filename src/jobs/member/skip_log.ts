@@ -26,7 +26,7 @@ export class SkipLog {
   #count = 0;
   #deadline = Infinity;
   #cancelTimer: (() => void) | undefined;
-  #callOff: (() => void) | undefined;
+  #stopListening: (() => void) | undefined;
 
   constructor(host: JobHost) {
     this.#host = host;
@@ -42,12 +42,12 @@ export class SkipLog {
     if (wait <= 0) return this.#write();
     this.#cancelTimer?.();
     this.#cancelTimer = clock.after(wait, () => this.#write());
-    if (isFirst) this.#callOff = onAbort(over, () => this.#write());
+    if (isFirst) this.#stopListening = onAbort(over, () => this.#write());
   }
 
   #write(): void {
     this.#cancelTimer?.();
-    this.#callOff?.();
+    this.#stopListening?.();
     const jobs = this.#names;
     const count = this.#count;
     this.#names = [];

@@ -70,7 +70,7 @@ export class Job {
   readonly #ended = new AbortController();
   /** The same as `signal.aborted`, which is slow in Node 20. */
   #hasEnded = false;
-  readonly #callOff: () => void;
+  readonly #stopListening: () => void;
   /** The causes that make this member a poor runner. While there is any, it leads only if no other member can. */
   #obstacles: readonly object[] = NO_OBSTACLES;
   #named: NamedHandle | undefined;
@@ -97,7 +97,7 @@ export class Job {
     this.client = this.shared.clientOf(store);
     this.health = this.client.healthFor(this);
     this.store = new RecordStore(host, this.client, this.health, name);
-    this.#callOff = onAbort(host.over, () => this.#end(host.over.reason));
+    this.#stopListening = onAbort(host.over, () => this.#end(host.over.reason));
   }
 
   /** Aborts when the job is stopped, or its member has closed or failed. */
@@ -283,7 +283,7 @@ export class Job {
    */
   stop(reason: unknown): Promise<void> {
     this.#end(reason);
-    this.#callOff();
+    this.#stopListening();
     return this.#named?.withdraw() ?? Promise.resolve();
   }
 

@@ -66,7 +66,7 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
   const current = new Run(job, handle, new RunLease(job, handle, token), task);
   const { runLease } = job.current = current;
   const { clock, over } = job.host;
-  const callOffs = [
+  const cleanups = [
     onAbort(over, () => runLease.lose(over.reason)),
     task.signal && onAbort(task.signal, () => runLease.abort(task.signal!.reason)),
   ];
@@ -78,7 +78,7 @@ export async function run(job: Job, base: Version, task: Task, token: number | n
       if (recorded !== undefined) await endsWithin(recorded, OUTCOME_WAIT, clock);
     });
   } finally {
-    for (const callOff of callOffs) callOff?.();
+    for (const cleanup of cleanups) cleanup?.();
     void runLease.end();
     current.abortIfFailed();
     job.current = undefined;
@@ -204,9 +204,9 @@ class Run {
     const startedAt = clock.now();
     const { firing, last } = await inRunSpan(this.#job, claim.last!, async (onLost) => {
       const { signal } = runLease;
-      const callOff = onLost && onAbort(signal, () => this.#cutShort ?? onLost(recordedError(signal.reason)));
+      const stopListening = onLost && onAbort(signal, () => this.#cutShort ?? onLost(recordedError(signal.reason)));
       const ending = await this.#work(claim.last!);
-      callOff?.();
+      stopListening?.();
       this.#hasFailed = ending.kind !== "succeeded" && !signal.aborted;
       const run = { ...claim.last!, duration: Math.round(clock.now() - startedAt) };
       const firing = judgeRun({ run, attempt, ending, interruption: this.#interruption, now: clock.wall() }, rules);

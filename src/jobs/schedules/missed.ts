@@ -209,12 +209,12 @@ export async function watchOverrun(job: Job, firings: Firings, at: number, work:
     job.warn("run-overrun", `${text}. No firing begins until the work returns${remedyFor(job)}`, job.current?.fields);
   };
   watch();
-  const callOff = onAbort(over, () => cancel());
+  const stopListening = onAbort(over, () => cancel());
   try {
     await work();
   } finally {
     cancel();
-    callOff();
+    stopListening();
   }
 }
 

@@ -19,7 +19,7 @@ import { hasStatus, retryAfterOf } from "../api_error.ts";
 import { type JsonObject, listAt, textAt } from "../json.ts";
 import { MANAGER } from "../labels.ts";
 import { API_LIMITS, ROUTE_LIMITS } from "../limits.ts";
-import { emptySlice, type LeaderPod, obstacleIn, offerTo, sliceWith } from "./slice.ts";
+import { emptySlice, type LeaderPod, offerTo, sliceWith, whyNotWritable } from "./slice.ts";
 
 /** The client for the API server, the name of a Service in the pod's namespace, and this pod. */
 export interface RouteOptions {
@@ -112,9 +112,9 @@ export class LeaderRoute implements LeadObserver {
     while (!signal.aborted) {
       let wait: number = ROUTE_LIMITS.check;
       try {
-        const obstacle = await this.#mendDespiteConflicts(lead);
+        const problem = await this.#mendDespiteConflicts(lead);
         backoff.reset();
-        if (obstacle !== undefined) this.#fail(obstacle);
+        if (problem !== undefined) this.#fail(problem);
         else this.#trouble.recover(this.#clock.now(), `The Service "${this.#name}" reaches the leader again`);
       } catch (error) {
         if (signal.aborted) return;
@@ -139,7 +139,7 @@ export class LeaderRoute implements LeadObserver {
     }
   }
 
-  /** Makes the slice name this pod. Returns an obstacle that only a person can remove, if there is one. */
+  /** Makes the slice name this pod. Returns a problem that only a person can remove, if there is one. */
   async #mend(lead: Lead): Promise<string | undefined> {
     const name = this.#name;
     const pod = this.#pod;
@@ -150,7 +150,7 @@ export class LeaderRoute implements LeadObserver {
     const isServed = offer.endpoints.length > 0;
     let slice = await this.#get(this.#paths.slice, signal);
     if (slice === undefined) {
-      if (!isServed) return offer.obstacle;
+      if (!isServed) return offer.problem;
       this.#confirm(lead);
       // Create the slice with a server-side apply. A PUT cannot create a slice, and a Role cannot limit a POST to one
       // name.
@@ -158,10 +158,10 @@ export class LeaderRoute implements LeadObserver {
       const query = { fieldManager: MANAGER };
       slice = await this.#client.request({ method: "PATCH", path: this.#paths.slice, query, body, signal });
     }
-    const obstacle = obstacleIn(slice, name, pod);
-    if (obstacle !== undefined) {
+    const problem = whyNotWritable(slice, name, pod);
+    if (problem !== undefined) {
       this.#held = undefined;
-      return isServed ? obstacle : offer.obstacle;
+      return isServed ? problem : offer.problem;
     }
     this.#confirm(lead);
     if (lead.hasRouted) this.#warnOfRival(slice);
@@ -169,7 +169,7 @@ export class LeaderRoute implements LeadObserver {
     if (next !== undefined) slice = await this.#put(next, signal);
     lead.hasRouted = isServed;
     this.#held = isServed ? slice : undefined;
-    return offer.obstacle;
+    return offer.problem;
   }
 
   /**
@@ -218,8 +218,8 @@ export class LeaderRoute implements LeadObserver {
     this.#trouble.fail(this.#clock.now(), { text, fields: { err } });
   }
 
-  #fail(obstacle: string, fields?: { readonly err: unknown }): void {
-    const text = `Cannot point the Service "${this.#name}" at this pod: ${obstacle}`;
-    this.#trouble.fail(this.#clock.now(), { text, fields, topic: obstacle, isError: true });
+  #fail(problem: string, fields?: { readonly err: unknown }): void {
+    const text = `Cannot point the Service "${this.#name}" at this pod: ${problem}`;
+    this.#trouble.fail(this.#clock.now(), { text, fields, topic: problem, isError: true });
   }
 }

@@ -22,7 +22,7 @@ export interface Offer {
   readonly endpoints: readonly JsonObject[];
   readonly ports: readonly JsonObject[];
   /** Why the pod cannot serve the Service, or one of its ports. It is worded for the log. */
-  readonly obstacle?: string;
+  readonly problem?: string;
 }
 
 const SERVICE_NAME = "kubernetes.io/service-name";
@@ -36,7 +36,7 @@ function familyOf({ ip }: LeaderPod): string {
 /** Returns what this pod can put into the slice, given the Service's ports, type and IP families. */
 export function offerTo(service: JsonObject, pod: LeaderPod): Offer {
   const refusal = refusalOf(service, pod);
-  if (refusal !== undefined) return { endpoints: [], ports: [], obstacle: refusal };
+  if (refusal !== undefined) return { endpoints: [], ports: [], problem: refusal };
   const asked = listAt(service, "spec", "ports").filter(isObject);
   const named = asked.filter(({ targetPort }) => typeof targetPort === "string");
   const { name, namespace, uid, node } = pod;
@@ -53,7 +53,7 @@ export function offerTo(service: JsonObject, pod: LeaderPod): Offer {
     }),
     // A named `targetPort` cannot be served. Its number is only in the Pod object, which members have no permission to
     // read.
-    obstacle: named[0] &&
+    problem: named[0] &&
       `its port ${named[0].port} has the name ${describe(named[0].targetPort)} as its targetPort; write the number`,
   };
 }
@@ -70,7 +70,7 @@ function refusalOf(service: JsonObject, pod: LeaderPod): string | undefined {
 }
 
 /** Returns why this pod must not write to the slice of the Service `name`, if it must not. */
-export function obstacleIn(slice: JsonObject, name: string, pod: LeaderPod): string | undefined {
+export function whyNotWritable(slice: JsonObject, name: string, pod: LeaderPod): string | undefined {
   const manager = textAt(slice, "metadata", "labels", MANAGED_BY);
   if (manager !== MANAGER) {
     return `the EndpointSlice "${name}" is managed by ${manager === undefined ? "someone else" : describe(manager)}; ` +

@@ -76,7 +76,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
         ...(options.openshift ? {} : { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
         seccompProfile: { type: "RuntimeDefault" },
       },
-      affinity: spreadOf(labels),
+      affinity: antiAffinityOf(labels),
       ...(options.workload === "deployment" && options.witness === undefined ? { tolerations: STAY_ON_LOST_NODE } : {}),
       // With a shared process namespace, the pod's pause container is PID 1. It reaps the orphaned processes of the
       // command that `democracy exec` runs.
@@ -93,7 +93,7 @@ export function podTemplate(options: ManifestOptions, labels: Record<string, str
  * labels. And setting any constraint turns off the default ones, which keep the new pods of a rollout apart from each
  * other.
  */
-function spreadOf(matchLabels: Record<string, string>): PodSpec["affinity"] {
+function antiAffinityOf(matchLabels: Record<string, string>): PodSpec["affinity"] {
   const terms = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"].map((topologyKey) => ({
     weight: 100,
     podAffinityTerm: { topologyKey, labelSelector: { matchLabels } },

@@ -137,7 +137,7 @@ export class PooledCalls<Opened extends PoolLink> {
       const end = (): void => {
         if (!isOpen) return;
         isOpen = false;
-        callOff();
+        stopListening();
         resumeDeadline?.();
         // Call `#rest` later, because it may close the pool, and the pool is still finishing this call.
         if (--this.#calls === 0) soon(() => this.#rest());
@@ -162,7 +162,7 @@ export class PooledCalls<Opened extends PoolLink> {
           reject(error === signal.reason ? error : this.#failure(error));
         },
       };
-      const callOff = onAbort(signal, () => call.reject(signal.reason));
+      const stopListening = onAbort(signal, () => call.reject(signal.reason));
       pool.add(call);
     });
   }

@@ -27,11 +27,11 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
   const self = thisMember(attachment, isOutlived);
   const registration = new Registration(folder, self);
   onAbort(signal, () => registration.close());
-  const obstacle = await registration.register() ?? obstacleTo(self, registration);
+  const problem = await registration.register() ?? whyUnprovable(self, registration);
   if (signal.aborted) return;
-  if (obstacle !== undefined) {
+  if (problem !== undefined) {
     attachment.warn(
-      `local() cannot prove the end of this process (${obstacle}). If it ends without close(), the next leader waits for one ` +
+      `local() cannot prove the end of this process (${problem}). If it ends without close(), the next leader waits for one ` +
         '"timeout", or for one "outage" if most members do',
     );
   }
@@ -50,11 +50,11 @@ export async function attach(folder: Folder, attachment: Attachment, isOutlived:
 
   await sweepAtStart(folder.path, self, { proved: isLast ? proved : [], unprovable }, signal).catch(() => {});
   new Monitor(evidence, localUpkeep(folder.path, self, signal), registration, attachment).start(proved);
-  if (obstacle === undefined) attachment.onProvable?.();
+  if (problem === undefined) attachment.onProvable?.();
 }
 
 /** Returns why other members could not use this member's socket to prove its end, or undefined if they can. */
-function obstacleTo({ bootId, hostName }: Machine, { hasOrigin }: Registration): string | undefined {
+function whyUnprovable({ bootId, hostName }: Machine, { hasOrigin }: Registration): string | undefined {
   if (IS_WINDOWS && !hasOrigin) return "on Windows, that takes a local disk, and in Deno --allow-all";
   return bootId + hostName === "" ? "the host name is unknown; Deno needs --allow-sys=hostname" : undefined;
 }

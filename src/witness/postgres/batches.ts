@@ -116,10 +116,10 @@ async function sendTogether(send: Send, calls: readonly Waiting[]): Promise<Map<
   // Listen only once to each signal. Many calls can share one, as the writes of a member's jobs do.
   const signals = new Set(calls.map(({ signal }) => signal));
   let left = signals.size;
-  const callOffs = [...signals].map((signal) => onAbort(signal, () => --left === 0 && controller.abort(signal.reason)));
+  const cleanups = [...signals].map((signal) => onAbort(signal, () => --left === 0 && controller.abort(signal.reason)));
   try {
     return new Map(Object.entries(JSON.parse(await send(calls[0]!.action, calls, controller.signal) ?? "{}")));
   } finally {
-    for (const callOff of callOffs) callOff();
+    for (const cleanup of cleanups) cleanup();
   }
 }

@@ -129,7 +129,7 @@ class Table {
         const outcome = await this.#act(layout, action, records, signal);
         if (outcome !== undefined) return outcome.text;
       } catch (error) {
-        if (await this.#isPassing(error, layout, signal) && attempt < CALL_ATTEMPTS) continue;
+        if (await this.#isTransient(error, layout, signal) && attempt < CALL_ATTEMPTS) continue;
         throw await explained(error, layout.tables[0] ?? this.#plan.wanted, this.#query, signal);
       }
     }
@@ -172,7 +172,7 @@ class Table {
     if (table !== undefined) await this.#onCreated(table);
   }
 
-  async #isPassing(error: unknown, layout: Layout, signal: AbortSignal): Promise<boolean> {
+  async #isTransient(error: unknown, layout: Layout, signal: AbortSignal): Promise<boolean> {
     const code = codeOf(error);
     if (!OUTDATED.includes(code)) return code === SQLSTATE.serialization;
     const hasChanged = (await this.#look(signal)).code !== layout.code;

@@ -178,11 +178,11 @@ async function watch(evidence: Evidence, entry: Entry, signal: AbortSignal): Pro
     if (answer === "ended") return !signal.aborted;
     if (typeof answer !== "string" && !answer.destroyed) {
       const since = performance.now();
-      const callOff = onAbort(signal, () => answer.destroy());
+      const stopListening = onAbort(signal, () => answer.destroy());
       // A closed connection is no proof, since a process that is out of file descriptors also closes connections. So
       // wait for the close, and then connect again.
       await new Promise((resolve) => answer.once("close", resolve));
-      callOff();
+      stopListening();
       if (performance.now() - since > RECONNECT_DELAYS.longest) backoff.reset();
     }
     await sleep(backoff.next(), undefined, { signal, ref: false }).catch(() => {});

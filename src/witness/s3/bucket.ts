@@ -151,11 +151,11 @@ export class Bucket {
   }
 
   async #send(name: string, command: object, abortSignal: AbortSignal): Promise<unknown> {
-    const callOff = onAbort(abortSignal, () => this.#preventResend(name));
+    const stopListening = onAbort(abortSignal, () => this.#preventResend(name));
     try {
       return await this.#client.send(command as never, { abortSignal } as never);
     } finally {
-      callOff();
+      stopListening();
     }
   }
 

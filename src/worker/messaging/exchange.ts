@@ -68,14 +68,14 @@ export class Exchange {
    * already pace them. Delaying them would also add load: a member that lacks the news of a job asks the store, or runs
    * the job.
    */
-  spread(message: EncodedMessage): void {
+  sendToAll(message: EncodedMessage): void {
     this.#unsent.add(message);
-    const sending = this.#spreading(message);
+    const sending = this.#sendingToAll(message);
     if (!isOwnMessage(message)) return this.#pacer.add(sending, false);
     if (this.#carrier.maySend()) { while (!sending.next().done); }
   }
 
-  *#spreading(message: EncodedMessage): Sending {
+  *#sendingToAll(message: EncodedMessage): Sending {
     const { member, messenger, clock, settings } = this.#parts;
     const pieces = messenger.cut(message);
     const all = addressees(member);

@@ -69,13 +69,13 @@ Deno.test("the lead goes to the named member, and stays if that member cannot le
     const wrong: unknown = 5;
     await assertRejects(() => leader.resign({ to: wrong as string }), TypeError, "got 5");
     assertEquals(leaders(members), [leader], "the leader should stay after a refused hand-over");
-    let obstacle: unknown = "nobody has asked";
+    let refusal: unknown = "nobody has asked";
     // A voter that has just started cannot lead yet.
-    for (let tries = 0; tries < 200 && obstacle !== undefined; tries++) {
-      obstacle = await leader.resign({ to: heir.id }).then(() => undefined, (reason: unknown) => reason);
-      if (obstacle !== undefined) await sleep(20);
+    for (let tries = 0; tries < 200 && refusal !== undefined; tries++) {
+      refusal = await leader.resign({ to: heir.id }).then(() => undefined, (reason: unknown) => reason);
+      if (refusal !== undefined) await sleep(20);
     }
-    assertEquals(obstacle, undefined);
+    assertEquals(refusal, undefined);
     assertEquals(leader.isLeader(), false);
     assertEquals(await agreed(members), heir);
   });

@@ -17,7 +17,7 @@ export const OUTAGES: readonly Mutant[] = [
   { bug: "no set gets the long outage", changes: [{ of: "isSettled", instead: "() => false" }], byTests },
   {
     bug: "the voters are chosen without regard to their machines",
-    changes: [{ of: "spreadVoters", instead: "(real, nominees, count) => nominees.slice(0, count)" }],
+    changes: [{ of: "distributeVoters", instead: "(real, nominees, count) => nominees.slice(0, count)" }],
     byTests,
   },
   {

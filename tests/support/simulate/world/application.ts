@@ -102,7 +102,7 @@ export class Applications<MemberState> {
   #giveAway(machine: Machine<MemberState>, resignation: Resignation): void {
     const { election = DEFAULT_ELECTION, to, reason = "requested" } = resignation;
     const { ending } = machine.intent;
-    const isAble = (): boolean => to !== undefined && machine.obstacleTo(to, resignation.election) === undefined;
+    const isAble = (): boolean => to !== undefined && machine.whyNotSuccessor(to, resignation.election) === undefined;
     if (ending.has(election) || (to !== undefined && !isAble())) return;
     ending.add(election);
     this.#afterWork(machine, () => {

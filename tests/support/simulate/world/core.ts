@@ -13,6 +13,6 @@ export interface Core<MemberState> {
   step(state: MemberState, input: Input): readonly Effect[];
   wakeAt(state: MemberState): number;
   leaderOf(state: MemberState): LeaderInfo | undefined;
-  obstacleTo(state: MemberState, id: string, election?: string): string | undefined;
+  whyNotSuccessor(state: MemberState, id: string, election?: string): string | undefined;
   namedLeaderOf(state: MemberState, election: string): LeaderInfo | undefined;
 }

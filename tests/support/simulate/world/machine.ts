@@ -204,8 +204,8 @@ export class Machine<MemberState> {
   }
 
   /** Returns why it cannot hand a lead to the member `id`, or undefined if it can. */
-  obstacleTo(id: string, election: ElectionName | undefined): string | undefined {
-    return this.core.obstacleTo(this.#member(), id, election);
+  whyNotSuccessor(id: string, election: ElectionName | undefined): string | undefined {
+    return this.core.whyNotSuccessor(this.#member(), id, election);
   }
 
   /** Name and token of the leader of a named election that this member knows. */
