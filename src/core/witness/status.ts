@@ -8,7 +8,7 @@
 
 import { reportedAge } from "../election/witness_news.ts";
 import { leaseLength } from "../lease/mod.ts";
-import { currentOf, type RecordedSet, type RecordedVoter } from "../message/record.ts";
+import { currentOf, type RecordedSet, type RecordedVoter, type WitnessRecord } from "../message/record.ts";
 import { blankEnds, knowsNoCluster, lapsesAt, outvotedAt } from "../voters/mod.ts";
 import { explainOutage, type OutageCause, reaches, reachesAll } from "./choice.ts";
 import { awaitsAdmission, awaitsBlank, foundsAt, hearsOtherKind, unheard } from "./policy.ts";
@@ -142,46 +142,85 @@ function outageStatusOf(self: WitnessState, current: RecordedSet): OutageStatus 
   };
 }
 
-function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?: number] {
-  const { config, recorded, recorded: { base, record }, context: { now, voters } } = self;
+/** A wait, and its end if that is known. It is empty if there is no wait to report. */
+type TimedWait = [wait?: Wait, until?: number];
+
+/**
+ * Returns what keeps the cluster from electing a leader. Several reasons can hold at once, so they are tried in the
+ * order in which an election needs them gone: it takes a usable store, then a record, then a quorum of the record's
+ * voters, and last the witness's confirmation.
+ */
+function waitOf(self: WitnessState, isConfirmed: boolean): TimedWait {
+  const { recorded: { record }, context: { now, config, voters } } = self;
+  // The witness is not asked before discovery has answered.
   if (voters.discovered === undefined) return [];
+  const forStore = waitForStore(self);
+  if (forStore !== undefined) return forStore;
+  if (record === undefined) return waitForFounding(self);
+  if (!self.hasQuorum) return waitForVoters(self, record);
+  // After a change of voters, the confirmation takes a round trip to arrive. That is not reported as a wait.
+  const isFresh = now - self.currentSince < config.timeout;
+  return isConfirmed || isFresh ? [] : [{ reason: "unconfirmed" }];
+}
+
+/** Returns why no voters can be recorded, or undefined if the store is usable. */
+function waitForStore(self: WitnessState): TimedWait | undefined {
+  const { recorded, recorded: { base, record }, context: { now } } = self;
+  // These two hold whatever the record says, so they come before all that needs a read.
   if (self.election.isSplit) return [{ reason: "other-record", isSplit: true }];
   if (hearsOtherKind(self) && !self.hasQuorum) return [{ reason: "other-kind" }];
   if (base === undefined) return [{ reason: "unread" }];
+
+  // A blank has to run out in any case. Only then does it matter what holds up the write that replaces it.
   const blankEnd = awaitsBlank(self) ? blankEnds(recorded) : undefined;
   const blank = { reason: "blank", isLost: !knowsNoCluster(recorded) } as const;
   if (blankEnd !== undefined && now < blankEnd) return [blank, blankEnd];
+
+  // A peer with another record rules out new voters, even if the witness would take the write.
   if (now < self.otherRecordUntil && !self.hasQuorum) {
     // The peer may have founded the cluster since the last read. Only a later answer shows that its record is missing.
     const isUnchecked = record === undefined && self.answeredAsOf < self.otherRecordSince;
     return [isUnchecked ? { reason: "unread" } : { reason: "other-record" }];
   }
   if (self.failedWrites > 1 && !self.hasQuorum && !isProgressDue(self)) return [{ reason: "unwritten" }];
-  if (blankEnd !== undefined) return [blank, blankEnd];
-  if (record === undefined) {
-    const addresses = config.founding === "when-heard" ? unheard(self) : [];
-    return [addresses.length > 0 ? { reason: "unheard", addresses } : { reason: "founding" }, foundsAt(self)];
-  }
-  // After a change of voters, the confirmation takes a round trip to arrive. That is not reported as a wait.
-  const isFresh = now - self.currentSince < self.context.config.timeout;
-  if (self.hasQuorum) return isConfirmed || isFresh ? [] : [{ reason: "unconfirmed" }];
+
+  // A blank that has run out remains the reason until it is replaced.
+  return blankEnd === undefined ? undefined : [blank, blankEnd];
+}
+
+function waitForFounding(self: WitnessState): TimedWait {
+  const addresses = self.config.founding === "when-heard" ? unheard(self) : [];
+  return [addresses.length > 0 ? { reason: "unheard", addresses } : { reason: "founding" }, foundsAt(self)];
+}
+
+/** Returns the wait for the sets in which this member reaches no quorum. They must lapse, and then be dropped. */
+function waitForVoters(self: WitnessState, record: WitnessRecord): TimedWait {
+  const { recorded, context: { now, config } } = self;
   const blocking = record.sets.filter((set) => !reachesAll(self, [set]));
   const until = Math.max(...blocking.map((set) => lapsesAt(recorded, set)));
-  // Running voters remove a notice after their next read. If the notice has outlasted two of their regular reads, the
-  // voters have stopped.
-  const isOver = record.notice ? self.answeredAsOf - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
   const silent = blocking.flatMap(({ voters }) => voters).filter((voter) => !reaches(self, voter));
-  const addresses = [...new Set(silent.map(({ address }) => address))];
+
+  // Running voters come first, because their sets never lapse: they remove a notice after their next read. If the
+  // notice has outlasted two of their regular reads, the voters have stopped.
+  const isOver = record.notice ? self.answeredAsOf - recorded.baseAt > 2 * periodOf(self) : Number.isFinite(until);
   if (self.election.witnessNews.isCutOff && !isOver && self.unanswered <= 1) {
-    return [{ reason: "unreachable", addresses }];
+    return [{ reason: "unreachable", addresses: addressesOf(silent) }];
   }
-  const isFailing = self.unanswered > 1 && now - self.unansweredSince >= self.context.config.timeout;
+
+  // The last two reasons count down to `until`. That would mislead if only the write is missing, or no end is known.
+  const isFailing = self.unanswered > 1 && now - self.unansweredSince >= config.timeout;
   if (until <= now && isFailing) return [{ reason: "unwritten" }];
   if (!Number.isFinite(until)) return [];
+
   // If enough voters have ended or adopted a later set, their sets can be dropped before the notice runs out. The
   // notice is then not what the cluster waits for.
   const isOutvoted = blocking.every((set) => outvotedAt(recorded, set) <= until);
   if (!record.notice || isOutvoted) return [{ reason: "ended" }, until];
+  return [explainNotice(self, silent), until];
+}
+
+function explainNotice(self: WitnessState, silent: readonly RecordedVoter[]): Wait {
+  const { config, context: { voters } } = self;
   const isReplaced = ({ address, boot }: RecordedVoter): boolean => {
     const peer = self.membership.peers.get(address);
     return address === voters.own || (peer?.alive === true && peer.boot !== boot);
@@ -190,5 +229,9 @@ function waitOf(self: WitnessState, isConfirmed: boolean): [wait?: Wait, until?:
   const { isCutOff, mismatchAt } = self.election.witnessNews;
   const seemGone = config.founding === "when-heard" && !isCutOff && mismatchAt === -Infinity &&
     silent.every((voter) => isReplaced(voter) || !voters.discovered!.has(voter.address));
-  return [{ reason: "notice", addresses, cause, seemGone }, until];
+  return { reason: "notice", addresses: addressesOf(silent), cause, seemGone };
+}
+
+function addressesOf(voters: readonly RecordedVoter[]): string[] {
+  return [...new Set(voters.map(({ address }) => address))];
 }
