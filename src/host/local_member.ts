@@ -341,7 +341,9 @@ export class LocalMember {
     let begin = (_: Promise<void>): void => {};
     this.#closing = new Promise((resolve) => begin = resolve);
     this.#closedBy = end.cause;
-    // The waits that the close ends are not told of a signal to the process, because its remedy is not for them.
+    // A string names a signal to the process, such as SIGTERM. With that cause, `closedError` advises `signals: []`,
+    // which is meant for an application that calls the member after the close. Calls that were already waiting, such
+    // as `lead()`, end in every ordinary shutdown, so their error leaves the cause and the advice out.
     begin(this.#close(typeof end.cause === "string" ? undefined : end.cause));
     return this.#closing;
   }

@@ -47,9 +47,11 @@ export class WitnessRelay {
   readonly #limits: Omit<CallLimits, "priority">;
   readonly #runningTime: CallLimits["clock"];
   /**
-   * For one open call of each kind, the deadline stands still while this thread is blocked. This set has the kinds for
-   * which such a call is open. Without these calls, every call of an often blocked thread could time out, and the
-   * member might never get its first record. Further calls get the usual deadline, because long calls would pile up.
+   * Holds the kind of each open call whose deadline leaves out the time in which this thread is blocked.
+   *
+   * A blocked thread cannot read the store's answer. If every deadline counted that time, all calls of an often blocked
+   * thread could time out, and the member might never get its first record. If no deadline did, long calls would pile
+   * up. So only one call of each kind at a time gets the longer deadline.
    */
   readonly #ignoresBlocks = new Set<Kind>();
 
