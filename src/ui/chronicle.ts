@@ -67,8 +67,12 @@ export class Chronicle {
     return this.#streams.size;
   }
 
-  /** Records changes, which must be in chronological order, and notifies readers. */
+  /**
+   * Records changes, which must be in chronological order for each key, and notifies readers. Without changes, the
+   * readers learn that the state still holds.
+   */
   tell(changes: readonly Change[]): void {
+    if (changes.length === 0) this.#sequence++;
     for (const change of changes) this.#keep({ sequence: ++this.#sequence, change });
     this.#streams.wake();
   }

@@ -11,7 +11,8 @@ import { type LifecycleEvents, onEach } from "../host/events/events.ts";
 import type { NodeInfo } from "../host/roster.ts";
 import { jobsOf } from "../jobs/status.ts";
 import { Chronicle } from "./chronicle.ts";
-import type { Change } from "./page/change.ts";
+import { type Change, SILENCE } from "./page/change.ts";
+import { formatDuration } from "./page/layout.ts";
 import { pageResponse } from "./respond.ts";
 
 /** Options for a {@linkcode MemberPage}. */
@@ -30,6 +31,10 @@ export interface MemberPageOptions {
 /** How often the member is polled for its lease and heartbeats, in ms. No events announce changes of those. */
 const LOOK = 250;
 
+/** For this many ms after a freeze, the member's reports may be of what happened during the freeze. */
+const CATCH_UP = 500;
+
+type Lead = Pick<Extract<Change, { kind: "lead" }>, "id" | "token" | "from" | "isUndated">;
 type Note = Extract<Change, { kind: "note" }>;
 
 /**
@@ -58,14 +63,22 @@ export class MemberPage {
    * What was last published about each member, as JSON, by id. Like the four fields below, it serves to publish only
    * what has changed.
    */
-  readonly #known = new Map<string, string>();
-  readonly #elections = new Map<string, string>();
+  readonly #known = new Map<string, { readonly facts: string; readonly reachedAt: number }>();
+  readonly #elections = new Map<string, { readonly facts: string; readonly lastToken: number | undefined }>();
   #why: string | null = null;
   #witness = "";
   /** The jobs as last published, in JSON. Undefined if `streamsJobs` is off. */
   #jobs: string | undefined;
   #isAway = false;
-  #leader: (LeaderInfo & { readonly from: number }) | null = null;
+  #leader: Lead | null = null;
+  /** The token of the latest lead, which may have ended. */
+  #lastToken: number | undefined;
+  /** When the member's state was last read. Undefined until the first look has ended. */
+  #lookedAt: number | undefined;
+  /** When this thread was last seen to run. */
+  #awakeAt = Date.now();
+  /** The latest period in which this thread did not run. */
+  #freeze = { from: -Infinity, to: -Infinity };
   #packets = { sent: 0, received: 0 };
 
   /** Starts watching the member. */
@@ -73,7 +86,8 @@ export class MemberPage {
     this.#democracy = democracy;
     if (streamsJobs) this.#jobs = "[]";
     const detail = `as ${democracy.id} sees it`;
-    this.#chronicle = new Chronicle({ title: cluster, detail, timeout, exclusive: true, observer: democracy.id });
+    const heading = { title: cluster, detail, timeout, exclusive: true, observer: democracy.id };
+    this.#chronicle = new Chronicle(heading, () => this.#lookedAt!);
     this.#stopListening = onEach(democracy, {
       added: ({ id }) => this.#note(id, "is reachable", "plain"),
       updated: () => this.#look(),
@@ -107,27 +121,50 @@ export class MemberPage {
   }
 
   #change(leader: LifecycleEvents["leader"]): void {
-    if (leader === null) this.#note("", "nobody leads", "bad");
+    if (leader === null) this.#note(this.#democracy.id, "knows no leader", "bad");
     else if (leader.id === this.#democracy.id) this.#look();
     else this.#note(leader.id, `leads, token ${leader.token}`, "good");
   }
 
   #note(id: string, text: string, tone: Note["tone"]): void {
-    this.#look([{ kind: "note", at: Date.now(), id, text, tone }]);
+    this.#look([{ kind: "note", at: this.#tick(), id, text, tone }]);
+  }
+
+  /** Returns the time, which never runs backward. Records a freeze if the last call was long ago. */
+  #tick(): number {
+    const from = this.#awakeAt;
+    const at = Math.max(from, Date.now());
+    this.#awakeAt = at;
+    if (at - from < SILENCE) return at;
+    this.#freeze = { from, to: at };
+    const { id } = this.#democracy;
+    this.#chronicle.tell([
+      { kind: "phase", at: from, id, phase: "blocked" },
+      { kind: "phase", at, id, phase: "up" },
+      { kind: "note", at, id, text: `was blocked or paused for ${formatDuration(at - from)}`, tone: "bad" },
+    ]);
+    return at;
+  }
+
+  #isCatchingUp(at: number): boolean {
+    return at - this.#freeze.to < CATCH_UP;
   }
 
   /**
-   * Looks for changes while a page is open. With no page open, it does so only when the witness has become unreachable
-   * or reachable again, so that a later visitor finds the outage in the log.
+   * Looks for changes while a page is open. With no page open, it does so only for two that belong in the history and
+   * have no event: the witness goes or returns, or a lead ends while its hand-over still waits for the work.
    */
   #poll(): void {
-    const { isAway = false } = this.#democracy.quorum().witness ?? {};
-    if (this.#chronicle.readers > 0 || isAway !== this.#isAway) this.#look();
+    this.#tick();
+    const { witness, why } = this.#democracy.quorum();
+    const hasWitnessChanged = (witness?.isAway ?? false) !== this.#isAway;
+    const hasLeadChanged = (why === null) !== (this.#why === null);
+    if (this.#chronicle.readers > 0 || hasWitnessChanged || hasLeadChanged) this.#look();
   }
 
   /** Publishes what has changed since the last call, followed by the lines for the log in `notes`. */
   #look(notes: readonly Note[] = []): void {
-    const at = Date.now();
+    const at = this.#tick();
     const changes = [
       this.#members(at),
       this.#lead(at),
@@ -137,7 +174,8 @@ export class MemberPage {
       this.#declared(at),
       notes,
     ].flat();
-    if (changes.length > 0) this.#chronicle.tell(changes);
+    this.#lookedAt = at;
+    this.#chronicle.tell(changes);
   }
 
   #members(at: number): Change[] {
@@ -152,9 +190,9 @@ export class MemberPage {
       const member = { weight, source, eligible, ...(metadata && { metadata: JSON.stringify(metadata) }) };
       const facts = JSON.stringify(member);
       const known = this.#known.get(id);
-      if (known !== facts) changes.push({ kind: "member", at, id, ...member });
+      if (known?.facts !== facts) changes.push({ kind: "member", at, id, ...member });
       if (known === undefined) changes.push({ kind: "phase", at, id, phase: "up" });
-      this.#known.set(id, facts);
+      this.#known.set(id, { facts, reachedAt: known?.reachedAt ?? at });
     }
     return [...changes, ...this.#beats(at, Object.values(nodes))];
   }
@@ -172,20 +210,40 @@ export class MemberPage {
       .map(({ id }) => ({ kind: "beat", at, id }));
   }
 
-  /** Returns changes for named elections whose leader has changed. */
+  /** Returns changes for named elections whose leader has changed. Only a recent look can date such a change. */
   #named(at: number): Change[] {
-    const changes: Change[] = [];
     const elections = this.#democracy.elections();
-    for (const id of new Set([...Object.keys(elections), ...this.#elections.keys()])) {
-      const lead = elections[id];
-      const isIdle = lead === undefined;
-      const [leader, token] = [lead?.id ?? null, lead?.token ?? null];
-      const facts = `${leader} ${token} ${isIdle}`;
-      if (this.#elections.get(id) === facts) continue;
-      this.#elections.set(id, facts);
-      changes.push({ kind: "election", at, id, leader, token, ...(isIdle && { isIdle }) });
-    }
-    return changes;
+    const isTimely = at - (this.#lookedAt ?? -Infinity) < SILENCE;
+    const ids = new Set([...Object.keys(elections), ...this.#elections.keys()]);
+    return [...ids].flatMap((id) => this.#election(id, elections[id], at, isTimely));
+  }
+
+  /** Returns a change if `lead` is news. It is undefined if the election has no candidates. */
+  #election(id: string, lead: LeaderInfo | null | undefined, at: number, isTimely: boolean): Change[] {
+    const isIdle = lead === undefined;
+    const leader = lead?.id ?? null;
+    const token = lead?.token ?? null;
+    const facts = `${leader} ${token} ${isIdle}`;
+    const known = this.#elections.get(id);
+    if (known?.facts === facts) return [];
+    this.#elections.set(id, { facts, lastToken: token ?? known?.lastToken });
+    const isDated = isTimely && this.#sawBegin(lead ?? null, known?.lastToken, at);
+    const time = isDated ? { at } : { at: this.#lookedAt ?? at, isUndated: true };
+    return [{ kind: "election", ...time, id, leader, token, ...(isIdle && { isIdle }) }];
+  }
+
+  /**
+   * Whether a lead, or a time without one, began when this member learned of it. A peer may have led long before this
+   * member joined or heard it again, so its lead counts as new only if it follows another, and the two have been in
+   * touch for a `timeout`.
+   */
+  #sawBegin(lead: LeaderInfo | null, lastToken: number | undefined, at: number): boolean {
+    if (this.#lookedAt === undefined || this.#isCatchingUp(at)) return false;
+    if (lead?.id === this.#democracy.id) return true;
+    if (lastToken === undefined || lastToken === lead?.token) return false;
+    if (lead === null) return true;
+    const inTouchSince = Math.max(this.#freeze.to, this.#known.get(lead.id)?.reachedAt ?? at);
+    return at - inTouchSince >= this.#chronicle.heading.timeout;
   }
 
   /** Returns a change with all of the member's jobs, if any job has changed since the last call. */
@@ -241,25 +299,29 @@ export class MemberPage {
     const same = leader?.id === before?.id && leader?.token === before?.token;
     const changes: Change[] = [];
     if (!same) {
-      if (before !== null) changes.push({ kind: "yield", at, id: before.id });
+      if (before !== null) changes.push(...this.#ending(before, at));
       changes.push({ kind: "follow", at, id: democracy.id, leader: leader?.id ?? null });
-      this.#leader = leader === null ? null : { ...leader, from: at };
+      const isUndated = !this.#sawBegin(leader, this.#lastToken, at);
+      this.#leader = leader && { id: leader.id, token: leader.token, from: at, ...(isUndated && { isUndated }) };
+      this.#lastToken = leader?.token ?? this.#lastToken;
     }
     const now = this.#leader;
     if (now === null) return changes;
     const own = now.id === democracy.id;
     // Only the leader knows its lease deadline. So report this member's own lease at every poll, and a peer's
     // leadership only when it begins.
-    if (!same || own) {
-      changes.push({
-        kind: "lead",
-        at,
-        id: now.id,
-        token: now.token,
-        from: now.from,
-        until: own ? at + democracy.remaining() : null,
-      });
-    }
+    if (!same || own) changes.push({ kind: "lead", at, ...now, until: own ? at + democracy.remaining() : null });
     return changes;
+  }
+
+  /** Returns the end of a lead. One that was lost during a freeze is known to have lasted only until that began. */
+  #ending(lead: Lead, now: number): Change[] {
+    const { id } = this.#democracy;
+    const { from } = this.#freeze;
+    const at = this.#isCatchingUp(now) && lead.from <= from ? from : now;
+    const end: Change = { kind: "yield", at, id: lead.id };
+    if (lead.id !== id) return [end, { kind: "follow", at, id, leader: null }];
+    // The renewals of the lease were not published while no page was open.
+    return [{ kind: "lead", at, ...lead, until: at }, end];
   }
 }

@@ -5,7 +5,8 @@
  */
 
 import { SYSTEM_CLOCK } from "../base/clock.ts";
-import { escapeUnprintable } from "../base/printable.ts";
+import { asLogLine } from "../base/log/error_text.ts";
+import { withoutPasswords } from "../base/passwords.ts";
 import { endsWithin } from "../base/waits.ts";
 
 /** The last value that was read successfully, and the error of the latest read if that one has failed. */
@@ -74,10 +75,14 @@ export class SharedReading<Value> {
     };
     const done = this.#read().then(
       (value) => settle({ value, at: since, error: null }),
-      (error) =>
-        settle({ ...this.#last, error: escapeUnprintable(error instanceof Error ? error.message : String(error)) }),
+      (error) => settle({ ...this.#last, error: shownError(error) }),
     );
     const pending = { done, since, waitsUntil: since + (since - this.#goodUntil < timeout ? wait : timeout) };
     return pending;
   }
+}
+
+/** Returns a store's error as the page shows it: on one line, and without passwords. */
+export function shownError(error: unknown): string {
+  return asLogLine(withoutPasswords(error instanceof Error ? error.message : String(error)));
 }

@@ -7,12 +7,12 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
-import { escapeUnprintable } from "../base/printable.ts";
 import { jobHostOf } from "../host/job_host.ts";
 import { Board, isMember, type PageStore } from "./board.ts";
 import { type HeaderOf, whyCrossSite } from "./cross_site.ts";
 import { MemberPage } from "./member_page.ts";
 import { ACTION_TIMES, PAGE_ACTIONS } from "./page/overview.ts";
+import { shownError } from "./readings.ts";
 import { jobsResponse, mountedResponse, textResponse } from "./respond.ts";
 
 /** What the page needs of a request. It never reads a body, which a body parser may have consumed. */
@@ -85,9 +85,8 @@ export class Site {
     try {
       await this.#board.command(action, name, Number(time));
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
       const isRefused = ["unknown", "refused"].includes(Object(error).reason);
-      return textResponse(isRefused ? 409 : 503, escapeUnprintable(text));
+      return textResponse(isRefused ? 409 : 503, shownError(error));
     }
     return textResponse(200, "Stored");
   }

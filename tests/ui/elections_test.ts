@@ -7,7 +7,7 @@ import { until } from "../support/harness/waiting.ts";
 import { Chronicle } from "../../src/ui/chronicle.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
 import { type Change, readStory } from "../../src/ui/page/change.ts";
-import { choose } from "../../src/ui/page/elections.ts";
+import { choose, sharesInWords } from "../../src/ui/page/elections.ts";
 import { type NamedLead, Trace } from "../../src/ui/page/trace.ts";
 
 function leadOf(index: number): NamedLead {
@@ -21,6 +21,7 @@ Deno.test("the page shows the first hundred of a thousand elections, and a count
   assertEquals([rows.length, found], [100, 1000]);
   assertEquals(rows.slice(0, 3).map(({ name }) => name), ["shard-0", "shard-1", "shard-2"]);
   assertEquals(shares, [["m0", 300], ["m1", 300], ["m2", 300], ["", 100]]);
+  assertEquals(sharesInWords(shares.slice(2)), "300 led by m2 · 100 without a leader");
 });
 
 Deno.test("a filter finds elections by their names and their leaders, and the latest move comes first on request", () => {

@@ -141,3 +141,12 @@ Deno.test("the documented Fastify route serves the page through the raw request 
     await new Promise((resolve) => server.close(resolve));
   }
 });
+
+Deno.test("a store's error reads as in the log, and shows no password", async () => {
+  const fail = () => Promise.reject(new Error("No route:\n\n  postgres://app:hunter2@db/shop"));
+  const handler = page({ cluster: "shop", store: { read: fail, swap: fail } }, { actions: true });
+  const command = new Request("http://app.example/?part=command&deed=pause&job=a", { method: "POST", headers: OWN });
+  for (const text of [(await overviewFrom(handler)).error!, await (await handler(command)).text()]) {
+    assertStringIncludes(text, "No route: postgres://app:***@db/shop");
+  }
+});

@@ -5,6 +5,9 @@
  * @module
  */
 
+/** A member that has reported nothing for this many ms counts as silent: what happened meanwhile is unknown. */
+export const SILENCE = 2000;
+
 /** A member's lifecycle phase. */
 export type Phase = "up" | "down" | "gone" | "blocked" | "paused" | "suspended" | "starting";
 
@@ -33,6 +36,8 @@ export type Change =
     readonly token: number;
     readonly from: number;
     readonly until: number | null;
+    /** Set if the observer did not see the lead begin, so that it may be older than `from`. */
+    readonly isUndated?: boolean;
   }
   /** The member stopped considering itself leader at `at`. */
   | { readonly kind: "yield"; readonly at: number; readonly id: string }
@@ -45,6 +50,8 @@ export type Change =
     readonly token: number | null;
     /** Set once the election has no candidates any more. */
     readonly isIdle?: boolean;
+    /** Set if the time of the change is unknown. `at` is then when the former state was last seen. */
+    readonly isUndated?: boolean;
   }
   /** The member's explanation for a missing leader, or null if there is a leader. */
   | { readonly kind: "why"; readonly at: number; readonly id: string; readonly text: string | null }
@@ -114,14 +121,15 @@ const text: Check = (value) => typeof value === "string";
 const time: Check = (value) => typeof value === "number" && Number.isFinite(value);
 const truth: Check = (value) => typeof value === "boolean";
 const orNull = (check: Check): Check => (value) => value === null || check(value);
+const optional = (check: Check): Check => (value) => value === undefined || check(value);
 const among = (...values: readonly string[]): Check => (value) => typeof value === "string" && values.includes(value);
 
 const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Check>>>> = {
-  member: { weight: time, source: text, eligible: truth, metadata: (value) => value === undefined || text(value) },
+  member: { weight: time, source: text, eligible: truth, metadata: optional(text) },
   phase: { phase: among("up", "down", "gone", "blocked", "paused", "suspended", "starting") },
-  lead: { token: time, from: time, until: orNull(time) },
+  lead: { token: time, from: time, until: orNull(time), isUndated: optional(truth) },
   yield: {},
-  election: { leader: orNull(text), token: orNull(time), isIdle: (value) => value === undefined || truth(value) },
+  election: { leader: orNull(text), token: orNull(time), isIdle: optional(truth), isUndated: optional(truth) },
   why: { text: orNull(text) },
   witness: {
     voters: (value) => Array.isArray(value) && value.every((voter) => fits(voter, { name: text, state: text })),
@@ -129,7 +137,7 @@ const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Che
     error: orNull(text),
     lastContact: orNull(time),
     lastsUntil: orNull(time),
-    outageReason: (value) => value === undefined || text(value),
+    outageReason: optional(text),
   },
   jobs: { jobs: Array.isArray },
   follow: { leader: orNull(text) },

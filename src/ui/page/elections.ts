@@ -40,6 +40,11 @@ export function choose(elections: Iterable<NamedLead>, filter: string, latest: b
   return { rows: found.slice(0, ROWS_SHOWN), shares, found: found.length };
 }
 
+/** Sums up who leads how many elections. */
+export function sharesInWords(shares: ElectionsShown["shares"]): string {
+  return shares.map(([id, count]) => id === "" ? `${count} without a leader` : `${count} led by ${id}`).join(" · ");
+}
+
 export class Elections {
   readonly #section = byId("elections");
   readonly #rows = byId("elections-rows");
@@ -54,17 +59,16 @@ export class Elections {
     if (elections.size === 0 || wanted === this.#drawn) return;
     this.#drawn = wanted;
     const { rows, shares, found } = choose(elections.values(), this.#filter.value, this.#order.value === "latest");
-    const led = shares.map(([id, count]) => `${id === "" ? "nobody" : id} ${count}`).join(" · ");
-    setText(byId("elections-shares"), `${elections.size}: ${led}`);
+    setText(byId("elections-shares"), sharesInWords(shares));
     setText(byId("elections-found"), found > rows.length ? `${rows.length} of ${found} are shown.` : "");
-    this.#rows.replaceChildren(...rows.map(({ name, leader, token, isIdle, at }) =>
+    this.#rows.replaceChildren(...rows.map(({ name, leader, token, isIdle, isUndated, at }) =>
       html(
         "tr",
         { "data-tone": leader === null && !isIdle ? "bad" : "plain" },
         html("th", { scope: "row" }, name),
         html("td", {}, leader ?? (isIdle ? "no candidate" : "nobody")),
         html("td", { class: "numbers" }, token === null ? "" : String(token)),
-        html("td", { class: "numbers" }, html("time", {}, formatTime(at, clock))),
+        html("td", { class: "numbers" }, isUndated ? "unknown" : html("time", {}, formatTime(at, clock))),
       )
     ));
   }

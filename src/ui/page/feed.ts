@@ -26,16 +26,15 @@ export interface Listener {
   /** Receives the full history, which replaces all earlier data. */
   onStory(story: Story): void;
   onNews(news: News): void;
-  /** Called when the connection opens or fails. */
-  onConnected(connected: boolean): void;
+  /** Called when the connection fails. */
+  onCut(): void;
 }
 
 /** Subscribes to the server. The browser reconnects automatically and then receives the full story again. */
 export function follow(listener: Listener): void {
   const source = new EventSource(urlOf("changes"));
-  source.addEventListener("open", () => listener.onConnected(true));
   source.addEventListener("error", () => {
-    listener.onConnected(false);
+    listener.onCut();
     // The browser does not reconnect by itself after the server has rejected the request, so subscribe again.
     if (source.readyState === EventSource.CLOSED) setTimeout(() => follow(listener), 5000);
   });

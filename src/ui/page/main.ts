@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Heading, Story } from "./change.ts";
+import { type Heading, SILENCE, type Story } from "./change.ts";
 import { Elections } from "./elections.ts";
 import { byId, html, page, setAttribute, setText } from "./dom.ts";
 import { follow, load, request, ServerClock } from "./feed.ts";
@@ -18,12 +18,14 @@ import { Ring } from "./ring.ts";
 import { type Act, Roster } from "./roster.ts";
 import { type Note, reasonsAt, type Scene, Trace, type WitnessReport } from "./trace.ts";
 import { type Findings, verdictOf } from "./verdict.ts";
-import { announcementOf, type Clock, headlineOf, leaseOf, linksOf, witnessOf } from "./words.ts";
+import { announcementOf, type Clock, headlineOf, leaseOf, linksOf, NO_ANSWER, witnessOf } from "./words.ts";
 
 /** Redraw interval in ms for the lease countdown and the clock. */
 const REDRAW = 100;
 
 const NO_HEADING: Heading = { title: "", detail: "", timeout: 0, exclusive: true, observer: null };
+
+const SILENT_HEADLINE = { title: NO_ANSWER, detail: "Who leads now is unknown." } as const;
 
 /** Selectable time windows in ms. 0 shows everything. */
 const WINDOWS = {
@@ -52,6 +54,8 @@ class View {
   trace = new Trace();
   /** The state of the cluster that `show` last rendered. */
   scene: Scene | undefined;
+  /** Whether the server has fallen silent, so that the present state is unknown. */
+  isSilent = false;
   readonly lanes = new Lanes();
   readonly #clock: Clock;
   readonly #ring = new Ring();
@@ -67,7 +71,7 @@ class View {
 
   begin({ heading, changes }: Story): void {
     this.heading = heading;
-    this.trace = new Trace();
+    this.trace = new Trace(heading.observer);
     for (const change of changes) this.trace.apply(change);
     setText(byId("title"), heading.title);
     setText(byId("detail"), heading.detail);
@@ -78,11 +82,11 @@ class View {
     const { heading, trace } = this;
     const clock = this.#clock;
     const scene = this.scene = trace.sceneAt(at);
-    const { title, detail } = headlineOf(scene, clock);
+    const { title, detail } = this.isSilent ? SILENT_HEADLINE : headlineOf(scene, clock);
     setText(byId("headline"), title);
     setText(byId("since"), detail);
     setText(byId("why"), scene.leader === undefined ? reasonsAt(scene.members, at).join(" ") : "");
-    setAttribute(byId("now"), "data-tone", scene.leaders.length === 1 ? "good" : "bad");
+    setAttribute(byId("now"), "data-tone", scene.leaders.length === 1 && !this.isSilent ? "good" : "bad");
     const lease = leaseOf(scene, heading);
     setText(byId("lease-text"), lease.text);
     byId("lease-bar").style.setProperty("--share", lease.share.toFixed(3));
@@ -95,7 +99,7 @@ class View {
     this.lanes.show(trace, { span, now, clock, live, cursor, exclusive: heading.exclusive });
     this.#log.show(trace.notes, at, clock, jobNotes);
     this.#elections.show(trace.elections, trace.electionChanges, clock);
-    this.#announce(announcementOf(scene));
+    this.#announce(this.isSilent ? `${NO_ANSWER}.` : announcementOf(scene));
     return title;
   }
 
@@ -124,6 +128,13 @@ function showVerdict(findings: Findings): void {
   entitle(title);
 }
 
+/** Returns for how long nobody has led, and why, or undefined if somebody leads. */
+function vacancyOf(scene: Scene | undefined): string | undefined {
+  if (scene === undefined || scene.leader !== undefined) return undefined;
+  const { detail } = headlineOf(scene, "wall");
+  return [`This member has known no leader ${detail}.`, ...reasonsAt(scene.members, scene.at)].join("\n");
+}
+
 /** Runs the page for a server that has no member. It shows only the jobs that the store records, and their log. */
 function stored(): void {
   const [jobs, log] = [new Jobs(), new Log()];
@@ -144,38 +155,59 @@ function stored(): void {
 function live({ jobs, act }: { readonly jobs?: Jobs; readonly act?: Act }): void {
   const view = new View("wall", act);
   const clock = new ServerClock();
-  let heard = false;
+  /** The last message: the server's time in it, and when it arrived by the browser's monotonic clock. */
+  let heard: { readonly at: number; readonly arrival: number } | undefined;
   let isCut = false;
   const draw = (): void => {
-    if (heard) drawCluster();
-    if (jobs === undefined) return;
+    // A member reports several times a second, and the demo only when something changes.
+    const isMember = jobs !== undefined;
+    const isSilent = isCut || (isMember && heard !== undefined && performance.now() - heard.arrival > SILENCE);
+    view.isSilent = isSilent;
+    setAttribute(page().documentElement, "data-silent", String(isSilent));
+    if (isSilent) connection(isCut ? "Connection lost" : "No answer", "bad");
+    else if (heard !== undefined) connection("Live", "good");
+    if (heard !== undefined) {
+      // Past a member's last report, its lease would seem to run out, though its worker may still renew it.
+      const headline = drawCluster(isMember || isSilent ? heard.at : clock.now());
+      if (!isMember) entitle(headline);
+    }
+    if (!isMember) return;
     const { scene, trace } = view;
-    const overview = heard ? jobs.overview : undefined;
-    showVerdict({ overview, isLost: isCut || jobs.isLost, scene, isWitnessAway: trace.witness?.isAway });
+    const isLost = isSilent || jobs.isLost;
+    const vacancy = vacancyOf(scene);
+    showVerdict({
+      overview: heard && jobs.overview,
+      isLost,
+      scene,
+      vacancy,
+      heardAt: isSilent ? heard?.at : undefined,
+      isWitnessAway: trace.witness?.isAway,
+    });
+    // The panel would only repeat the verdict.
+    byId("now").hidden = isSilent || (!isLost && vacancy !== undefined);
   };
-  const drawCluster = (): void => {
-    const now = clock.now();
+  const drawCluster = (now: number): string => {
     const chosen = Number(byId("window").value);
     const from = chosen === 0 ? Math.min(view.trace.begin, now - 1000) : now - chosen;
-    const headline = view.show(now, { from, to: now }, now, true, jobs?.overview?.notes);
-    if (jobs === undefined) entitle(headline);
+    return view.show(now, { from, to: now }, now, true, jobs?.overview?.notes);
   };
   offer(WINDOWS.live, draw);
   follow({
     onStory: (story) => {
       clock.hear(story.now, true);
       view.begin(story);
-      heard = true;
+      heard = { at: story.now, arrival: performance.now() };
+      isCut = false;
       draw();
     },
     onNews: ({ now, changes }) => {
       clock.hear(now);
+      heard = { at: now, arrival: performance.now() };
       for (const change of changes) view.trace.apply(change);
       draw();
     },
-    onConnected: (connected) => {
-      isCut = !connected;
-      connection(connected ? "Live" : "Connection lost", connected ? "good" : "bad");
+    onCut: () => {
+      isCut = true;
     },
   });
   setInterval(draw, REDRAW);

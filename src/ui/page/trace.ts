@@ -15,6 +15,8 @@ export interface Belief {
   to: number | undefined;
   /** The lease deadline, or null if unknown. */
   until: number | null;
+  /** Whether it may have begun before `from`. */
+  readonly isUndated?: boolean;
 }
 
 /** A value that takes effect at a given time. */
@@ -51,6 +53,8 @@ export interface NamedLead {
   readonly token: number | null;
   /** Whether the election has no candidates any more, in which case a missing leader is not a fault. */
   readonly isIdle?: boolean;
+  /** Whether the time of the change is unknown, so that `at` serves only to sort. */
+  readonly isUndated?: boolean;
   readonly at: number;
 }
 
@@ -93,6 +97,8 @@ export interface Scene {
   readonly leader: SceneMember | undefined;
   /** When the leaderless period began, or undefined while there is a leader. */
   readonly vacantSince: number | undefined;
+  /** Whether the leaderless period may have begun before `vacantSince`, unseen by the observer. */
+  readonly isVacancyUndated: boolean;
 }
 
 /**
@@ -117,6 +123,12 @@ export class Trace {
   /** The time of the first change. */
   begin = Infinity;
   readonly #links: Extract<Change, { kind: "link" }>[] = [];
+  readonly #observer: string | null;
+
+  /** `observer` is the member whose view this is, or null for a global view. */
+  constructor(observer: string | null = null) {
+    this.#observer = observer;
+  }
 
   /** Applies the next change in chronological order. */
   apply(change: Change): void {
@@ -167,13 +179,21 @@ export class Trace {
     const leaders = members.filter(({ belief }) => belief !== undefined);
     leaders.sort((one, other) => (other.belief?.token ?? 0) - (one.belief?.token ?? 0));
     const [leader] = leaders;
-    const vacantSince = leader ? undefined : this.#vacantSince(at);
-    return { at, members, cuts: this.#cutsAt(at), leaders, leader, vacantSince };
+    const seenSince = this.#seenSince(at);
+    const vacantSince = leader ? undefined : Math.max(seenSince, this.#vacantSince(at));
+    const isVacancyUndated = vacantSince === seenSince;
+    return { at, members, cuts: this.#cutsAt(at), leaders, leader, vacantSince, isVacancyUndated };
   }
 
-  #elect({ id: name, leader, token, isIdle, at }: Extract<Change, { kind: "election" }>): void {
+  /** Returns since when the observer has run without a freeze. */
+  #seenSince(at: number): number {
+    const track = this.#observer === null ? undefined : this.tracks.get(this.#observer);
+    return stepAt(track?.phases ?? [], at)?.at ?? -Infinity;
+  }
+
+  #elect({ id: name, leader, token, isIdle, isUndated, at }: Extract<Change, { kind: "election" }>): void {
     this.electionChanges++;
-    this.elections.set(name, { name, leader, token, isIdle, at });
+    this.elections.set(name, { name, leader, token, isIdle, isUndated, at });
     const [first] = this.elections.keys();
     if (this.elections.size > KEPT.elections && first !== undefined) this.elections.delete(first);
   }
@@ -229,7 +249,7 @@ function keep<Value>(list: Value[], value: Value, most: number): void {
   if (list.length > most) list.splice(0, most / 10);
 }
 
-function lead(track: Track, { at, token, from, until }: Extract<Change, { kind: "lead" }>): void {
+function lead(track: Track, { at, token, from, until, isUndated }: Extract<Change, { kind: "lead" }>): void {
   const last = track.beliefs.at(-1);
   keep(track.leases, { at, value: until }, KEPT.steps);
   if (last !== undefined && last.token === token && last.from === from) {
@@ -238,7 +258,7 @@ function lead(track: Track, { at, token, from, until }: Extract<Change, { kind: 
     return;
   }
   end(track, from);
-  keep(track.beliefs, { token, from, to: undefined, until }, KEPT.beliefs);
+  keep(track.beliefs, { token, from, to: undefined, until, ...(isUndated && { isUndated }) }, KEPT.beliefs);
 }
 
 function end({ beliefs }: Track, at: number): void {

@@ -6,6 +6,7 @@
 
 import { type Fault, type Overview, UNDECLARED_HINT } from "./overview.ts";
 import type { Scene } from "./trace.ts";
+import { formatTime, NO_ANSWER } from "./words.ts";
 
 /** Everything that the page knows, from which the verdict is derived. */
 export interface Findings {
@@ -15,6 +16,10 @@ export interface Findings {
   readonly isLost: boolean;
   /** The current members and leaders. Undefined if the server has no member, and only reads the store. */
   readonly scene?: Pick<Scene, "leaders" | "members">;
+  /** For how long nobody has led, and why. */
+  readonly vacancy?: string;
+  /** The server's time in its last report on the cluster. */
+  readonly heardAt?: number;
   readonly isWitnessAway?: boolean;
 }
 
@@ -46,10 +51,11 @@ function namesOf({ count, names }: { readonly count: number; readonly names: rea
   return `${names.join(", ")}${count > names.length ? ` and ${count - names.length} more` : ""}`;
 }
 
-function clusterProblems({ scene, isWitnessAway }: Findings): Problem[] {
+function clusterProblems({ scene, vacancy, isWitnessAway }: Findings): Problem[] {
   const problems: Problem[] = [];
   const leaders = scene?.leaders.length ?? 1;
-  if (leaders !== 1) problems.push({ brief: leaders === 0 ? "nobody leads" : `${leaders} members lead at once` });
+  if (leaders === 0) problems.push({ brief: "nobody leads", detail: vacancy });
+  if (leaders > 1) problems.push({ brief: `${leaders} members lead at once` });
   if (isWitnessAway) problems.push({ brief: "the witness is away" });
   return problems;
 }
@@ -93,10 +99,13 @@ function summaryOf({ scene, overview }: Findings): string {
  * and reported no problem, and never merely because nothing is known.
  */
 export function verdictOf(findings: Findings): Verdict {
-  const { overview, isLost } = findings;
+  const { overview, isLost, heardAt } = findings;
   if (isLost) {
     const details = ["What follows may be out of date. If your login has expired, reload the page."];
-    return { tone: "bad", title: "The server does not answer", details, summary: "" };
+    if (heardAt !== undefined) {
+      details.unshift(`It was last heard at ${formatTime(heardAt, "wall")}. Who leads now is unknown.`);
+    }
+    return { tone: "bad", title: NO_ANSWER, details, summary: "" };
   }
   const summary = summaryOf(findings);
   const problems = [...clusterProblems(findings), ...overview === undefined ? [] : overviewProblems(overview)];

@@ -17,6 +17,8 @@ export interface Badge {
   readonly tone: "leader" | "follower" | "alone" | "away";
 }
 
+export const NO_ANSWER = "The server does not answer";
+
 const PHASES = {
   down: "Down",
   gone: "Not heard",
@@ -56,6 +58,10 @@ function leadOf({ leader, leaders }: Scene): string {
   return leaders.length === 1 ? `${leader.track.id} leads` : `${named(leaders)} lead at once`;
 }
 
+function lasting(ms: number, isUndated: boolean): string {
+  return `for ${isUndated ? "at least " : ""}${formatDuration(ms)}`;
+}
+
 /** Returns a two-line summary of the current leadership. */
 export function headlineOf(scene: Scene, clock: Clock): { readonly title: string; readonly detail: string } {
   const { leader, leaders, at, vacantSince } = scene;
@@ -64,13 +70,14 @@ export function headlineOf(scene: Scene, clock: Clock): { readonly title: string
     const since = vacantSince === undefined || !Number.isFinite(vacantSince) ? 0 : at - vacantSince;
     return {
       title,
-      detail: scene.members.length === 0 ? "No member is known" : `for ${formatDuration(since)}`,
+      detail: scene.members.length === 0 ? "No member is known" : lasting(since, scene.isVacancyUndated),
     };
   }
   // With several leaders, show the time since the second of them began, because that is when the overlap began.
   const begins = leaders.map(({ belief }) => belief?.from ?? at).sort((one, other) => one - other);
   const from = begins[1] ?? leader.belief.from;
-  const since = `since ${formatTime(from, clock)}, for ${formatDuration(at - from)}`;
+  const { isUndated = false } = leader.belief;
+  const since = `${isUndated ? "" : `since ${formatTime(from, clock)}, `}${lasting(at - from, isUndated)}`;
   const tokens = leaders.map(({ belief }) => belief?.token ?? 0);
   return { title, detail: `${since}, ${tokens.length === 1 ? "token" : "tokens"} ${tokens.join(" and ")}` };
 }
