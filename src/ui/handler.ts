@@ -73,8 +73,9 @@ export function page(source: Democracy | PageStore, options: PageOptions = {}): 
   function handle(request: Request | NodeRequest, response?: NodeResponse, next?: (error?: unknown) => void): unknown {
     // A second argument alone does not mean Node: servers such as `Deno.serve` pass one to a fetch handler too.
     if (typeof response?.writeHead === "function") {
-      return void site.answer(pageRequestOf(request as NodeRequest)).then((answer) => sendTo(response, answer))
+      site.answer(pageRequestOf(request as NodeRequest)).then((answer) => sendTo(response, answer))
         .catch((error) => next === undefined ? response.destroy() : next(error));
+      return;
     }
     const { method, url, headers } = request as Request;
     const { host, searchParams } = new URL(url);

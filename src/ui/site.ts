@@ -73,7 +73,8 @@ export class Site {
     const refusal = whyCrossSite(header);
     if (refusal !== undefined) return textResponse(403, refusal);
     // The query parameter for the action is named "deed". Programs may rely on that name, so it must not change.
-    const [action, name] = [PAGE_ACTIONS.find((each) => each === query.get("deed")), query.get("job")];
+    const action = PAGE_ACTIONS.find((each) => each === query.get("deed"));
+    const name = query.get("job");
     if (action === undefined || !name) {
       return textResponse(400, 'A command needs a "job", and a "deed" that is trigger, pause, resume, cancel or retry');
     }

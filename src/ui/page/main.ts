@@ -137,7 +137,8 @@ function vacancyOf(scene: Scene | undefined): string | undefined {
 
 /** Runs the page for a server that has no member. It shows only the jobs that the store records, and their log. */
 function stored(): void {
-  const [jobs, log] = [new Jobs(), new Log()];
+  const jobs = new Jobs();
+  const log = new Log();
   setText(byId("detail"), "as its store records it");
   setInterval(() => {
     const { overview, isLost } = jobs;

@@ -67,7 +67,8 @@ export class Ring {
     let broken = "";
     for (const [index, { track }] of members.entries()) {
       for (let other = index + 1; other < members.length; other++) {
-        const [from, to] = [points[index], points[other]];
+        const from = points[index];
+        const to = points[other];
         const peer = members[other];
         if (from === undefined || to === undefined || peer === undefined) continue;
         const line = `M${from.x} ${from.y}L${to.x} ${to.y}`;
@@ -76,9 +77,8 @@ export class Ring {
         else if (members.length <= MOST_LINES && present(members[index]) && present(peer)) sound += line;
       }
     }
-    const [soundPath, brokenPath] = [byId("ring-sound"), byId("ring-broken")];
-    setAttribute(soundPath, "d", sound === "" ? "M0 0" : sound);
-    setAttribute(brokenPath, "d", broken === "" ? "M0 0" : broken);
+    setAttribute(byId("ring-sound"), "d", sound === "" ? "M0 0" : sound);
+    setAttribute(byId("ring-broken"), "d", broken === "" ? "M0 0" : broken);
     setAttribute(this.#lines, "data-broken", String(broken !== ""));
   }
 

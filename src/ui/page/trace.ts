@@ -136,7 +136,10 @@ export class Trace {
     if (change.kind === "election") return this.#elect(change);
     if (change.kind === "note") return keep(this.notes, change, KEPT.notes);
     if (change.kind === "link") return keep(this.#links, change, KEPT.links);
-    if (change.kind === "witness") return void (this.witness = change);
+    if (change.kind === "witness") {
+      this.witness = change;
+      return;
+    }
     const track = this.#track(change.id);
     switch (change.kind) {
       case "member":
