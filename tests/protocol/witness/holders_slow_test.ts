@@ -129,8 +129,8 @@ Deno.test("of two, the one that is left keeps its lease with a witness that take
 });
 
 Deno.test("a lease outlives members that close while they are being chosen as voters", async () => {
-  // With these seeds they have not heard of the voters after 1 ms. After 4 ms, the write is under way.
-  for (const [later, seeds] of [[1, [16, 31, 35]], [4, [1]]]) {
+  // They close before or after they have heard from all closing voters, each of which sends them one datagram.
+  for (const [later, hasHeard, seeds] of [[1, false, [16, 31, 35]], [4, true, [1]]]) {
     for (const seed of seeds) {
       await using scene = await start(5, { seed });
       const [{ voters }] = (await scene.record()).sets;
@@ -138,10 +138,25 @@ Deno.test("a lease outlives members that close while they are being chosen as vo
       await hold(scene, voting.slice(1));
       await vacate(scene);
       scene.witness.set({ delay: 50 });
+      let chosen = [];
+      const swap = scene.witness.swap.bind(scene.witness);
+      scene.witness.swap = (key, expected, next, ...rest) => {
+        chosen = JSON.parse(next).sets.at(-1).voters.map(({ address }) => address);
+        return swap(key, expected, next, ...rest);
+      };
+      const idle = scene.members().filter((member) => !voting.includes(member));
+      const before = idle.map((member) => member.stats().received);
       for (const member of voting) void member.close();
       await scene.run(later);
+      const where = `${later} ms after the voters, with seed ${seed}`;
+      const reached = idle.map((member, index) => ({
+        hasHeard: member.stats().received - before[index] >= voting.length,
+        isBeingChosen: chosen.includes(member.source) && !member.quorum().voters.some(({ self }) => self),
+      }));
+      const race = { hasHeard, isBeingChosen: true };
+      assertEquals(reached, [race, race], `${where}, the scene misses its race, so choose another seed`);
       await scene.close(scene.members());
-      assertEquals(scene.lapsed, [], `${later} ms after the voters, with seed ${seed}`);
+      assertEquals(scene.lapsed, [], where);
     }
   }
 });
