@@ -15,7 +15,7 @@ import { findRepository, readConfig } from "./npm/manifest.ts";
 import { NPM } from "./npm/runtimes.ts";
 import { type Candidate, obstaclesOf, whyNotPackage } from "./release/checks.ts";
 import { stageJsr } from "./release/jsr.ts";
-import { publish, type Run } from "./release/publish.ts";
+import { type Publication, publish, type Run, type Upload } from "./release/publish.ts";
 import { Arguments, readWanted } from "./base/wanted.ts";
 
 const USAGE = "Usage: deno task release [--dry-run | --publish] [--tag v1.2.3] [--tarball FILE]";
@@ -51,14 +51,30 @@ async function candidate(tag: string | undefined): Promise<Candidate> {
   };
 }
 
+async function publishStaged(publication: Publication): Promise<void> {
+  using jsr = await stageJsr();
+  const paths = { npm: NPM, deno: Deno.execPath() };
+  const options = {
+    // CI hides newer versions from npm, but this must see the one that it has just published.
+    npm: { cwd: ROOT, env: { npm_config_before: "" } },
+    deno: { cwd: jsr.cwd },
+  };
+  const run: Run = (program, args) => capture(paths[program], args, options[program]);
+  const upload: Upload = async (program, args) => {
+    const child = new Deno.Command(paths[program], { ...options[program], args: [...args], stdin: "inherit" }).spawn();
+    return (await child.status).success;
+  };
+  await publish(publication, run, upload);
+}
+
 async function release({ dryRun, publishes, tag, tarball: built }: Wanted): Promise<number> {
   const wanted = await candidate(tag);
   const obstacles = [...obstaclesOf(wanted)];
   const config = await readConfig();
   const wrong = built === undefined ? undefined : await whyNotPackage(built, config, wanted.repository);
   if (wrong !== undefined) obstacles.push(wrong);
-  // The dry run takes long, so it waits until nothing else is in the way.
-  if (obstacles.length === 0) {
+  // The dry run takes long, so it waits until nothing else is in the way. `publish` has its own.
+  if (obstacles.length === 0 && !publishes) {
     const published = await capture(Deno.execPath(), ["publish", "--dry-run", "--allow-dirty"]);
     if (!published.ok) obstacles.push(`"deno publish --dry-run" failed:\n${published.stderr}`);
   }
@@ -71,12 +87,7 @@ async function release({ dryRun, publishes, tag, tarball: built }: Wanted): Prom
   if (dryRun) return 0;
   const tarball = built ?? await buildNpm(withDnt);
   if (!publishes) return 0;
-  using jsr = await stageJsr();
-  // CI hides newer versions from npm, but this must see the one that it has just published.
-  const env = { npm_config_before: "" };
-  const run: Run = (program, args) =>
-    program === "npm" ? capture(NPM, args, { env }) : capture(Deno.execPath(), args, { cwd: jsr.cwd });
-  await publish({ ...config, tarball }, run);
+  await publishStaged({ ...config, tarball });
   console.log(`release: ${wanted.version} is on npm and JSR`);
   return 0;
 }

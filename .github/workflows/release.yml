@@ -43,6 +43,9 @@ jobs:
           name: npm-package
           path: npm
       - run: bash .ci/deno task release --publish --tag "$GITHUB_REF_NAME" --tarball npm/*.tgz
+        env:
+          # In the manifest, this would make `npm publish` fail in a terminal and for a private registry.
+          NPM_CONFIG_PROVENANCE: "true"
 
   reference:
     needs: publish

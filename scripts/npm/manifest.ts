@@ -187,7 +187,7 @@ export function manifestOf(config: Config, repository: string | undefined) {
     bin: { democracy: `./${CODE}/cli.js` },
     files: [...BUILT, MANUAL, ...GUIDES, ...ATTACHMENTS],
     engines: { node: ">=20" },
-    publishConfig: { access: "public", provenance: true },
+    publishConfig: { access: "public" },
     dependencies: rangesOf(config, DEPENDENCIES),
     peerDependencies: OPTIONAL_PEERS,
     peerDependenciesMeta: Object.fromEntries(Object.keys(OPTIONAL_PEERS).map((peer) => [peer, { optional: true }])),

@@ -1,7 +1,7 @@
 /**
  * Publishes a release to both registries. They cannot change in one step, so everything is rehearsed first, npm goes
  * before JSR, and a second run finishes what a failed one left. Neither needs a token: both trust the workflow's identity
- * on GitHub.
+ * on GitHub, and in a terminal both ask for approval.
  *
  * @module
  */
@@ -16,8 +16,18 @@ export interface Publication {
   readonly tarball: string;
 }
 
-/** Runs npm in the root, or Deno in the package for JSR. */
-export type Run = (program: "npm" | "deno", args: readonly string[]) => Promise<RunResult>;
+/** npm runs in the root, and Deno in the package for JSR. */
+export type Program = "npm" | "deno";
+
+/** Runs a program, and captures its output. */
+export type Run = (program: Program, args: readonly string[]) => Promise<RunResult>;
+
+/** Runs a program in the terminal, without which it cannot ask for approval. Resolves with whether it succeeded. */
+export type Upload = (program: Program, args: readonly string[]) => Promise<boolean>;
+
+function failureOf(command: readonly string[]): string {
+  return `"${command.join(" ")}" failed. Mend the cause and run the release again`;
+}
 
 /** Returns the versions that npm has, or undefined if it does not know the package. */
 async function versionsOnNpm(name: string, run: Run): Promise<readonly string[] | undefined> {
@@ -32,7 +42,7 @@ async function versionsOnNpm(name: string, run: Run): Promise<readonly string[] 
  *
  * @throws {Error} If a step fails. No later step has run then.
  */
-export async function publish({ name, version, tarball }: Publication, run: Run): Promise<void> {
+export async function publish({ name, version, tarball }: Publication, run: Run, upload: Upload): Promise<void> {
   const versions = await versionsOnNpm(name, run);
   if (versions === undefined) {
     throw new Error(
@@ -44,12 +54,12 @@ export async function publish({ name, version, tarball }: Publication, run: Run)
   const toNpm = ["npm", ["publish", tarball, "--tag", version.includes("-") ? "next" : "latest"]] as const;
   const toJsr = ["deno", ["publish"]] as const;
   const steps = versions.includes(version) ? [toJsr] : [toNpm, toJsr];
-  for (const flags of [["--dry-run"], []]) {
-    for (const [program, args] of steps) {
-      const { ok, stdout, stderr } = await run(program, [...args, ...flags]);
-      if (ok) continue;
-      const command = [program, ...args, ...flags].join(" ");
-      throw new Error(`"${command}" failed. Mend the cause and run the release again:\n${stdout}${stderr}`);
-    }
+  for (const [program, args] of steps) {
+    const dryRun = [...args, "--dry-run"];
+    const { ok, stdout, stderr } = await run(program, dryRun);
+    if (!ok) throw new Error(`${failureOf([program, ...dryRun])}:\n${stdout}${stderr}`);
+  }
+  for (const [program, args] of steps) {
+    if (!await upload(program, args)) throw new Error(failureOf([program, ...args]));
   }
 }

@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { parse } from "yaml";
 import { capture, mustRun, ROOT } from "../../scripts/base/process.ts";
 import CONFIG from "../../deno.json" with { type: "json" };
 import { manifestOf } from "../../scripts/npm/manifest.ts";
@@ -74,14 +75,15 @@ Deno.test("release: a tarball that is already built must have this name, version
 /** Publishes with stand-ins for both programs, and appends their commands to `ran`. `failing` is one of them. */
 function rehearse(changes: Partial<Publication>, onNpm: unknown, ran: string[], failing = ""): Promise<void> {
   const publication = { name: "@a/b", version: "1.2.3", tarball: "b.tgz", ...changes };
-  return publish(publication, (program, args) => {
+  const run = (program, args) => {
     const command = [program, ...args].join(" ");
     const isView = args[0] === "view";
     if (!isView) ran.push(command);
     const ok = isView ? typeof onNpm !== "number" : command !== failing;
     const stderr = ok ? "" : `npm error code E${onNpm}`;
     return Promise.resolve({ ok, code: ok ? 0 : 1, stdout: JSON.stringify(onNpm), stderr, timedOut: false });
-  });
+  };
+  return publish(publication, run, async (program, args) => (await run(program, args)).ok);
 }
 
 const [TO_NPM, TO_JSR] = ["npm publish b.tgz --tag latest", "deno publish"];
@@ -105,6 +107,13 @@ Deno.test("publish: nothing is sent until npm has the package, and a prerelease 
   assertEquals(ran, []);
   await rehearse({ version: "1.2.3-rc.1" }, "0.0.0", ran);
   assertEquals(ran.slice(2), ["npm publish b.tgz --tag next", TO_JSR]);
+});
+
+Deno.test("workflows: the release asks for provenance, and the package does not", () => {
+  const { jobs } = parse(Deno.readTextFileSync(`${ROOT}/.github/workflows/release.yml`));
+  const step = jobs.publish.steps.find(({ run }) => run?.includes("release --publish"));
+  assertEquals(step.env.NPM_CONFIG_PROVENANCE, "true");
+  assertEquals(manifestOf(CONFIG, undefined).publishConfig, { access: "public" });
 });
 
 await toolTest({ program: "actionlint", probe: ["-version"] }, "workflows: actionlint finds nothing", async () => {

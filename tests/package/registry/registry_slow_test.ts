@@ -4,6 +4,8 @@ import { capture } from "../../../scripts/base/process.ts";
 import { jsrFiles, stageJsr } from "../../../scripts/release/jsr.ts";
 import config from "../../../deno.json" with { type: "json" };
 import { commandsLike } from "../../doc_pages.ts";
+import { toolTest } from "../../tools.ts";
+import { publishByHand, TERMINAL } from "./by_hand.ts";
 import { type Registry, startRegistry } from "./registry.ts";
 import { sendSignal } from "../../../scripts/base/signals.ts";
 
@@ -178,3 +180,15 @@ Deno.test("registry: a release publishes the files that this registry serves", a
     assertEquals(await Deno.readTextFile(`${staged.cwd}/${path}`), text);
   }
 });
+
+await toolTest(
+  TERMINAL,
+  "registry: the documented commands publish by hand, with approval on npm and JSR",
+  async () => {
+    const { npm, jsr } = await publishByHand();
+    assertEquals([npm.name, npm.access, npm["dist-tags"]], [name, "public", {
+      [version.includes("-") ? "next" : "latest"]: version,
+    }]);
+    assertStringIncludes(jsr, "src/worker/start.bundle.js\0");
+  },
+);
