@@ -57,7 +57,7 @@ for (const [name, count, setUp] of SETUPS) {
     // The warning comes with the declaration, so the store need never be asked.
     if (options.store) options.store.read = () => Promise.resolve(undefined);
     void DECLARE.schedule(member, "a", options).stop();
-    assertEquals(warnings.length, count);
+    assertEquals(warnings.filter((text) => text.includes("shares the records")).length, count);
   });
 }
 

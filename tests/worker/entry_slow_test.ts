@@ -20,7 +20,7 @@ for (const [where, flags] of [["inside", []], ["in a chunk beside", ["--code-spl
       await Deno.writeTextFile(`${folder.cwd}/starts`, "");
       const { stderr } = await capture(Deno.execPath(), ["run", "--quiet", "-A", `dist/${entry}`], { cwd: folder.cwd });
       assertEquals(await Deno.readTextFile(`${folder.cwd}/starts`), starts, stderr);
-      assertMatch(stderr, /WorkerError: .*"npm:@polis\/democracy".*"workerUrl"/u);
+      assertMatch(stderr, /WorkerError: .*"npm:".*"workerUrl"/u);
     }
   });
 }

@@ -31,12 +31,14 @@ export function warnOfSharedKeys({ host, warnedOf }: MemberJobs, store: Witness)
 export function warnOfRealStore({ host, warnedOf }: MemberJobs, store: Witness): void {
   if (!host.hasVirtualClock || !isRealStore(store) || warnedOf.has("real store")) return;
   warnedOf.add("real store");
+  const remedy = host.isFake ? 'leave out the option "store"' : "use network.witness() in its place";
   host.log(
     "warn",
     "configuration",
     `This test records its jobs in a real store, under "${jobKey(host.settings.cluster)}" and at the time ` +
       `${new Date(host.clock.wall()).toISOString()}. An application that shares these records will skip those jobs. ` +
-      'Unless the store is only for tests, leave out the option "store", and undo each job with "democracy jobs remove".',
+      `Unless the store is only for tests, ${remedy}. Run "democracy jobs remove" for each job that ` +
+      `"democracy jobs" lists with the test's time.`,
   );
 }
 
