@@ -77,6 +77,8 @@ export class MemberPage {
   #lookedAt: number | undefined;
   /** When this thread was last seen to run. */
   #awakeAt = Date.now();
+  /** The sum of the wall clock's steps back, in ms. The page's time is ahead by this, so its history stays in order. */
+  #ahead = 0;
   /** The latest period in which this thread did not run. */
   #freeze = { from: -Infinity, to: -Infinity };
   #packets = { sent: 0, received: 0 };
@@ -127,13 +129,19 @@ export class MemberPage {
   }
 
   #note(id: string, text: string, tone: Note["tone"]): void {
-    this.#look([{ kind: "note", at: this.#tick(), id, text, tone }]);
+    this.#look([this.#line(this.#tick(), id, text, tone)]);
+  }
+
+  #line(at: number, id: string, text: string, tone: Note["tone"]): Note {
+    return { kind: "note", at, id, text: this.#isCatchingUp(at) ? `${text} (learned on waking)` : text, tone };
   }
 
   /** Returns the time, which never runs backward. Records a freeze if the last call was long ago. */
   #tick(): number {
     const from = this.#awakeAt;
-    const at = Math.max(from, Date.now());
+    const wall = Date.now();
+    this.#ahead = Math.max(this.#ahead, from - wall);
+    const at = wall + this.#ahead;
     this.#awakeAt = at;
     if (at - from < SILENCE) return at;
     this.#freeze = { from, to: at };
@@ -282,10 +290,14 @@ export class MemberPage {
     const report = { voters, isAway, error, lastContact, lastsUntil, outageReason };
     const facts = JSON.stringify(report);
     if (facts === this.#witness) return [];
-    const changes: Change[] = [{ kind: "witness", at, id, ...report }];
+    const times = {
+      lastContact: lastContact === null ? null : lastContact + this.#ahead,
+      lastsUntil: lastsUntil === null ? null : lastsUntil + this.#ahead,
+    };
+    const changes: Change[] = [{ kind: "witness", at, id, ...report, ...times }];
     if (isAway !== this.#isAway) {
       const text = isAway ? `cannot use the witness: ${error ?? "it does not answer"}` : "reaches the witness again";
-      changes.push({ kind: "note", at, id, text, tone: isAway ? "bad" : "good" });
+      changes.push(this.#line(at, id, text, isAway ? "bad" : "good"));
     }
     this.#witness = facts;
     this.#isAway = isAway;

@@ -79,6 +79,7 @@ Deno.test("jobs are found by name or state, and the faults count those that are 
   const overview = await overviewFrom(handler, "find=nothing");
   assertEquals([overview.found, overview.total], [0, 1000]);
   assertEquals(verdictOf({ overview, isLost: false }).title, "1 job is overdue, 1 job is failing");
+  assertEquals(verdictOf({ overview, isLost: false, isSilent: true }).title, "1 job is overdue, 1 job is failing");
   assertStringIncludes(verdictOf({ overview, isLost: false }).details[0], "democracy jobs remove NAME");
 });
 

@@ -1,6 +1,7 @@
 /** Tests what a member's page says of the time in which nobody watched, or in which the member was frozen. */
 
 import { assertEquals, assertMatch } from "@std/assert";
+import type { WitnessInfo } from "../../src/ipc/quorum.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
 import { readStory } from "../../src/ui/page/change.ts";
@@ -80,6 +81,25 @@ Deno.test("a freeze counts as a lead if the lead outlasts it, and otherwise as n
   const { led, headline, trace } = await stage.visit();
   assertEquals([led, headline], [[{ from: 0, to: 5000 }], "Nobody leads for at least 700 ms"]);
   assertEquals(trace.sceneAt(20_000).members[0]?.phase, "blocked");
+  await stage.member.addPeer("b");
+  const lines = (await stage.visit()).trace.notes.map(({ text }) => text);
+  assertEquals([lines.find((line) => line.startsWith("resigned")), lines.at(-1)], [
+    "resigned: lease-expired (learned on waking)",
+    "is reachable",
+  ]);
+});
+
+Deno.test("after the clock steps back, the page's time moves on and the witness's times agree with it", async () => {
+  await using stage = new Stage();
+  await stage.member.elect();
+  stage.jump(-60_000);
+  await stage.visit();
+  const quorum = stage.member.quorum();
+  const witness = { isAway: false, error: null, lastContact: Date.now(), lastsUntil: Date.now() + 5000 } as WitnessInfo;
+  stage.member.quorum = () => ({ ...quorum, witness });
+  stage.jump(700);
+  const { led, trace } = await stage.visit();
+  assertEquals([led, trace.witness?.lastContact, trace.witness?.lastsUntil], [[{ from: 0, to: 700 }], 0, 5000]);
 });
 
 Deno.test("a peer's lead has a date only if the member saw it begin", async () => {

@@ -51,12 +51,15 @@ export class Elections {
   readonly #filter = byId("elections-filter");
   readonly #order = byId("elections-order");
   #drawn = "";
+  /** A reconnect brings another map, whose count of changes starts again. */
+  #drawnFrom: ReadonlyMap<string, NamedLead> | undefined;
 
   /** Renders the elections if there are any and they have changed. */
   show(elections: ReadonlyMap<string, NamedLead>, changes: number, clock: Clock): void {
     this.#section.hidden = elections.size === 0;
     const wanted = JSON.stringify([changes, this.#filter.value, this.#order.value]);
-    if (elections.size === 0 || wanted === this.#drawn) return;
+    if (elections.size === 0 || (wanted === this.#drawn && elections === this.#drawnFrom)) return;
+    this.#drawnFrom = elections;
     this.#drawn = wanted;
     const { rows, shares, found } = choose(elections.values(), this.#filter.value, this.#order.value === "latest");
     setText(byId("elections-shares"), sharesInWords(shares));

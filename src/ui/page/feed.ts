@@ -15,6 +15,9 @@ import { ACTION_TIMES, type Overview, type PageAction } from "./overview.ts";
  */
 const SERVER_TIMEOUT = 25_000;
 
+/** After how many ms the page replaces a stream that was rejected, and one that is silent and may have died. */
+const REPLACE_AFTER = { rejection: 5000, silence: 30_000 } as const;
+
 /** Returns the relative address of a part of the page. */
 function urlOf(part: string, query: Readonly<Record<string, string>> = {}): string {
   const isMounted = page().documentElement.getAttribute("data-mounted") !== null;
@@ -33,16 +36,27 @@ export interface Listener {
 /** Subscribes to the server. The browser reconnects automatically and then receives the full story again. */
 export function follow(listener: Listener): void {
   const source = new EventSource(urlOf("changes"));
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const replaceAfter = (ms: number): void => {
+    clearTimeout(timer);
+    timer = setTimeout(() => {
+      source.close();
+      follow(listener);
+    }, ms);
+  };
+  replaceAfter(REPLACE_AFTER.silence);
   source.addEventListener("error", () => {
     listener.onCut();
     // The browser does not reconnect by itself after the server has rejected the request, so subscribe again.
-    if (source.readyState === EventSource.CLOSED) setTimeout(() => follow(listener), 5000);
+    if (source.readyState === EventSource.CLOSED) replaceAfter(REPLACE_AFTER.rejection);
   });
   source.addEventListener("story", ({ data }) => {
+    replaceAfter(REPLACE_AFTER.silence);
     const story = readStory(String(data));
     if (story !== undefined) listener.onStory(story);
   });
   source.addEventListener("news", ({ data }) => {
+    replaceAfter(REPLACE_AFTER.silence);
     const news = readNews(String(data));
     if (news !== undefined) listener.onNews(news);
   });

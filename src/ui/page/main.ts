@@ -18,14 +18,12 @@ import { Ring } from "./ring.ts";
 import { type Act, Roster } from "./roster.ts";
 import { type Note, reasonsAt, type Scene, Trace, type WitnessReport } from "./trace.ts";
 import { type Findings, verdictOf } from "./verdict.ts";
-import { announcementOf, type Clock, headlineOf, leaseOf, linksOf, NO_ANSWER, witnessOf } from "./words.ts";
+import { announcementOf, type Clock, formatTime, headlineOf, leaseOf, linksOf, witnessOf } from "./words.ts";
 
 /** Redraw interval in ms for the lease countdown and the clock. */
 const REDRAW = 100;
 
 const NO_HEADING: Heading = { title: "", detail: "", timeout: 0, exclusive: true, observer: null };
-
-const SILENT_HEADLINE = { title: NO_ANSWER, detail: "Who leads now is unknown." } as const;
 
 /** Selectable time windows in ms. 0 shows everything. */
 const WINDOWS = {
@@ -54,7 +52,7 @@ class View {
   trace = new Trace();
   /** The state of the cluster that `show` last rendered. */
   scene: Scene | undefined;
-  /** Whether the server has fallen silent, so that the present state is unknown. */
+  /** Whether the stream has fallen silent, so that the present state is unknown. */
   isSilent = false;
   readonly lanes = new Lanes();
   readonly #clock: Clock;
@@ -82,7 +80,9 @@ class View {
     const { heading, trace } = this;
     const clock = this.#clock;
     const scene = this.scene = trace.sceneAt(at);
-    const { title, detail } = this.isSilent ? SILENT_HEADLINE : headlineOf(scene, clock);
+    const { title, detail } = this.isSilent
+      ? { title: `No news since ${formatTime(at, clock)}`, detail: "What has happened since is unknown." }
+      : headlineOf(scene, clock);
     setText(byId("headline"), title);
     setText(byId("since"), detail);
     setText(byId("why"), scene.leader === undefined ? reasonsAt(scene.members, at).join(" ") : "");
@@ -92,14 +92,17 @@ class View {
     byId("lease-bar").style.setProperty("--share", lease.share.toFixed(3));
     showWitness(trace.witness, at);
     const lost = linksOf(scene.cuts);
-    setText(byId("links"), lost.length === 0 ? "No link is lost." : `Lost: ${lost.join(", ")}`);
+    // One member cannot see the links between the others.
+    if (heading.observer === null) {
+      setText(byId("links"), lost.length === 0 ? "No link is lost." : `Lost: ${lost.join(", ")}`);
+    }
     this.#ring.show(scene, heading.timeout);
     this.#roster.show(scene, heading.observer);
     const cursor = live ? undefined : at;
     this.lanes.show(trace, { span, now, clock, live, cursor, exclusive: heading.exclusive });
     this.#log.show(trace.notes, at, clock, jobNotes);
     this.#elections.show(trace.elections, trace.electionChanges, clock);
-    this.#announce(this.isSilent ? `${NO_ANSWER}.` : announcementOf(scene));
+    this.#announce(this.isSilent ? `${title}.` : announcementOf(scene));
     return title;
   }
 
@@ -156,36 +159,32 @@ function stored(): void {
 function live({ jobs, act }: { readonly jobs?: Jobs; readonly act?: Act }): void {
   const view = new View("wall", act);
   const clock = new ServerClock();
-  /** The last message: the server's time in it, and when it arrived by the browser's monotonic clock. */
-  let heard: { readonly at: number; readonly arrival: number } | undefined;
+  /** The server's time in its last message. */
+  let heardAt: number | undefined;
+  /** Since when the page has waited for the next message, by the browser's monotonic clock. */
+  let waitsSince = performance.now();
   let isCut = false;
   const draw = (): void => {
     // A member reports several times a second, and the demo only when something changes.
     const isMember = jobs !== undefined;
-    const isSilent = isCut || (isMember && heard !== undefined && performance.now() - heard.arrival > SILENCE);
+    const isSilent = isCut || (isMember && performance.now() - waitsSince > SILENCE);
     view.isSilent = isSilent;
     setAttribute(page().documentElement, "data-silent", String(isSilent));
-    if (isSilent) connection(isCut ? "Connection lost" : "No answer", "bad");
-    else if (heard !== undefined) connection("Live", "good");
-    if (heard !== undefined) {
+    if (isSilent) connection(isCut ? "Connection lost" : "No news", "bad");
+    else if (heardAt !== undefined) connection("Live", "good");
+    if (heardAt !== undefined) {
       // Past a member's last report, its lease would seem to run out, though its worker may still renew it.
-      const headline = drawCluster(isMember || isSilent ? heard.at : clock.now());
+      const headline = drawCluster(isMember || isSilent ? heardAt : clock.now());
       if (!isMember) entitle(headline);
     }
     if (!isMember) return;
     const { scene, trace } = view;
-    const isLost = isSilent || jobs.isLost;
+    const { overview, isLost } = jobs;
     const vacancy = vacancyOf(scene);
-    showVerdict({
-      overview: heard && jobs.overview,
-      isLost,
-      scene,
-      vacancy,
-      heardAt: isSilent ? heard?.at : undefined,
-      isWitnessAway: trace.witness?.isAway,
-    });
+    if (isSilent) showVerdict({ overview, isLost, isSilent });
+    else showVerdict({ overview: scene && overview, isLost, scene, vacancy, isWitnessAway: trace.witness?.isAway });
     // The panel would only repeat the verdict.
-    byId("now").hidden = isSilent || (!isLost && vacancy !== undefined);
+    byId("now").hidden = !isLost && vacancy !== undefined;
   };
   const drawCluster = (now: number): string => {
     const chosen = Number(byId("window").value);
@@ -197,13 +196,15 @@ function live({ jobs, act }: { readonly jobs?: Jobs; readonly act?: Act }): void
     onStory: (story) => {
       clock.hear(story.now, true);
       view.begin(story);
-      heard = { at: story.now, arrival: performance.now() };
+      heardAt = story.now;
+      waitsSince = performance.now();
       isCut = false;
       draw();
     },
     onNews: ({ now, changes }) => {
       clock.hear(now);
-      heard = { at: now, arrival: performance.now() };
+      heardAt = now;
+      waitsSince = performance.now();
       for (const change of changes) view.trace.apply(change);
       draw();
     },

@@ -6,7 +6,7 @@
 
 import { type Fault, type Overview, UNDECLARED_HINT } from "./overview.ts";
 import type { Scene } from "./trace.ts";
-import { formatTime, NO_ANSWER } from "./words.ts";
+import { formatTime } from "./words.ts";
 
 /** Everything that the page knows, from which the verdict is derived. */
 export interface Findings {
@@ -14,12 +14,12 @@ export interface Findings {
   readonly overview: Overview | undefined;
   /** Whether the server has stopped answering, in which case the other fields are out of date. */
   readonly isLost: boolean;
-  /** The current members and leaders. Undefined if the server has no member, and only reads the store. */
+  /** The current members and leaders. Undefined if the stream is silent, or if the server only reads the store. */
   readonly scene?: Pick<Scene, "leaders" | "members">;
   /** For how long nobody has led, and why. */
   readonly vacancy?: string;
-  /** The server's time in its last report on the cluster. */
-  readonly heardAt?: number;
+  /** Whether the stream of changes is silent. That may be a proxy's doing, and says nothing about the jobs. */
+  readonly isSilent?: boolean;
   readonly isWitnessAway?: boolean;
 }
 
@@ -82,8 +82,8 @@ function overviewProblems({ error, faults, undone, absent }: Overview): Problem[
   return problems;
 }
 
-function summaryOf({ scene, overview }: Findings): string {
-  const parts: string[] = [];
+function summaryOf({ scene, overview, isSilent }: Findings): string {
+  const parts = isSilent ? ["No news of the members"] : [];
   if (scene !== undefined) {
     parts.push(amount(scene.members.filter(({ phase }) => phase !== "gone").length, "member"));
     if (scene.leaders.length === 1) parts.push(`led by ${scene.leaders[0]?.track.id}`);
@@ -99,19 +99,21 @@ function summaryOf({ scene, overview }: Findings): string {
  * and reported no problem, and never merely because nothing is known.
  */
 export function verdictOf(findings: Findings): Verdict {
-  const { overview, isLost, heardAt } = findings;
+  const { overview, isLost, isSilent } = findings;
   if (isLost) {
     const details = ["What follows may be out of date. If your login has expired, reload the page."];
-    if (heardAt !== undefined) {
-      details.unshift(`It was last heard at ${formatTime(heardAt, "wall")}. Who leads now is unknown.`);
-    }
-    return { tone: "bad", title: NO_ANSWER, details, summary: "" };
+    return { tone: "bad", title: "The server does not answer", details, summary: "" };
   }
   const summary = summaryOf(findings);
   const problems = [...clusterProblems(findings), ...overview === undefined ? [] : overviewProblems(overview)];
   if (problems.length > 0) {
     const title = problems.map(({ brief }) => brief).join(", ").replace(/^./u, (letter) => letter.toUpperCase());
     return { tone: "bad", title, details: problems.flatMap(({ detail }) => detail ?? []), summary };
+  }
+  if (isSilent) {
+    // The report is dated, because the next request may be waiting for a blocked server.
+    const jobs = overview?.total ? ` · all jobs were well at ${formatTime(overview.now, "wall")}` : "";
+    return { tone: "plain", title: "Who leads is unknown", details: [], summary: summary + jobs };
   }
   if (overview === undefined) return { tone: "plain", title: "Looking…", details: [], summary };
   if (overview.voters === null) return { tone: "good", title: "All is well", details: [], summary };

@@ -17,8 +17,6 @@ export interface Badge {
   readonly tone: "leader" | "follower" | "alone" | "away";
 }
 
-export const NO_ANSWER = "The server does not answer";
-
 const PHASES = {
   down: "Down",
   gone: "Not heard",
