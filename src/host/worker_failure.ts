@@ -18,9 +18,8 @@ export interface FailedWorker {
 }
 
 const WORKER_IMPORT = `'import "@polis/democracy/worker";'`;
-const BUNDLE_REMEDY =
-  'if a bundler left it out, use the package from "npm:" and not "jsr:", because that one embeds it; ' +
-  `or build ${WORKER_IMPORT} as a module of its own, and give its URL as "workerUrl"; or`;
+const BUNDLE_REMEDY = 'if a bundler left it out, use the npm package ("npm:", not "jsr:"), which embeds it; ' +
+  `otherwise, build ${WORKER_IMPORT} as a module of its own, and give its URL as "workerUrl"; or`;
 /** Matches the errors by which Node, Deno and Bun report a missing module. */
 const MISSING_MODULE = /Cannot find (?:module|package)|Module ?not ?found/iu;
 /** Longer URLs are truncated in messages, because a data URL may contain the worker's whole source. */
