@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.9.0";
+export const VERSION = "0.10.0";
