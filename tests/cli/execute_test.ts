@@ -1,5 +1,5 @@
 import process from "node:process";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../support/harness/waiting.ts";
 import { LOST } from "../../src/cli/exec/execute.ts";
 import { LACKS } from "../support/harness/system.ts";
@@ -25,6 +25,7 @@ for (const [name, [cause, code]] of Object.entries(CAUSES)) {
     await trial.logs("on");
     cause(trial);
     await trial.finishesWith(code, "on TERM");
+    assertEquals(trial.told.filter((line) => line.includes("shutdown short")), []);
   });
 }
 
@@ -90,6 +91,7 @@ test("a lead that is lost during a slow shutdown ends exec as the signal asked",
   trial.lose("lease-expired");
   await trial.endsWith(143, "on TERM");
   assertEquals(trial.signals.isReplaced, true);
+  assertMatch(trial.told.at(-1), /shutdown short, because the lease was running out/u);
 });
 
 test("before the command starts, a reload is dropped and a request to stop stands", async () => {

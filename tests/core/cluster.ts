@@ -109,6 +109,9 @@ export class Cluster {
   /** Whether a lead moves as soon as the core asks for it, as it does without running work. */
   relocates = true;
 
+  /** Whether the work of an expired lease ends at once. */
+  finishes = true;
+
   /** Called for each sent message with the numbers of the sender and the receiver. */
   onSend: (from: number, to: number, message: Message) => void = () => {};
 
@@ -264,6 +267,7 @@ export class Cluster {
     }
     for (const effect of effects) {
       if (effect.kind === "relocate" && this.relocates) this.#step(running, resignationFor(effect));
+      if (effect.kind === "finishing" && this.finishes) this.#step(running, { ...effect, kind: "finished" });
     }
   }
 

@@ -129,7 +129,7 @@ export class Crowd {
     const { state: { context: { config } } } = running;
     running.busyUntil = Math.max(running.busyUntil, this.now);
     if (event.kind === "packet") running.busyUntil += this.datagramCost + this.cost * electionsIn(event.message);
-    const relocations = [];
+    const answers = [];
     for (const effect of step(running.state, { ...event, now: this.now, wall: EPOCH + this.now })) {
       running.busyUntil += this.cost;
       running.views.take(effect);
@@ -138,7 +138,8 @@ export class Crowd {
       }
       if (effect.kind === "resigned" && effect.reason === "lease-expired") this.expired += 1;
       if (effect.kind === "save") this.#saved.set(index, effect.state);
-      if (effect.kind === "relocate") relocations.push(effect);
+      if (effect.kind === "relocate") answers.push(resignationFor(effect));
+      if (effect.kind === "finishing") answers.push({ ...effect, kind: "finished" });
       if (effect.kind !== "send") continue;
       const { address, cookie, message } = effect;
       this.sent.set(message.kind, (this.sent.get(message.kind) ?? 0) + 1);
@@ -148,8 +149,6 @@ export class Crowd {
         event: { ...packet, message: keepMessage(message) },
       });
     }
-    for (const relocation of relocations) {
-      this.#step(index, resignationFor(relocation));
-    }
+    for (const answer of answers) this.#step(index, answer);
   }
 }

@@ -44,7 +44,8 @@ export function renewalsOf(
   };
 }
 
-function isHandOver(signal: AbortSignal): boolean {
+/** Whether the lead was given up on purpose. */
+export function isHandOver(signal: AbortSignal): boolean {
   return HAND_OVERS.some((each) => each === resignReasonOf(signal));
 }
 

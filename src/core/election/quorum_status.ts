@@ -9,6 +9,7 @@ import { isSlow } from "../membership/congestion.ts";
 import type { Peer } from "../membership/peer.ts";
 import { isTrusted } from "../membership/state.ts";
 import { isEligible } from "./eligibility.ts";
+import { finishingMember } from "./finishing.ts";
 import { type ElectionState, isQuorum, recordOf } from "./state.ts";
 
 /** A voter's state as seen by a member that needs a quorum. */
@@ -50,6 +51,8 @@ export interface ElectionQuorumStatus {
   readonly voters: readonly VoterStatus[];
   /** Number of live eligible members, including this one. */
   readonly candidates: number;
+  /** The id of the member that is finishing the default election. See `finishing.ts`. */
+  readonly finishing: string | undefined;
 }
 
 /** The quorum status that a leader could count on now. */
@@ -72,6 +75,7 @@ export function quorumStatusOf(self: ElectionState): ElectionQuorumStatus {
     size: set.current.size,
     voters,
     candidates: rivals.length + (isEligible(self) ? 1 : 0),
+    finishing: finishingMember(self, self.default),
   };
 }
 

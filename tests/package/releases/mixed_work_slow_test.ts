@@ -1,40 +1,13 @@
 /** Work that fails on one of today's members, beside members of e258c760, in virtual time. */
 
 import { assert, assertEquals, assertGreaterOrEqual } from "@std/assert";
-import { Switchboard } from "../../../src/testing/switchboard.ts";
-import { VirtualClock } from "../../../src/testing/virtual_clock.ts";
-import { quiet } from "../../support/harness/members.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
+import { clusterOf, MODULES, today } from "./mixed_cluster.ts";
 
-const MODULES = ["api/democracy", "host/platform", "ipc/port", "worker/serve"];
-const PEERS = [1, 2, 3].map((port) => `127.0.0.1:${port}`);
 const why = await whyNoHistory();
-const today = Object.assign({}, ...await Promise.all(MODULES.map((path) => import(`../../../src/${path}.ts`))));
 const release = why === undefined && await loadRelease("e258c760", ...MODULES);
 const ignore = () => {};
-
-function clusterOf(...codes) {
-  const clock = new VirtualClock(1);
-  const switchboard = new Switchboard(clock);
-  const members = codes.map(({ Democracy, onPlatform, localPorts, serve }, index) => {
-    const source = PEERS[index];
-    const start = () => {
-      const [near, far] = localPorts();
-      serve(far, (_, handlers) => Promise.resolve(switchboard.bind(source, handlers)), clock);
-      return { ...near, terminate: () => Promise.resolve() };
-    };
-    const options = { id: source, source, peers: PEERS, weight: 3 - index, logger: quiet, broadcast: false };
-    return new Democracy(onPlatform(options, { clock, start, scope: "mixed" }));
-  });
-  const advance = (ms) => clock.run(ms, () => false);
-  return {
-    members,
-    advance,
-    failAfter: (ms) => new Promise((_, reject) => clock.after(ms, () => reject(new Error("The disk is full")))),
-    [Symbol.asyncDispose]: () => Promise.all([...members.map((member) => member.close()), advance(5000)]),
-  };
-}
 
 Deno.test(skipIf(why, "e258c760 keeps elections and shards from a member that is held down"), async () => {
   await using cluster = clusterOf(today, release, release);

@@ -21,8 +21,8 @@ export function serve(kind, member, work, options = {}, name = "job") {
     return { leave: () => spread.close(), leads: () => spread.owned().length > 0 };
   }
   const election = kind === "default" ? member : member.election(name, options);
-  void election.whileLeading(work);
-  return { election, leave: () => election.withdraw(), leads: () => election.isLeader() };
+  const loop = election.whileLeading(work);
+  return { election, loop, leave: () => election.withdraw(), leads: () => election.isLeader() };
 }
 
 /** Three members whose work takes `windDown` ms to end. `runs` lists each run of the work. */

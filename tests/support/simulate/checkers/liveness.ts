@@ -2,6 +2,7 @@
  * Checks liveness. Suppose that an eligible voter stays connected to a quorum of voters that are out of quarantine, and
  * that all earlier leases have expired. Some member must then lead within five timeouts, regardless of other links and
  * weights. This holds in every election. A member that is no longer listed must give up all its leads.
+ * The time counts from the end of any work that a running member is finishing, so a stale flag fails the check.
  *
  * @module
  */
@@ -66,7 +67,10 @@ export class Liveness<MemberState> {
   #vacancyOf(election: ElectionName, isLed: boolean): number {
     const { world: { now, voters, plan, plan: { timeout } } } = this;
     const lease = slowly(plan, timeout);
-    if (isLed) this.#ledAt.set(election, now);
+    const isFinishing = this.world.machines.some(({ phase, intent }) =>
+      phase === "running" && intent.finishing.has(election)
+    );
+    if (isLed || isFinishing) this.#ledAt.set(election, now);
     const ledAt = this.#ledAt.get(election) ?? 0;
     if (now - ledAt <= lease) return 0;
     let longest = 0;

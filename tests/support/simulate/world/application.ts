@@ -13,6 +13,8 @@ import type { World } from "./world.ts";
 
 /** A time aside that outlasts every run, in timeouts. */
 const FOR_GOOD = 1000;
+/** The longest work after an expired lease, in timeouts. It outlasts the restart and the quarantine of the voters. */
+const LONGEST_FINISH = 8;
 
 /** The applications of all members of a world. */
 export class Applications<MemberState> {
@@ -20,12 +22,13 @@ export class Applications<MemberState> {
   readonly #random: Random;
   readonly #faultsEnd: number;
 
-  /** Takes over the answers to `relocate`. What a fault has not undone by `faultsEnd` stays. */
+  /** Takes over the answers to `relocate` and `finishing`. What a fault has not undone by `faultsEnd` stays. */
   constructor(world: World<MemberState>, random: Random, faultsEnd = Infinity) {
     this.#world = world;
     this.#random = random;
     this.#faultsEnd = faultsEnd;
     world.relocate = (machine, effect) => this.#giveAway(machine, resignationFor(effect));
+    world.finish = (machine, election) => this.#finish(machine, election);
   }
 
   /** Does one thing to a random election, mostly at its leader. */
@@ -36,7 +39,7 @@ export class Applications<MemberState> {
     const leader = world.machines.find((each) => each.leads(election ?? DEFAULT_ELECTION, world.now));
     const machine = leader !== undefined && random.chance(0.7) ? leader : random.pick(world.machines);
     if (machine.phase !== "running" || machine.closing) return;
-    switch (random.pick(["weight", "eligible", "work", "mint", "to", "close"])) {
+    switch (random.pick(["weight", "eligible", "work", "mint", "to", "close", "followers"])) {
       case "weight":
         return world.command(machine, { kind: "update", weight: random.whole(-2, 9) });
       case "eligible":
@@ -57,7 +60,25 @@ export class Applications<MemberState> {
         return this.#giveAway(machine, { election, to: random.pick(world.machines).plan.name });
       case "close":
         return this.#close(machine);
+      case "followers":
+        return world.machines.filter((each) => each !== machine).forEach((each) => this.#restart(each));
     }
+  }
+
+  /** Restarts a fixed voter on purpose. */
+  #restart(machine: Machine<MemberState>): void {
+    const world = this.#world;
+    const time = world.now + this.#random.between(0.5, 2) * world.plan.timeout;
+    if (world.plan.witness !== undefined || time >= this.#faultsEnd) return;
+    world.command(machine, { kind: "close" });
+    world.timeline.at(time, () => world.start(machine));
+  }
+
+  #finish(machine: Machine<MemberState>, election: ElectionName | undefined): void {
+    const world = this.#world;
+    machine.intent.finishing.add(election ?? DEFAULT_ELECTION);
+    const answer = (): void => world.command(machine, { kind: "finished", election });
+    this.#afterWork(machine, answer, world.now < this.#faultsEnd ? LONGEST_FINISH * world.plan.timeout : 0);
   }
 
   #fail(machine: Machine<MemberState>, election: ElectionName | undefined, aside: number): void {
@@ -114,8 +135,8 @@ export class Applications<MemberState> {
   }
 
   /** Work that a fault has aborted ends with the faults at the latest. */
-  #afterWork(machine: Machine<MemberState>, act: () => void): void {
-    const { now, plan: { work = 0 } } = this.#world;
+  #afterWork(machine: Machine<MemberState>, act: () => void, work: number = this.#world.plan.work ?? 0): void {
+    const { now } = this.#world;
     const time = now + this.#random.pick([0, this.#random.unit(), 1]) * work;
     this.#at(machine, now < this.#faultsEnd ? Math.min(time, this.#faultsEnd) : time, act);
   }

@@ -49,6 +49,9 @@ export class World<MemberState> {
   /** Answers a member's request to move a lead. By default it has no work to wait for. */
   relocate = (machine: Machine<MemberState>, effect: Extract<Effect, { kind: "relocate" }>): void =>
     this.#receive(machine, resignationFor(effect));
+  /** Answers a member that is finishing an election. By default it has no work to wait for. */
+  finish = (machine: Machine<MemberState>, election: ElectionName | undefined): void =>
+    this.command(machine, { kind: "finished", election });
   /** Datagrams of an earlier era are lost. */
   era = 0;
   steps = 0;
@@ -315,6 +318,7 @@ export class World<MemberState> {
     if (machine.phase === "running" && machine.life === life) this.#alarms.set(machine);
     for (const effect of effects) {
       if (effect.kind === "relocate" && machine.life === life) this.relocate(machine, effect);
+      if (effect.kind === "finishing" && machine.life === life) this.finish(machine, effect.election);
     }
   }
 

@@ -1,0 +1,47 @@
+/** Today's leader is finishing its work while members of an earlier release restart around it. */
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { RELEASES } from "../../../scripts/release/releases.ts";
+import { createWire } from "../../../src/wire/wire.ts";
+import { collecting } from "../../protocol/promises/kinds.ts";
+import { skipIf } from "../../tools.ts";
+import { loadRelease, whyNoHistory } from "./history.ts";
+import { clusterOf, MODULES, today } from "./mixed_cluster.ts";
+
+const why = await whyNoHistory();
+
+Deno.test(skipIf(why, "54441da3 neither waits for a finishing member nor warns of its datagrams"), async () => {
+  const release = await loadRelease("54441da3", ...MODULES);
+  await using cluster = clusterOf();
+  const work = Promise.withResolvers();
+  const leader = cluster.join(today, 0, { patience: 20_000 });
+  for (const election of [leader, leader.election("named")]) void election.whileLeading(() => work.promise);
+  const followers = [1, 2].map((index) => cluster.join(release, index));
+  await cluster.advance(3000);
+  assert(leader.isLeader());
+  await Promise.all([...followers.map((member) => member.close()), cluster.advance(1500)]);
+  assertMatch(leader.quorum().why, /waits for the former leader/u);
+
+  const warnings = [];
+  const restarted = [1, 2].map((index) => cluster.join(release, index, { logger: collecting(warnings) }));
+  const named = restarted[0].election("named");
+  leader.election("later");
+  await cluster.advance(5000);
+  work.resolve();
+  assert(restarted[0].isLeader() && named.isLeader());
+  assertEquals(restarted[0].elections().later?.id, leader.id, "it has read the list that has the flag");
+  assertEquals([warnings, restarted[0].stats().dropped.malformed], [[], 0]);
+});
+
+for (const { commit } of RELEASES.filter(({ wire }) => wire === 2)) {
+  Deno.test(skipIf(why, `${commit} reads an election list with the flag isFinishing`), async () => {
+    const release = await loadRelease(commit, "wire/wire");
+    const [from, to] = ["a".repeat(16), "b".repeat(16)];
+    const entry = { election: "orders", stands: true, term: 0 };
+    const list = { kind: "list", since: 0, through: 1, key: "a", entries: [{ ...entry, isFinishing: true }] };
+    const bytes = createWire({ cluster: "c", secrets: [], boot: from }).seal(to, list);
+    assertEquals(release.createWire({ cluster: "c", secrets: [], boot: to }).open(bytes).packet.payload.entries, [
+      entry,
+    ]);
+  });
+}
