@@ -18,7 +18,7 @@ const ORDERS = {
   "only followers": [undefined, 0],
 };
 
-async function stage(kind, { windDown = 8000, size = 3, ...options } = {}) {
+async function stage(kind, { windDown = 8000, size = 3, downFor = 300, ...options } = {}) {
   const network = memoryNetwork({ delay: [1, 3] });
   const store = network.witness();
   const [runs, warnings] = [[], []];
@@ -46,7 +46,7 @@ async function stage(kind, { windDown = 8000, size = 3, ...options } = {}) {
   const restart = async (member, delay = 0, stop = () => member.close({ graceful: true })) => {
     await network.sleep(delay);
     await stop(member);
-    await network.sleep(300);
+    await network.sleep(downFor);
     members[members.indexOf(member)] = enter(network.restart(member));
   };
   return {
@@ -94,6 +94,13 @@ for (const kind of KINDS) {
       assertEquals(scene.warnings, []);
     });
   }
+
+  Deno.test(`${kind}: voters whose quarantine ends at once wait too`, async () => {
+    await using scene = await stage(kind, { quarantine: "until-idle", downFor: 3000 });
+    scene.restartFollowers();
+    void scene.restart(scene.leader);
+    await assertSucceeds(scene);
+  });
 
   Deno.test(`${kind}: work that hangs holds up the election for one patience`, async () => {
     await using scene = await stage(kind, { windDown: 1e9 });
