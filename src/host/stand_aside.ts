@@ -59,3 +59,9 @@ export class StandAside {
     this.#backoff.reset();
   }
 }
+
+/** Says for how many ms a member stands aside. A hold-down can prolong that, except in the default election. */
+export function standsAsideText(ms: number, election: string | undefined): string {
+  const text = `this member stands aside for ${ms} ms`;
+  return election === undefined ? text : `${text}, and a named election or shard may stay away from it for longer`;
+}

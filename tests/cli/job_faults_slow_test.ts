@@ -6,6 +6,7 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import type { Command } from "../support/harness/command.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { LACKS } from "../support/harness/system.ts";
+import { sleep } from "../support/harness/waiting.ts";
 import { skipIf } from "../tools.ts";
 import { SHOWS_GUARD, sweep } from "./guard_family.ts";
 import { JobStage, UNTIL_ALLOWED } from "./job_stage.ts";
@@ -28,6 +29,20 @@ Deno.test("after three failed attempts every member exits with 70, and a later s
   for (const { stderr } of members) assertStringIncludes(stderr.trimEnd().split("\n").at(-1)!, "exited with 7");
   assertEquals(await stage.codes(stage.job("echo mended")), [0], stage.output);
   assertEquals(stage.log.at(-1), "mended");
+});
+
+Deno.test("a pause of the member costs an attempt, but not the last", UNIX, async () => {
+  await using stage = new JobStage();
+  const member = stage.job(`echo "$DEMOCRACY_ATTEMPT"; [ "$DEMOCRACY_ATTEMPT" != 1 ] || exit 7; ${UNTIL_ALLOWED}`);
+  for (const attempt of ["2", "3"]) {
+    await stage.until(`attempt ${attempt} runs`, () => stage.log.includes(attempt));
+    member.signal("SIGSTOP");
+    await sleep(3200);
+    member.signal("SIGCONT");
+  }
+  stage.allow();
+  assertEquals([await stage.codes(member), stage.log], [[0], ["1", "2", "3"]], stage.output);
+  assertMatch(member.stderr, /paused, blocked or without CPU/u);
 });
 
 Deno.test("a command that cannot be started fails three attempts", UNIX, async () => {

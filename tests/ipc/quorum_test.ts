@@ -64,7 +64,10 @@ Deno.test("a quorum in quarantine says how long it lasts", () => {
 
 Deno.test("a quorum reports whether it has an eligible candidate", () => {
   const voters = [{ state: "votes" as const }, { state: "votes" as const }];
-  assertMatch(reasonOf(report(voters, { isQuorum: true, candidates: 0 }), NOW), /^There is no candidate: /);
+  assertMatch(
+    reasonOf(report(voters, { isQuorum: true, candidates: 0 }), NOW),
+    /^There is no candidate: .*work has failed/,
+  );
   assertEquals(reasonOf(report(voters, { isQuorum: true }), NOW), "An election is under way");
 });
 

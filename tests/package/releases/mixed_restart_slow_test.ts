@@ -6,7 +6,7 @@ import { createWire } from "../../../src/wire/wire.ts";
 import { collecting } from "../../protocol/promises/kinds.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
-import { clusterOf, MODULES, today } from "./mixed_cluster.ts";
+import { clusterOf, MODULES, today } from "../../protocol/virtual_cluster.ts";
 
 const why = await whyNoHistory();
 

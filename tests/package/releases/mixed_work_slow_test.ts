@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertGreaterOrEqual } from "@std/assert";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
-import { clusterOf, MODULES, today } from "./mixed_cluster.ts";
+import { clusterOf, MODULES, today } from "../../protocol/virtual_cluster.ts";
 
 const why = await whyNoHistory();
 const release = why === undefined && await loadRelease("e258c760", ...MODULES);

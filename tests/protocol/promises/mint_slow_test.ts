@@ -34,7 +34,10 @@ for (const [how, mint] of Object.entries(BROKEN)) {
     const isLed = () =>
       members[1].isLeader() && named[1].isLeader() && spreads.flatMap((each) => each.owned()).length === 90;
     await network.until(isLed, { within: 2 * TIMEOUT + DEADLINE });
-    assertMatch(warnings[0], /No token could be minted for term \d+; this member stands aside for \d+ ms: /);
+    assertMatch(
+      warnings[0],
+      /No token could be minted for term \d+; this member stands aside for \d+ ms(, .* longer)?: /,
+    );
     const healed = network.now;
     await network.until(() => !isLed() || network.now > healed + 20 * TIMEOUT);
     assert(isLed(), "neither rebalancing nor preemption hands the leads straight back");

@@ -20,6 +20,7 @@ for (const kind of KINDS) {
     serve(kind, fake, failing(steps));
     await fake.elect(scopeOf(kind));
     assertMatch(steps[0], /failed; this member stands aside for 2000 ms/);
+    assertEquals(steps[0].includes("may stay away from it for longer"), kind !== "default");
     assertEquals(steps.slice(1), ["AbortError: Lost the lead (token 1): failed"]);
   });
 
