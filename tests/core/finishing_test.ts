@@ -1,6 +1,6 @@
 /** Nobody stands while a former leader's work ends after a planned stop. */
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";
 import { TIMEOUT } from "./harness.ts";
 
@@ -76,4 +76,16 @@ Deno.test("a last resort leaves the vacancy to the others from the end of the wa
     cluster.runUntil(() => cluster.leadersOf(election ?? "").length > 0, TIMEOUT);
     assertEquals(cluster.leadersOf(election ?? ""), [3]);
   }
+});
+
+Deno.test("a voter without a quarantine waits for an election list that is lost again and again", () => {
+  const cluster = restarted(close);
+  cluster.onSend = (_from, _to, { kind }) => cluster.passes = () => kind !== "list";
+  for (const n of [2, 3]) cluster.reconfigure(n, { quarantine: "until-idle" });
+  cluster.start(2, 3);
+  for (const n of [2, 3]) cluster.command(n, ENTER);
+  cluster.run(TIMEOUT - 10);
+  assertEquals(leaders(cluster), [[], []]);
+  cluster.run(TIMEOUT);
+  assert(leaders(cluster).every(({ length }) => length === 1), "that wait has an end");
 });
