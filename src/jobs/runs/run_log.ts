@@ -73,7 +73,7 @@ export function warnOfEvicted(job: Job, firings: readonly Retriable[]): void {
 export function warnOfSecondLoss(job: Job, { at, duration, error }: RunInfo): void {
   const probe = at === null ? " or outlasts a startup probe" : "";
   const cause = duration === null
-    ? `. If it died, the job may be the cause, as when it runs out of memory${probe}`
+    ? `. If it died, the job may be the cause, as when it runs out of memory${probe}. If it was paused, see "timeout"`
     : "";
   const wait = `waits ${LOSS_WAIT / 1000} s before its last attempt`;
   job.warn("job-waiting", `${wait}, because a second run was lost: ${error}${cause}`);
