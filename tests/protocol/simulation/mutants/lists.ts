@@ -28,7 +28,7 @@ export const LISTS: readonly Mutant[] = [
   },
   {
     bug: "a whole election list keeps the entries of the one before",
-    changes: [{ of: "applyList", without: ["clear"] }],
+    changes: [{ of: "applyList", without: ["clear", "election"] }],
     byTests: "tests/core/list_order_test.ts",
   },
   {
