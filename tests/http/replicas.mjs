@@ -80,6 +80,13 @@ export async function ask(port, { body, ...options } = { body: "a=1" }) {
   return { status: response.statusCode, headers: response.headers, bytes, text: bytes.toString() };
 }
 
+/** Sends these lines as they are, and returns the whole response as text. */
+export async function askRaw(port, ...lines) {
+  const socket = net.connect(port, HOST);
+  socket.write([...lines, "Connection: close", "", ""].join("\r\n"));
+  return String(await bytesOf(socket));
+}
+
 /** Returns a URL at which connections are refused. Holding the port on another address keeps it from other tests. */
 export async function deadUrl() {
   return `http://127.0.0.2:${await listen(net.createServer())}`;

@@ -5,7 +5,9 @@ import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import http from "node:http";
+import http2 from "node:http2";
 import https from "node:https";
+import net from "node:net";
 import process from "node:process";
 import { setImmediate } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,6 +18,7 @@ import { Hono } from "hono";
 import { csrf } from "hono/csrf";
 import {
   ask,
+  askRaw,
   bytesOf,
   deadUrl,
   FORMS,
@@ -82,6 +85,25 @@ const WITH_BOTH = {
       assert.notEqual(answer.headers.connection, "close");
       assert.equal(answer.headers["x-powered-by"], undefined);
     }
+  },
+
+  async "a response may have up to 256 KiB of headers"(form) {
+    const { port } = await follower(
+      form,
+      ({ url }, response) => response.setHeader("link", "a".repeat(url.slice(1))).end(),
+    );
+    for (const [size, status] of [[20_000, 200], [260_000, 200], [270_000, 502]]) {
+      const text = await askRaw(port, `GET /${size} HTTP/1.1`, "Host: shop.test");
+      assert.deepEqual([Number(text.split(" ")[1]), text.includes("a".repeat(size))], [status, status === 200]);
+    }
+  },
+
+  async "the log says that a connection did not open in time"(form) {
+    const member = new Replica();
+    const silent = await listen(net.createServer((socket) => socket.on("error", ignore)));
+    await member.follow(silent, `https://127.0.0.1:${silent}`);
+    assert.equal((await ask(await form(member, SHORT))).status, 503);
+    assert.match(member.warnings.join(), /did not open in time$/);
   },
 
   async "an upload that the leader refuses unread gets that answer"(form) {
@@ -232,6 +254,35 @@ const WITH_BOTH = {
 };
 
 const ALONE = {
+  async "the leader warns once of a body that a parser has read"() {
+    const member = new Replica();
+    await member.elect();
+    const [parser, done] = [express.text({ type: () => true }), (_, response) => response.end()];
+    const app = express().post("/right", leaderMiddleware(member), parser, leaderMiddleware(member), done);
+    const port = await serveNode(app.use(parser, leaderMiddleware(member), done));
+    for (const [path, body, count] of [["/right", "a", 0], ["/wrong", "", 0], ["/wrong", "a", 1], ["/wrong", "a", 1]]) {
+      assert.deepEqual([(await ask(port, { path, body })).status, member.warnings.length], [200, count]);
+    }
+    assert.match(member.warnings[0], /On a follower.*503.*body parsers/);
+  },
+
+  async "of a repeated Host, the leader gets the first"() {
+    const { port } = await follower(FORMS.leaderMiddleware, echo);
+    assert.match(await askRaw(port, "GET / HTTP/1.1", "Host: first.test", "Host: second.test"), /"host":"first.test"/);
+  },
+
+  async "a response whose headers HTTP/2 refuses fails alone"() {
+    const member = new Replica();
+    await member.follow(
+      await serveNode(({ url }, response) => response.setHeader("etag", url.slice(1).split(",")).end("ok")),
+    );
+    const middleware = leaderMiddleware(member);
+    const port = await listen(http2.createServer((request, response) => middleware(request, response, ignore)));
+    const session = http2.connect(`http://127.0.0.1:${port}`);
+    await assert.rejects(bytesOf(session.request({ ":path": "/a,b" })));
+    assert.equal(String(await bytesOf(session.request({ ":path": "/a" }))), "ok");
+  },
+
   async "a body that a parser has read gets a 503 at once"() {
     const forms = [
       (member) => serveNode(express().use(express.text({ type: () => true }), leaderMiddleware(member, LONG))),
