@@ -1,0 +1,76 @@
+/** The snippet for NestJS, compiled with the example's settings. */
+
+import { assertEquals } from "@std/assert";
+import { docBlock } from "../../../doc_pages.ts";
+import { readExample } from "../../../examples.ts";
+import { assertDrains, assertExits, assertForwards, assertOnlyFollowerFails, assertSkipsDrain } from "./scenes.ts";
+import { LISTEN, LOCAL, OBSERVE, Service } from "./service.ts";
+
+const MODULE = `// app.module.ts
+  import type { IncomingMessage } from "node:http";
+  import { Body, Controller, HttpCode, type MiddlewareConsumer, Module, Post, Req } from "@nestjs/common";
+  import { Democracy } from "@polis/democracy";
+  import { leaderMiddleware, leadOf } from "@polis/democracy/http";
+  import { DemocracyModule } from "@polis/democracy/nestjs";
+  import { local } from "@polis/democracy/witness";
+  import { log, saveOrder } from "./orders.mjs";
+
+  @Controller("orders")
+  class Orders {
+    @Post() @HttpCode(200)
+    save(@Body() order: { kind: string }, @Req() request: IncomingMessage) {
+      return saveOrder(order, leadOf(request));
+    }
+    onApplicationShutdown() {
+      log("shut down");
+    }
+  }
+
+  const metadata = { url: "http://127.0.0.1:" + process.env.PORT };
+  @Module({ imports: [DemocracyModule.forRoot({ ${LOCAL}, metadata, signals: [] })], controllers: [Orders] })
+  export class AppModule {
+    constructor(readonly democracy: Democracy) {}
+    configure(consumer: MiddlewareConsumer) {
+      if (process.env.IN_MODULE) consumer.apply(leaderMiddleware(this.democracy)).forRoutes("orders");
+    }
+  }`;
+const MAIN = "dist/server_nest.js";
+
+Deno.test("the NestJS snippet of docs/http-servers.md", async (t) => {
+  await using service = new Service();
+  const { dependencies } = JSON.parse(readExample("nestjs/package.json"));
+  const packages = Object.entries(dependencies).map((each) => each.join("@"));
+  await service.prepare([...packages, "typescript@^5", "@types/node@^20"]);
+  service.write("tsconfig.json", readExample("nestjs/tsconfig.json"));
+  service.add(MODULE, await docBlock("ts", "// server_nest.ts") + OBSERVE);
+  service.edit("server_nest.ts", ...LISTEN);
+  await service.node("node_modules/typescript/bin/tsc");
+  const start = (variables) => service.startPair(["node", MAIN], variables);
+
+  await t.step("forwards, drains, and runs the shutdown hooks", async () => {
+    const pair = await start();
+    await assertForwards(service, pair);
+    await assertDrains(service, pair);
+    await service.logged("shut down", pair.leader);
+  });
+
+  await t.step("exits although a request hangs", async () => {
+    const { leader, follower } = await start();
+    const hanging = service.order(follower, "slow");
+    await service.logged("slow", leader);
+    for (const ms of [3000, 10_000]) service.open(`sleep ${ms}`);
+    Deno.kill(follower.pid, "SIGTERM");
+    await assertExits(service, follower);
+    assertEquals((await hanging).status, "ECONNRESET");
+  });
+
+  await t.step("skips the drain with enableShutdownHooks()", async () => {
+    service.edit(MAIN, "app.get(", "app.enableShutdownHooks().get(");
+    await assertSkipsDrain(service, await start());
+  });
+
+  await t.step("fails on a follower with a module's middleware", async () => {
+    service.edit(MAIN, 'app.use("/orders", leaderMiddleware(democracy));', "");
+    await assertOnlyFollowerFails(service, await start({ IN_MODULE: "true" }), 503);
+  });
+});

@@ -1,0 +1,42 @@
+/** The snippets for Next.js, in a standalone build with a `basePath`. */
+
+import { assertEquals } from "@std/assert";
+import { docBlock } from "../../../doc_pages.ts";
+import { readExample } from "../../../examples.ts";
+import { assertExits, assertForwards, assertHandsOver, assertOnlyFollowerFails, assertSkipsDrain } from "./scenes.ts";
+import { Service } from "./service.ts";
+
+Deno.test("the Next.js snippets of docs/http-servers.md", async (t) => {
+  await using service = new Service();
+  await service.prepare(["next@^16", "react@^19", "react-dom@^19"]);
+  service.write("next.config.mjs", readExample("next/next.config.mjs"));
+  service.edit("next.config.mjs", "output:", 'basePath: "/shop", output:');
+  const route = await docBlock("js", "// app/orders/route.js");
+  service.add(route, await docBlock("js", "// instrumentation.js"));
+  service.write("app/stripped/route.js", route);
+  service.edit("app/stripped/route.js", "new NextRequest(url, { method, headers, body, signal })", "request");
+  await service.node("node_modules/next/dist/bin/next", "build");
+  assertEquals(service.steps(), [], "the build should elect no member");
+
+  const words = (await docBlock("sh", "NEXT_MANUAL_SIG_HANDLE=true PORT")).trim().split(" ");
+  const command = words.filter((word) => !word.includes("="));
+  const variables = Object.fromEntries(words.filter((word) => word.includes("=")).map((word) => word.split("=")));
+
+  await t.step("forward and drain", async () => {
+    service.client = { path: "/shop/orders" };
+    const pair = await service.startPair(command, variables);
+    await assertForwards(service, pair);
+    await assertHandsOver(service, pair);
+    service.open("sleep 15000");
+    await assertExits(service, pair.leader);
+  });
+
+  await t.step("fail on a follower if the URL lacks the basePath", async () => {
+    service.client = { path: "/shop/stripped" };
+    await assertOnlyFollowerFails(service, await service.startPair(command, variables), 404);
+  });
+
+  await t.step("skip the drain without NEXT_MANUAL_SIG_HANDLE", async () => {
+    await assertSkipsDrain(service, await service.startPair(command));
+  });
+});

@@ -1,0 +1,105 @@
+/**
+ * Runs a snippet of docs/http-servers.md on several replicas. Only its addresses, its witness and its timing change.
+ *
+ * @module
+ */
+
+import { once } from "node:events";
+import { request } from "node:http";
+import { text } from "node:stream/consumers";
+import { docBlock } from "../../../doc_pages.ts";
+import { freePort } from "../../../support/harness/servers.ts";
+import { Project } from "../project.ts";
+
+export const LOCAL = '...local("shop"), timeout: 4000, patience: 60_000';
+export const OBSERVE = 'import { observe } from "./orders.mjs";\nobserve(democracy);\n';
+export const LISTEN = ["listen(8080)", 'listen(Number(process.env.PORT), "127.0.0.1")'];
+
+/** Whether a loopback port accepts connections. */
+async function isOpen(port) {
+  try {
+    (await Deno.connect({ hostname: "127.0.0.1", port })).close();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+export class Service extends Project {
+  /** The options of `node:http` for each request. */
+  client = { path: "/orders" };
+  #gates;
+
+  /** Installs `packages`, and writes the files that all snippets import. */
+  async prepare(packages) {
+    await this.install(packages);
+    this.write("orders.mjs", await Deno.readTextFile(new URL("orders.mjs", import.meta.url)));
+    this.add(await docBlock("js", "// democracy.mjs") + OBSERVE, await docBlock("js", "// drain_on_signal.mjs"));
+    this.edit("democracy.mjs", "{ kubernetes }", "{ local }");
+    this.edit("democracy.mjs", "democracy/kubernetes", "democracy/witness");
+    this.edit("democracy.mjs", "...kubernetes()", LOCAL);
+    this.edit("democracy.mjs", "8080", "${process.env.PORT}");
+    this.edit("drain_on_signal.mjs", "setTimeout as", "gatedSleep as");
+    this.edit("drain_on_signal.mjs", "node:timers/promises", "./orders.mjs");
+  }
+
+  override async reset() {
+    await super.reset();
+    this.#gates = crypto.randomUUID();
+  }
+
+  /** Lets the processes continue that wait at `gate` of orders.mjs, now or later. */
+  open(gate) {
+    this.write(`${this.#gates}/${gate}`, "");
+  }
+
+  /** Waits until a process has logged a step. */
+  logged(type, { pid }) {
+    return this.until(`${pid} logs "${type}"`, () => this.steps(type).some((step) => step.pid === pid));
+  }
+
+  /** Waits until a port is "open" or "closed". */
+  async untilPort(port, wanted) {
+    let state, probe;
+    await this.until(`port ${port} is ${wanted}`, () => {
+      if (state === wanted) return true;
+      probe ??= isOpen(port).then((open) => {
+        state = open ? "open" : "closed";
+        probe = undefined;
+      });
+    });
+  }
+
+  /** Starts a server, and waits until it listens. */
+  async serve(command, variables = {}) {
+    const port = await freePort();
+    const address = { POD_IP: "127.0.0.1", HOSTNAME: "127.0.0.1", PORT: `${port}` };
+    const child = this.start(command, { ...variables, ...address, GATES: `${this.folder}/${this.#gates}` });
+    await this.untilPort(port, "open");
+    return { child, port, pid: child.pid };
+  }
+
+  /** Replaces all processes with two replicas. */
+  async startPair(command, variables = {}) {
+    await this.reset();
+    const leader = await this.serve(command, variables);
+    await this.logged("elected", leader);
+    const follower = await this.serve(command, variables);
+    for (const replica of [leader, follower]) await this.logged("joined", replica);
+    return { leader, follower };
+  }
+
+  /** Posts an order on a new connection. If the connection fails, `status` is the error's code. */
+  async order({ port }, kind = "quick") {
+    const headers = { ...this.client.headers, "content-type": "application/json", "x-kind": kind };
+    const call = request({ ...this.client, host: "127.0.0.1", port, method: "POST", headers, agent: false });
+    try {
+      const [response] = await once(call.end(JSON.stringify({ kind })), "response");
+      const body = await text(response);
+      const cookies = (response.headers["set-cookie"] ?? []).map((cookie) => cookie.split("=")[0]);
+      return { status: response.statusCode, cookies, ...response.statusCode === 200 && JSON.parse(body) };
+    } catch (error) {
+      return { status: error.code };
+    }
+  }
+}
