@@ -3,6 +3,7 @@ import { NPM_IMPORTS, ROOT } from "../../../scripts/base/process.ts";
 import { table } from "../../support/harness/table.ts";
 import { UnavailableError } from "../../support/kubernetes/unavailable_error.ts";
 import { Ground } from "./ground.ts";
+import { HTTP_EXAMPLE_SCENE } from "./http_example_scene.ts";
 import { APPLICATION, makeImages, makePauseImage } from "./images.ts";
 import type { Line, Task } from "./play.ts";
 import { ensurePrograms, type Programs } from "../../support/kubernetes/cluster_programs.ts";
@@ -78,7 +79,8 @@ async function playAll(ground: Ground, programs: Programs, { step }: Deno.TestCo
   const cluster = { name: ground.name, folder: ground.memory, nodes: NODES, programs, pause };
   const task = { cluster, application: `${folder}/${APPLICATION}`, scenes: SCENES };
   const lines: Line[] = [];
-  for await (const line of play(ground, task, () => makeImages(folder))) {
+  const withHttpExample = SCENES.includes(HTTP_EXAMPLE_SCENE.name);
+  for await (const line of play(ground, task, () => makeImages(folder, { withHttpExample }))) {
     lines.push(line);
     if (line.scene !== undefined) await step(line.scene, () => assert(line.failure === undefined, line.failure));
   }

@@ -20,6 +20,7 @@ export const IMAGES = {
   node: "registry.example/app:1",
   deno: "registry.example/app-deno:1",
   sidecar: "registry.example/democracy:1",
+  orders: "registry.example/orders:1",
 } as const;
 
 /** The application's folder in the documented commands. */
@@ -33,27 +34,29 @@ export async function makePauseImage(folder: string, program: string): Promise<s
 }
 
 /** Builds the other images in `folder` and resolves to their paths. */
-export async function makeImages(folder: string): Promise<readonly string[]> {
+export async function makeImages(folder: string, { withHttpExample = false } = {}): Promise<readonly string[]> {
   const app = `${folder}/${APPLICATION}`;
   const tarball = await currentNpm();
   await mustRun("install", ["-Dt", `${folder}/npm`, tarball]);
   await mustRun("install", ["-D", tarball, `${app}/democracy.tgz`]);
   await Deno.symlink(`${ROOT}/scripts`, `${folder}/scripts`);
   await installApplication(app, `${folder}/builder/cache`);
+  const buildHttpExample = withHttpExample ? await installHttpExample(folder, `${folder}/builder/cache`) : "";
   await Promise.all([makeBases(folder), makeDenoImage(folder, app)]);
   await withBuildah(
     folder,
     `docker pull docker-archive:runtime.tar
     docker pull docker-archive:builder.tar
-    ${await docBlock("sh", "docker build")}
+    ${await docBlock("sh", "docker build --target")}
     docker push ${IMAGES.node} docker-archive:node.tar:${IMAGES.node}
-    docker push ${IMAGES.sidecar} docker-archive:sidecar.tar:${IMAGES.sidecar}`,
+    docker push ${IMAGES.sidecar} docker-archive:sidecar.tar:${IMAGES.sidecar}
+    ${buildHttpExample}`,
   );
   // The folder is in memory.
   await mustRun("rm", ["-r", "builder", "builder.tar", "runtime", "runtime.tar", "deno"], { cwd: folder });
   // The documentation tells users to install this before they generate manifests.
   await mustRun(NPM, [...INSTALL, "kubernetes-models@4"], { cwd: app });
-  return ["node", "sidecar", "deno"].map((name) => `${folder}/${name}.tar`);
+  return ["node", "sidecar", "deno", ...withHttpExample ? ["orders"] : []].map((name) => `${folder}/${name}.tar`);
 }
 
 /** Runs a script in which `docker` is buildah. It has no network, and its mounts and caches end with it. */
@@ -115,6 +118,23 @@ async function installApplication(folder: string, cache: string): Promise<void> 
     .replace('console.log("I work")', "{}");
   await Deno.writeTextFile(`${folder}/main.mjs`, watched);
   await writeServers(folder);
+}
+
+/** Installs examples/http beside the application, and fills npm's `cache`. Returns the script that builds its image. */
+async function installHttpExample(folder: string, cache: string): Promise<string> {
+  const clone = resolve(folder, APPLICATION, "../clone");
+  await Deno.mkdir(clone);
+  await mustRun("ln", ["-s", `${ROOT}/examples`, `${ROOT}/scripts`, `${folder}/npm`, clone]);
+  const env = {
+    npm_config_cache: cache,
+    npm_config_omit_lockfile_registry_resolved: "false",
+    npm_config_audit: "false",
+    npm_config_update_notifier: "false",
+  };
+  await mustRun("sh", ["-ec", await docBlock("sh", "mkdir ../orders")], { cwd: clone, env });
+  const buildAndPush = await docBlock("sh", "docker build -t registry.example/orders:1");
+  // There is no registry, so the push gets a file as its destination.
+  return `cd ${clone}/../orders\n${buildAndPush.trimEnd()} docker-archive:${folder}/orders.tar:${IMAGES.orders}`;
 }
 
 /** Writes a server for each runtime, from the member of docs/http.md, `orders.mjs` and the documented drain. */

@@ -5,24 +5,12 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
-import { Agent, request } from "node:http";
-import { text } from "node:stream/consumers";
-import { DEFAULTS } from "../../../src/base/limits.ts";
 import type { Application } from "./application.ts";
 import { eventually } from "./eventually.ts";
 import { IMAGES } from "./images.ts";
 import { withKubeProxy } from "./kube_proxy.ts";
 import type { Scene } from "./scene.ts";
-import { TIMEOUT } from "./timing.ts";
-
-const SERVICE = "orders";
-/** The port in the manual's `url`. */
-const PORT = 8080;
-const ROLLOUTS = 3;
-/** The time between two requests, in ms. */
-const PACE = 50;
-/** A request fails after this many ms. Two members may hold it in turn. */
-const LONGEST = 2 * DEFAULTS.hold + TIMEOUT;
+import { PORT, post, postDuringRollouts, ROLLOUTS, SERVICE } from "./traffic.ts";
 
 const RUNTIMES = [
   { runtime: "Node", image: IMAGES.node, program: "/app/drain.mjs" },
@@ -61,26 +49,11 @@ async function deploy(app: Application, program: string, isOrdinary: boolean): P
 
 async function rollOut(app: Application, name: string): Promise<void> {
   const host = await app.serviceAddress(SERVICE);
-  await eventually("the Service answers", async () => await post(host, "first", false) === "200 first");
-  // In turn, so that no connection idles until the server closes it.
-  const keepAlive = new Agent({ keepAlive: true, scheduling: "fifo" });
-  const answers: Promise<string>[] = [];
-  const timer = setInterval(() => {
-    answers.push(post(host, String(answers.length), answers.length % 2 === 0 && keepAlive));
-  }, PACE);
-  try {
-    for (let rollout = 0; rollout < ROLLOUTS; rollout++) {
-      await app.restart();
-      await app.settled();
-    }
-  } finally {
-    clearInterval(timer);
-    await Promise.all(answers);
-    keepAlive.destroy();
-  }
+  await eventually("the Service answers", async () => await post(host, "first") === "200 first");
+  const answers = await postDuringRollouts(app, host, String);
   // The logs are complete only once the pods are gone.
   await app.remove();
-  assertServed(app, await Promise.all(answers), name);
+  assertServed(app, answers, name);
 }
 
 function assertServed(app: Application, answers: readonly string[], name: string): void {
@@ -98,14 +71,4 @@ function assertServed(app: Application, answers: readonly string[], name: string
   assertEquals({ failed, twice, overlapping }, { failed: [], twice: 0, overlapping: [] });
   assertEquals(runs.length, answers.length, "each request should be in a pod's log");
   assert(moves >= ROLLOUTS, "each rollout should move the lead");
-}
-
-/** Sends an order once, and returns the status and the body, or the error. */
-function post(host: string, order: string, agent: Agent | false): Promise<string> {
-  const sentAt = Date.now();
-  return new Promise<string>((resolve, reject) => {
-    request({ host, port: PORT, method: "POST", agent, signal: AbortSignal.timeout(LONGEST) }, (response) => {
-      text(response).then((body) => resolve(`${response.statusCode} ${body}`), reject);
-    }).on("error", reject).end(order);
-  }).catch((error) => `order ${order}, sent at ${sentAt}: ${error}`);
 }

@@ -18,6 +18,7 @@ import {
   stopApiServer,
 } from "./disruptions.ts";
 import { EXISTING_SCENES } from "./existing_scenes.ts";
+import { HTTP_EXAMPLE_SCENE } from "./http_example_scene.ts";
 import { IMAGES } from "./images.ts";
 import type { Expectation } from "./judge.ts";
 import { LEADER_SERVICE_ROLLOUT_SCENE, LEADER_SERVICE_SCENE } from "./leader_service_scene.ts";
@@ -76,6 +77,7 @@ export const SCENES: readonly Scene[] = [
   LEADER_SERVICE_SCENE,
   LEADER_SERVICE_ROLLOUT_SCENE,
   ...REQUEST_SCENES,
+  HTTP_EXAMPLE_SCENE,
   { name: "a dead node under a StatefulSet", alone: true, play: loseNode, expected: CRASH },
   { name: "most of a Deployment cut off", alone: true, values: DEPLOYMENT, play: cutOffMajority, expected: UNTOUCHED },
   { name: "the API server away for a minute", alone: true, play: stopApiServer, expected: UNTOUCHED },

@@ -14,6 +14,7 @@ const EXAMPLES = [
   { name: "first-leader", work: "I lead", stores: ["local"] },
   { name: "postgres", work: "Wrote the invoice", stores: ["postgres"] },
   { name: "web-and-worker", work: "Relaying the outbox", stores: ["local", "postgres"] },
+  { name: "http", work: "Listening on", stores: ["local"] },
   { name: "deno", work: "Sending invoices", stores: ["local", "postgres"] },
   { name: "nestjs", work: "Relaying the outbox", stores: ["local", "postgres"] },
 ];

@@ -1,0 +1,55 @@
+// Every replica accepts orders, and only the leader saves them.
+import { isIPv6 } from "node:net";
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import express from "express";
+import { Democracy } from "@polis/democracy";
+import { leaderMiddleware, leadOf } from "@polis/democracy/http";
+import { kubernetes } from "@polis/democracy/kubernetes";
+import { local } from "@polis/democracy/witness";
+
+const { KUBERNETES_SERVICE_HOST: inPod, POD_IP: ip = "127.0.0.1", PORT = 8080 } = process.env;
+const url = `http://${isIPv6(ip) ? `[${ip}]` : ip}:${PORT}`;
+
+const democracy = new Democracy({
+  ...(inPod ? kubernetes() : local("orders")), // local() elects within one machine or container
+  metadata: { url }, // followers forward to the leader's url
+  patience: 4000, // ms; above your slowest request, and below the 5000 in stop()
+  signals: [], // stop() closes the member
+});
+democracy.on("elected", () => console.log(`${url} leads`));
+democracy.on("error", (error) => {
+  console.error(error);
+  process.exit(1); // the member has failed for good, so let the platform restart the process
+});
+await democracy.ready;
+
+async function saveOrder(item, { token, signal }) {
+  await sleep(200, undefined, { signal }); // your write, fenced with the token
+  return { item, savedBy: url, token };
+}
+
+const app = express();
+// Probes must not depend on leading, or a rollout would wait for the followers forever.
+app.get("/healthz", (_request, response) => response.sendStatus(200));
+app.get("/readyz", (_request, response) => response.sendStatus(democracy.isReady() ? 200 : 503));
+// The parser comes second, because a follower cannot forward a body that has been read.
+app.post("/orders", leaderMiddleware(democracy), express.json(), async (request, response) => {
+  const item = request.body?.item;
+  if (typeof item !== "string") return response.status(400).json({ error: "An order needs an item" });
+  response.json(await saveOrder(item, leadOf(request)));
+});
+const server = app.listen(PORT, inPod ? undefined : ip);
+server.on("listening", () => console.log(`Listening on ${url}`));
+
+let stopping;
+async function stop() {
+  server.prependListener("request", (_, response) => response.setHeader("connection", "close")); // ends keep-alive
+  const hasSuccessor = Object.values(democracy.nodes()).some(({ id, eligible }) => eligible && id !== democracy.id);
+  if (hasSuccessor) await Promise.race([democracy.update({ eligible: false }).catch(console.error), sleep(5000)]);
+  await sleep(3000); // until no new request is routed here
+  await Promise.race([new Promise((resolve) => server.close(resolve)), sleep(10_000)]); // a request may hang
+  await democracy.close({ graceful: true });
+  process.exit();
+}
+for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => stopping ??= stop());
