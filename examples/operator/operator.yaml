@@ -24,11 +24,7 @@ spec:
               type: object
               required: [service]
               properties:
-                service: {
-                  type: string,
-                  maxLength: 63,
-                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$",
-                }
+                service: { type: string, maxLength: 63, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" }
             status:
               type: object
               properties:

@@ -15,8 +15,7 @@ import { sleep } from "../../support/harness/waiting.ts";
 import { LEASES, makePodAccess } from "./plane.ts";
 
 const NAMESPACE = "operator";
-export const UPSTREAMS =
-  `/apis/example.com/v1/namespaces/${NAMESPACE}/upstreams`;
+export const UPSTREAMS = `/apis/example.com/v1/namespaces/${NAMESPACE}/upstreams`;
 export const HOSTS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
 const WAIT = 60_000;
 
@@ -24,25 +23,11 @@ const WAIT = 60_000;
 async function install(project, plane, mount, port) {
   const { dependencies } = JSON.parse(readExample("operator/package.json"));
   copyExample("operator", project.folder);
-  await project.install(
-    Object.entries(dependencies).map((each) => each.join("@")),
-  );
-  const access = JSON.stringify({
-    server: plane.url,
-    serviceAccount: mount.folder,
-    port,
-  });
+  await project.install(Object.entries(dependencies).map((each) => each.join("@")));
+  const access = JSON.stringify({ server: plane.url, serviceAccount: mount.folder, port });
   const peers = JSON.stringify(HOSTS.map((host) => `${host}:${port}`));
-  project.edit(
-    "main.mjs",
-    "kubernetes()",
-    `kubernetes(${access}), peers: ${peers}`,
-  );
-  project.edit(
-    "main.mjs",
-    "listen(4040)",
-    `listen(${port}, process.env.POD_IP)`,
-  );
+  project.edit("main.mjs", "kubernetes()", `kubernetes(${access}), peers: ${peers}`);
+  project.edit("main.mjs", "listen(4040)", `listen(${port}, process.env.POD_IP)`);
   // A second list would hide a watch that has stopped.
   project.edit("controller.mjs", "RELIST = 60_000", "RELIST = 3_600_000");
   // The reconcile of "slow" goes on for longer than the default patience, one `timeout`, after its abort.
@@ -71,20 +56,9 @@ async function install(project, plane, mount, port) {
       } else await real.reconcile(upstream, lead);
     }`,
   );
-  const user = {
-    "auth-provider": {
-      name: "tokenFile",
-      config: { tokenFile: `${mount.folder}/token` },
-    },
-  }; // as in a pod
+  const user = { "auth-provider": { name: "tokenFile", config: { tokenFile: `${mount.folder}/token` } } }; // as in a pod
   const kubeconfig = {
-    "clusters": [{
-      name: "test",
-      cluster: {
-        "server": plane.url,
-        "certificate-authority": plane.certificates.ca,
-      },
-    }],
+    "clusters": [{ name: "test", cluster: { "server": plane.url, "certificate-authority": plane.certificates.ca } }],
     "users": [{ name: "app", user }],
     "contexts": [{ name: "test", context: { cluster: "test", user: "app" } }],
     "current-context": "test",
@@ -93,26 +67,13 @@ async function install(project, plane, mount, port) {
 }
 
 export function create(admin, object) {
-  const api = object.apiVersion === "v1"
-    ? "/api/v1"
-    : `/apis/${object.apiVersion}`;
-  const scope = object.kind === "CustomResourceDefinition"
-    ? ""
-    : `/namespaces/${NAMESPACE}`;
-  return admin.call(
-    "POST",
-    `${api}${scope}/${object.kind.toLowerCase()}s?fieldValidation=Strict`,
-    object,
-  );
+  const api = object.apiVersion === "v1" ? "/api/v1" : `/apis/${object.apiVersion}`;
+  const scope = object.kind === "CustomResourceDefinition" ? "" : `/namespaces/${NAMESPACE}`;
+  return admin.call("POST", `${api}${scope}/${object.kind.toLowerCase()}s?fieldValidation=Strict`, object);
 }
 
 export function addService(admin, name) {
-  return create(admin, {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name },
-    spec: { ports: [{ port: 80 }] },
-  });
+  return create(admin, { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 80 }] } });
 }
 
 export function start(project, runtime, host) {
@@ -130,68 +91,37 @@ export function start(project, runtime, host) {
 
 export async function terminate(project, pod) {
   Deno.kill(pod.pid, "SIGTERM"); // after pod.kill(), Deno reports the signal in place of the exit code
-  await project.until(
-    "the pod exits",
-    () => pod.exitCode !== null || pod.signalCode !== null,
-    WAIT,
-  );
+  await project.until("the pod exits", () => pod.exitCode !== null || pod.signalCode !== null, WAIT);
   assertEquals(pod.exitCode, 0, project.output);
 }
 
 export async function becomes(project, what, read, expected) {
   const end = performance.now() + WAIT;
   let found;
-  while (
-    !isDeepStrictEqual(found = await read().catch(String), expected) &&
-    performance.now() < end
-  ) {
+  while (!isDeepStrictEqual(found = await read().catch(String), expected) && performance.now() < end) {
     await sleep(100);
   }
-  assertEquals(
-    found,
-    expected,
-    `${what}: ${JSON.stringify(found)}\n${project.output}`,
-  );
+  assertEquals(found, expected, `${what}: ${JSON.stringify(found)}\n${project.output}`);
 }
 
 /** The entries of the ConfigMap, and whether each Upstream is ready. */
 export async function stateOf(admin) {
-  const { data = {} } = await admin.call(
-    "GET",
-    `/api/v1/namespaces/${NAMESPACE}/configmaps/upstreams`,
-  );
+  const { data = {} } = await admin.call("GET", `/api/v1/namespaces/${NAMESPACE}/configmaps/upstreams`);
   const { items } = await admin.call("GET", UPSTREAMS);
-  return {
-    entries: data,
-    ready: Object.fromEntries(
-      items.map((each) => [each.metadata.name, each.status?.ready]),
-    ),
-  };
+  return { entries: data, ready: Object.fromEntries(items.map((each) => [each.metadata.name, each.status?.ready])) };
 }
 
 /** Installs the example, and applies its manifests and the manual's Service. `sample` is the manual's Upstream. */
 export async function setUp(plane, cleanUp) {
   const { admin } = plane;
-  const mount = await makePodAccess(plane, NAMESPACE, [{
-    ...LEASES,
-    resourceNames: ["app", "app.jobs"],
-  }]);
+  const mount = await makePodAccess(plane, NAMESPACE, [{ ...LEASES, resourceNames: ["app", "app.jobs"] }]);
   cleanUp.defer(() => mount.remove());
   const project = cleanUp.use(new Project());
   const port = await freePort();
-  const [sample, service] = parseAllDocuments(
-    await docBlock("yaml", "# upstream.yaml"),
-  ).map((each) => each.toJS());
-  for (
-    const document of parseAllDocuments(readExample("operator/operator.yaml"))
-  ) await create(admin, document.toJS());
+  const [sample, service] = parseAllDocuments(await docBlock("yaml", "# upstream.yaml")).map((each) => each.toJS());
+  for (const document of parseAllDocuments(readExample("operator/operator.yaml"))) await create(admin, document.toJS());
   await install(project, plane, mount, port);
-  await becomes(
-    project,
-    "the kind is served",
-    async () => (await admin.request("GET", UPSTREAMS)).status,
-    200,
-  );
+  await becomes(project, "the kind is served", async () => (await admin.request("GET", UPSTREAMS)).status, 200);
   await create(admin, service);
   return { project, mount, port, sample };
 }
@@ -222,47 +152,28 @@ export async function checkOperator(plane, runtime) {
 
   // They are listed first, and outnumber the workers.
   for (const name of ["bad-1", "bad-2", "bad-3", "bad-4", "bad-5"]) {
-    await create(admin, {
-      ...sample,
-      metadata: { name },
-      spec: { service: name },
-    });
+    await create(admin, { ...sample, metadata: { name }, spec: { service: name } });
     expected.ready[name] = false;
   }
   await create(admin, sample);
   const pods = HOSTS.map((host) => start(project, runtime, host));
-  const leader = () =>
-    pods.find(({ pid }) => pid === project.steps().at(-1).pid);
+  const leader = () => pods.find(({ pid }) => pid === project.steps().at(-1).pid);
   await published("invalid resources hold up no other", "shop", "shop:80");
   await addService(admin, "bad-1");
   await published("a failed resource is tried again", "bad-1", "bad-1:80");
-  const probe = async (host) =>
-    (await fetch(`http://${host}:${port}/readyz`, { method: "HEAD" })).status;
-  await becomes(
-    project,
-    "all pods are ready",
-    () => Promise.all(HOSTS.map(probe)),
-    [200, 200, 200],
-  );
+  const probe = async (host) => (await fetch(`http://${host}:${port}/readyz`, { method: "HEAD" })).status;
+  await becomes(project, "all pods are ready", () => Promise.all(HOSTS.map(probe)), [200, 200, 200]);
 
   await plane.stopApiServer();
   await plane.startApiServer();
-  await admin.call("PATCH", `${UPSTREAMS}/shop`, {
-    spec: { service: "bad-1" },
-  });
-  await published(
-    "the watch resumes after a restart of the server",
-    "shop",
-    "bad-1:80",
-  );
+  await admin.call("PATCH", `${UPSTREAMS}/shop`, { spec: { service: "bad-1" } });
+  await published("the watch resumes after a restart of the server", "shop", "bad-1:80");
   assertEquals(project.output.match(/^I lead/gmu).length, 1, project.output);
 
   await failsWith("a failed request keeps the entry", "bad-1", "fails");
   delete expected.entries["bad-1"];
   await failsWith("a missing Service removes the entry", "bad-1", "missing");
-  await admin.call("PATCH", `${UPSTREAMS}/bad-1`, {
-    spec: { service: "shop" },
-  });
+  await admin.call("PATCH", `${UPSTREAMS}/bad-1`, { spec: { service: "shop" } });
   await published("a valid spec restores the entry", "bad-1", "shop:80");
   await failsWith("a resource that hangs is not ready", "shop", "hangs");
 
@@ -272,39 +183,17 @@ export async function checkOperator(plane, runtime) {
   await remove("a leader notices a deletion", "bad-1");
 
   const leaving = leader();
-  await create(admin, {
-    ...sample,
-    metadata: { name: "slow", labels: { slowIn: `${leaving.pid}` } },
-  });
-  await project.until(
-    "the slow reconcile runs",
-    () => project.steps("slow").length > 0,
-    WAIT,
-  );
+  await create(admin, { ...sample, metadata: { name: "slow", labels: { slowIn: `${leaving.pid}` } } });
+  await project.until("the slow reconcile runs", () => project.steps("slow").length > 0, WAIT);
   await terminate(project, leaving);
   await published("the next leader finishes it", "slow", "shop:80");
-  assert(
-    project.steps("AbortError").length > 0,
-    "the slow reconcile should end, and its request obey the signal",
-  );
-  const turns = project.steps().map(({ pid }) => pid).filter((pid, at, all) =>
-    pid !== all[at - 1]
-  );
-  assertEquals(
-    turns,
-    [killed.pid, leaving.pid, leader().pid],
-    "one member should reconcile at a time",
-  );
+  assert(project.steps("AbortError").length > 0, "the slow reconcile should end, and its request obey the signal");
+  const turns = project.steps().map(({ pid }) => pid).filter((pid, at, all) => pid !== all[at - 1]);
+  assertEquals(turns, [killed.pid, leaving.pid, leader().pid], "one member should reconcile at a time");
   await terminate(project, leader());
 
   await admin.call("DELETE", `${UPSTREAMS}/slow`);
-  const [, patch] = /--type merge -p '(.+)'/u.exec(
-    await docBlock("sh", "kubectl patch upstream"),
-  );
+  const [, patch] = /--type merge -p '(.+)'/u.exec(await docBlock("sh", "kubectl patch upstream"));
   await admin.call("PATCH", `${UPSTREAMS}/slow`, JSON.parse(patch));
-  assertEquals(
-    (await admin.request("GET", `${UPSTREAMS}/slow`)).status,
-    404,
-    "the manual's patch should free it",
-  );
+  assertEquals((await admin.request("GET", `${UPSTREAMS}/slow`)).status, 404, "the manual's patch should free it");
 }

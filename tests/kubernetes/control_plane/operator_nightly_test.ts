@@ -1,7 +1,4 @@
 import { checkOperator } from "./operator.ts";
 import { planeTest } from "./plane.ts";
 
-planeTest(
-  "examples/operator in Deno",
-  (plane) => checkOperator(plane, [Deno.execPath(), "run", "--quiet", "-A"]),
-);
+planeTest("examples/operator in Deno", (plane) => checkOperator(plane, [Deno.execPath(), "run", "--quiet", "-A"]));

@@ -3,22 +3,15 @@
 import { assertEquals } from "@std/assert";
 import { EventEmitter, getEventListeners } from "node:events";
 import { mock } from "node:test";
-import {
-  Controller,
-  TIME_LIMIT,
-} from "../../../examples/operator/controller.mjs";
+import { Controller, TIME_LIMIT } from "../../../examples/operator/controller.mjs";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 const second = () => new Promise((resolve) => setTimeout(resolve, 1000));
-const numbered = (prefix, length) =>
-  Array.from({ length }, (_, n) => `${prefix}${n}`);
+const numbered = (prefix, length) => Array.from({ length }, (_, n) => `${prefix}${n}`);
 
 function reconciled(name) {
-  return {
-    metadata: { name, generation: 1, resourceVersion: 1 },
-    status: { observedGeneration: 1 },
-  };
+  return { metadata: { name, generation: 1, resourceVersion: 1 }, status: { observedGeneration: 1 } };
 }
 
 /** Elects a member whose server has these resources. */
@@ -36,9 +29,7 @@ async function lead(names, work = () => {}) {
     began: [],
     list: () => Promise.resolve({ items: [...stored.values()] }),
     async change(name, ...fields) {
-      for (const field of ["resourceVersion", ...fields]) {
-        stored.get(name).metadata[field] += 1;
-      }
+      for (const field of ["resourceVersion", ...fields]) stored.get(name).metadata[field] += 1;
       informer.emit("change", stored.get(name));
       await settle();
     },
@@ -78,10 +69,7 @@ Deno.test("operator: a write of the status keeps the back-off, and a new spec en
     throw new Error("invalid");
   });
   await scene.pass(120_000);
-  assertEquals(
-    scene.logged,
-    Array(7).fill("Cannot reconcile bad: Error: invalid"),
-  );
+  assertEquals(scene.logged, Array(7).fill("Cannot reconcile bad: Error: invalid"));
   await scene.change("bad", "generation");
   assertEquals(scene.began.length, 8);
 });
@@ -95,13 +83,7 @@ Deno.test("operator: a reconcile that ignores its signal holds up only its resou
   });
   assertEquals(scene.began.join(""), "abcd");
   await scene.pass(3 * TIME_LIMIT);
-  assertEquals(signals.map(({ aborted }) => aborted), [
-    true,
-    true,
-    true,
-    true,
-    false,
-  ]);
+  assertEquals(signals.map(({ aborted }) => aborted), [true, true, true, true, false]);
   await scene.member.lose();
   await scene.member.elect();
   await settle();
@@ -139,12 +121,8 @@ Deno.test("operator: a leader that cannot reach the server resigns", async () =>
 });
 
 Deno.test("operator: the retries of resources that hang leave room for a healthy one", async () => {
-  const hang = (signal) =>
-    new Promise((_, reject) => signal.onabort = () => reject(signal.reason));
-  using scene = await lead(
-    ["healthy", ..."abcdefgh"],
-    (name, signal) => name === "healthy" || hang(signal),
-  );
+  const hang = (signal) => new Promise((_, reject) => signal.onabort = () => reject(signal.reason));
+  using scene = await lead(["healthy", ..."abcdefgh"], (name, signal) => name === "healthy" || hang(signal));
   await scene.pass(2.5 * TIME_LIMIT);
   await scene.change("healthy", "generation");
   assertEquals(scene.began.at(-1), "healthy");
@@ -171,16 +149,12 @@ for (const source of ["list", "informer"]) {
   Deno.test(`operator: a change from before the election goes first when the ${source} brings all resources`, async () => {
     using scene = await lead([], second);
     await scene.member.lose();
-    for (const name of numbered("u", 100)) {
-      scene.stored.set(name, reconciled(name));
-    }
+    for (const name of numbered("u", 100)) scene.stored.set(name, reconciled(name));
     scene.stored.get("u99").metadata.generation += 1;
     if (source === "informer") scene.list = () => new Promise(() => {});
     await scene.member.elect();
     await settle();
-    if (source === "informer") {
-      for (const name of scene.stored.keys()) await scene.change(name);
-    }
+    if (source === "informer") { for (const name of scene.stored.keys()) await scene.change(name); }
     await scene.pass(1000);
     assertEquals(scene.began.indexOf("u99"), 4);
   });
@@ -189,15 +163,10 @@ for (const source of ["list", "informer"]) {
 Deno.test("operator: a flood of changes starves neither the retries nor the full pass", async () => {
   const changing = numbered("c", 200);
   const names = [...numbered("r", 30), ...numbered("u", 100), ...changing];
-  using scene = await lead(
-    names,
-    (name) =>
-      name.startsWith("r") ? Promise.reject(new Error("invalid")) : second(),
-  );
+  using scene = await lead(names, (name) => name.startsWith("r") ? Promise.reject(new Error("invalid")) : second());
   for (const name of changing) await scene.change(name, "generation");
   await scene.pass(30_000);
-  const turns = (prefix) =>
-    scene.began.slice(-50).filter((name) => name.startsWith(prefix)).length;
+  const turns = (prefix) => scene.began.slice(-50).filter((name) => name.startsWith(prefix)).length;
   assertEquals([..."cru"].map(turns), [30, 10, 10]);
 });
 
