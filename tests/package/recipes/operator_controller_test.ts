@@ -189,3 +189,14 @@ Deno.test("operator: a finished list leaves no listener on the lead's signal", a
   await scene.pass(300_000);
   assertEquals(getEventListeners(scene.signal, "abort").length, before);
 });
+
+Deno.test("after an election, a resource that has failed does not wait for the unchanged ones", async () => {
+  using scene = await lead([], second);
+  await scene.member.lose();
+  for (const name of [...numbered("same", 50), "failed"]) scene.stored.set(name, reconciled(name));
+  scene.stored.get("failed").status.ready = false;
+  await scene.member.elect();
+  await settle();
+  await scene.pass(1000);
+  assertEquals(scene.began.indexOf("failed"), 4);
+});
