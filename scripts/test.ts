@@ -2,6 +2,7 @@
  * `deno task test [--slow | --nightly | --failed] [FILE | FOLDER]... [FLAG]...`: runs the quick tests, another group,
  * or the files that failed in the last run. A folder without a group means all of its tests but the nightly ones. Other
  * flags go to `deno test`.
+ * `--part=NAME` keeps only the files of that part of CI.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { ROOT } from "./base/process.ts";
 import { lastFailed, saveFailed } from "./test/failed.ts";
-import { type Group, groupOf, isIn, testFiles } from "./test/groups.ts";
+import { type Group, groupOf, isIn, partOf, PARTS, testFiles } from "./test/groups.ts";
 import { runFiles } from "./test/run_files.ts";
 import { conclude } from "./test/tally.ts";
 
@@ -19,9 +20,11 @@ export function select(args: readonly string[]): { files: string[]; flags: strin
   const groups: Group[] = [];
   const places: string[] = [];
   const flags: string[] = [];
+  let part: string | undefined;
   for (const [index, arg] of args.entries()) {
     if (arg === "--slow" || arg === "--nightly") groups.push(arg === "--slow" ? "slow" : "nightly");
     else if (arg === "--failed") places.push(...lastFailed());
+    else if (arg.startsWith("--part=")) part = arg.slice("--part=".length);
     else if (arg.startsWith("-") || args[index - 1] === "--filter" || flags.includes("--")) flags.push(arg);
     else places.push(relative(ROOT, resolve(ROOT, arg)).replaceAll("\\", "/"));
   }
@@ -33,7 +36,12 @@ export function select(args: readonly string[]): { files: string[]; flags: strin
     if (found.length === 0) throw new RangeError(`"${place}" has no ${groups.join(" or ")} test`);
     return found;
   });
-  return { files: places.length > 0 || args.includes("--failed") ? [...new Set(named)] : inGroups, flags };
+  const files = places.length > 0 || args.includes("--failed") ? [...new Set(named)] : inGroups;
+  if (part === undefined) return { files, flags };
+  if (!Object.hasOwn(PARTS, part)) {
+    throw new RangeError(`--part must be one of ${Object.keys(PARTS).join(", ")}, got "${part}"`);
+  }
+  return { files: files.filter((file) => partOf(file) === part), flags };
 }
 
 if (import.meta.main) {

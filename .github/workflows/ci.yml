@@ -26,7 +26,6 @@ jobs:
       matrix:
         include:
           - { job: quick, node: "24" }
-          - { job: slow, node: "24" }
           - { job: npm, node: "20" }
           - { job: dnt, node: "24" }
           - { job: runtimes, node: "24" }
@@ -34,6 +33,17 @@ jobs:
     with:
       job: ${{ matrix.job }}
       node: ${{ matrix.node }}
+
+  slow:
+    needs: checks
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [slow-package, slow-systems, slow-rest]
+    uses: ./.github/workflows/job.yml
+    with:
+      job: ${{ matrix.job }}
+      minutes: 60
 
   # The tasks replace @std/assert with tests/assert.ts.
   std-assert:

@@ -22,8 +22,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [checks, quick, slow]
+        job: [checks, quick, slow-package, slow-systems, slow-rest]
     uses: ./.github/workflows/job.yml
     with:
       job: ${{ matrix.job }}
+      minutes: 60
       newest: true

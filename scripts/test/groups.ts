@@ -78,6 +78,18 @@ export const PLACES = {
   ],
 } as const;
 
+/** The parts of the tests, which CI runs on a machine each. The part "rest" has all other folders. */
+export const PARTS = {
+  package: ["tests/package", "tests/scripts"],
+  systems: ["tests/cli", "tests/kubernetes", "tests/sidecar", "tests/system"],
+  rest: [],
+} as const;
+
+/** Returns the name of the part that runs a file. */
+export function partOf(file: string): string {
+  return Object.entries(PARTS).find(([, folders]) => folders.some((folder) => isIn(file, folder)))?.[0] ?? "rest";
+}
+
 /** Whether `path` is that file, or in that folder. */
 export function isIn(path: string, place: string): boolean {
   return path === place || path.startsWith(`${place}/`);

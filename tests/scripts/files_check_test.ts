@@ -4,7 +4,7 @@ import { assert, assertEquals, assertGreater } from "@std/assert";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { build, stop } from "esbuild";
-import { filesIn, isIn, PLACES, testFiles } from "../../scripts/test/groups.ts";
+import { filesIn, isIn, PARTS, PLACES, testFiles } from "../../scripts/test/groups.ts";
 import { ROOT } from "../../scripts/base/process.ts";
 
 const CODE = filesIn("tests", "scripts").filter((path) => /\.(ts|mjs)$/u.test(path));
@@ -60,7 +60,7 @@ Deno.test("every program among the tests is named by another file", () => {
 Deno.test("every test file is run, and every place in the runner's lists has one", () => {
   const files = testFiles();
   assertEquals(filesIn("tests").filter((path) => /[._/]test\.m?[jt]sx?$/u.test(path)), files);
-  for (const place of Object.values(PLACES).flat()) {
+  for (const place of [PLACES, PARTS].flatMap(Object.values).flat()) {
     assert(files.some((file) => isIn(file, place)), `${place} has no test`);
   }
 });
