@@ -59,6 +59,24 @@ function oddityOf(text: string): string | undefined {
   return undefined;
 }
 
+/** Follows the name of a setting for which {@linkcode hasComment} holds. */
+export const HAS_COMMENT = "has a comment (#) inside its value; move the comment to a line of its own";
+
+/** Whether a word of the text begins with `#`. `docker --env-file` and systemd keep such a comment in the value. */
+export function hasComment(text: string): boolean {
+  return /(?:^|\s)#/u.test(text);
+}
+
+/**
+ * Returns the likely cause of a value that has been refused, to append to the error, or "". It quotes nothing, because
+ * a comment, or the default in `${URL:-default}`, may hold a password.
+ */
+export function likelyCauseOf(refused: unknown): string {
+  if (typeof refused !== "string") return "";
+  if (hasComment(refused)) return `; it ${HAS_COMMENT}`;
+  return /^(?:\$\w|%\w+%$)|\$[{(]/u.test(cleaned(refused)) ? "; it has a variable that was not expanded" : "";
+}
+
 /** Reads `true`, `false` or one of their common synonyms, in any case. */
 export function booleanIn(text: string): boolean | undefined {
   const word = cleaned(text).toLowerCase();

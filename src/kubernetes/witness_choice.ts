@@ -5,7 +5,7 @@
  */
 
 import { describe } from "../base/errors.ts";
-import { booleanIn, cleaned } from "../base/typed_text.ts";
+import { booleanIn, cleaned, likelyCauseOf } from "../base/typed_text.ts";
 import { isName } from "./environment.ts";
 
 /** No witness, a Lease with the Service's name, or a Lease with this name. */
@@ -52,6 +52,6 @@ export function witnessIn(text: string, label: string): LeaseChoice {
   }
   throw new TypeError(
     `${label} must be kubernetes or true for a Lease with the Service's name, kubernetes:NAME for a Lease whose name ` +
-      `has lower-case letters, digits, "-" and ".", or false${plainWordOf(word)}`,
+      `has lower-case letters, digits, "-" and ".", or false${plainWordOf(word)}${likelyCauseOf(word)}`,
   );
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Witness } from "../contracts/witness.ts";
-import { cleaned } from "../base/typed_text.ts";
+import { cleaned, likelyCauseOf } from "../base/typed_text.ts";
 import type { StoreOptions } from "./proofs/store_options.ts";
 import { withProofs } from "./proofs/with_proofs.ts";
 import type { TableOptions } from "./connection/table_options.ts";
@@ -75,7 +75,7 @@ function urlWitness(
     throw new TypeError(`${kind}() takes a URL or a client, got ${got}; is a variable such as ${variable} not set?`);
   }
   if (kindOfUrl(text)?.name !== kind) {
-    throw new TypeError(`${kind}() takes a URL that begins with ${prefixes.join(" or ")}`);
+    throw new TypeError(`${kind}() takes a URL that begins with ${prefixes.join(" or ")}${likelyCauseOf(text)}`);
   }
   const url = storeUrlIn(text, `The URL for ${kind}()`);
   const connect = options.driver === undefined ? undefined : throughDriver(kind, options.driver);

@@ -10,6 +10,7 @@ import { formatFormerLock, formerLockIn } from "../../kubernetes/former_lock/cho
 import type { LeaseChoice } from "../../kubernetes/witness_choice.ts";
 import { STORE_KINDS } from "../../witness/connection/kinds.ts";
 import { type Environment, type Values, withoutSecrets } from "./settings.ts";
+import { HAS_COMMENT, hasComment } from "../../base/typed_text.ts";
 import { UsageError } from "../usage_error.ts";
 import { isStore } from "../witness/choice.ts";
 import type { OpenStore } from "../witness/open_store.ts";
@@ -30,7 +31,7 @@ export async function readClusterOptions(
     throw new UsageError("--former-lock needs --witness kubernetes or --witness kubernetes:NAME");
   }
   if (values.leaderService && values.service === undefined) {
-    throw new UsageError("--leader-service needs a pod, and --service with the headless Service that selects the pods");
+    throw new UsageError("--leader-service needs a pod, and --service with the Service that selects the pods");
   }
   const hasTable = [witness, values.store].some((choice) =>
     isStore(choice) && choice.kind !== "local" && STORE_KINDS[choice.kind].readTable !== undefined
@@ -65,7 +66,7 @@ async function readPeers(values: Values, environment: Environment): Promise<Valu
   const { peers, service, lease, witness } = values;
   if (witness && !isStore(witness) && service === undefined) {
     throw new UsageError(
-      "Cannot keep the record in a Lease without a Service: set --service or DEMOCRACY_SERVICE to the headless " +
+      "Cannot keep the record in a Lease without a Service: set --service or DEMOCRACY_SERVICE to the " +
         "Service that selects the pods",
     );
   }
@@ -73,6 +74,7 @@ async function readPeers(values: Values, environment: Environment): Promise<Valu
   if (peers === undefined) return inPod;
   const [first, ...others] = Array.isArray(peers) ? peers : [peers];
   if (typeof first !== "string" || !first.startsWith("dns:")) return { ...inPod, peers };
+  if (hasComment([first, ...others].join(" "))) throw new UsageError(`"peers" ${HAS_COMMENT}`);
   if (others.length > 0) throw new UsageError('A "dns:..." entry must be the only entry in "peers"');
   return { ...inPod, peers: await dnsDiscovery(first) };
 }

@@ -49,6 +49,16 @@ function refuseDuplicateKeys(document: Document): void {
   });
 }
 
+/**
+ * Names the first non-breaking space that stands where YAML needs a plain one, to append to an error. Text that was
+ * copied from a web page often has them, and no editor shows them.
+ */
+function noteOnSpaces(text: string): string {
+  const isMisplaced = (line: string): boolean => /^[ \t]*\u00a0|[:,"'\]}{[-] ?\u00a0|\u00a0:/u.test(line);
+  const index = text.split("\n").findIndex((line) => !/^[ \t]*#/u.test(line) && isMisplaced(line));
+  return index < 0 ? "" : `; line ${index + 1} has a non-breaking space (U+00A0), so replace it with a plain space`;
+}
+
 function parseConfig(text: string, path: string): unknown {
   const lineCounter = new LineCounter();
   try {
@@ -62,7 +72,9 @@ function parseConfig(text: string, path: string): unknown {
     const start = error instanceof YAMLError ? lineCounter.linePos(error.pos[0]) : undefined;
     const where = start === undefined ? "" : ` at line ${start.line}, column ${start.col}`;
     const what = error instanceof YAMLError ? ` (${error.code})` : "";
-    throw new UsageError(`Cannot read the configuration ${path}: it is not plain YAML or JSON${where}${what}`);
+    throw new UsageError(
+      `Cannot read the configuration ${path}: it is not plain YAML or JSON${where}${what}${noteOnSpaces(text)}`,
+    );
   }
 }
 
@@ -89,14 +101,17 @@ function problemOf(name: string, value: unknown, names: readonly string[]): stri
  * @throws {UsageError} If the file cannot be read or is no such mapping.
  */
 export function readConfig(path: string, names: readonly string[]): Readonly<Record<string, unknown>> {
-  const content = parseConfig(withoutJsonComments(readConfigText(path)), path);
+  const text = withoutJsonComments(readConfigText(path));
+  const content = parseConfig(text, path);
   if (content === null) return {};
   if (typeof content !== "object" || Array.isArray(content)) {
-    throw new UsageError(`The configuration ${path} must be a mapping, like "source: 10.0.0.7:12345"`);
+    throw new UsageError(
+      `The configuration ${path} must be a mapping, like "source: 10.0.0.7:12345"${noteOnSpaces(text)}`,
+    );
   }
   for (const [index, [name, value]] of Object.entries(content).entries()) {
     const problem = problemOf(name, value, names);
-    if (problem !== undefined) throw new UsageError(`${path}: entry ${index + 1} ${problem}`);
+    if (problem !== undefined) throw new UsageError(`${path}: entry ${index + 1} ${problem}${noteOnSpaces(text)}`);
   }
   return { ...content };
 }

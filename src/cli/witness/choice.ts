@@ -5,7 +5,7 @@
  */
 
 import { type LeaseChoice, leaseChoiceIn, plainWordOf } from "../../kubernetes/witness_choice.ts";
-import { cleaned } from "../../base/typed_text.ts";
+import { cleaned, likelyCauseOf } from "../../base/typed_text.ts";
 import { isStoreUrl, STORE_KINDS, storeUrlIn } from "../../witness/connection/kinds.ts";
 import type { StoreUrl } from "../../witness/connection/store_url.ts";
 import { UsageError } from "../usage_error.ts";
@@ -30,7 +30,7 @@ export function parseWitness(value: unknown, label: string): WitnessChoice {
   if (name !== undefined) {
     if (/^[^\s:@=/]+$/u.test(name)) return { kind: "local", name };
     throw new UsageError(
-      `${label} must be local:NAME, with a name that has no white space and none of / : @ =; ` +
+      `${label} must be local:NAME, with a name that has no white space and none of / : @ =${likelyCauseOf(text)}; ` +
         "--witness-directory sets the directory",
     );
   }
@@ -39,7 +39,9 @@ export function parseWitness(value: unknown, label: string): WitnessChoice {
   const prefixes = Object.values(STORE_KINDS).map(({ prefixes: [usual] }) => usual);
   throw new UsageError(
     `${label} must be local:NAME, a URL that begins with ${prefixes.join(", ")}, ` +
-      `kubernetes, kubernetes:NAME with lower-case letters, digits, "-" and ".", or false${plainWordOf(text)}`,
+      `kubernetes, kubernetes:NAME with lower-case letters, digits, "-" and ".", or false${plainWordOf(text)}${
+        likelyCauseOf(text)
+      }`,
   );
 }
 

@@ -16,7 +16,7 @@ import { LeaderRoute } from "./route.ts";
 /** The options of `kubernetes()` that choose the Service, or can conflict with it. */
 type Given = ApiOptions & { readonly leaderService?: unknown; readonly formerLock?: unknown };
 
-/** This pod, the name of the members' headless Service, and those whom the discovery gives that Service's lists. */
+/** This pod, the name of the members' Service, and those whom the discovery gives that Service's lists. */
 interface Members {
   readonly pod: PodIdentity;
   readonly service: string;

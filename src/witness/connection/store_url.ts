@@ -5,6 +5,7 @@
  * @module
  */
 
+import { likelyCauseOf } from "../../base/typed_text.ts";
 import { plusOrSpace } from "./plus_signs.ts";
 
 /** A server and how to log in. All texts are decoded, and empty if they were left out. */
@@ -69,7 +70,7 @@ export function serverUrlIn(text: string, label: string, form: UrlForm): StoreUr
   const scheme = text.slice(0, text.indexOf(":")).toLowerCase();
   const refuse = (why: string): never => {
     const shape = `${scheme}://USER:PASSWORD@HOST:PORT/${form.path}`;
-    throw new TypeError(`${label} must look like ${shape}, but ${why}; ${ENCODE}`);
+    throw new TypeError(`${label} must look like ${shape}, but ${why}${likelyCauseOf(text)}; ${ENCODE}`);
   };
   if (/[#\p{Cc}]/u.test(text)) refuse("it has a # or a control character");
   const address = text.slice(`${scheme}://`.length);
