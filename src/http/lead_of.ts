@@ -19,8 +19,8 @@ export function markAdmitted(request: Marked, admitted: AdmittedRequest): void {
 }
 
 /**
- * Whether the request runs already. A second wrapper must not hold it, because a hand-over may be waiting for it.
- * Throws a TypeError if it runs under another election, whose leader can be another member.
+ * Whether the request is already running. A second wrapper must not delay such a request, because a hand-over may be
+ * waiting for it. Throws a TypeError if the request runs under another election, whose leader can be another member.
  */
 export function isAdmitted(request: Marked, gate: RequestGate): boolean {
   const runsBehind = request[ADMITTED]?.runsBehind;
@@ -30,14 +30,15 @@ export function isAdmitted(request: Marked, gate: RequestGate): boolean {
 }
 
 /**
- * Returns the lead under which a request runs. `fence` accepts it.
+ * Returns the leadership under which a request runs. You can pass the result to `fence`.
  *
- * The signal aborts when the lead ends. In a hand-over, that is once all requests have finished, or after `patience`.
- * It does not abort when the client leaves. Requests may share it, so remove a listener when its request is done.
+ * The signal aborts when the leadership ends. A hand-over first waits up to `patience` for all requests to finish. The
+ * signal does not abort when the client disconnects. Requests may share the signal, so remove your abort listener when
+ * a request is done.
  *
- * @param request The object that `onLeader` or `leaderMiddleware` has let through.
+ * @param request The request object that your handler got from `onLeader` or `leaderMiddleware`.
  * @returns The fencing token and the signal.
- * @throws {TypeError} If neither has let that object through.
+ * @throws {TypeError} If the object has not passed through either wrapper.
  */
 export function leadOf(
   request: { readonly bodyUsed: boolean } | { readonly rawHeaders: readonly string[] },

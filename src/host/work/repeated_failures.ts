@@ -9,9 +9,9 @@ import type { Fields, Log } from "../../base/log/events.ts";
 import { WarningLimiter, type WarningRules } from "../../base/log/warning_limiter.ts";
 
 /**
- * Each cause gets one warning in two minutes. That period suits a database that is both the witness and what the work
- * needs. With the default options, the leader loses its lead within two minutes of that database's failure. The work
- * then stops, so the outage gets one such warning.
+ * Each cause gets one warning in two minutes. That period suits work that uses the same database as the witness. With
+ * the default options, the leader loses its lead within two minutes of that database's failure. The work then stops, so
+ * the outage causes only one such warning.
  */
 const FAILURE_WARNINGS: WarningRules = { quietPeriod: 120_000, mostAtOnce: 5 };
 

@@ -1,5 +1,5 @@
 /**
- * Carries the reason for a resignation on the error that aborts the work, so that no decision rests on its wording.
+ * Attaches the reason for a resignation to the error that aborts the work, so that no code has to parse the message.
  *
  * @module
  */
@@ -17,7 +17,10 @@ export function withResignReason(error: Error, reason: ResignReason): Error {
   return Object.defineProperty(error, RESIGN_REASON, { value: reason });
 }
 
-/** Returns why the lead has ended, if that is what has aborted the signal of a lead or of a job's run. */
+/**
+ * Returns why the lead ended, given the signal of a lead or a job's run. Returns undefined unless the end of the lead
+ * aborted the signal.
+ */
 export function resignReasonOf(signal: AbortSignal): ResignReason | undefined {
   const reason: AbortReason = signal.reason;
   return reason?.[RESIGN_REASON];
