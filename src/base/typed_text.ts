@@ -73,8 +73,10 @@ export function hasComment(text: string): boolean {
  */
 export function likelyCauseOf(refused: unknown): string {
   if (typeof refused !== "string") return "";
-  if (hasComment(refused)) return `; it ${HAS_COMMENT}`;
-  return /^(?:\$\w|%\w+%$)|\$[{(]/u.test(cleaned(refused)) ? "; it has a variable that was not expanded" : "";
+  // A password may have any characters.
+  const text = cleaned(refused).replace(/^([\w+]+:\/\/).*@/su, "$1");
+  if (hasComment(text)) return `; it ${HAS_COMMENT}`;
+  return /^%\w+%$|\$[{(A-Z_]/u.test(text) ? "; it has a variable that was not expanded" : "";
 }
 
 /** Reads `true`, `false` or one of their common synonyms, in any case. */

@@ -10,6 +10,10 @@ import { closestTo } from "../../base/closest.ts";
 import { textOfFile } from "../../options/text_file.ts";
 import { UsageError } from "../usage_error.ts";
 
+const NBSP = "\u00a0";
+/** The most lines that are tried as the cause of an error, because each try parses the whole file. */
+const MOST_SUSPECTS = 10;
+
 function readConfigText(path: string): string {
   let text: string;
   try {
@@ -49,14 +53,27 @@ function refuseDuplicateKeys(document: Document): void {
   });
 }
 
+/** Returns what the text means, or where it is invalid, in a form that shows no difference between kinds of spaces. */
+function meaningOf(text: string): string {
+  try {
+    return JSON.stringify(parseConfig(withoutJsonComments(text), "")).replaceAll(NBSP, " ");
+  } catch (error) {
+    return String(error);
+  }
+}
+
 /**
- * Names the first non-breaking space that stands where YAML needs a plain one, to append to an error. Text that was
- * copied from a web page often has them, and no editor shows them.
+ * Returns the number of the first line in which a non-breaking space changes the file's structure. Text that was copied
+ * from a web page often has such spaces. They do no harm inside a value or a comment.
  */
-function noteOnSpaces(text: string): string {
-  const isMisplaced = (line: string): boolean => /^[ \t]*\u00a0|[:,"'\]}{[-] ?\u00a0|\u00a0:/u.test(line);
-  const index = text.split("\n").findIndex((line) => !/^[ \t]*#/u.test(line) && isMisplaced(line));
-  return index < 0 ? "" : `; line ${index + 1} has a non-breaking space (U+00A0), so replace it with a plain space`;
+function lineWithWrongSpace(text: string): number | undefined {
+  const lines = text.split("\n");
+  const suspects = [...lines.keys()].filter((index) => lines[index]!.includes(NBSP)).slice(0, MOST_SUSPECTS);
+  if (suspects.length === 0) return undefined;
+  const plain = lines.map((line) => line.replaceAll(NBSP, " "));
+  const meant = meaningOf(plain.join("\n"));
+  const index = suspects.find((index) => meaningOf(plain.with(index, lines[index]!).join("\n")) !== meant);
+  return index === undefined ? undefined : index + 1;
 }
 
 function parseConfig(text: string, path: string): unknown {
@@ -73,7 +90,7 @@ function parseConfig(text: string, path: string): unknown {
     const where = start === undefined ? "" : ` at line ${start.line}, column ${start.col}`;
     const what = error instanceof YAMLError ? ` (${error.code})` : "";
     throw new UsageError(
-      `Cannot read the configuration ${path}: it is not plain YAML or JSON${where}${what}${noteOnSpaces(text)}`,
+      `Cannot read the configuration ${path}: it is not plain YAML or JSON${where}${what}`,
     );
   }
 }
@@ -88,6 +105,10 @@ function problemOf(name: string, value: unknown, names: readonly string[]): stri
   }
   // In YAML, `secret: #abc` is a key without a value, followed by a comment. That must not silently mean "no secret".
   if (value === null) return `(${name}) has no value; remove it, or quote a value that begins with # or &`;
+  // Without a plain space after its dashes, a list is one text, which would be refused later without its line.
+  if (["peers", "voters"].includes(name) && typeof value === "string" && value.startsWith(`-${NBSP}`)) {
+    return `(${name}) is not a list`;
+  }
   // A line that is indented by mistake becomes part of the value above it, which later errors and logs would quote.
   const swallowed = [value].flat().some((each) =>
     typeof each === "string" && /\s(?:(?:secret|resignToken)\s*:|(?:witness|store)\s*:\s*\w+:\/\/)/u.test(each)
@@ -101,17 +122,29 @@ function problemOf(name: string, value: unknown, names: readonly string[]): stri
  * @throws {UsageError} If the file cannot be read or is no such mapping.
  */
 export function readConfig(path: string, names: readonly string[]): Readonly<Record<string, unknown>> {
-  const text = withoutJsonComments(readConfigText(path));
-  const content = parseConfig(text, path);
+  const text = readConfigText(path);
+  try {
+    return settingsIn(text, path, names);
+  } catch (error) {
+    const line = lineWithWrongSpace(text);
+    if (line === undefined) throw error;
+    throw new UsageError(
+      `Cannot read the configuration ${path}: line ${line} has a non-breaking space (U+00A0); replace it with a plain space`,
+    );
+  }
+}
+
+function settingsIn(text: string, path: string, names: readonly string[]): Readonly<Record<string, unknown>> {
+  const content = parseConfig(withoutJsonComments(text), path);
   if (content === null) return {};
   if (typeof content !== "object" || Array.isArray(content)) {
     throw new UsageError(
-      `The configuration ${path} must be a mapping, like "source: 10.0.0.7:12345"${noteOnSpaces(text)}`,
+      `The configuration ${path} must be a mapping, like "source: 10.0.0.7:12345"`,
     );
   }
   for (const [index, [name, value]] of Object.entries(content).entries()) {
     const problem = problemOf(name, value, names);
-    if (problem !== undefined) throw new UsageError(`${path}: entry ${index + 1} ${problem}${noteOnSpaces(text)}`);
+    if (problem !== undefined) throw new UsageError(`${path}: entry ${index + 1} ${problem}`);
   }
   return { ...content };
 }
