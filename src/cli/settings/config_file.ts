@@ -129,7 +129,8 @@ export function readConfig(path: string, names: readonly string[]): Readonly<Rec
     const line = lineWithWrongSpace(text);
     if (line === undefined) throw error;
     throw new UsageError(
-      `Cannot read the configuration ${path}: line ${line} has a non-breaking space (U+00A0); replace it with a plain space`,
+      `Cannot read the configuration ${path}: line ${line} has a non-breaking space (U+00A0); ` +
+        "replace it with a plain space",
     );
   }
 }
