@@ -6,8 +6,9 @@ import { planOf } from "../../support/simulate/faults/seed_plan.ts";
 import { seedsFrom } from "../../support/simulate/sweep.ts";
 import { FIRST, SEEDS, testPart } from "./sweep_parts.ts";
 
-// All thousand are in sweep_nightly_test.ts.
-testPart(FIRST, 33);
+// All thousand are in sweep_nightly_test.ts. Few seeds have an avoidable vacancy, so this range is chosen
+// to include one.
+testPart(60, 33);
 
 Deno.test("the seeds vary in size, quorum and treatment", () => {
   const plans = [...seedsFrom(FIRST, SEEDS)].map(planOf);
