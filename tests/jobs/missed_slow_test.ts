@@ -82,7 +82,8 @@ for (const [rerun, crashes, why] of [[true, 3, "after 3 attempts"], [false, 1, '
       await scene.run(4 * SECOND);
       await scene.kill([runs[crash].member]);
     }
-    await scene.run(10 * SECOND);
+    // A last attempt after lost runs leaves a lease of 15 s in the record.
+    await scene.run((rerun ? 17 : 10) * SECOND);
     const warnings = said(scene, new RegExp(`"report" has given up its firing of .*${why}: its runner .* died`));
     assertEquals([runs.length, warnings.length, total(scene, "givenUp")], [crashes, 1, 1]);
   });
