@@ -43,7 +43,7 @@ const RULES = {
         await using newer = await db.begin(level);
         await early.query("SELECT * FROM counter");
         await fence(newer, second);
-        const blocked = assertRejects(() => fence(waiting, first));
+        const blocked = assertRejects(() => fence(waiting, unaware(first)));
         await db.untilBlocked();
         await newer.query("COMMIT");
         const errors = [await blocked];
