@@ -5,6 +5,7 @@
  */
 
 import { assert, assertEquals } from "@std/assert";
+import { once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import { parseAllDocuments } from "yaml";
 import { docBlock } from "../../doc_pages.ts";
@@ -86,6 +87,7 @@ export function start(project, runtime, host) {
     DEMOCRACY_WITNESS: "kubernetes",
     DEMOCRACY_SECRET: "0123456789abcdef0123456789abcdef",
     DEMOCRACY_TIMEOUT: "3s",
+    DEMOCRACY_OUTAGE: "180s", // by default, the lead ends if a restart of the API server takes over 10 s
   });
 }
 
@@ -126,6 +128,34 @@ export async function setUp(plane, cleanUp) {
   return { project, mount, port, sample };
 }
 
+/** Times out the first reconcile of "shop", after the finalizer has changed its `resourceVersion`. */
+async function checkOverdueReport(project, runtime) {
+  project.write(
+    "main.mjs",
+    `import assert from "node:assert/strict";
+    import { CoreV1Api, CustomObjectsApi } from "@kubernetes/client-node";
+    import { OVERDUE } from "./controller.mjs";
+    import { read, reconcile } from "./upstreams.mjs";
+    const abort = new AbortController();
+    CoreV1Api.prototype.readNamespacedService = () => {
+      abort.abort(OVERDUE);
+      return Promise.reject(OVERDUE);
+    };
+    let writing = 0;
+    const { patchNamespacedCustomObjectStatus } = CustomObjectsApi.prototype;
+    CustomObjectsApi.prototype.patchNamespacedCustomObjectStatus = function (...args) {
+      writing += 1;
+      return patchNamespacedCustomObjectStatus.apply(this, args).finally(() => writing -= 1);
+    };
+    await assert.rejects(reconcile(await read("shop"), abort));
+    assert.equal(writing, 0, "a reconcile should await the report of its timeout");
+    assert.deepEqual((await read("shop")).status, { ready: false, message: String(OVERDUE), observedGeneration: 1 });
+    process.exit(0);`,
+  );
+  const [code] = await once(start(project, runtime, HOSTS[0]), "close");
+  assertEquals(code, 0, project.output);
+}
+
 /** `runtime` is the command that runs a module. */
 export async function checkOperator(plane, runtime) {
   const { admin } = plane;
@@ -143,8 +173,7 @@ export async function checkOperator(plane, runtime) {
     expected.ready[name] = false;
     await becomes(project, what, () => stateOf(admin), expected);
   }
-  async function remove(what, name) {
-    await admin.call("DELETE", `${UPSTREAMS}/${name}`);
+  async function removed(what, name) {
     delete expected.entries[name];
     delete expected.ready[name];
     await becomes(project, what, () => stateOf(admin), expected);
@@ -178,9 +207,12 @@ export async function checkOperator(plane, runtime) {
   await failsWith("a resource that hangs is not ready", "shop", "hangs");
 
   const killed = leader();
+  // This leader is stuck on "shop". Its successor would get stuck too, if it were elected before the deletion.
+  await admin.call("DELETE", `${UPSTREAMS}/shop`);
   killed.kill("SIGKILL");
-  await remove("the next leader cleans up after a deletion", "shop");
-  await remove("a leader notices a deletion", "bad-1");
+  await removed("the next leader cleans up after a deletion", "shop");
+  await admin.call("DELETE", `${UPSTREAMS}/bad-1`);
+  await removed("a leader notices a deletion", "bad-1");
 
   const leaving = leader();
   await create(admin, { ...sample, metadata: { name: "slow", labels: { slowIn: `${leaving.pid}` } } });
@@ -196,4 +228,8 @@ export async function checkOperator(plane, runtime) {
   const [, patch] = /--type merge -p '(.+)'/u.exec(await docBlock("sh", "kubectl patch upstream"));
   await admin.call("PATCH", `${UPSTREAMS}/slow`, JSON.parse(patch));
   assertEquals((await admin.request("GET", `${UPSTREAMS}/slow`)).status, 404, "the manual's patch should free it");
+
+  await project.reset();
+  await create(admin, sample);
+  await checkOverdueReport(project, runtime);
 }

@@ -190,7 +190,7 @@ Deno.test("operator: a finished list leaves no listener on the lead's signal", a
   assertEquals(getEventListeners(scene.signal, "abort").length, before);
 });
 
-Deno.test("after an election, a resource that has failed does not wait for the unchanged ones", async () => {
+Deno.test("operator: after an election, a resource that has failed does not wait for the unchanged ones", async () => {
   using scene = await lead([], second);
   await scene.member.lose();
   for (const name of [...numbered("same", 50), "failed"]) scene.stored.set(name, reconciled(name));
