@@ -67,7 +67,10 @@ Deno.test("metadata: events, nodes() and leaders show it, and follow its changes
 Deno.test("update: an ineligible member hands over at once, and its shards only after they have stopped", async () => {
   await withCluster(steady, async (members) => {
     const leader = await agreed(members);
-    const other = members.find((member) => member !== leader)!;
+    // A follower that has missed the leader's idle time stays in quarantine, and cannot take over.
+    const isVotingFollower = (member) => member !== leader && member.isReady();
+    await until("a follower votes", () => members.some(isVotingFollower));
+    const other = members.find(isVotingFollower)!;
     await other.update({ eligible: true });
     const log: string[] = [];
     const stopped = Promise.withResolvers<void>();

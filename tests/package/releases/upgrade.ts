@@ -80,7 +80,7 @@ export async function upgradeBreaks(release: Project, today: Project): Promise<s
   await using all = new AsyncDisposableStack();
   const peers = await freeAddresses(3);
   const started: Running[] = [];
-  const start = (project: Project, index: number): Running => {
+  const start = (project: Project, index: number, eligible: boolean): Running => {
     const options = {
       source: peers[index],
       peers,
@@ -90,15 +90,21 @@ export async function upgradeBreaks(release: Project, today: Project): Promise<s
       interval: 100,
       timeout: TIMEOUT,
       quarantine: "until-idle",
+      eligible,
       shards: SHARDS,
     };
     started.push(all.use(new Running(project, ["sharded.mjs", JSON.stringify(options)])));
     return started.at(-1)!;
   };
-  const members = peers.map((_, index) => start(release, index));
+  // Nobody may stand until all have left quarantine. A candidate is not idle, so a slower member would wait a timeout.
+  const members = peers.map((_, index) => start(release, index, false));
   const stalls: string[] = [];
   try {
-    await settle("the start", members);
+    await until("all members vote", () => members.every((member) => viewOf(member)?.isReady), PATIENCE, POLL);
+    for (const [index, member] of members.entries()) {
+      member.signal("SIGUSR2");
+      await settle(`m${index} became eligible`, members);
+    }
     for (const [way, project] of [["upgrade", today], ["rollback", release]] as const) {
       for (const index of members.keys()) {
         members[index]!.signal("SIGTERM");
@@ -107,12 +113,12 @@ export async function upgradeBreaks(release: Project, today: Project): Promise<s
         await until(`m${index} has exited in the ${way}`, () => members[index]!.isOver, PATIENCE, POLL);
         const code = await members[index]!.ended;
         if (code !== 0) throw new Error(`m${index} exited with ${code} in the ${way}`);
-        members[index] = start(project, index);
+        members[index] = start(project, index, true);
         await settle(`the ${way} of m${index}`, members);
       }
     }
   } catch (error) {
-    stalls.push(`${error}\n${members.map(({ stderr }) => stderr).join("")}`);
+    stalls.push(String(error), ...members.map((member) => `${JSON.stringify(viewOf(member))} ${member.stderr}`));
   }
   const edges = started.flatMap(linesOf).filter((line) => line.type !== "view");
   const moved = new Set(edges.filter(({ type }) => type === "end").map(({ name }) => name));

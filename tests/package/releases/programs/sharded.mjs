@@ -1,4 +1,4 @@
-// A member with shards. It prints what it leads, many times a second, and closes on SIGTERM.
+// A member with shards. It prints what it leads, many times a second. SIGUSR2 makes it eligible, and SIGTERM closes it.
 import process from "node:process";
 import { Democracy } from "@polis/democracy";
 
@@ -21,4 +21,5 @@ const timer = setInterval(() => {
   const members = Object.keys(democracy.nodes()).length;
   say({ type: "view", isReady: democracy.isReady(), members, owners, remaining: democracy.remaining() });
 }, 50);
+process.once("SIGUSR2", () => democracy.update({ eligible: true }));
 process.once("SIGTERM", () => democracy.close({ graceful: true }).then(() => clearInterval(timer)));
