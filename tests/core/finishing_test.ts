@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { Cluster } from "./cluster.ts";
-import { TIMEOUT } from "./harness.ts";
+import { INTERVAL, TIMEOUT } from "./harness.ts";
 
 const ENTER = { kind: "enter", election: "job", byWeight: true, rebalances: false };
 const close = (cluster, n) => cluster.command(n, { kind: "close" });
@@ -89,3 +89,18 @@ Deno.test("a voter without a quarantine waits for an election list that is lost 
   cluster.run(TIMEOUT);
   assert(leaders(cluster).every(({ length }) => length === 1), "that wait has an end");
 });
+
+for (const stop of [crash, close]) {
+  Deno.test(`a peer's ${stop.name} before its election list arrives does not cost a long timeout`, () => {
+    const cluster = new Cluster([3, 2, 1].map((weight) => ({ weight })), { timeout: 30_000, quarantine: "until-idle" });
+    cluster.onSend = (from, _to, { kind }) => cluster.passes = () => from !== 3 || kind !== "list";
+    start(cluster, 3);
+    cluster.start(1, 2);
+    for (const n of [1, 2]) cluster.command(n, ENTER);
+    cluster.run(2 * INTERVAL);
+    assertEquals(leaders(cluster), [[], []]);
+    stop(cluster, 3);
+    cluster.run(5 * INTERVAL);
+    assertEquals(leaders(cluster).map(({ length }) => length), [1, 1]);
+  });
+}
