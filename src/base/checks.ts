@@ -8,7 +8,7 @@ import { closestTo } from "./closest.ts";
 import { millisecondsIn } from "./duration_text.ts";
 import { describe } from "./errors.ts";
 import { isPrintable } from "./printable.ts";
-import { numberIn } from "./typed_text.ts";
+import { likelyCauseOf, numberIn } from "./typed_text.ts";
 
 const encoder = new TextEncoder();
 
@@ -39,8 +39,8 @@ export class Checks {
     return `Cannot ${this.#action}: ${problem}`;
   }
 
-  wrongType(name: string, must: string, value: unknown): TypeError {
-    return new TypeError(this.message(`"${name}" must be ${must}, got ${describe(value)}`));
+  wrongType(name: string, must: string, value: unknown, hint: string = ""): TypeError {
+    return new TypeError(this.message(`"${name}" must be ${must}, got ${describe(value)}${hint}`));
   }
 
   outOfRange(name: string, must: string, value: unknown): RangeError {
@@ -52,9 +52,9 @@ export class Checks {
    * as from `process.env`, the message says which number to pass.
    */
   notNumber(name: string, must: string, value: unknown): TypeError {
-    const error = this.wrongType(name, must, value);
     const meant = typeof value === "string" ? numberIn(value) ?? millisecondsIn(value) : undefined;
-    return meant === undefined ? error : new TypeError(`${error.message}, which is text; pass the number ${meant}`);
+    const hint = meant === undefined ? likelyCauseOf(value) : `, which is text; pass the number ${meant}`;
+    return this.wrongType(name, must, value, hint);
   }
 
   /** Validates a number. Throws a TypeError for other types and a RangeError if it is out of range. */
@@ -91,7 +91,7 @@ export class Checks {
     const found = choices.find((choice) => choice === value);
     if (found !== undefined) return found;
     const quoted = choices.map((choice) => `"${choice}"`);
-    throw this.wrongType(name, `${quoted.slice(0, -1).join(", ")} or ${quoted.at(-1)}`, value);
+    throw this.wrongType(name, `${quoted.slice(0, -1).join(", ")} or ${quoted.at(-1)}`, value, likelyCauseOf(value));
   }
 
   /** Throws a TypeError unless the value is a function. */

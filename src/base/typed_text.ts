@@ -74,7 +74,7 @@ export function hasComment(text: string): boolean {
 export function likelyCauseOf(refused: unknown): string {
   if (typeof refused !== "string") return "";
   // A password may have any characters.
-  const text = cleaned(refused).replace(/^([\w+]+:\/\/).*@/su, "$1");
+  const text = cleaned(refused).replace(/^([\w+:]+\/\/).*@/su, "$1").replaceAll(/password=[^\s&]*/giu, "");
   if (hasComment(text)) return `; it ${HAS_COMMENT}`;
   return /^%\w+%$|\$[{(A-Z_]/u.test(text) ? "; it has a variable that was not expanded" : "";
 }

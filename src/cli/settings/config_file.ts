@@ -55,8 +55,10 @@ function refuseDuplicateKeys(document: Document): void {
 
 /** Returns what the text means, or where it is invalid, in a form that shows no difference between kinds of spaces. */
 function meaningOf(text: string): string {
+  // A space at the edge of a value is no mistake of structure, and replacing it would change a secret.
+  const trimmed = (_: string, value: unknown): unknown => typeof value === "string" ? value.trim() : value;
   try {
-    return JSON.stringify(parseConfig(withoutJsonComments(text), "")).replaceAll(NBSP, " ");
+    return JSON.stringify(parseConfig(withoutJsonComments(text), ""), trimmed).replaceAll(NBSP, " ");
   } catch (error) {
     return String(error);
   }
