@@ -1,6 +1,6 @@
 /** After a blue/green switchover, the former primary stays up with `default_transaction_read_only`. */
 
-import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { Democracy } from "../../mod.ts";
 import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { callStore, readVotersText } from "../../src/contracts/store_calls.ts";
@@ -96,13 +96,16 @@ await serverTest(
     await administer(blue.url, "ALTER DATABASE postgres SET default_transaction_read_only = on");
     name.cut();
     await using copier = await openClient(blue.url);
+    // A write that has already arrived must not commit after the copy.
+    await copier.query(`SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity
+      WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()`);
     for (const { key, value } of (await copier.query(`TABLE ${TABLE}`)).rows) {
       assert(await storeAt(green.url).swap(key, undefined, value, NEVER));
     }
     await using next = new Democracy({ ...OPTIONS, source: sources[1], witness: storeAt(green.url) });
     await until("the new member leads", () => next.isLeader(), 60_000);
     assert(!former.isLeader());
-    assertMatch(former.quorum().witness.error, /read-only/u);
+    await until("it names the cause", () => /read-only/u.test(former.quorum().witness.error), 60_000);
 
     // The name moves, and open connections stay where they are.
     name.divert(green);

@@ -24,6 +24,7 @@ async function startReplica(project) {
   const url = `http://127.0.0.1:${PORT}`;
   const child = project.start(["node", "main.mjs"], { PORT });
   await project.until("it listens", () => project.output.includes(`Listening on ${url}`));
+  await eventually("it is ready", async () => await (await fetch(`${url}/readyz`)).text() === "OK");
   async function interrupt() {
     Deno.kill(child.pid, "SIGINT");
     await project.until("it exits", () => child.exitCode !== null || child.signalCode !== null);
@@ -60,7 +61,7 @@ Deno.test("examples/http in two terminals", async (t) => {
       for (const body of ["", "{", "{}"]) assertEquals(await order(url, body), { status: 400 });
       const probe = async (path) => await (await fetch(url + path)).text();
       assertEquals(await probe("/healthz"), "OK");
-      await eventually("it is ready", async () => await probe("/readyz") === "OK");
+      assertEquals(await probe("/readyz"), "OK");
     }
   });
 
