@@ -129,7 +129,9 @@ export async function setUp(plane, cleanUp) {
 }
 
 /** Times out the first reconcile of "shop", after the finalizer has changed its `resourceVersion`. */
-async function checkOverdueReport(project, runtime) {
+async function checkOverdueReport(admin, project, sample, runtime) {
+  await project.reset();
+  await create(admin, sample);
   project.write(
     "main.mjs",
     `import assert from "node:assert/strict";
@@ -154,6 +156,19 @@ async function checkOverdueReport(project, runtime) {
   );
   const [code] = await once(start(project, runtime, HOSTS[0]), "close");
   assertEquals(code, 0, project.output);
+}
+
+/** Deletes a resource while no operator runs. */
+async function checkManualRemoval(admin, name) {
+  await admin.call("DELETE", `${UPSTREAMS}/${name}`);
+  const [, patch] = /--type merge -p '(.+)'/u.exec(await docBlock("sh", "kubectl patch upstream"));
+  await admin.call("PATCH", `${UPSTREAMS}/${name}`, JSON.parse(patch));
+  assertEquals((await admin.request("GET", `${UPSTREAMS}/${name}`)).status, 404, "the manual's patch should free it");
+}
+
+async function untilReady(project, port) {
+  const probe = async (host) => (await fetch(`http://${host}:${port}/readyz`, { method: "HEAD" })).status;
+  await becomes(project, "all pods are ready", () => Promise.all(HOSTS.map(probe)), [200, 200, 200]);
 }
 
 /** `runtime` is the command that runs a module. */
@@ -190,8 +205,7 @@ export async function checkOperator(plane, runtime) {
   await published("invalid resources hold up no other", "shop", "shop:80");
   await addService(admin, "bad-1");
   await published("a failed resource is tried again", "bad-1", "bad-1:80");
-  const probe = async (host) => (await fetch(`http://${host}:${port}/readyz`, { method: "HEAD" })).status;
-  await becomes(project, "all pods are ready", () => Promise.all(HOSTS.map(probe)), [200, 200, 200]);
+  await untilReady(project, port);
 
   await plane.stopApiServer();
   await plane.startApiServer();
@@ -224,12 +238,6 @@ export async function checkOperator(plane, runtime) {
   assertEquals(turns, [killed.pid, leaving.pid, leader().pid], "one member should reconcile at a time");
   await terminate(project, leader());
 
-  await admin.call("DELETE", `${UPSTREAMS}/slow`);
-  const [, patch] = /--type merge -p '(.+)'/u.exec(await docBlock("sh", "kubectl patch upstream"));
-  await admin.call("PATCH", `${UPSTREAMS}/slow`, JSON.parse(patch));
-  assertEquals((await admin.request("GET", `${UPSTREAMS}/slow`)).status, 404, "the manual's patch should free it");
-
-  await project.reset();
-  await create(admin, sample);
-  await checkOverdueReport(project, runtime);
+  await checkManualRemoval(admin, "slow");
+  await checkOverdueReport(admin, project, sample, runtime);
 }
