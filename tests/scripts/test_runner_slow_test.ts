@@ -33,8 +33,10 @@ async function runSource(source, { limit = 120_000, ...options } = {}) {
 }
 
 Deno.test(skipIf(LINUX, "runner: a test that hangs or spins fails alone, and its processes end"), async () => {
+  // Deno loads its timers at their first use. A limit that interrupts the loading would break them for later tests.
   const { results, output } = await runSource(
-    `Deno.test("starts", { timeout: 60_000 }, () => console.log("child " + new Deno.Command("sleep", { args: ["600"] }).spawn().pid));
+    `await new Promise((resolve) => setTimeout(resolve));
+    Deno.test("starts", { timeout: 60_000 }, () => console.log("child " + new Deno.Command("sleep", { args: ["600"] }).spawn().pid));
     Deno.test("hangs", () => ${FOREVER});
     Deno.test(function spins() { for (;;); });
     Deno.test({ name: "has its own limit", timeout: 60_000 }, () => new Promise((resolve) => setTimeout(resolve, 300)));
