@@ -15,8 +15,8 @@ import { installBundle } from "../../../support/harness/bundled.ts";
 import { Log } from "./log.ts";
 import { JOBS_CLUSTER, Server } from "./server.ts";
 
-/** The members' `timeout`, in ms. */
-export const VOTE_LENGTH = 1000;
+/** The members' `timeout`, in ms. With the default, a busy machine's pause of a second would abort a run. */
+export const VOTE_LENGTH = 3000;
 
 /** How far each wall clock is ahead or behind, in ms. */
 const SHIFT = 1000;
