@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.11.0";
+export const VERSION = "0.12.0";
