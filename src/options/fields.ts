@@ -14,6 +14,7 @@ import { BOUNDS, DEFAULTS } from "../base/limits.ts";
 import { isUrlWithPassword } from "../base/passwords.ts";
 import { isLogger, type Logger } from "../base/logger.ts";
 import { ownHostName } from "../base/permission.ts";
+import type { ReportWorkError } from "../base/work_errors.ts";
 import type { Secrets } from "../wire/wire.ts";
 
 /**
@@ -263,10 +264,17 @@ function isSignal(name: unknown): name is NodeJS.Signals {
 
 /** Reads `logger`. */
 export function readLogger(value: unknown): Logger | undefined {
-  if (value !== undefined && !isLogger(value)) {
-    throw JOIN.wrongType("logger", "an object with debug, info, warn and error, like console", value);
-  }
-  return value;
+  if (value === undefined || isLogger(value)) return value;
+  const { log, info } = Object(value);
+  const isLikeNest = typeof log === "function" && info === undefined;
+  const hint = isLikeNest ? ". Wrap a logger of NestJS in nestLogger(), which @polis/democracy/nestjs exports" : "";
+  throw JOIN.wrongType("logger", "an object with debug, info, warn and error, like console", value, hint);
+}
+
+/** Reads `onWorkError`. */
+export function readOnWorkError(value: unknown): ReportWorkError | undefined {
+  if (value !== undefined) JOIN.callable("onWorkError", value);
+  return value as ReportWorkError | undefined;
 }
 
 /** Reads `fencing`. */

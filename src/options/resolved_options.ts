@@ -5,6 +5,7 @@
  */
 
 import type { Logger } from "../base/logger.ts";
+import type { ReportWorkError } from "../base/work_errors.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { SourceSearch } from "../discovery/find_source.ts";
 import type { Fencing } from "../contracts/fencing.ts";
@@ -27,6 +28,7 @@ export interface ResolvedOptions {
   readonly fencing: Fencing | undefined;
   readonly waits: Waits;
   readonly logger: Logger | undefined;
+  readonly onWorkError: ReportWorkError | undefined;
   readonly signal: AbortSignal | undefined;
   readonly handOverOnExit: boolean;
   readonly signals: readonly NodeJS.Signals[];

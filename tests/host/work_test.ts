@@ -29,6 +29,7 @@ class Stage {
       clock,
       period: 5,
       timeout: 15,
+      onError: () => {},
       log: (_level, _event, message) => this.warnings.push(message),
     });
   }

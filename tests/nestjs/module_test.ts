@@ -157,6 +157,22 @@ Deno.test("what cannot run fails the bootstrap, names the method, and closes the
   }
 });
 
+Deno.test("an invalid option fails the bootstrap before any migration", async () => {
+  const mistakes = [{ retries: -1 }, { poll: 500 }, { jitter: NaN }, { catchUp: true }, { rerun: "no" }, {
+    onError: 1,
+  }];
+  const decorators = [
+    ...mistakes.map((options) => Scheduled(DAILY, options)),
+    WhileLeading({ backoff: { first: 9, longest: 1 } }),
+    RunOnce("second", { timeLimit: 0 }),
+  ];
+  for (const decorator of decorators) {
+    const useValue = new (serviceWith(RunOnce("migration"), decorator))();
+    await assertRejects(() => bootstrap({ providers: [{ provide: "a", useValue }] }), Error, "Service.work is invalid");
+    assertEquals(useValue.runs, 0);
+  }
+});
+
 Deno.test("a failed migration or hook fails the bootstrap, and closes the member", async () => {
   const fail = (): never => {
     throw new URIError("broken");

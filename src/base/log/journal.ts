@@ -38,8 +38,7 @@ function throws(write: () => void): boolean {
 
 function writerFor(logger: Logger | undefined): Writer {
   if (logger === undefined) return toDefault();
-  const isBunyan = "streams" in logger && "addSerializers" in logger;
-  if (Symbol.for("pino.serializers") in logger || isBunyan) return toPino(logger);
+  if (takesFieldsFirst(logger)) return toPino(logger);
   if ("transports" in logger && "exceptions" in logger) return toWinston(logger);
   if ("category" in logger && "getChild" in logger) return toLogTape(logger);
   if (logger === console || ("table" in logger && "groupEnd" in logger)) return toConsole(logger);
@@ -51,6 +50,14 @@ function writerFor(logger: Logger | undefined): Writer {
     const error = "err" in fields && !hasStack && !isStd ? [fields.err] : [];
     logger[level](withError(text, fields), ...error, plainFields(fields, !hasStack));
   };
+}
+
+/** Whether the logger is pino or bunyan, or passes its arguments to pino, which drops fields that follow the message. */
+function takesFieldsFirst(logger: Logger): boolean {
+  const isBunyan = "streams" in logger && "addSerializers" in logger;
+  const isNestjsPino = "errorKey" in logger && "contextName" in logger;
+  const isAdonis = "pino" in logger && "pinoVersion" in logger;
+  return Symbol.for("pino.serializers") in logger || isBunyan || isNestjsPino || isAdonis;
 }
 
 function toPino(logger: Logger): Writer {

@@ -21,12 +21,23 @@ async function configureLogTape(keep) {
   await configure({ sinks: { memory }, loggers });
 }
 
+function pinoTo(keep) {
+  const options = { messageKey: "message", formatters: { level: (level) => ({ level }) } };
+  return pino(options, { write: (line) => keep(JSON.parse(line)) });
+}
+
+function wrappedPino(keep, properties) {
+  const inner = pinoTo(keep);
+  const methods = ["debug", "info", "warn", "error"].map((level) => [level, inner[level].bind(inner)]);
+  return { ...properties, ...Object.fromEntries(methods) };
+}
+
 /** Each returns a logger that writes JSON, and passes each line to `keep` as one flat object. */
 const LIBRARIES = {
-  "a child of pino, as Fastify has": (keep) => {
-    const options = { messageKey: "message", formatters: { level: (level) => ({ level }) } };
-    return pino(options, { write: (line) => keep(JSON.parse(line)) }).child({ app: "shop" });
-  },
+  "a child of pino, as Fastify has": (keep) => pinoTo(keep).child({ app: "shop" }),
+  // The nightly tests have the real wrappers.
+  "a wrapper of pino, as nestjs-pino has": (keep) => wrappedPino(keep, { errorKey: "err", contextName: "context" }),
+  "a wrapper of pino, as AdonisJS has": (keep) => wrappedPino(keep, { pino: {}, pinoVersion: "10" }),
   "a child of winston": (keep) => {
     const stream = new Writable({ write: (line, _, done) => (keep(JSON.parse(line)), done()) });
     const format = winston.format.combine(winston.format.splat(), winston.format.json());
