@@ -19,5 +19,7 @@ async function bootstrap(): Promise<void> {
   await app.listen(process.env.PORT ?? 3000, process.env.HOST ?? "127.0.0.1");
 }
 bootstrap().catch((error) => {
-  if (!(error instanceof ClosedError)) throw error; // a signal during the start is not a failure
+  if (error instanceof ClosedError) return; // a signal during the start is not a failure
+  console.error(error);
+  process.exit(1); // a throw is not enough if an error tracker handles unhandled rejections
 });

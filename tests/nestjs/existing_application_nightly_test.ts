@@ -1,7 +1,6 @@
 /** An application with TypeORM, Sentry and a seed script, which takes all that concerns the member from the manual. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { docBlock } from "../doc_pages.ts";
 import { copyExample } from "../examples.ts";
@@ -49,6 +48,7 @@ const APPLICATION = [
   class Projects1700000000000 {
     async up(runner: QueryRunner) {
       say("migrates");
+      if (process.env.RELEASE === "broken") throw new Error("bad SQL");
       while (existsSync("hold")) await sleep(20);
       await runner.query("CREATE TABLE projects (name text)");
     }
@@ -126,6 +126,11 @@ async function build(project) {
   const ownModule = main.slice(main.indexOf("import { Database }"), main.indexOf("async function"));
   project.edit("main.ts", ownModule, 'import { ServerModule } from "./server.module.js";\n');
   project.edit("main.ts", "create(AppModule)", "create(ServerModule, { abortOnError: false })");
+  project.edit(
+    "main.ts",
+    "catch((error) => {",
+    'catch(async (error) => { await (await import("@sentry/nestjs")).flush();',
+  );
   await project.node("node_modules/typescript/bin/tsc");
 }
 
@@ -137,17 +142,28 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
   const variables = { DATABASE_URL: server.url, DEMOCRACY_SOURCE: "127.0.0.1:0", PORT: "0", RELEASE: "r1" };
   const start = (file, more) => {
     const child = project.start(["node", "--import", "./instrument.mjs", file], { ...variables, ...more });
-    return Object.assign(child, { ended: once(child, "close").then(([code, signal]) => signal ?? code) });
+    let end;
+    child.on("close", (code, signal) => end = String(signal ?? code));
+    return Object.assign(child, { ended: () => project.until(`${file} has ended`, () => end, 90_000) });
   };
   const lines = (prefix) => project.output.split("\n").filter((line) => line.startsWith(prefix));
   const events = () => lines("SENTRY ").map((line) => JSON.parse(line.slice("SENTRY ".length)));
 
   await test.step("a refused login or a missing RELEASE ends the start with the reason", async () => {
     const DATABASE_URL = server.url.replace("postgres@", "stranger:wrong@");
-    assertEquals(await start("dist/main.js", { DATABASE_URL }).ended, 1);
+    assertEquals(await start("dist/main.js", { DATABASE_URL }).ended(), "1");
     assertMatch(project.output, /password authentication failed/);
-    assertEquals(await start("dist/main.js", { RELEASE: "" }).ended, 1);
+    assertEquals(await start("dist/main.js", { RELEASE: "" }).ended(), "1");
     assertMatch(project.output, /Set RELEASE/);
+  });
+
+  await test.step("a failed migration reaches Sentry, and ends the start", async () => {
+    await project.reset();
+    assertEquals(await start("dist/main.js", { RELEASE: "broken" }).ended(), "1");
+    assertEquals(
+      events().map(({ message, extra }) => [message, extra]),
+      [1, 2, 3].map((attempt) => ["bad SQL", { job: "migrations-broken", attempt }]),
+    );
   });
 
   await test.step("three replicas migrate an empty database once, and a signal meanwhile is no failure", async () => {
@@ -158,7 +174,7 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
     const stopped = start("dist/main.js");
     await project.until("all have joined", () => project.output.match(/\[Jobs\] Joined/g)?.length === 4);
     stopped.kill("SIGTERM");
-    assertMatch(String(await stopped.ended), /^(0|SIGTERM)$/, project.output);
+    assertMatch(await stopped.ended(), /^(0|SIGTERM)$/, project.output);
     rmSync(`${project.folder}/hold`);
     await project.until("all listen", () => project.output.match(/successfully started/g)?.length === 3);
     assertEquals(lines("APP migrates").length, 1);
@@ -166,7 +182,7 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
 
     await project.until("three jobs have failed", () => events().length >= 3);
     for (const replica of replicas) replica.kill("SIGTERM");
-    await Promise.all(replicas.map(({ ended }) => ended));
+    await Promise.all(replicas.map(({ ended }) => ended()));
   });
 
   await test.step("each failed job has reached Sentry and Nest's log", () => {
@@ -180,7 +196,7 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
 
   await test.step("a seed script runs no job, and exits", async () => {
     await project.reset();
-    assertEquals(await start("dist/seed.js", { RELEASE: "r2" }).ended, 0, project.output);
+    assertEquals(await start("dist/seed.js", { RELEASE: "r2" }).ended(), "0", project.output);
     assertEquals(lines("APP "), ["APP reads 0 projects, without a member"]);
     start("dist/main.js");
     await project.until("a server finds the seed", () => lines("APP reads 1 projects").length > 0);
@@ -188,7 +204,7 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
 
   await test.step("a job's tags stay on its own error, which is reported once", async () => {
     await project.reset();
-    assertEquals(await start("plain.mjs").ended, 0, project.output);
+    assertEquals(await start("plain.mjs").ended(), "0", project.output);
     assertEquals(events().map(({ message, tags }) => [message, tags?.team]).sort(), [
       ["no mail", "billing"],
       ["unrelated", undefined],
