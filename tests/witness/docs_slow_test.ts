@@ -39,6 +39,25 @@ await serverTest(["postgres"], "docs/postgres.md: the statements suffice, and th
   for (const example of [byUrl, byPool, bundled]) await assertLeads(example, { DATABASE_URL: url });
 });
 
+await serverTest(["postgres"], "docs/postgres.md: Knex's settings log in, whatever characters they have", async () => {
+  const rules = ["host all postgres samenet trust", "host all all samenet scram-sha-256"];
+  await using server = await startPostgres({ rules, settings: { fsync: "off" } });
+  const [user, password] = ["app@shop", `p/a?s#s&w%41o:r@d +=!'"()*[]\\ł%`];
+  await using administrator = openPool(server.url);
+  await administrator.query(`CREATE ROLE "${user}" SUPERUSER LOGIN PASSWORD $text$${password}$text$`);
+  const { hostname: host, port } = new URL(server.url);
+  const connection = { host, port: Number(port), user, password, database: "postgres" };
+  const knexfile = `const config = ${JSON.stringify({ client: "pg", connection })};`;
+  const settings = (await docBlock("js", 'import { postgres } from "@polis/democracy/witness";\nimport config'))
+    .replace(/import config .*/u, () => knexfile);
+  const program = (await docBlock("js", 'import { Democracy } from "@polis/democracy";\nimport { postgres }'))
+    .replace(/import \{ postgres \}.*/u, "").replace(/witness: postgres\(.*?\)/u, "witness");
+  for (const driver of ["npm:pg@^8", "npm:postgres@^3"]) {
+    const options = `{ proofs: false, driver: (await import("${driver}")).default }`;
+    await assertLeads(settings.replace("${database}`", `$&, ${options}`) + program, {});
+  }
+});
+
 await serverTest(["redis"], "docs/redis.md: the Redis program leads", async () => {
   await using server = await startRedis({ settings: DURABLE_REDIS });
   const example = await docBlock("js", 'import { Democracy } from "@polis/democracy";\nimport { redis }');
