@@ -9,6 +9,7 @@ import { onAbort } from "../../base/abort.ts";
 import { driverClassOf } from "../clients.ts";
 import { destroySoon, ignore, inLoginTime, type OnDestination, type Owner } from "../connection/link.ts";
 import { outsideTransaction, type PgClient, type PooledConnection, type Query } from "./client.ts";
+import { hasDatadogConnect } from "./datadog.ts";
 import { type ClientInternals, destinationOf } from "./destination.ts";
 
 /** The members of `pg.Pool` that this file uses, including a private one. */
@@ -30,13 +31,14 @@ type PoolClass = new (options: object, Client: unknown) => PgPool;
 const POOL_EVENTS = ["connect", "acquire", "release", "remove"];
 
 /**
- * Whether the client is a `pg.Pool` that can be copied. If `connect` or `newClient` was replaced, the application may
- * set up its connections in a way that a copy would miss.
+ * Whether the client is a `pg.Pool` that can be copied. If the application has replaced `connect` or `newClient`, it
+ * may set up its connections in a way that a copy would miss.
  */
 export function isPgPool(client: unknown): client is PgPool {
   const { connect, newClient, options, Client } = Object(client);
   const base = driverClassOf<PoolClass>(client, "newClient");
-  return base !== undefined && base.prototype.connect === connect && base.prototype.newClient === newClient &&
+  return base !== undefined && base.prototype.newClient === newClient &&
+    (base.prototype.connect === connect || hasDatadogConnect(client as PgPool, base.prototype)) &&
     typeof options?.max === "number" &&
     typeof Client?.prototype?.unref === "function";
 }
