@@ -7,13 +7,14 @@ set -uo pipefail
 # Ask no questions and start no daemons.
 export DEBIAN_FRONTEND=noninteractive RUNLEVEL=1
 
-# Each program, and the package that has it.
+# Each program or file, and the package that has it.
 declare -A debian=(
   [haproxy]=haproxy [promtool]=prometheus [docker-compose]=docker-compose [nft]=nftables [ip]=iproute2
   [containerd]=containerd [runc]=runc [/usr/lib/cni/bridge]=containernetworking-plugins [buildah]=buildah
   [chromium]=chromium [redis-server]=redis-server [etcd]=etcd-server [initdb]=postgresql
   [pgbouncer]=pgbouncer [mariadbd]=mariadb-server [rsync]=rsync [systemd-analyze]=systemd [openssl]=openssl
   [sysctl]=procps [wine]=wine [python3]=python3 [busybox]=busybox [wrk]=wrk
+  [g++]=g++ [make]=make [/usr/include/postgresql/libpq-fe.h]=libpq-dev
 )
 # MariaDB installs itself as /usr/sbin/mysqld, so MySQL goes by a path that comes earlier.
 declare -A conda=(
@@ -24,7 +25,8 @@ declare -A conda=(
 wanted=("$@")
 [[ " $* " != *" all "* ]] || wanted=("${!debian[@]}" "${!conda[@]}")
 
-missing() { for program in "${wanted[@]}"; do command -v "$program" >/dev/null || echo "$program"; done; }
+is_present() { command -v "$1" >/dev/null || [[ $1 == /* && -e $1 ]]; }
+missing() { for program in "${wanted[@]}"; do is_present "$program" || echo "$program"; done; }
 
 quietly() { # COMMAND...: shows the end of its output only if it fails
   local output

@@ -13,6 +13,7 @@ const ALLOWED = [
   // `deno compile` downloads it from outside the npm registry.
   "Deno could not fetch its runtime",
   "this runtime cannot",
+  "this Node came without its headers",
   "it needs JSR",
 ];
 

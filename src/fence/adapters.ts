@@ -9,6 +9,7 @@
 
 import { AsyncResource } from "node:async_hooks";
 import { describe } from "../base/errors.ts";
+import { isNativeClient } from "../witness/postgres/pg_native.ts";
 import { FENCE, noTransactionError } from "./errors.ts";
 import { type Foreign, isProxyOfPool, ownerOf } from "./foreign.ts";
 import { guardDrizzle, guardKnex, guardKysely, guardSequelize, guardTypeOrm } from "./guards.ts";
@@ -231,8 +232,8 @@ function adapterOf(tx: Foreign): Adapter {
  * later leader's order to end the session can arrive just after the transaction.
  */
 function ignoreErrorsOf(connection: Foreign): void {
-  if (connection?.escapeLiteral === undefined || connection.listeners("error").includes(ignoreError)) return;
-  connection.on("error", ignoreError);
+  const isPg = connection?.escapeLiteral !== undefined || isNativeClient(connection);
+  if (isPg && !connection.listeners("error").includes(ignoreError)) connection.on("error", ignoreError);
 }
 
 function dialectOf(database: string): Transaction["dialect"] {

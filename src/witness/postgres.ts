@@ -31,8 +31,8 @@ export type { PgClient, PostgresClient, PostgresJsClient } from "./postgres/clie
  * `sslmode=allow` and `prefer` connect without TLS if the server has none, which `pg` never does.
  *
  * @param client A `postgres://` URL, a `Pool` of the package `pg`, or an instance of the package `postgres`. A single
- * `Client` of `pg` works too, but not while it is inside a transaction. The type allows `undefined` so that you can
- * pass an environment variable.
+ * `Client` of `pg` works too, but not while it is inside a transaction. With `pg.native`, pass the URL. The type
+ * allows `undefined` so that you can pass an environment variable.
  * @param options The table, the `driver`, and `proofs` and `directory`, by which members on one machine detect each
  * other's crashes.
  * @returns The value for the option `witness`.

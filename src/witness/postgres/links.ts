@@ -4,6 +4,7 @@
  * @module
  */
 
+import { createsNativeClients, NATIVE_FLAW } from "./pg_native.ts";
 import { APPLICATION_NAME, openPgPool, type PgPool, POOL_OF_ONE } from "./pg_pool.ts";
 import { openPostgresJs, type PostgresJsDriver } from "./postgres_js.ts";
 import { tableConnector } from "./table.ts";
@@ -19,8 +20,15 @@ export interface PgDriver {
 /** The values of `sslmode` that check less if the URL has `uselibpqcompat=true`, which gives them libpq's meaning. */
 const LIBPQ_MODES = ["prefer", "require", "verify-ca"];
 
-/** Connects with the package `pg`. */
+/** Connects with the package `pg`. Throws a TypeError if its clients are native. */
 export function throughPg(pg: PgDriver): Connect {
+  if (createsNativeClients(pg)) {
+    // Do not put a package's name in quotes, or `findDriver` would conclude that it is not installed.
+    throw new TypeError(
+      `postgres() cannot use ${NATIVE_FLAW}. Use pg's JavaScript client: unset NODE_PG_FORCE_NATIVE, and do not ` +
+        'pass pg.native as the option "driver"',
+    );
+  }
   return (url, options, onDestination) =>
     tableConnector(
       (owner) => {

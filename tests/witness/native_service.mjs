@@ -1,0 +1,43 @@
+// A service whose own queries go through pg.native.
+import assert from "node:assert/strict";
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import pg from "pg";
+import { Democracy } from "@polis/democracy";
+import { fence } from "@polis/democracy/fence";
+import { runOnce } from "@polis/democracy/jobs";
+import { postgres } from "@polis/democracy/witness";
+
+const [url] = process.argv.slice(2);
+const options = { connectionString: url };
+const pool = new pg.native.Pool(options);
+
+for (const client of [pool, new pg.Pool({ ...options, Client: pg.native.Client }), new pg.native.Client(options)]) {
+  assert.throws(() => postgres(client), { name: "TypeError", message: /pg\.native.*Pass the database's URL/u });
+}
+assert.throws(() => postgres(url, { driver: pg.native }), { name: "TypeError", message: /pg\.native/u });
+
+const member = new Democracy({
+  cluster: "shop",
+  source: "127.0.0.1:0",
+  timeout: 60_000,
+  witness: postgres(url, { proofs: false }),
+});
+await runOnce(member, "fenced", async (run) => {
+  await assert.rejects(fence(pool, run), /not in a transaction/u);
+  const client = await pool.connect();
+  await client.query("BEGIN");
+  await (await fence(client, run)).save("done");
+  await client.query("COMMIT");
+
+  await client.query("BEGIN");
+  assert.equal((await fence(client, run)).progress, "done");
+  // Postgres ends the session, as it does at the fence's idle limit.
+  const { rows: [{ pid }] } = await client.query("SELECT pg_backend_pid() AS pid");
+  await pool.query("SELECT pg_terminate_backend($1)", [pid]);
+  while ((await pool.query("SELECT FROM pg_stat_activity WHERE pid = $1", [pid])).rowCount > 0) await sleep(20);
+  await assert.rejects(client.query("COMMIT"));
+  client.release(true);
+}, { retries: 0 });
+await member.close();
+await pool.end();
