@@ -212,6 +212,11 @@ await serverTest(["postgres"], "postgres(): no write joins the commits that wait
   await postgres(local).read("k", NEVER);
   await local.query("CREATE ROLE own IN ROLE pg_read_all_data, pg_write_all_data");
   await using pool = openPool(server.url, { options: "-c synchronous_commit=on -c role=own", query_timeout: 3000 });
+  // Datadog's database monitoring puts a comment before each statement.
+  pool.on("connect", (client) => {
+    const query = client.query.bind(client);
+    client.query = (config) => query({ ...config, text: `/*dddbs='shop'*/ ${config.text}` });
+  });
   const witness = postgres(pool);
   await assertRejects(() => witness.swap("first", undefined, "v", NEVER), Error, "no answer");
   await assertRejects(() => witness.swap("k", undefined, "v", NEVER), Error, "synchronous standby");
