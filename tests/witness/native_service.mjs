@@ -1,7 +1,7 @@
 // A service whose own queries go through pg.native.
 import assert from "node:assert/strict";
+import { errorMonitor } from "node:events";
 import process from "node:process";
-import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
 import { Democracy } from "@polis/democracy";
 import { fence } from "@polis/democracy/fence";
@@ -20,7 +20,7 @@ assert.throws(() => postgres(url, { driver: pg.native }), { name: "TypeError", m
 const member = new Democracy({
   cluster: "shop",
   source: "127.0.0.1:0",
-  timeout: 60_000,
+  timeout: 3000,
   witness: postgres(url, { proofs: false }),
 });
 await runOnce(member, "fenced", async (run) => {
@@ -34,8 +34,10 @@ await runOnce(member, "fenced", async (run) => {
   assert.equal((await fence(client, run)).progress, "done");
   // Postgres ends the session, as it does at the fence's idle limit.
   const { rows: [{ pid }] } = await client.query("SELECT pg_backend_pid() AS pid");
+  // Unlike a listener for "error", this one does not prevent the crash.
+  const ended = new Promise((resolve) => client.once(errorMonitor, resolve));
   await pool.query("SELECT pg_terminate_backend($1)", [pid]);
-  while ((await pool.query("SELECT FROM pg_stat_activity WHERE pid = $1", [pid])).rowCount > 0) await sleep(20);
+  await ended;
   await assert.rejects(client.query("COMMIT"));
   client.release(true);
 }, { retries: 0 });

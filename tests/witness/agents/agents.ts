@@ -15,13 +15,18 @@ export interface Agent {
   readonly env: Record<string, string>;
 }
 
+const INSTRUMENTED = ["Pg", "Knex", "MySQL2", "IORedis", "Redis", "MongoDB"];
+
 export const AGENT_PACKAGES = [
   "dd-trace@5",
   "@sentry/node@11",
   "sentry10@npm:@sentry/node@10",
-  "@opentelemetry/api@1",
-  "@opentelemetry/auto-instrumentations-node",
+  "@opentelemetry/api@^1.10",
+  "@opentelemetry/sdk-trace@3",
+  "@opentelemetry/context-async-hooks@3",
+  "@opentelemetry/exporter-trace-otlp-http",
   "@opentelemetry/instrumentation",
+  ...INSTRUMENTED.map((name) => `@opentelemetry/instrumentation-${name.toLowerCase()}`),
 ];
 
 /** Returns the agents for the collector on this port of loopback. */
@@ -55,19 +60,22 @@ export function agentsFor(port: number): Record<string, Agent> {
     "Sentry 10": sentry("sentry10"),
     "Sentry 11": sentry("@sentry/node"),
     OpenTelemetry: {
-      main: "@opentelemetry/api",
-      start: `require("@opentelemetry/auto-instrumentations-node/register");
+      main: "@opentelemetry/sdk-trace",
+      start: `const { OTLPTraceExporter } = require("@opentelemetry/exporter-trace-otlp-http");
+        const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+        const { context, trace } = require("@opentelemetry/api");
+        const exporter = new OTLPTraceExporter({ url: "${url}" });
+        const provider = new agent.TracerProvider({ spanProcessors: [new agent.BatchSpanProcessor({ exporter })] });
+        trace.setGlobalTracerProvider(provider);
+        context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
+        for (const name of ${JSON.stringify(INSTRUMENTED)}) {
+          new (require("@opentelemetry/instrumentation-" + name.toLowerCase())[name + "Instrumentation"])();
+        }
         globalThis.traced = (work) =>
-          agent.trace.getTracer("shop").startActiveSpan("request", (span) => work().finally(() => span.end()));
-        globalThis.flush = () => agent.trace.getTracerProvider().getDelegate().forceFlush();`,
+          provider.getTracer("shop").startActiveSpan("request", (span) => work().finally(() => span.end()));
+        globalThis.flush = () => provider.forceFlush();`,
       hook: 'require("node:module").register("@opentelemetry/instrumentation/hook.mjs", import.meta.url);',
-      env: {
-        OTEL_EXPORTER_OTLP_ENDPOINT: url,
-        OTEL_EXPORTER_OTLP_PROTOCOL: "http/json",
-        OTEL_LOGS_EXPORTER: "none",
-        OTEL_METRICS_EXPORTER: "none",
-        OTEL_NODE_RESOURCE_DETECTORS: "env",
-      },
+      env: {},
     },
   };
 }

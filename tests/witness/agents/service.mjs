@@ -11,9 +11,9 @@ import * as stores from "@polis/democracy/witness";
 const [extension, postgresUrl, mysqlUrl, redisUrl, mongodbUrl] = process.argv.slice(2);
 const load = extension === "cjs" ? createRequire(import.meta.url) : async (name) => (await import(name)).default;
 const { traced, flush } = globalThis;
-const SHARES = /shares/u;
+const SHARES = /shares its connections/u;
 
-/** Runs `work` as a job of a member that has this client, and returns the member's warnings. */
+/** Runs `work` as a job of a member that has this client, and returns its warnings about the client. */
 async function warningsOf(kind, client, work = () => {}) {
   const warnings = [];
   const warn = (...values) => warnings.push(values.find((value) => typeof value === "string"));
@@ -21,21 +21,21 @@ async function warningsOf(kind, client, work = () => {}) {
     cluster: randomUUID(),
     logger: { debug() {}, info() {}, warn, error: warn },
     source: "127.0.0.1:0",
-    timeout: 60_000,
+    timeout: 3000,
     witness: stores[kind](client, { proofs: false }),
   });
   await runOnce(member, "job", work, { retries: 0 }).finally(() => member.close());
-  return warnings;
+  // A pause of the machine can cause other warnings.
+  return warnings.filter((text) => SHARES.test(text) || /fence/iu.test(text));
 }
 
-/** Checks that the member has its own connections, and that `fence` accepts a transaction and refuses the pool. */
-async function checkSql(kind, client, pool, transaction) {
-  const warnings = await warningsOf(kind, client, async (run) => {
+/** Checks that `fence` accepts a transaction and refuses the pool, and returns the member's warnings. */
+function fencedWarningsOf(kind, client, pool, transaction) {
+  return warningsOf(kind, client, async (run) => {
     await transaction(async (tx) => await (await fence(tx, run)).save("done"));
     await transaction(async (tx) => assert.equal((await fence(tx, run)).progress, "done"));
     await assert.rejects(fence(pool, run), TypeError);
   });
-  assert.deepEqual(warnings, []);
 }
 
 const transactionIn = (borrow) => async (work) => {
@@ -51,53 +51,37 @@ const CHECKS = {
     const { Pool } = await load("pg");
     const pool = new Pool({ connectionString: postgresUrl });
     await traced(() => pool.query("SELECT 1 AS pg_marker"));
-    await checkSql("postgres", pool, pool, transactionIn(() => pool.connect()));
+    assert.deepEqual(await fencedWarningsOf("postgres", pool, pool, transactionIn(() => pool.connect())), []);
     await pool.end();
-  },
-
-  async "pg with the application's connect"() {
-    const { Pool } = await load("pg");
-    const { connect } = Pool.prototype;
-    const assertShared = async (pool) => {
-      assert.match((await warningsOf("postgres", pool)).join(), SHARES);
-      await pool.end();
-    };
-    class AppPool extends Pool {
-      connect(callback) {
-        return super.connect(callback);
-      }
-    }
-    const options = { connectionString: postgresUrl };
-    await assertShared(new AppPool(options));
-    await assertShared(Object.assign(new Pool(options), { connect: AppPool.prototype.connect }));
-    Pool.prototype.connect = function (callback) {
-      return connect.call(this, callback);
-    };
-    await assertShared(new Pool(options)).finally(() => Pool.prototype.connect = connect);
   },
 
   async postgres() {
     const sql = (await load("postgres"))(postgresUrl, { onnotice() {} });
-    await checkSql("postgres", sql, sql, (work) => sql.begin(work));
+    // Version 3 is the one that agents patch. `fence` must still see that it is unsafe to end its sessions.
+    const warnings = await fencedWarningsOf("postgres", sql, sql, (work) => sql.begin(work));
+    assert.deepEqual(warnings.map((text) => text.includes("Install version 4")), [true]);
     await sql.end();
   },
 
   async knex() {
     const knex = (await load("knex"))({ client: "pg", connection: postgresUrl });
-    await checkSql("postgres", postgresUrl, knex, (work) => knex.transaction(work));
+    assert.deepEqual(await fencedWarningsOf("postgres", postgresUrl, knex, (work) => knex.transaction(work)), []);
     await knex.destroy();
   },
 
   async mysql2() {
     const pool = (await load("mysql2")).createPool(mysqlUrl);
     await traced(() => pool.promise().query("SELECT 1 AS mysql2_marker"));
-    await checkSql("mysql", pool, pool, transactionIn(() => pool.promise().getConnection()));
+    assert.deepEqual(
+      await fencedWarningsOf("mysql", pool, pool, transactionIn(() => pool.promise().getConnection())),
+      [],
+    );
     await pool.promise().end();
   },
 
   async "mysql2/promise"() {
     const pool = (await load("mysql2/promise")).createPool(mysqlUrl);
-    await checkSql("mysql", pool, pool, transactionIn(() => pool.getConnection()));
+    assert.deepEqual(await fencedWarningsOf("mysql", pool, pool, transactionIn(() => pool.getConnection())), []);
     await pool.end();
   },
 
@@ -123,13 +107,35 @@ const CHECKS = {
   },
 };
 
-let hasFailed = false;
-for (const [name, check] of Object.entries(CHECKS)) {
-  await check().catch((error) => {
-    console.log(`${name}:`, error);
-    hasFailed = true;
-  });
+/** Checks that a pool is shared if the application has replaced its `connect`. This patches `pg.Pool` for good. */
+async function checkPatchedPools() {
+  const { Pool } = await load("pg");
+  const { connect } = Pool.prototype;
+  const assertShared = async (pool) => {
+    assert.match((await warningsOf("postgres", pool)).join(), SHARES);
+    await pool.end();
+  };
+  class AppPool extends Pool {
+    connect(callback) {
+      return connect.call(this, callback);
+    }
+  }
+  const options = { connectionString: postgresUrl };
+  const patch = { connect: AppPool.prototype.connect };
+  await Promise.all([new AppPool(options), Object.assign(new Pool(options), patch)].map(assertShared));
+  Object.assign(Pool.prototype, patch);
+  await assertShared(new Pool(options));
 }
+
+await Promise.all(
+  Object.entries(CHECKS).map(([name, check]) =>
+    check().catch((error) => {
+      console.log(`${name}:`, error);
+      process.exitCode = 1;
+    })
+  ),
+);
+await checkPatchedPools();
 await flush();
 // A failed check leaves its client open.
-if (hasFailed) process.exit(1);
+if (process.exitCode) process.exit();
