@@ -15,8 +15,8 @@ export function rolledIn(group: Group, releases: readonly Release[]): Release[] 
 
 /** A layout that a later release has changed, in a store other than Postgres. */
 const FORMER_LAYOUTS: Readonly<Record<"stores" | "fences", Readonly<Record<string, readonly Kind[]>>>> = {
-  // Its entries have no origin.
-  stores: { "0becef5": ["local"] },
+  // Their entries and Leases have no origin.
+  stores: { "0becef5": ["local"], "8afcfa6f": ["kubernetes"] },
   // Its progress is not escaped to ASCII.
   fences: { "0353c7dd": ["mysql"] },
 };
