@@ -8,7 +8,11 @@ declare global {
 }
 
 export async function join(): Promise<void> {
-  await globalThis.democracy?.close(); // the member from before an edit
+  let former: Democracy | undefined;
+  while (former !== globalThis.democracy) {
+    former = globalThis.democracy; // the member from before an edit, or from another edit during the wait
+    await former?.close();
+  }
   const democracy = globalThis.democracy = new Democracy(options);
   try {
     await democracy.ready;
@@ -17,6 +21,7 @@ export async function join(): Promise<void> {
     schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
   } catch (error) {
     if (!(error instanceof ClosedError)) fail(error); // after a throw, Next.js would keep running
+    if (globalThis.democracy !== democracy) return; // an edit has replaced the member
     await democracy.close();
     process.exit(); // a signal came before the migration was done, so answer no request
   }

@@ -14,8 +14,9 @@ const MEMBERS = Symbol.for("@polis/democracy/reloadable-members");
 const RELOADER = /node_modules[\\/](vite|@sveltejs[\\/]kit)[\\/]|[\\/]\.next[\\/]|webpack-internal:/u;
 const RELOADED =
   "This process already has a member of this cluster, probably from before a reload, so work and jobs may run old " +
-  "code. Keep the member on globalThis, and close the former one first: " +
-  "await globalThis.democracy?.close(); globalThis.democracy = new Democracy(options)";
+  "code. Keep the member on globalThis, and close the former one first, in a loop because reloads can overlap: " +
+  "let former; while (former !== globalThis.democracy) { former = globalThis.democracy; await former?.close(); } " +
+  "globalThis.democracy = new Democracy(options)";
 
 /** What the warning needs of a member. */
 interface ReloadableMember {

@@ -92,3 +92,23 @@ Deno.test("the remedy is silent, and closed members are forgotten", async () => 
   assertEquals(server.warnings, []);
   assertEquals(Reflect.get(globalThis, Symbol.for("@polis/democracy/reloadable-members")).size, 1);
 });
+
+Deno.test("with the warning's code, reloads that overlap leave only the last member open", async () => {
+  await using server = new Server();
+  await server.join().ready;
+  await server.join().ready;
+  const [warning] = server.warnings;
+  const reload = runInThisContext(`async (globalThis, Democracy, options) => { ${warning.split(": ").at(-1)} }`);
+  const [global, open] = [{}, new Set()];
+  class Member {
+    constructor(readonly edit) {
+      open.add(edit);
+    }
+    close() {
+      open.delete(this.edit);
+    }
+  }
+  await reload(global, Member, 1);
+  await Promise.all([2, 3, 4].map((edit) => reload(global, Member, edit)));
+  assertEquals([...open], [4]);
+});

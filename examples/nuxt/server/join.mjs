@@ -5,7 +5,11 @@ import { options } from "./options.mjs";
 import { sendReport } from "./report.mjs";
 
 export async function join() {
-  await globalThis.democracy?.close(); // the member from before an edit
+  let former;
+  while (former !== globalThis.democracy) {
+    former = globalThis.democracy; // the member from before an edit, or from another edit during the wait
+    await former?.close();
+  }
   const democracy = globalThis.democracy = new Democracy(options);
   await democracy.ready;
   democracy.on("error", (error) => {

@@ -7,7 +7,11 @@ import { sendReport } from "./report.mjs";
 
 export async function init() {
   if (building) return; // the build must run no job
-  await globalThis.democracy?.close(); // the member from before an edit
+  let former;
+  while (former !== globalThis.democracy) {
+    former = globalThis.democracy; // the member from before an edit, or from another edit during the wait
+    await former?.close();
+  }
   const democracy = globalThis.democracy = new Democracy(options);
   try {
     await democracy.ready;
