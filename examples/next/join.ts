@@ -21,7 +21,7 @@ export async function join(): Promise<void> {
     schedule(democracy, "report", "* * * * * *", ({ at, signal }) => sendReport(at, signal));
   } catch (error) {
     if (!(error instanceof ClosedError)) fail(error); // after a throw, Next.js would keep running
-    if (globalThis.democracy !== democracy) return; // an edit has replaced the member
+    if (process.env.NODE_ENV === "development") return; // an edit has replaced the member
     await democracy.close();
     process.exit(); // a signal came before the migration was done, so answer no request
   }

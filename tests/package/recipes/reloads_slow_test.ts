@@ -20,6 +20,7 @@ const server = (name, mayReject) => `
 import { ClosedError } from "@polis/democracy";
 import { ${name} as hook } from "./hook.mjs";
 
+process.env.NODE_ENV = "development";
 const members = [];
 Object.defineProperty(globalThis, "democracy", { get: () => members.at(-1), set: (member) => members.push(member) });
 const nextReport = () => new Promise((begun) => globalThis.report = () => new Promise((end) => begun(end)));
