@@ -23,11 +23,11 @@ function deployment() {
       onModuleInit() {
         return waitIn("hook");
       }
-      run() {
+      work() {
         starts.push(id);
       }
     }
-    decorate(Relay, "run", ...decorators);
+    decorate(Relay, "work", ...decorators);
     const providers = [
       isFromFactory ? { provide: Relay, useFactory: () => new Relay() } : Relay,
       { provide: "slow", useFactory: () => waitIn("factory") },

@@ -121,8 +121,12 @@ async function build(project) {
   copyExample("nestjs", project.folder);
   for (const name of ["database", "report.service", "report.service.spec"]) rmSync(`${project.folder}/${name}.ts`);
   await project.install(PACKAGES);
-  const names = ["cluster.module", "migration.provider", "server.module", "seed"];
-  const fromManual = await Promise.all(names.map((name) => docBlock("ts", `// ${name}.ts`)));
+  const fromManual = [
+    await docBlock("ts", "// cluster.module.ts"),
+    await docBlock("ts", "// migration.provider.ts"),
+    await docBlock("ts", "// server.module.ts"),
+    await docBlock("ts", "// seed.ts"),
+  ];
   project.add(INSTRUMENT, ...APPLICATION, ...fromManual, await plainProgram());
   const main = Deno.readTextFileSync(`${project.folder}/main.ts`);
   const ownModule = main.slice(main.indexOf("import { Database }"), main.indexOf("async function"));
@@ -136,12 +140,9 @@ async function build(project) {
   await project.node("node_modules/typescript/bin/tsc");
 }
 
-Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentry"), async (test) => {
-  const rules = ["host all stranger samenet scram-sha-256", "host all all samenet trust"];
-  await using server = await startPostgres({ rules });
-  await using project = new Project();
-  await build(project);
-  const variables = { DATABASE_URL: server.url, DEMOCRACY_SOURCE: "127.0.0.1:0", PORT: "0", RELEASE: "r1" };
+/** Starts the programs, and reads what they have printed. */
+function controlsOf(project, url) {
+  const variables = { DATABASE_URL: url, DEMOCRACY_SOURCE: "127.0.0.1:0", PORT: "0", RELEASE: "r1" };
   const start = (file, more) => {
     const child = project.start(["node", "--import", "./instrument.mjs", file], { ...variables, ...more });
     let end;
@@ -150,6 +151,15 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
   };
   const lines = (prefix) => project.output.split("\n").filter((line) => line.startsWith(prefix));
   const events = () => lines("SENTRY ").map((line) => JSON.parse(line.slice("SENTRY ".length)));
+  return { start, lines, events };
+}
+
+Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentry"), async (test) => {
+  const rules = ["host all stranger samenet scram-sha-256", "host all all samenet trust"];
+  await using server = await startPostgres({ rules });
+  await using project = new Project();
+  await build(project);
+  const { start, lines, events } = controlsOf(project, server.url);
 
   await test.step("a refused login or a missing RELEASE ends the start with the reason", async () => {
     const DATABASE_URL = server.url.replace("postgres@", "stranger:wrong@");
