@@ -111,3 +111,14 @@ Deno.test("a booting replica runs its migration without delay", async () => {
   await cluster.network.advance(1000);
   assertEquals(cluster.starts, ["old", "new"]);
 });
+
+Deno.test("a standby that calls lead() in its boot gets the lead, and keeps it", async () => {
+  await using cluster = deployment();
+  const old = await cluster.up("old");
+  const { member } = await cluster.boot("standby");
+  const elected = member.lead(({ token }) => token);
+  await cluster.network.advance(1000);
+  await old.resign({ to: "standby" });
+  await cluster.network.advance(10_000);
+  assertEquals([member.token, cluster.starts], [await elected, ["old"]]);
+});

@@ -132,11 +132,10 @@ async function build(project) {
   const ownModule = main.slice(main.indexOf("import { Database }"), main.indexOf("async function"));
   project.edit("main.ts", ownModule, 'import { ServerModule } from "./server.module.js";\n');
   project.edit("main.ts", "create(AppModule)", "create(ServerModule, { abortOnError: false })");
-  project.edit(
-    "main.ts",
-    "catch((error) => {",
-    'catch(async (error) => { await (await import("@sentry/nestjs")).flush();',
-  );
+  project.edit("main.ts", "import { Module }", 'import * as Sentry from "@sentry/nestjs";\nimport { Module }');
+  project.edit("main.ts", "catch((error) => {", "catch(async (error) => {");
+  const report = "Sentry.captureException(error); await Sentry.flush(2000);";
+  project.edit("main.ts", "process.exit(1); // a throw", `${report} process.exit(1); // a throw`);
   await project.node("node_modules/typescript/bin/tsc");
 }
 
@@ -166,14 +165,14 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
     assertEquals(await start("dist/main.js", { DATABASE_URL }).ended(), "1");
     assertMatch(project.output, /password authentication failed/);
     assertEquals(await start("dist/main.js", { RELEASE: "" }).ended(), "1");
-    assertMatch(project.output, /Set RELEASE/);
+    assertMatch(events().at(-1).message, /^Set RELEASE/);
   });
 
   await test.step("a failed migration reaches Sentry, and ends the start", async () => {
     await project.reset();
     assertEquals(await start("dist/main.js", { RELEASE: "broken" }).ended(), "1");
     assertEquals(
-      events().map(({ message, extra }) => [message, extra]),
+      events().slice(0, 3).map(({ message, extra }) => [message, extra]),
       [1, 2, 3].map((attempt) => [`bad SQL ${attempt}`, { job: "migrations-broken", attempt }]),
     );
   });

@@ -1,6 +1,6 @@
 /** The recipe of docs/edited-schedules.md, on Postgres with three replicas. */
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertNotEquals, assertRejects } from "@std/assert";
 import pg from "npm:pg@^8";
 import { docBlock } from "../../../doc_pages.ts";
 import { freeAddresses } from "../../../support/harness/addresses.ts";
@@ -35,10 +35,9 @@ class Service {
     return child;
   }
 
-  /** Sends a signal to a replica, and returns how it has ended. */
-  async end(pid, signal) {
+  /** Returns how a replica has ended. Signal it with `Deno.kill`, because `child.kill` sets `signalCode` at once. */
+  async ended(pid) {
     const child = this.replicas.find((child) => child.pid === pid);
-    Deno.kill(pid, signal); // Deno's `child.kill` would set `signalCode` at once
     await this.project.until("the replica has ended", () => child.exitCode !== null || child.signalCode !== null);
     return child.exitCode ?? child.signalCode;
   }
@@ -205,16 +204,32 @@ const SCENES = {
     assertEquals((await service.row("lost-2")).attempts, 0);
   },
 
+  async "a stopping replica begins no further row"(service) {
+    await service.joined(service.start(...await freeAddresses(1)));
+    await service.during("stop-1", ["stop-1", "stop-2"], async ({ pid }) => {
+      Deno.kill(pid, "SIGTERM");
+      await service.project.until("it closes", () => service.project.steps("closing").length > 0);
+    });
+    const [{ pid }] = service.steps("stop-1");
+    assertEquals(await service.ended(pid), 0);
+    assertNotEquals(service.steps("stop-2")[0].pid, pid);
+  },
+
   "a killed runner's row runs again, and finished rows do not": (service) => interrupt(service, "SIGKILL", "SIGKILL"),
 
-  "a row that a deploy aborts runs again, and finished rows do not": (service) => interrupt(service, "SIGTERM", 0),
+  async "a row that a deploy aborts runs again after its clean-up, and finished rows do not"(service) {
+    await interrupt(service, "SIGTERM", 0);
+    const steps = service.project.steps().filter(({ id }) => id === "sigterm-2");
+    assertEquals(steps.map(({ type }) => type), ["began", "aborted", "ended", "began", "ended"]);
+  },
 };
 
 /** Ends the runner during the second of three rows. */
 async function interrupt(service, signal, ending) {
   const ids = [1, 2, 3].map((n) => `${signal.toLowerCase()}-${n}`);
   await service.during(ids[1], ids, async ({ pid, at }) => {
-    assertEquals(await service.end(pid, signal), ending);
+    Deno.kill(pid, signal);
+    assertEquals(await service.ended(pid), ending);
     assertEquals((await service.began(ids[1], 2)).at, at, "the idempotency key should stay the same");
     assertEquals((await service.row(ids[1])).attempts, 2);
   });

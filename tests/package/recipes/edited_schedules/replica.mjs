@@ -21,12 +21,15 @@ startSchedules(democracy, pool, async ({ id, due_at }, signal) => {
   signal.addEventListener("abort", () => logStep("aborted", facts));
   if (id.endsWith("fails")) throw new Error("bad report");
   if (id.endsWith("hangs")) await new Promise(() => {});
-  while (isSet(id)) await sleep(10, undefined, { signal });
+  while (isSet(id) && !signal.aborted) await sleep(10);
+  if (signal.aborted) await sleep(500); // the clean-up
   logStep("ended", facts);
 });
 
 process.on("SIGTERM", async () => {
-  await democracy.close();
+  const closed = democracy.close();
+  logStep("closing");
+  await closed;
   await pool.end();
 });
 
