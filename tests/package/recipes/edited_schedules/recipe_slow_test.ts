@@ -29,7 +29,13 @@ class Service {
   }
 
   start(source) {
-    const options = JSON.stringify({ source, interval: 100, timeout: 5000, quarantine: "until-idle" });
+    const options = JSON.stringify({
+      source,
+      interval: 100,
+      timeout: 5000,
+      patience: 10_000,
+      quarantine: "until-idle",
+    });
     const child = this.project.start(["node", "replica.mjs"], { DATABASE_URL: this.url, OPTIONS: options });
     this.replicas.push(child);
     return child;
