@@ -1,27 +1,29 @@
-import { assertEquals } from "@std/assert";
-import { withTraits } from "../../src/contracts/store_traits.ts";
-import { LEASE_TRAITS } from "../../src/kubernetes/lease_store.ts";
+import { assertEquals, assertMatch } from "@std/assert";
 import { jobAdmin, runOnce } from "../../src/jobs/mod.ts";
-import { LeaseDraft } from "../../src/kubernetes/lease_draft.ts";
+import { formatJob } from "../../src/jobs/records/record.ts";
 import { annotationOf } from "../../src/kubernetes/annotated_lease.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { STORE_LIMITS } from "../../src/kubernetes/limits.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { loggerTo, memoryLease } from "./memory_lease.ts";
+
+const tombstoneAt = (removedAt) => formatJob({ plan: null, last: null, failures: 0, removedAt, isRemoved: true });
+const historyOf = (bytes) => '{"democracy-history":1,"runs":[{'.padEnd(bytes, " ");
+const range = (from, to) => Array.from({ length: to - from }, (_, index) => from + index);
+
+/** A Lease that is full of the tombstones 0 to `count`, as releases up to 0.11.0 leave it. The oldest is in the middle. */
+function fullOfTombstones(count) {
+  const times = [...range(count / 2, count), ...range(0, count / 2)];
+  const annotations = Object.fromEntries(times.map((at) => [annotationOf(`job-${at}`), tombstoneAt(at)]));
+  annotations[annotationOf("history")] = historyOf(1000);
+  const store = memoryLease(annotations);
+  annotations.x = "x".repeat(STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes - store.bytes() - 1);
+  return { store, tombstones: () => range(0, count).filter((at) => annotationOf(`job-${at}`) in annotations) };
+}
 
 Deno.test("removed jobs give way in a Lease, and a finished one does not", async () => {
-  await using fake = new FakeDemocracy();
+  await using fake = new FakeDemocracy({ logger: loggerTo([]) });
   // Other annotations leave little room, so that few rounds fill it.
-  const annotations = { other: "x".repeat(235_000) };
-  const read = (key) => Promise.resolve(annotations[annotationOf(key)]);
-  const swap = (key, expected, next) => {
-    if (annotations[annotationOf(key)] !== expected) return Promise.resolve(false);
-    const draft = new LeaseDraft({ metadata: { annotations } });
-    if (!draft.put(key, next)) return Promise.reject(new Error("full"));
-    for (const [name, text] of Object.entries(draft.changes)) {
-      if (text === undefined) delete annotations[name];
-      else annotations[name] = text;
-    }
-    return Promise.resolve(true);
-  };
-  const store = withTraits({ read, swap }, LEASE_TRAITS);
+  const store = memoryLease({ other: "x".repeat(235_000) });
   await runOnce(fake, "kept", () => {}, { store });
   for (let round = 0; round < 250; round++) {
     const name = String(round).padStart(60, "0");
@@ -29,4 +31,54 @@ Deno.test("removed jobs give way in a Lease, and a finished one does not", async
     await jobAdmin(fake).remove(name);
   }
   assertEquals((await jobAdmin(fake).list()).map(({ name, last }) => [name, last.outcome]), [["kept", "succeeded"]]);
+});
+
+Deno.test("in a full Lease, old tombstones give way to a history, and to a record before any history does", async () => {
+  for (const [key, expected, next] of [["history", historyOf(1000), historyOf(2000)], ["record", undefined, "r"]]) {
+    const { store, tombstones } = fullOfTombstones(1000);
+    assertEquals(await store.swap(key, expected, next), true);
+    assertEquals(await store.read("history"), historyOf(key === "history" ? 2000 : 1000));
+    assertEquals(tombstones(), range(800, 1000));
+  }
+});
+
+Deno.test("the latest 200 tombstones never give way to a history", async () => {
+  const { store, tombstones } = fullOfTombstones(200);
+  assertEquals(await store.swap("history", historyOf(1000), historyOf(2000)).catch(({ message }) => message), "full");
+  assertEquals(tombstones(), range(0, 200));
+});
+
+/** Starts a member that runs these jobs all at once, and returns its warnings. */
+async function warningsOf(network, store, names) {
+  const warnings = [];
+  const logger = loggerTo(warnings);
+  const member = network.join({ cluster: "shop", source: "10.0.0.1:7000", witness: network.witness(), logger });
+  let isDone = false;
+  Promise.all(names.map((name) => runOnce(member, name, () => {}, { store }))).then(() => isDone = true);
+  await network.until(() => isDone);
+  await member.close();
+  return warnings;
+}
+
+Deno.test("a name that leaves a Lease over 80 % full gets a warning, a restart none, and many names one", async () => {
+  for (const [length, quietNames] of [[4, 160], [51, 120]]) {
+    await using network = memoryNetwork();
+    const store = memoryLease();
+    const start = (from, to) => warningsOf(network, store, range(from, to).map((at) => String(at).padEnd(length, "x")));
+    assertEquals(await start(0, quietNames), []);
+    const [warning, ...more] = await start(quietNames, quietNames + 1);
+    assertMatch(
+      warning,
+      new RegExp(`lists ${quietNames + 1} of at most 200 jobs.* of 8192 bytes.*democracy jobs remove`),
+    );
+    assertEquals(more, []);
+    assertEquals(await start(quietNames, quietNames + 1), []);
+    assertEquals((await start(quietNames + 1, quietNames + 21)).length, 1);
+  }
+});
+
+Deno.test("a store with room for further lists gets no warning", async () => {
+  await using network = memoryNetwork();
+  const names = range(0, 130).map((at) => String(at).padEnd(60, "x"));
+  assertEquals(await warningsOf(network, network.witness(), names), []);
 });

@@ -123,6 +123,7 @@ async function build(project) {
   await project.install(PACKAGES);
   const fromManual = [
     await docBlock("ts", "// cluster.module.ts"),
+    await docBlock("ts", "// once_per_release.ts"),
     await docBlock("ts", "// migration.provider.ts"),
     await docBlock("ts", "// server.module.ts"),
     await docBlock("ts", "// seed.ts"),
@@ -173,7 +174,7 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
     assertEquals(await start("dist/main.js", { RELEASE: "broken" }).ended(), "1");
     assertEquals(
       events().slice(0, 3).map(({ message, extra }) => [message, extra]),
-      [1, 2, 3].map((attempt) => [`bad SQL ${attempt}`, { job: "migrations-broken", attempt }]),
+      [1, 2, 3].map((attempt) => [`bad SQL ${attempt}`, { job: "migrate@broken", attempt }]),
     );
   });
 

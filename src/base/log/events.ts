@@ -64,6 +64,7 @@ export type LogEvent =
   | "firing-skipped"
   | "firing-given-up"
   | "jobs-skipped"
+  | "jobs-nearly-full"
   | "job-catching-up"
   | "job-waiting";
 

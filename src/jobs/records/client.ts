@@ -10,6 +10,7 @@ import { type Clock, SYSTEM_CLOCK } from "../../base/clock.ts";
 import { JobError } from "../../base/errors.ts";
 import { kindOf } from "../../contracts/failure_kind.ts";
 import { DEFAULTS } from "../../base/limits.ts";
+import type { Log } from "../../base/log/events.ts";
 import { type Action, SharedBackoff } from "../../base/shared_backoff.ts";
 import {
   type CallOptions,
@@ -63,6 +64,7 @@ interface CallHost {
   readonly clock: Clock;
   readonly settings: { readonly timeout: number };
   readonly user?: StoreUser;
+  readonly log?: Log;
 }
 
 const NO_MEMBER: CallHost = { clock: SYSTEM_CLOCK, settings: DEFAULTS };
@@ -97,6 +99,11 @@ export class StoreClient {
 
   get clock(): Clock {
     return this.#host.clock;
+  }
+
+  /** The member's log. Undefined in a program that has no member. */
+  get log(): Log | undefined {
+    return this.#host.log;
   }
 
   get traits(): StoreTraits {

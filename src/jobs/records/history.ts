@@ -17,6 +17,7 @@ const HISTORY_FORMAT = 1;
 /** The most runs in a history. With long errors fewer fit into the text, but always at least ten. */
 const HISTORY_RUNS = 20;
 const HISTORY_CHECKS = { runs: listOf(isRun) };
+const NO_RUNS = formatHistory([]);
 
 /** Adds runs to one job's history in the background. If a write fails, its runs are kept for the next write. */
 export class History {
@@ -86,12 +87,17 @@ export async function clearHistory(
   caller: Caller,
 ): Promise<void> {
   const key = historyKey(cluster, name);
-  await client.update(key, (text) => text && formatHistory([]), caller);
+  await client.update(key, (text) => text && NO_RUNS, caller);
 }
 
 /** Whether a stored text is a job's history. */
 export function isHistory(text: string): boolean {
   return isOfKind(text, HISTORY_FIELD);
+}
+
+/** Whether a stored text is a history that was cleared. */
+export function isEmptyHistory(text: string): boolean {
+  return text === NO_RUNS;
 }
 
 function historyKey(cluster: string, name: string): string {

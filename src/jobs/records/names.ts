@@ -7,6 +7,7 @@
 
 import { describe, JobError } from "../../base/errors.ts";
 import { LIMITS } from "../../base/limits.ts";
+import { EVERY_TEN_MINUTES, WarningLimiter } from "../../base/log/warning_limiter.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 import { unlessAborted } from "../../base/waits.ts";
 import { textBytes } from "../../core/message/size.ts";
@@ -17,6 +18,11 @@ import { jobKey } from "./record.ts";
 
 const NAMES_FIELD = "democracy-jobs";
 const NAMES_FORMAT = 1;
+
+/** In a store that has only one list, a new name gets a warning once it leaves more than this share of it taken. */
+const NEARLY_FULL = 0.8;
+const REMEDY = 'Remove jobs that are over with "democracy jobs remove", or give new jobs another "store"';
+const nearlyFullWarnings = new WeakMap<StoreClient, WarningLimiter>();
 
 /**
  * The calls of `addName` whose names are not stored yet. A call has succeeded once its entry is gone from the set. The
@@ -61,8 +67,7 @@ export function addName(
     if (maxJobs !== undefined) {
       throw new JobError(
         `Cannot record the job ${describe(name)}: its store has room for ${maxJobs} jobs whose names take ` +
-          `${LIMITS.recordBytes} bytes in all. Remove jobs that are over with "democracy jobs remove", or give new ` +
-          'jobs another "store"',
+          `${LIMITS.recordBytes} bytes in all. ${REMEDY}`,
       );
     }
     const last = await lastList(client, cluster, caller);
@@ -139,6 +144,7 @@ async function fill(
   waiting: Additions,
   caller: Caller,
 ): Promise<void> {
+  let hasAdded = false;
   const text = await client.update(
     key,
     (stored) => {
@@ -152,10 +158,26 @@ async function fill(
         names.add(name);
         bytes += more;
       }
-      return names.size === before ? undefined : formatNames([...names]);
+      hasAdded = names.size > before;
+      return hasAdded ? formatNames([...names]) : undefined;
     },
     caller,
   );
   const listed = new Set(parseNames(text, key));
   for (const call of waiting) if (listed.has(call.name)) waiting.delete(call);
+  if (hasAdded) warnIfNearlyFull(client, listed.size, textBytes(text!));
+}
+
+function warnIfNearlyFull(client: StoreClient, count: number, bytes: number): void {
+  const { maxJobs } = client.traits;
+  if (maxJobs === undefined || Math.max(count / maxJobs, bytes / LIMITS.recordBytes) <= NEARLY_FULL) return;
+  if (!nearlyFullWarnings.has(client)) nearlyFullWarnings.set(client, new WarningLimiter(EVERY_TEN_MINUTES));
+  if (!nearlyFullWarnings.get(client)!.allows(client.clock.now())) return;
+  client.log?.(
+    "warn",
+    "jobs-nearly-full",
+    `The jobs' Lease is nearly full: it lists ${count} of at most ${maxJobs} jobs, and their names take ${bytes} of ` +
+      `${LIMITS.recordBytes} bytes. Once it is full, no job with a new name can start. ${REMEDY}`,
+    { count, bytes },
+  );
 }

@@ -265,9 +265,10 @@ export function parseJob(text: string, key: string): JobRecord {
   return parseStored(text, key, { field: JOB_FIELD, newest: LEASED_FORMAT }, JOB_CHECKS);
 }
 
-/** Whether a stored text is the record of a removed job. */
-export function isRemovedJob(text: string): boolean {
-  return parseIfKind(text, JOB_FIELD, parseJob)?.isRemoved === true;
+/** Returns when a job was removed, in ms since the Unix epoch. Undefined unless the stored text is its tombstone. */
+export function removalTimeIn(text: string): number | undefined {
+  const record = parseIfKind(text, JOB_FIELD, parseJob);
+  return record?.isRemoved ? record.removedAt ?? 0 : undefined;
 }
 
 /** Returns the start of an error's message and of its causes, as a record holds them. */

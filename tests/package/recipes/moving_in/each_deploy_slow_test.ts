@@ -4,6 +4,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import * as jobs from "../../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../../src/testing/mod.ts";
 import { docBlock } from "../../../doc_pages.ts";
+import { env, oncePerRelease } from "../once_per_release.ts";
 import { withPattern } from "../project.ts";
 
 const RECIPE = withPattern(await docBlock("js", "// RELEASE must be new"), "1 0 * * *");
@@ -11,8 +12,8 @@ const AsyncFunction = (async () => {}).constructor;
 
 /** Deploys to an empty store, again during the only firing, and then restarts the replicas. */
 async function deploy(recipe, failingRun?) {
-  const body = recipe.replace(/import (.*) from .*/u, "const $1 = jobs;");
-  const main = new AsyncFunction("jobs", "democracy", "process", "sync", body);
+  const body = recipe.replaceAll(/import (.*) from .*/gu, "const $1 = jobs;");
+  const main = new AsyncFunction("jobs", "democracy", "sync", body);
   await using network = memoryNetwork();
   const [witness, members, runs, warnings] = [network.witness(), [], [], []];
   const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error: (text) => warnings.push(text) };
@@ -25,11 +26,12 @@ async function deploy(recipe, failingRun?) {
     if (begun === failingRun) throw new Error("bad row");
   };
   for (const [index, RELEASE] of ["1", "2", "2"].entries()) {
+    env.RELEASE = RELEASE;
     if (index === 1) await network.until(() => working === 1);
     for (const replica of [1, 2]) {
       const member = network.join({ cluster: "billing", source: `10.0.${index}.${replica}:7000`, witness, logger });
       let isUp = false;
-      main(jobs, member, { env: { RELEASE } }, sync).then(() => isUp = true);
+      main({ ...jobs, oncePerRelease }, member, sync).then(() => isUp = true);
       await network.until(() => isUp);
       if (members.push(member) > 2) await members.shift().close();
     }
