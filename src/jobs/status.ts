@@ -96,12 +96,20 @@ export function declaredBy(host: JobHost | undefined): JobList["declared"] {
 /**
  * Lists the jobs that a member has declared. What other members have run shows within a few seconds.
  *
+ * A `runOnce` whose call has rejected keeps the status that it had then, until this member calls it again. So it can
+ * show `failures`, a pause or a run in progress after another member has finished the work. `jobAdmin(democracy).list()`
+ * reads the current status from the store.
+ *
  * @param democracy The member.
  * @returns Its jobs, sorted by name.
  */
 export function jobsOf(democracy: Democracy): JobStatus[] {
-  const jobs = [...declaredBy(jobHostOf(democracy)).values()];
-  return jobs.map((job) => job.status()).sort((one, other) => one.name < other.name ? -1 : 1);
+  return sortedJobsOf(democracy).map((job) => job.status());
+}
+
+/** Returns the entries of a member's list, sorted by name. */
+export function sortedJobsOf(democracy: Democracy): Declared[] {
+  return [...declaredBy(jobHostOf(democracy))].sort(([one], [other]) => one < other ? -1 : 1).map(([, job]) => job);
 }
 
 /** Returns what a member has reported about each of its schedules, by name. */
