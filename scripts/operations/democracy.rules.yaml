@@ -60,6 +60,20 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has given up {{ $value }} of its firings"
+      - record: democracy_job:paused:max10m
+        # The ten minutes bridge a restart, in which OpenTelemetry reports 0 for the member that has stopped.
+        expr: max by (democracy_cluster, democracy_job) (max_over_time(democracy_job_paused[10m]))
+      - alert: DemocracyJobPaused
+        # The job was paused over a day ago, was not seen resumed since, and is paused now. With "for: 1d", a gap in the
+        # scrapes would restart the day.
+        expr: |
+          max_over_time(democracy_job:paused:max10m[1d] offset 1d) == 1
+            and min_over_time(democracy_job:paused:max10m[1d]) == 1
+            and democracy_job:paused:max10m
+            unless max by (democracy_cluster, democracy_job) (democracy_job_paused) == 0
+        labels: { severity: info }
+        annotations:
+          summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has been paused for over a day"
       - alert: DemocracyFlapping
         # A deploy can move the lead once for each replica, so this counts only what a deploy does not cause: leads that
         # were lost, one process that wins again and again, and changes that go on, as when each leader crashes.

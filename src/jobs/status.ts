@@ -74,6 +74,11 @@ export interface Declared {
   status(): JobStatus;
   /** Whether the job has not ended. Until it has, no other job of this member can have its name. */
   isActive(): boolean;
+  /**
+   * Whether a schedule's `isPaused` rests on a recent read of the commands. Undefined for a `runOnce`, and for jobs
+   * that a copy of 0.11.0 or earlier has declared.
+   */
+  knowsCommands?(): boolean;
   /** The promise of a `runOnce`. Undefined for a schedule. */
   readonly result?: Promise<void>;
   /**

@@ -67,7 +67,7 @@ Deno.test("cancelled runs raise no metric that an alert could read", async () =>
   }
   await fake.advance(30_000);
   const values = new PrometheusText(fake).render().match(/(?<=^democracy_job_(?!duration)\S+ ).*/gmu);
-  assertEquals(values, Array(6).fill("0"));
+  assertEquals(values, Array(7).fill("0"));
 });
 
 Deno.test("PrometheusText refuses the options of instrument at once, and not at the first scrape", async () => {

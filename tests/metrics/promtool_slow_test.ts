@@ -11,6 +11,7 @@ const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "pro
 
 const RULES = `${ROOT}/scripts/operations/democracy.rules.yaml`;
 const STORIES = `${ROOT}/tests/metrics/alert_stories.yaml`;
+const PAUSE_STORIES = `${ROOT}/tests/metrics/pause_stories.yaml`;
 
 /** Runs `test` in a directory with the documented files, under their documented names, and the alert test cases. */
 async function withFiles(test: (folder: string) => Promise<void>): Promise<void> {
@@ -19,6 +20,7 @@ async function withFiles(test: (folder: string) => Promise<void>): Promise<void>
     await Deno.writeTextFile(`${folder}/prometheus.yaml`, await docBlock("yaml", "rule_files:"));
     await Deno.copyFile(RULES, `${folder}/democracy.rules.yaml`);
     await Deno.copyFile(STORIES, `${folder}/alert_stories.yaml`);
+    await Deno.copyFile(PAUSE_STORIES, `${folder}/pause_stories.yaml`);
     await test(folder);
   } finally {
     await Deno.remove(folder, { recursive: true });
@@ -40,7 +42,7 @@ await toolTest(PROMTOOL, "promtool accepts the documented configuration and rule
 
 await toolTest(PROMTOOL, "promtool fires each of the documented alerts only when it should", async () => {
   await withFiles(async (folder) => {
-    await promtool(folder, "test", "rules", "alert_stories.yaml");
+    await promtool(folder, "test", "rules", "alert_stories.yaml", "pause_stories.yaml");
   });
 });
 
@@ -115,7 +117,7 @@ await toolTest(PROMTOOL, "one or two members with a witness raise no alert until
 });
 
 interface Rules {
-  readonly groups: readonly { readonly rules: readonly { readonly alert: string; readonly expr: string }[] }[];
+  readonly groups: readonly { readonly rules: readonly { readonly alert?: string; readonly expr: string }[] }[];
 }
 
 interface Stories {
@@ -127,13 +129,12 @@ interface Stories {
 Deno.test("the documented alerts query exported metrics, and each has a scenario and a remedy", async () => {
   const { groups: [group] } = parse(await Deno.readTextFile(RULES)) as Rules;
   assert(group !== undefined);
-  const { tests } = parse(await Deno.readTextFile(STORIES)) as Stories;
+  const tests = [STORIES, PAUSE_STORIES].flatMap((file) => (parse(Deno.readTextFileSync(file)) as Stories).tests);
   const told = tests.flatMap(({ alert_rule_test }) => alert_rule_test);
   const rendered = Object.values(await scrapes()).join("");
   const page = await Deno.readTextFile(`${ROOT}/docs/metrics.md`);
   for (const { alert, expr } of group.rules) {
-    assert(page.includes(`\`${alert.replace("Democracy", "")}\``), `docs/metrics.md should list ${alert}`);
-    for (const [name] of expr.matchAll(/\bdemocracy_\w+/gu)) {
+    for (const [name] of expr.matchAll(/\bdemocracy_\w+\b(?!:)/gu)) {
       assert(rendered.includes(`\n${name}{`) || rendered.includes(`${name}="`), name);
     }
     for (const [, labels = ""] of expr.matchAll(/\{([^}]*)\}/gu)) {
@@ -141,6 +142,8 @@ Deno.test("the documented alerts query exported metrics, and each has a scenario
         for (const value of values.split("|")) assert(rendered.includes(`${label}="${value}"`), `${label} ${value}`);
       }
     }
+    if (alert === undefined) continue;
+    assert(page.includes(`\`${alert.replace("Democracy", "")}\``), `docs/metrics.md should list ${alert}`);
     const stories = told.filter(({ alertname }) => alertname === alert);
     assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length > 0).length, 0, `${alert} fires`);
     assertGreater(stories.filter(({ exp_alerts = [] }) => exp_alerts.length === 0).length, 0, `${alert} is silent`);

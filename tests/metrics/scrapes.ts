@@ -40,6 +40,7 @@ async function scrape(): Promise<Scrapes> {
     };
     const before = samples();
     await until("each histogram has a new sample", () => samples().every((count, place) => count > before[place]!));
+    await until("the schedule has read its commands", () => text.render().includes("democracy_job_paused{"));
     texts.own = text.render();
     texts.exporter = new PrometheusSerializer().serialize((await exporter.collect()).resourceMetrics);
     await meterProvider.shutdown();

@@ -193,6 +193,13 @@ export class CommandWatch {
     return this.#jobs.get(name)?.control ?? {};
   }
 
+  /** Whether `controlOf` can be trusted: the job's commands have been read, and no poll is long overdue. */
+  isCurrentFor(name: string): boolean {
+    const { clock, waits } = this.#host;
+    const own = this.#jobs.get(name);
+    return own?.isUnknown === false && clock.now() - this.#confirmedAt < waits.pollDelay(own.poll + COMMANDS_STALE);
+  }
+
   /**
    * Makes sure that a schedule has fresh commands before it decides, from a read that was sent at the monotonic time
    * `readSince` or later. If the read fails, the job's record is invalidated. The schedule then decides nothing, and
