@@ -7,7 +7,9 @@
  */
 
 import type { Democracy } from "../api/democracy.ts";
+import { onAbort } from "../base/abort.ts";
 import { jobHostOf } from "../host/job_host.ts";
+import { drainOf } from "../host/member_drain.ts";
 import { Board, isMember, type PageStore } from "./board.ts";
 import { type HeaderOf, whyCrossSite } from "./cross_site.ts";
 import { MemberPage } from "./member_page.ts";
@@ -26,8 +28,9 @@ export class Site {
   readonly #board: Board;
   readonly #member: MemberPage | undefined;
   readonly #hasActions: boolean;
-  readonly #over: AbortSignal | undefined;
+  readonly #cleanups: (() => void)[] = [];
   #streams = 0;
+  #haveStreamsEnded = false;
   #isClosed = false;
 
   constructor(source: Democracy | PageStore, hasActions: boolean) {
@@ -36,16 +39,21 @@ export class Site {
     if (!isMember(source)) return;
     const { settings: { cluster, timeout }, over } = jobHostOf(source)!;
     this.#member = new MemberPage({ democracy: source, cluster, timeout });
-    this.#over = over;
-    if (over.aborted) this.close();
-    else over.addEventListener("abort", this.close);
+    this.#cleanups.push(onAbort(drainOf(source)!.portsClosed, () => this.#endStreams()));
+    this.#cleanups.push(onAbort(over, this.close));
   }
 
   readonly close = (): void => {
     this.#isClosed = true;
-    this.#member?.stop();
-    this.#over?.removeEventListener("abort", this.close);
+    this.#endStreams();
+    for (const cleanup of this.#cleanups) cleanup();
   };
+
+  /** Ends the open streams, and refuses new ones. Other requests end by themselves, so a drain lets them be answered. */
+  #endStreams(): void {
+    this.#haveStreamsEnded = true;
+    this.#member?.stop();
+  }
 
   async answer(request: PageRequest): Promise<Response> {
     if (this.#isClosed) return textResponse(503, "The page or its member has closed");
@@ -61,6 +69,7 @@ export class Site {
 
   #read(part: string, query: URLSearchParams): Promise<Response> | Response | undefined {
     if (part === "jobs") return jobsResponse(this.#board, query, this.#hasActions);
+    if (part === "changes" && this.#haveStreamsEnded) return textResponse(503, "The member is shutting down");
     // Give each stream a client id of its own, which turns off the limit of streams per client. Behind a proxy all
     // viewers have the same address, and would share that limit. The limit on the total still applies.
     if (part === "changes") return this.#member?.respond(part, String(this.#streams++));
