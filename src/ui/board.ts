@@ -65,14 +65,16 @@ export class Board {
 
   /**
    * Returns the totals for all jobs, and the details of one page of them. That page begins at `offset` among the jobs
-   * whose name contains `filter` or whose state equals it. Never rejects: a failed read is reported in `error`.
+   * whose name contains `filter` or that are in that state. Never rejects: a failed read is reported in `error`.
    */
   async overview(filter: string, offset: number): Promise<Omit<Overview, "hasActions">> {
     const source = this.#source;
     const [{ value, at, error }, voters] = await Promise.all([this.#jobs.get(), this.#voters?.get()]);
     const { all = [], commands = [] } = value ?? {};
     const wanted = filter.trim().toLowerCase();
-    const found = all.filter(({ job, state }) => job.name.toLowerCase().includes(wanted) || state === wanted);
+    const found = all.filter(({ job, states }) =>
+      job.name.toLowerCase().includes(wanted) || states.some((state) => state === wanted)
+    );
     const start = Math.min(offset, Math.max(0, Math.ceil(found.length / JOBS_SHOWN) - 1) * JOBS_SHOWN);
     const jobs = await Promise.all(found.slice(start, start + JOBS_SHOWN).map((each) => this.#report(each, error)));
     this.#notes.see(jobs);
@@ -137,7 +139,16 @@ export class Board {
     const { timezone, last, isPaused: _, ...shown } = job;
     const { name, pattern } = job;
     const words = pattern === null ? "Once" : wordsOf(pattern, timezone ?? "UTC");
-    const report = { state, words, runs: [], historyError: null, ...shown };
+    const isAbsent = last?.outcome === "running" && isMember(this.#source) &&
+      !Object.hasOwn(this.#source.nodes(), last.runner);
+    const report = {
+      state,
+      words,
+      runs: [],
+      historyError: null,
+      ...shown,
+      ...isAbsent && { isRunnerAbsent: isAbsent },
+    };
     if (last === null) return report;
     if (listError !== null) return { ...report, runs: [last], historyError: listError };
     const { value = [], error } = await this.#historyOf(name, last).get();

@@ -1,5 +1,5 @@
 /**
- * Derives the state that the page shows for each job, and sorts the jobs that need attention to the top.
+ * Derives the states of each job, and sorts the jobs that need attention to the top.
  *
  * @module
  */
@@ -7,26 +7,38 @@
 import type { JobStatus } from "../jobs/status.ts";
 import { FAULTS, isFailing, isHeldUp, isRetry, type JobState, owedFirings, shownOutcome } from "./page/overview.ts";
 
-/** A job and its state. */
+/** A job and its states. */
 export interface Judged {
   readonly job: JobStatus;
+  /** The state that the job's row shows, and under which the top line counts it. */
   readonly state: JobState;
+  /** All states that the job is in. The filter finds it by each. */
+  readonly states: readonly JobState[];
 }
 
 const BY_NAME = new Intl.Collator("en", { numeric: true });
 
-export function jobStateOf(job: JobStatus): JobState {
+/** Returns the states that a job is in, beginning with the one to show. */
+function statesOf(job: JobStatus): [JobState, ...JobState[]] {
   const { isPaused, pattern, overdueSince, last, waiting } = job;
-  if (isPaused) return "paused";
   const isRunning = last?.outcome === "running";
-  if (overdueSince !== null) return isRunning ? "hung" : isHeldUp(job) ? "failing" : "overdue";
-  if (isRetry(last)) return "retrying";
-  if (isFailing(job)) return "failing";
-  if (owedFirings(job) > 0) return "undone";
-  if (isRunning) return "running";
-  if (last === null || waiting) return "waiting";
-  if (shownOutcome(last) === "cancelled") return "cancelled";
-  return pattern === null ? "done" : "ok";
+  const isOverdue = overdueSince !== null;
+  const conditions: [JobState, boolean][] = [
+    ["paused", isPaused],
+    ["hung", isOverdue && isRunning],
+    // A failed firing that holds up later ones is the cause, so it comes before "overdue".
+    ["failing", isOverdue && isHeldUp(job)],
+    ["overdue", isOverdue],
+    ["retrying", isRetry(last)],
+    ["failing", !isPaused && isFailing(job)],
+    ["undone", owedFirings(job) > 0],
+    ["running", isRunning],
+    ["waiting", last === null || waiting !== undefined],
+    ["cancelled", last !== null && shownOutcome(last) === "cancelled"],
+  ];
+  const [shown = pattern === null ? "done" : "ok", ...hidden] = conditions.filter(([, holds]) => holds)
+    .map(([state]) => state);
+  return [shown, ...hidden];
 }
 
 /**
@@ -40,6 +52,11 @@ function rankOf(state: JobState): number {
 
 /** Returns the jobs in the order in which they are shown. */
 export function judge(jobs: readonly JobStatus[]): Judged[] {
-  return jobs.map((job) => ({ job, state: jobStateOf(job) }))
-    .sort((one, other) => rankOf(one.state) - rankOf(other.state) || BY_NAME.compare(one.job.name, other.job.name));
+  const judged = jobs.map((job) => {
+    const states = statesOf(job);
+    return { job, state: states[0], states };
+  });
+  return judged.sort((one, other) =>
+    rankOf(one.state) - rankOf(other.state) || BY_NAME.compare(one.job.name, other.job.name)
+  );
 }

@@ -5,7 +5,7 @@ import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { formatJob, jobKey } from "../../src/jobs/records/record.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
 import { jobTextsOf } from "../../src/ui/page/job_words.ts";
 import type { JobReport } from "../../src/ui/page/overview.ts";
@@ -81,6 +81,61 @@ Deno.test("jobs are found by name or state, and the faults count those that are 
   assertEquals(verdictOf({ overview, isLost: false }).title, "1 job is overdue, 1 job is failing");
   assertEquals(verdictOf({ overview, isLost: false, isSilent: true }).title, "1 job is overdue, 1 job is failing");
   assertStringIncludes(verdictOf({ overview, isLost: false }).details[0], "democracy jobs remove NAME");
+});
+
+Deno.test("the filter finds a job by each of its states, and not only by the one that its row shows", async () => {
+  await using fake = new FakeDemocracy({ logger: quiet });
+  const end = Promise.withResolvers();
+  const [hang, fail] = [() => end.promise, () => Promise.reject(new Error("no"))];
+  const hangInRetry = ({ attempt }) => attempt > 1 ? hang() : fail();
+  let calls = 0;
+  schedule(fake, "a", "1 0 * * *", hang);
+  schedule(fake, "b", "1 0 * * *", hangInRetry, { retries: 1 });
+  schedule(fake, "c", "1 0 * * *", hangInRetry, { retries: 1 });
+  schedule(fake, "d", "* * * * *", () => ++calls > 1 ? hang() : fail());
+  schedule(fake, "e", "1 0 * * *", fail, { catchUp: "all" });
+  schedule(fake, "f", "1 0 * * *", fail, { catchUp: "all" });
+  schedule(fake, "g", "1 0 * * *", fail, { retries: 1, backoff: 600_000 });
+  await fake.advance(200_000);
+  for (const name of "cf") await jobAdmin(fake).pause(name);
+  const handler = page(fake);
+  const expected = {
+    running: "d:hung b:retrying c:paused a:running",
+    retrying: "b:retrying c:paused",
+    hung: "d:hung",
+    overdue: "d:hung",
+    failing: "d:hung e:failing g:failing",
+    undone: "e:failing f:paused",
+    waiting: "g:failing",
+    paused: "c:paused f:paused",
+    ok: "",
+  };
+  const found = {};
+  for (const word of Object.keys(expected)) {
+    found[word] = (await overviewFrom(handler, `find=${word}`)).jobs.map((job) => `${job.name}:${job.state}`).join(" ");
+  }
+  end.resolve();
+  assertEquals(found, expected);
+});
+
+Deno.test("a row says so if its run is recorded as running, but the runner is gone", async () => {
+  await using network = memoryNetwork();
+  const [runner, viewer] = network.cluster(3, { cluster: "shop", witness: network.witness(), logger: quiet });
+  runOnce(runner, "import", () => new Promise(() => {})).catch(() => {});
+  const rowAfter = async (ms: number): Promise<string[]> => {
+    await network.advance(ms);
+    const handler = page(viewer);
+    const asked = overviewFrom(handler, "find=running");
+    await network.advance(1000);
+    const { jobs: [job], now } = await asked;
+    return [job.state, jobTextsOf(job, now).pending];
+  };
+  assertEquals(await rowAfter(20_000), ["running", ""]);
+  await network.crash(runner);
+  assertEquals(await rowAfter(120_000), [
+    "running",
+    `Its runner ${runner.id} is not reachable, so the run may be lost`,
+  ]);
 });
 
 Deno.test("the top line is green only if there is something to see, and nothing is wrong", async () => {

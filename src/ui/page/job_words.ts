@@ -44,10 +44,11 @@ export function jobTextsOf(
   };
 }
 
-function pendingOf({ state, isCancelling, waiting, givenUp = [] }: JobReport): string[] {
+function pendingOf({ state, runs, isRunnerAbsent, isCancelling, waiting, givenUp = [] }: JobReport): string[] {
   const until = state === "paused" ? "waits until the job is resumed" : "has not yet begun";
   const subject = typeof waiting?.at === "number" ? `The firing of ${dateOf(waiting.at)}` : "The job";
   return [
+    ...(isRunnerAbsent ? [`Its runner ${runs[0]?.runner} is not reachable, so the run may be lost`] : []),
     ...(isCancelling ? ["Cancelling: the run has not yet ended"] : []),
     ...(waiting ? [`${subject} waits for attempt ${waiting.attempt + 1}`] : []),
     ...givenUp.filter(({ isRetried }) => isRetried).map(({ at }) => `The retry of ${dateOf(at)} ${until}`),

@@ -65,6 +65,11 @@ export interface JobReport {
   readonly failures: number;
   readonly isTriggered: boolean;
   readonly isCancelling?: true;
+  /**
+   * Set if the record shows a run in progress, but the page's member does not reach its runner. If no member declares
+   * the job any more, nobody records that run as lost.
+   */
+  readonly isRunnerAbsent?: true;
   readonly waiting?: RunReport;
   readonly givenUp?: readonly FiringReport[];
   /** The job's latest runs, the newest first. */
