@@ -130,9 +130,9 @@ Deno.test("a row says so if its run is recorded as running, but the runner is go
     const { jobs: [job], now } = await asked;
     return [job.state, jobTextsOf(job, now).pending];
   };
-  assertEquals(await rowAfter(20_000), ["running", ""]);
+  assertEquals(await rowAfter(8000), ["running", ""]);
   await network.crash(runner);
-  assertEquals(await rowAfter(120_000), [
+  assertEquals(await rowAfter(15_000), [
     "running",
     `Its runner ${runner.id} is not reachable, so the run may be lost`,
   ]);
