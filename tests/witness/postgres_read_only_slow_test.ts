@@ -45,33 +45,45 @@ async function failOften(call) {
 async function setReadOnly({ url }, value) {
   await administer(url, `ALTER SYSTEM SET ${SETTING} = ${value}`);
   await administer(url, "SELECT pg_reload_conf()");
+  // A new session has the value only after the server has signalled all open ones.
   await eventually(async () => assertEquals(await administer(url, `SHOW ${SETTING}`), [value]));
 }
 
 await serverTest(["postgres"], "a read-only server gets ten writes, and the next once it is writable", async (t) => {
   await using server = await startPostgres(SETTINGS);
   await write(storeAt(server.url, { driver: pg }));
-  const assertBounded = async (store, call, Client) => {
-    for (const episode of [1, 2]) {
+  const assertBounded = async (client, refused) => {
+    const store = storeAt(client);
+    for (const _episode of [1, 2]) {
       await setReadOnly(server, "on");
-      await failOften(() => call(store));
-      if (Client) assertEquals(Client.refused, episode * REFUSALS);
+      const before = refused();
+      await failOften(() => write(store));
+      assertEquals(refused() - before, REFUSALS);
       await setReadOnly(server, "off");
-      await call(store);
+      assert(await write(store));
     }
   };
   for (const Pool of [pg.Pool, SharedPool]) {
     await t.step(Pool === SharedPool ? "a borrowed pool" : "a copied pool", async () => {
       await using pool = openCounting(server.url, Pool);
-      await assertBounded(storeAt(pool), write, pool.Client);
+      await assertBounded(pool, () => pool.Client.refused);
     });
   }
   await t.step("a single client", async () => {
     const Client = countingClient();
     await using client = await openClient(server.url, { Client });
-    await assertBounded(storeAt(client), write, Client);
+    await assertBounded(client, () => Client.refused);
   });
-  await t.step("the package postgres", () => assertBounded(storeAt(server.url, { driver: postgres3 }), write));
+  await t.step("the package postgres", async () => {
+    let inserts = 0;
+    await using sql = ending(postgres3(server.url, { debug: (_, text) => inserts += text.includes("INSERT INTO") }));
+    await assertBounded(sql, () => inserts);
+  });
+});
+
+await serverTest(["postgres"], "other refusals of a read-only session are bounded too", async (t) => {
+  await using server = await startPostgres(SETTINGS);
+  await write(storeAt(server.url, { driver: pg }));
 
   await t.step("a read that would create the table", async () => {
     await using pool = openCounting(server.url);
