@@ -7,6 +7,7 @@
 
 import { clientError, driverClassOf, hasMethods } from "../clients.ts";
 import { type Connector, sharingWarning } from "../connection/link.ts";
+import { BlockedWrites } from "./blocked_writes.ts";
 import { Documents, type MongodbDatabase } from "./collection.ts";
 import { mongodbConnector, type MongodbDriver, mongodbLimits } from "./link.ts";
 import { checkDatabaseName } from "./names.ts";
@@ -54,7 +55,8 @@ export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: str
   // share.
   if (MongoClient === undefined || optionsOf(client) === undefined || client.options.autoEncryption) {
     const advice = (): string => sharingWarning("it cannot copy this kind of client");
-    return () => ({ open: () => new Documents(database, table), advice });
+    const blocked = new BlockedWrites();
+    return () => ({ open: () => new Documents(database, blocked, table), advice });
   }
   return () =>
     mongodbConnector((connectingTime) => {

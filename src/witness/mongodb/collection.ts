@@ -7,6 +7,7 @@
  */
 
 import { type Link, STATEMENT_TIME } from "../connection/link.ts";
+import type { BlockedWrites } from "./blocked_writes.ts";
 
 /** The part of a `Db` of the package `mongodb` that the witness uses. */
 export interface MongodbDatabase {
@@ -60,6 +61,7 @@ const DOCUMENT_ATTEMPTS = 3;
 /** The witness's calls on a collection, which holds one document `{ _id: KEY, text: TEXT }` for each key. */
 export class Documents implements Link {
   readonly #database: MongodbDatabase;
+  readonly #blocked: BlockedWrites;
   readonly #name: string;
   readonly #title: string;
   /** Whether the latest read found a server without a replica set. Undefined until a read has shown which it is. */
@@ -70,8 +72,9 @@ export class Documents implements Link {
    */
   #exactly: object = { collation: EXACT_COLLATION };
 
-  constructor(database: MongodbDatabase, name = "democracy_witness") {
+  constructor(database: MongodbDatabase, blocked: BlockedWrites, name = "democracy_witness") {
     this.#database = database;
+    this.#blocked = blocked;
     this.#name = name;
     this.#title = `the collection ${database.databaseName}.${name}`;
   }
@@ -103,7 +106,7 @@ export class Documents implements Link {
     if (this.#isStandalone === undefined && await this.read(key) !== expected) return false;
     for (let attempt = 0; attempt < DOCUMENT_ATTEMPTS; attempt++) {
       signal.throwIfAborted();
-      if (await this.#write(key, expected, next)) return true;
+      if (await this.#blocked.run(() => this.#write(key, expected, next))) return true;
       if (await this.read(key) !== expected) return false;
     }
     throw new Error(

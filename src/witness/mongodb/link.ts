@@ -15,6 +15,7 @@ import {
   STATEMENT_TIME,
 } from "../connection/link.ts";
 import type { StoreUrl } from "../connection/store_url.ts";
+import { BlockedWrites } from "./blocked_writes.ts";
 import { Documents, type MongodbDatabase } from "./collection.ts";
 import { checkDatabaseName } from "./names.ts";
 import { neverTraced } from "../../base/tracing.ts";
@@ -53,6 +54,7 @@ export function mongodbConnector(
   create: (connectingTime: number) => OwnMongoClient,
   { schema, table }: TableOptions,
 ): Connector {
+  const blocked = new BlockedWrites();
   return {
     async open({ closed, connectingTime }) {
       const client = create(connectingTime);
@@ -68,7 +70,7 @@ export function mongodbConnector(
       // Keep each command, and all that it starts, out of the application's traces. A failed command restarts the
       // client's background monitor, which then goes on running in that command's async context.
       const command: MongodbDatabase["command"] = (...values) => neverTraced(() => database.command(...values));
-      return new Documents({ databaseName: database.databaseName, command }, table);
+      return new Documents({ databaseName: database.databaseName, command }, blocked, table);
     },
   };
 }
