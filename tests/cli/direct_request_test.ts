@@ -1,5 +1,5 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { directStatus, directText } from "../../src/cli/http/direct_request.ts";
+import { directResponse, directStatus } from "../../src/cli/http/direct_request.ts";
 import { MAX_RESPONSE_BYTES, ResponseReader } from "../../src/cli/http/response_reader.ts";
 
 const OK = "HTTP/1.1 200 OK\r\n";
@@ -56,7 +56,7 @@ Deno.test("the status does not wait for the body, and an abort ends the wait for
   });
   const url = new URL(`http://127.0.0.1:${server.addr.port}/`);
   assertEquals(await directStatus(url, { signal }), 202);
-  await assertRejects(() => directText(url, { method: "POST", signal: stop.signal }), Error, "enough");
+  await assertRejects(() => directResponse(url, { method: "POST", signal: stop.signal }), Error, "enough");
 });
 
 Deno.test("a closed port is refused with the reason", async () => {

@@ -11,13 +11,18 @@ import { Buffer } from "node:buffer";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { onAbort } from "../../base/abort.ts";
-import { ResponseReader } from "./response_reader.ts";
+import { type ResponseHead, ResponseReader } from "./response_reader.ts";
 
 /** A request without a body. The caller checks that headers have no line breaks. */
 export interface DirectRequest {
   readonly method?: "GET" | "POST";
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
+}
+
+/** A whole response. */
+export interface DirectResponse extends ResponseHead {
+  readonly text: string;
 }
 
 /**
@@ -27,9 +32,12 @@ export function directStatus(url: URL, request: DirectRequest): Promise<number> 
   return exchange(url, request, async (response) => (await response.head()).status);
 }
 
-/** Resolves with the body, whatever the status. Rejects like {@linkcode directStatus}. */
-export function directText(url: URL, request: DirectRequest): Promise<string> {
-  return exchange(url, request, async (response) => response.text(await response.head()));
+/** Resolves with the response, whatever its status. Rejects like {@linkcode directStatus}. */
+export function directResponse(url: URL, request: DirectRequest): Promise<DirectResponse> {
+  return exchange(url, request, async (response) => {
+    const head = await response.head();
+    return { ...head, text: await response.text(head) };
+  });
 }
 
 async function exchange<Result>(

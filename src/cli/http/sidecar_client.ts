@@ -8,7 +8,8 @@
 import { BOUNDS } from "../../base/limits.ts";
 import { sleep } from "../../base/waits.ts";
 import { DEFAULT_HTTP, formatHttpAddress, parseHttpAddress } from "../../sidecar/http_address.ts";
-import { type DirectRequest, directStatus, directText } from "./direct_request.ts";
+import { isKnownHost } from "../../sidecar/host_check.ts";
+import { type DirectRequest, type DirectResponse, directResponse, directStatus } from "./direct_request.ts";
 import { complain } from "../terminal.ts";
 
 /** The exit code when no sidecar answers: `EX_UNAVAILABLE` of sysexits.h. */
@@ -31,10 +32,17 @@ export async function askSidecar<Answer>(
   const http = address === undefined ? DEFAULT_HTTP : parseHttpAddress(String(address).replace(/^http:\/\/|\/$/gu, ""));
   const url = `http://${formatHttpAddress(http)}${path}`;
   try {
-    const text = request?.method === "POST"
+    const response = request?.method === "POST"
       ? await whileAlive(new URL(url), request)
-      : await directText(new URL(url), { ...request, signal: AbortSignal.timeout(ANSWER_TIME) });
-    const body: unknown = JSON.parse(text);
+      : await directResponse(new URL(url), { ...request, signal: AbortSignal.timeout(ANSWER_TIME) });
+    if (refusesHost(new URL(url), response)) {
+      complain(
+        `The member at ${url} refuses the host name "${http.host}": use its IP address, or add the name to its ` +
+          "--http-hosts or DEMOCRACY_HTTP_HOSTS",
+      );
+      return undefined;
+    }
+    const body: unknown = JSON.parse(response.text);
     if (!isAnswer(body)) throw new Error("it is not a democracy sidecar");
     return body;
   } catch (error) {
@@ -46,8 +54,16 @@ export async function askSidecar<Answer>(
   }
 }
 
+/**
+ * Whether the response is a sidecar's refusal of the URL's host name. In every release, that is its only 403 in plain
+ * text: the one for a missing `--resign-token` is JSON. No sidecar refuses an IP address or `localhost`.
+ */
+function refusesHost({ host }: URL, { status, headers }: DirectResponse): boolean {
+  return status === 403 && /^text\/plain\b/u.test(headers.get("content-type") ?? "") && !isKnownHost(host, []);
+}
+
 /** Waits for the answer as long as the sidecar answers other requests. A hand-over can take its whole `timeout`. */
-async function whileAlive(url: URL, request: Omit<DirectRequest, "signal">): Promise<string> {
+async function whileAlive(url: URL, request: Omit<DirectRequest, "signal">): Promise<DirectResponse> {
   const controller = new AbortController();
   const { signal } = controller;
   const watch = async (): Promise<void> => {
@@ -59,5 +75,5 @@ async function whileAlive(url: URL, request: Omit<DirectRequest, "signal">): Pro
     throw new Error("its hand-over does not end");
   };
   watch().catch((error) => controller.abort(error));
-  return await directText(url, { ...request, signal }).finally(() => controller.abort());
+  return await directResponse(url, { ...request, signal }).finally(() => controller.abort());
 }
