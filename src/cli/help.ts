@@ -27,7 +27,9 @@ Examples:
   democracy manifests --name app --image registry.example/app:1 --witness | kubectl apply -f -
 
 You can also set each option in an environment variable, or in a YAML or JSON file named by --config: --cluster-size 3
-is DEMOCRACY_CLUSTER_SIZE=3, or "clusterSize: 3". Flags override variables, and variables override the file.`,
+is DEMOCRACY_CLUSTER_SIZE=3, or "clusterSize: 3". Flags override variables, and variables override the file.
+
+A usage error exits with 2. A command that cannot write to stdout, as on a full disk, exits with 74.`,
   join: `
 Examples:
   democracy join --source 10.0.0.7:12345 --peers ${PEERS}

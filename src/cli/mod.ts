@@ -28,7 +28,7 @@ const PM2_LOADER = /[\\/]ProcessContainer(?:Fork)?(?:Bun)?\.js$/u;
  * Runs the CLI with this process's environment. User errors produce an exit code, never a rejection.
  *
  * @param args The command-line arguments, without the program name.
- * @returns The exit code.
+ * @returns The exit code, once the command's result is written, so that the caller may exit.
  */
 export function main(args: readonly string[]): Promise<number> {
   return run(args, process.env);

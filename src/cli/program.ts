@@ -34,18 +34,28 @@ import {
   UI_SETTINGS,
   type Values,
 } from "./settings/settings.ts";
-import { complain, complainOf } from "./terminal.ts";
+import { beginLog, complain, complainOf, finishOutput, writeErr, writeOut } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
 import { VERSION } from "./version.ts";
 
 /** The conventional exit code for usage errors. */
 const MISUSE = 2;
+/** The exit code when stdout fails: `EX_IOERR` of sysexits.h. */
+const OUTPUT_FAILED = 74;
+
+/** The commands that run until they are stopped. Their output is a log. */
+const LONG_RUNNING: readonly string[] = ["join", "sidecar", "exec", "ui"];
 
 /** Starts a command's work, which resolves with the exit code. */
 type Start = (work: () => Promise<number>) => void;
 
-/** Runs the command given by `args` and resolves with the exit code. */
+/** Runs the command given by `args` and resolves with the exit code once the process may exit. */
 export async function run(args: readonly string[], environment: Environment): Promise<number> {
+  const code = await runCommand(args, environment);
+  return await finishOutput() ? code : OUTPUT_FAILED;
+}
+
+async function runCommand(args: readonly string[], environment: Environment): Promise<number> {
   let code: Promise<number> | undefined;
   const program = build(args, environment, (work) => code = work());
   try {
@@ -67,7 +77,12 @@ function build(args: readonly string[], environment: Environment, start: Start):
     .description("Leader election among processes, without a lock server")
     .version(VERSION, "--version", "prints the version")
     .enablePositionalOptions()
+    .hook("preAction", (_, command) => {
+      if (LONG_RUNNING.includes(command.name())) beginLog();
+    })
     .configureOutput({
+      writeOut,
+      writeErr,
       outputError: (message, write) => {
         const masked = withoutValues(withoutLogins(message, args), args);
         const command = program.commands.find((each) => each.name() === args[0]) ?? program;

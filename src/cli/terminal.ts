@@ -1,12 +1,72 @@
 /**
  * Terminal output.
  *
+ * A command prints either a _result_, which it must deliver whole before it exits, or a _log_, whose reader must not
+ * hold it up.
+ *
  * @module
  */
 
 import process from "node:process";
+import { onAbort } from "../base/abort.ts";
+import { codeOf } from "../base/error_code.ts";
 import { escapeUnprintable } from "../base/printable.ts";
+import { sleep } from "../base/waits.ts";
+import { Outlet } from "./outlet.ts";
 import { withoutQuotedSecrets } from "./passwords.ts";
+
+/** How long the exit waits for the reader of a log, in ms. */
+const LOG_WAIT = 1000;
+
+/** The codes of a write whose reader has left, as in `democracy join | head`: of a pipe, a socket, and on Windows. */
+const READER_LEFT: readonly unknown[] = ["EPIPE", "ECONNRESET", "EOF"];
+
+const stdout = new Outlet("stdout");
+// A failure of stderr cannot be reported, and is no reason to stop a member or the command of `exec`.
+const stderr = new Outlet("stderr");
+let isLog = false;
+
+/** Aborts when stdout has failed, or its reader has left. */
+export const stdoutEnded: AbortSignal = stdout.failed;
+
+onAbort(stdoutEnded, () => {
+  if (hasStdoutFailed()) complainOf(stdoutEnded.reason, "Cannot write to stdout");
+});
+
+function hasStdoutFailed(): boolean {
+  return stdoutEnded.aborted && !READER_LEFT.includes(codeOf(stdoutEnded.reason));
+}
+
+/** Makes the command's output a log, until {@linkcode finishOutput}. */
+export function beginLog(): void {
+  isLog = true;
+}
+
+/** Waits until the process may exit. Resolves with false if stdout has failed. */
+export async function finishOutput(): Promise<boolean> {
+  // A failure of stdout adds a line to stderr.
+  const written = stdout.written().then(() => stderr.written());
+  const done = new AbortController();
+  await (isLog ? Promise.race([written, sleep(LOG_WAIT, done.signal)]) : written);
+  done.abort();
+  isLog = false;
+  return !hasStdoutFailed();
+}
+
+function writeTo(outlet: Outlet, text: string): void {
+  if (isLog) outlet.writeInBackground(text);
+  else outlet.write(text);
+}
+
+/** Writes text to stdout as it is. After a failure it writes nothing, so that the output has no gap. */
+export function writeOut(text: string): void {
+  if (!stdoutEnded.aborted) writeTo(stdout, text);
+}
+
+/** Writes text to stderr as it is. */
+export function writeErr(text: string): void {
+  writeTo(stderr, text);
+}
 
 /** Whether stdout is a terminal. */
 export function isTerminal(): boolean {
@@ -15,12 +75,12 @@ export function isTerminal(): boolean {
 
 /** Writes lines to stdout with control characters escaped. */
 export function say(...lines: readonly string[]): void {
-  process.stdout.write(lines.map((line) => `${escapeUnprintable(line)}\n`).join(""));
+  writeOut(lines.map((line) => `${escapeUnprintable(line)}\n`).join(""));
 }
 
 /** Writes a diagnostic to stderr. Continuation lines are indented so that they cannot pass for separate messages. */
 export function complain(message: string): void {
-  process.stderr.write(`democracy: ${withoutQuotedSecrets(message).split("\n").map(escapeUnprintable).join("\n  ")}\n`);
+  writeErr(`democracy: ${withoutQuotedSecrets(message).split("\n").map(escapeUnprintable).join("\n  ")}\n`);
 }
 
 const known = new WeakSet<Error>();
@@ -58,12 +118,8 @@ export function endingSignal(): EndingSignal {
     }
   });
   for (const [name, handler] of handlers) process.on(name, handler);
-  // The reader closed the pipe, as in `democracy join | head`.
-  const closed = (): void => process.exit(0);
-  process.stdout.on("error", closed);
   const release = (): void => {
     for (const [name, handler] of handlers) process.off(name, handler);
-    process.stdout.off("error", closed);
   };
   return { received, name: () => first, release };
 }

@@ -4,13 +4,14 @@
  * @module
  */
 
+import { onAbort } from "../../base/abort.ts";
 import { BOUNDS } from "../../base/limits.ts";
 import { DEFAULT_HTTP, formatHttpAddress } from "../../sidecar/http_address.ts";
 import { openHttpServer } from "../http/http_server.ts";
 import { type Member, startMember } from "../member.ts";
 import { type Format, report } from "../report.ts";
 import type { Environment, Values } from "../settings/settings.ts";
-import { endingSignal, isTerminal, say } from "../terminal.ts";
+import { endingSignal, isTerminal, say, stdoutEnded } from "../terminal.ts";
 
 /** Parameters of {@linkcode join}. */
 export interface JoinOptions {
@@ -20,7 +21,7 @@ export interface JoinOptions {
   readonly serves: boolean;
 }
 
-/** Runs a member until a signal ends it; resolves with the exit code. */
+/** Runs a member until a signal arrives or stdout ends; resolves with the exit code. */
 export async function join({ values, environment, serves }: JoinOptions): Promise<number> {
   const format: Format = values.format === "text" || (values.format === undefined && isTerminal()) ? "text" : "json";
   const http = values.http ?? (serves ? formatHttpAddress(DEFAULT_HTTP) : undefined);
@@ -38,7 +39,9 @@ export async function join({ values, environment, serves }: JoinOptions): Promis
     const waits = { settle: Number(values.settle ?? 0), hold: Number(values.patience ?? member.timeout) };
     await server?.serve(member, values, waits);
     await democracy.ready;
-    return await Promise.race([failed, signal.received.then(() => 0)]);
+    // Close as after a signal, so that the sidecar's clients hear that the lead ends, and the hand-over waits for them.
+    const silenced = new Promise<0>((resolve) => onAbort(stdoutEnded, () => resolve(0)));
+    return await Promise.race([failed, silenced, signal.received.then(() => 0)]);
   } finally {
     const graceful = signal.name() === "SIGTERM";
     server?.end();
