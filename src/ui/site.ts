@@ -39,7 +39,9 @@ export class Site {
     if (!isMember(source)) return;
     const { settings: { cluster, timeout }, over } = jobHostOf(source)!;
     this.#member = new MemberPage({ democracy: source, cluster, timeout });
-    this.#cleanups.push(onAbort(drainOf(source)!.portsClosed, () => this.#endStreams()));
+    // A member from a copy of 0.11.0 or earlier has no such signal.
+    const portsClosed = drainOf(source)?.portsClosed;
+    if (portsClosed !== undefined) this.#cleanups.push(onAbort(portsClosed, () => this.#endStreams()));
     this.#cleanups.push(onAbort(over, this.close));
   }
 
