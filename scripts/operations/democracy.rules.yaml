@@ -62,6 +62,7 @@ groups:
           summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has given up {{ $value }} of its firings"
       - record: democracy_job:paused:max10m
         # The ten minutes bridge a restart, in which OpenTelemetry reports 0 for the member that has stopped.
+        # So a shorter resume does not restart the day. With OpenTelemetry, a longer outage of the store does.
         expr: max by (democracy_cluster, democracy_job) (max_over_time(democracy_job_paused[10m]))
       - alert: DemocracyJobPaused
         # The job was paused over a day ago, was not seen resumed since, and is paused now. With "for: 1d", a gap in the

@@ -10,16 +10,11 @@ import { PermissionError, WitnessError } from "../base/errors.ts";
 import { JOB_PREFIX } from "../contracts/job_prefix.ts";
 import type { ApiClient } from "./api_client.ts";
 import { hasStatus } from "./api_error.ts";
+import { formatJobToken, type JobToken, parseJobToken } from "./job_token_text.ts";
 import { textAt } from "./json.ts";
 import { FORMER, TOKEN } from "./labels.ts";
 import type { LeaseObject } from "./lease_object.ts";
 import { LeaseStore } from "./lease_store.ts";
-
-/** The token and the term of the latest leader of a job's election. Both are 0 before the first leader. */
-export interface JobToken {
-  readonly token: number;
-  readonly term: number;
-}
 
 /** What the jobs' Lease held for one election. */
 export interface JobEntry extends JobToken {
@@ -66,11 +61,11 @@ export class JobTokens {
     }
     const ownToken = await tokenOn(own, signal);
     if (text === undefined && ownToken !== undefined) return undefined;
-    const [, token = 0, term = 0] = /^(\d{1,15}) (\d{1,15})$/u.exec(text ?? "") ?? [];
+    const { token = 0, term = 0 } = parseJobToken(text ?? "") ?? {};
     return {
-      token: Math.max(Number(token), ownToken ?? 0),
-      term: Number(term),
-      replace: (next) => this.#store.swap(key, text, `${next.token} ${next.term}`, signal),
+      token: Math.max(token, ownToken ?? 0),
+      term,
+      replace: (next) => this.#store.swap(key, text, formatJobToken(next), signal),
     };
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Keeps the Lease that stores the jobs within Kubernetes' size limit for annotations. Two kinds of text are deleted:
+ * Keeps the Lease that stores the jobs within Kubernetes' size limit for annotations. A store cannot delete a key, so
+ * this file deletes texts in two steps:
  *
- * - Leftovers, which removed jobs leave behind because a store cannot delete a key. They go at each removal, since every
- *   request carries the whole Lease, and when room runs short.
- * - Expendable texts, which a job can run without: its history, and the tombstones of the latest removals. They go only
- *   when another kind of text needs their room.
+ * 1. A sweep deletes what removed jobs have left: empty histories and commands, old tombstones and old tokens. It runs
+ *    when room is short, and at each removal, because every request carries the whole Lease.
+ * 2. If a text other than a history still lacks room, histories and the remaining tombstones give way.
  *
  * Texts are judged by their content, because an annotation's name has only a hash of its key.
  *
@@ -16,19 +16,27 @@ import { LIMITS } from "../base/limits.ts";
 import { isEmptyCommands } from "../jobs/records/commands.ts";
 import { isEmptyHistory, isHistory } from "../jobs/records/history.ts";
 import { removalTimeIn } from "../jobs/records/record.ts";
+import { parseJobToken } from "./job_token_text.ts";
 import type { JsonObject } from "./json.ts";
 import { RECORD } from "./labels.ts";
 import { STORE_LIMITS } from "./limits.ts";
 import { annotationBytesOf, annotationOf, annotationsOf } from "./annotated_lease.ts";
 
-/** Beyond this total size in bytes, no history may grow, and expendable texts are deleted when another text grows. */
+/** Beyond this total size in bytes, no history may grow, and texts are deleted when another text grows. */
 const ROOM_WITH_HISTORIES = STORE_LIMITS.annotationBytes - STORE_LIMITS.spareBytes;
 
 /**
- * How many tombstones are no leftovers. A tombstone keeps a member that still declares its job from restoring the
- * record, and makes `fence` forget the job's progress. So enough stay for an operator to remove all jobs at once.
+ * What a sweep keeps: the `count` latest texts of each kind. `orderOf` returns undefined for a text of another kind.
+ *
+ * - A tombstone keeps a member that still declares its job from restoring the record, and makes `fence` forget the job's
+ *   progress. So enough stay for an operator to remove all jobs at once.
+ * - A minted token does not name its job, but tokens follow the clock. If an old one belongs to a job that still exists,
+ *   that job's record keeps the tokens of its runs rising.
  */
-const KEPT_TOMBSTONES = LIMITS.jobs;
+const KEPT = [
+  { orderOf: removalTimeIn, count: LIMITS.jobs },
+  { orderOf: (text: string): number | undefined => parseJobToken(text)?.token, count: 1000 },
+] as const;
 
 /** The annotations of the next write to a Lease. */
 export class LeaseDraft {
@@ -36,7 +44,7 @@ export class LeaseDraft {
   readonly changes: Record<string, string | undefined> = {};
   readonly #texts: Map<string, string>;
   #bytes: number;
-  /** Whether the leftovers are gone. Finding them parses all records, so a batch of writes does it only once. */
+  /** A sweep parses all records, so a batch of writes has only one. */
   #isSwept = false;
 
   constructor(lease: JsonObject | undefined) {
@@ -44,7 +52,7 @@ export class LeaseDraft {
     this.#bytes = annotationBytesOf(lease);
   }
 
-  /** Stores a text under a key. Returns false if there is no room for it, and then deletes at most leftovers. */
+  /** Stores a text under a key. Returns false if there is no room for it, even after a sweep. */
   put(key: string, text: string): boolean {
     const name = annotationOf(key);
     const growth = bytesOf(name, text) - bytesOf(name, this.#texts.get(name));
@@ -55,22 +63,22 @@ export class LeaseDraft {
     return true;
   }
 
-  /** Deletes the leftovers, except the annotation `written`. */
+  /** Sweeps all annotations except `written`. */
   #sweep(written: string): void {
     if (this.#isSwept) return;
     this.#isSwept = true;
-    const tombstones: { name: string; at: number }[] = [];
-    for (const [name, text] of this.#recordsBeside(written)) {
-      const at = removalTimeIn(text);
-      if (at !== undefined) tombstones.push({ name, at });
-      else if (isEmptyHistory(text) || isEmptyCommands(text)) this.#set(name, undefined);
+    const records = this.#recordsBeside(written);
+    for (const [name, text] of records) if (isEmptyHistory(text) || isEmptyCommands(text)) this.#set(name, undefined);
+    for (const { orderOf, count } of KEPT) {
+      const latestFirst = records.map(([name, text]) => ({ name, order: orderOf(text) }))
+        .filter(({ order }) => order !== undefined)
+        .sort((one, other) => other.order! - one.order!);
+      for (const { name } of latestFirst.slice(count)) this.#set(name, undefined);
     }
-    tombstones.sort((one, other) => other.at - one.at);
-    for (const { name } of tombstones.slice(KEPT_TOMBSTONES)) this.#set(name, undefined);
   }
 
   /**
-   * Deletes expendable texts, the largest first, so that the annotation `written` can grow by `growth` bytes. Returns
+   * Deletes histories and tombstones, the largest first, so that the annotation `written` can grow by `growth` bytes. Returns
    * false, and deletes nothing, if they do not free enough.
    */
   #makeRoom(written: string, growth: number): boolean {

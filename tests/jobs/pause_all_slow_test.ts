@@ -139,3 +139,8 @@ Deno.test("the script's wait ends if the runner of a paused schedule is killed",
   assertEquals(await service.script("pause"), "resolved");
   assertEquals([runs.length, new Set(service.printed)], [1, new Set(["slow"])]);
 });
+
+Deno.test("the script fails if it finds no schedule, as with a wrong name of the cluster", async () => {
+  await using service = new Service();
+  assertMatch(String(await service.script("pause")), /Found no schedule/u);
+});

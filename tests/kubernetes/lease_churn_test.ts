@@ -48,6 +48,17 @@ Deno.test("the latest 200 tombstones never give way to a history", async () => {
   assertEquals(tombstones(), range(0, 200));
 });
 
+Deno.test("a removal, or a write that lacks room, keeps the latest 1000 minted tokens", async () => {
+  for (const [count, text] of [[1500, tombstoneAt(1)], [4000, "record"]]) {
+    const tokenOf = (index) => 1.8e12 + (index * 7) % (count + 1);
+    const tokens = range(1, count + 1).map((index) => [annotationOf(`tokens/${index}`), `${tokenOf(index)} ${1.8e12}`]);
+    const annotations = Object.fromEntries(tokens);
+    assertEquals(await memoryLease(annotations).swap("job", undefined, text), true);
+    const kept = Object.values(annotations).filter((each) => each !== text).map((each) => parseInt(each) - 1.8e12);
+    assertEquals(kept.sort((one, other) => one - other), range(count - 999, count + 1));
+  }
+});
+
 /** Starts a member that runs these jobs all at once, and returns its warnings. */
 async function warningsOf(network, store, names) {
   const warnings = [];
