@@ -61,6 +61,7 @@ function writeToStream(stream: typeof process[StreamName], text: string): Promis
     });
     // An intercepted `write` may never call back.
     if (hasRoom !== false && stream.writableLength === 0) resolve();
+    else if (hasRoom === false && isIntercepted(stream)) stream.once("drain", resolve);
   });
 }
 
@@ -72,7 +73,7 @@ function isPlainFile(stream: typeof process[StreamName]): boolean {
   return stream.fd !== undefined && !isIntercepted(stream) && fstatSync(stream.fd).isFile();
 }
 
-/** Whether the stream's `write` was replaced, as by PM2 or in a test. It must then get the text. */
+/** Whether the stream has a `write` of its own, as under PM2, in a test, or for Bun's pipes. It must get the text. */
 function isIntercepted(stream: object): boolean {
   return Object.hasOwn(stream, "write");
 }

@@ -34,7 +34,9 @@ onAbort(stdoutEnded, () => {
 });
 
 function hasStdoutFailed(): boolean {
-  return stdoutEnded.aborted && !READER_LEFT.includes(codeOf(stdoutEnded.reason));
+  const code = codeOf(stdoutEnded.reason);
+  // A terminal that was closed gives EIO.
+  return stdoutEnded.aborted && !READER_LEFT.includes(code) && !(code === "EIO" && isTerminal());
 }
 
 /** Makes the command's output a log, until {@linkcode finishOutput}. */

@@ -139,7 +139,7 @@ export class Board {
     const { timezone, last, isPaused: _, ...shown } = job;
     const { name, pattern } = job;
     const words = pattern === null ? "Once" : wordsOf(pattern, timezone ?? "UTC");
-    const isAbsent = last?.outcome === "running" && isMember(this.#source) &&
+    const isRunnerAbsent = last?.outcome === "running" && isMember(this.#source) &&
       !Object.hasOwn(this.#source.nodes(), last.runner);
     const report = {
       state,
@@ -147,7 +147,7 @@ export class Board {
       runs: [],
       historyError: null,
       ...shown,
-      ...isAbsent && { isRunnerAbsent: isAbsent },
+      ...isRunnerAbsent && { isRunnerAbsent },
     };
     if (last === null) return report;
     if (listError !== null) return { ...report, runs: [last], historyError: listError };

@@ -10,7 +10,7 @@ import { withSidecar } from "../sidecar/serving.ts";
 const NAME = "app-0.invalid";
 
 /** Runs a command in this process, where every name leads to loopback. */
-async function ask(command, address, host = NAME) {
+async function ask(command, address) {
   const { connect } = Socket.prototype;
   const writes = [process.stdout.write, process.stderr.write];
   let text = "";
@@ -19,7 +19,7 @@ async function ask(command, address, host = NAME) {
   };
   process.stdout.write = process.stderr.write = (chunk) => Boolean(text += chunk);
   try {
-    const code = await run([command, address.replace("127.0.0.1", host)], { DEMOCRACY_RESIGN_TOKEN: "sesame" });
+    const code = await run([command, address.replace("127.0.0.1", NAME)], { DEMOCRACY_RESIGN_TOKEN: "sesame" });
     return { code, text };
   } finally {
     Socket.prototype.connect = connect;
@@ -48,8 +48,8 @@ Deno.test("an allowed name works, and the 403 for a missing token keeps its own 
   });
 });
 
-Deno.test("another server's 403 to an IP address is not blamed on a name", async () => {
+Deno.test("a proxy's 403 is not blamed on the name", async () => {
   const { address, close } = await listen(() => new Response("No", { status: 403 }), { host: "127.0.0.1", port: 0 });
-  const { text } = await ask("status", address, "127.0.0.1").finally(close);
+  const { text } = await ask("status", address).finally(close);
   assertStringIncludes(text, "No member answers");
 });

@@ -138,6 +138,21 @@ Deno.test("the command's output", async (t) => {
   }
   const cli = "node node_modules/.bin/democracy";
   await t.step("jobs and status list every job", () => listsEveryJob((script) => run(cwd, cli, script), names));
+  await t.step("main resolves although a wrapper of stdout drops the callback", async () => {
+    Deno.writeTextFileSync(
+      `${cwd}/wrapped.mjs`,
+      `import { main } from "@polis/democracy/cli";
+      const write = process.stdout.write.bind(process.stdout);
+      process.stdout.write = (text) => write(text);
+      process.exit(await main(process.argv.slice(2)));`,
+    );
+    const { code, stdout } = await run(
+      cwd,
+      "node wrapped.mjs",
+      `{ ${FILL}; $CLI jobs ${STORE} --json; } | ${LATE_READER}`,
+    );
+    assertEquals([code, stdout.match(/migrations-[\d.]+/gu)], [0, names]);
+  });
   await t.step(
     "a sidecar that loses stdout tells its clients, and waits for them",
     () => holdsLeadForClient(cwd, cli),

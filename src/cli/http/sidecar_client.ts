@@ -8,7 +8,6 @@
 import { BOUNDS } from "../../base/limits.ts";
 import { sleep } from "../../base/waits.ts";
 import { DEFAULT_HTTP, formatHttpAddress, parseHttpAddress } from "../../sidecar/http_address.ts";
-import { isKnownHost } from "../../sidecar/host_check.ts";
 import { type DirectRequest, type DirectResponse, directResponse, directStatus } from "./direct_request.ts";
 import { complain } from "../terminal.ts";
 
@@ -35,7 +34,8 @@ export async function askSidecar<Answer>(
     const response = request?.method === "POST"
       ? await whileAlive(new URL(url), request)
       : await directResponse(new URL(url), { ...request, signal: AbortSignal.timeout(ANSWER_TIME) });
-    if (refusesHost(new URL(url), response)) {
+    // A proxy can answer with 403 too. The refusal of every release names the flag.
+    if (response.status === 403 && response.text.includes("--http-hosts")) {
       complain(
         `The member at ${url} refuses the host name "${http.host}": use its IP address, or add the name to its ` +
           "--http-hosts or DEMOCRACY_HTTP_HOSTS",
@@ -52,14 +52,6 @@ export async function askSidecar<Answer>(
     );
     return undefined;
   }
-}
-
-/**
- * Whether the response is a sidecar's refusal of the URL's host name. In every release, that is its only 403 in plain
- * text: the one for a missing `--resign-token` is JSON. No sidecar refuses an IP address or `localhost`.
- */
-function refusesHost({ host }: URL, { status, headers }: DirectResponse): boolean {
-  return status === 403 && /^text\/plain\b/u.test(headers.get("content-type") ?? "") && !isKnownHost(host, []);
 }
 
 /** Waits for the answer as long as the sidecar answers other requests. A hand-over can take its whole `timeout`. */
