@@ -57,7 +57,7 @@ class Service {
       "node:timers/promises": { setTimeout: (ms) => this.network.sleep(ms) },
       "@polis/democracy/jobs": { jobAdmin: (options) => interruptible(jobAdmin(options)) },
       "@polis/democracy/witness": { postgres: () => this.store },
-    }, { log: (_, names) => this.printed.push(...names) }));
+    }, { log: (_, names = []) => this.printed.push(...names) }));
   }
 
   async paused() {

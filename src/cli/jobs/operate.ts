@@ -33,7 +33,7 @@ const BEGINS_SOON = "a running member that declares the job begins it within 25 
 const ACTION_RECEIPTS = {
   trigger: `is triggered; ${BEGINS_SOON}`,
   pause:
-    "is paused; running members learn of that within 25 s by default, and may begin a run until then; a current run goes on, and a schedule's firings in the pause are never made up",
+    "is paused; running members learn of that within 25 s by default, and may begin a run for up to 35 s; a current run goes on, and a schedule's firings in the pause are never made up",
   resume: "is resumed; running members learn of that within 25 s by default",
   dismiss: "no longer counts its given-up firings as undone; running members learn of that within 25 s by default",
   remove: "is removed; a member that declares it records it again",
