@@ -53,15 +53,18 @@ export class Outlet {
 function writeToStream(stream: typeof process[StreamName], text: string): Promise<void> {
   return new Promise((resolve, reject) => {
     if (isPlainFile(stream)) return resolve(writeFileSync(stream.fd, text));
-    const hasRoom = stream.write(text, (error) => {
+    const done = (error?: Error | null): void => {
       if (!error) return resolve();
       // The stream emits the error next, which would end the process.
       stream.off("error", ignore).on("error", ignore);
       reject(error);
-    });
-    // An intercepted `write` may never call back.
+    };
+    const hasRoom = stream.write(text, done);
+    // An intercepted `write` may never call back. If text is queued, an empty write behind it calls back instead.
     if (hasRoom !== false && stream.writableLength === 0) resolve();
-    else if (hasRoom === false && isIntercepted(stream)) stream.once("drain", resolve);
+    else if (isIntercepted(stream) && stream.writableLength > 0) {
+      Object.getPrototypeOf(stream).write.call(stream, "", done);
+    }
   });
 }
 

@@ -44,7 +44,7 @@ export class JobTokens {
    * Reads a job's entry, which is stored under `key`. `own` is the election's own Lease.
    *
    * Returns undefined if the caller should mint on `own` instead. That is the case if the Role allows `own`, and the
-   * jobs' Lease is unusable or has no entry yet. Once a job has an entry it keeps using it, even if the Role later
+   * jobs' Lease is unusable or has no entry yet. A job uses its entry until a sweep deletes it, even if the Role later
    * allows `own`. The entry's token is raised to that of `own`, because a member of an earlier release, or with another
    * Role, may have minted there.
    */

@@ -2,8 +2,8 @@
  * Keeps the Lease that stores the jobs within Kubernetes' size limit for annotations. A store cannot delete a key, so
  * this file deletes texts in two steps:
  *
- * 1. A sweep deletes what removed jobs have left: empty histories and commands, old tombstones and old tokens. It runs
- *    when room is short, and at each removal, because every request carries the whole Lease.
+ * 1. A sweep deletes what piles up as jobs come and go: empty histories and commands, old tombstones and old tokens.
+ *    It runs when room is short, and at each removal, because every request carries the whole Lease.
  * 2. If a text other than a history still lacks room, histories and the remaining tombstones give way.
  *
  * Texts are judged by their content, because an annotation's name has only a hash of its key.

@@ -143,7 +143,7 @@ Deno.test("the command's output", async (t) => {
       `${cwd}/wrapped.mjs`,
       `import { main } from "@polis/democracy/cli";
       const write = process.stdout.write.bind(process.stdout);
-      process.stdout.write = (text) => write(text);
+      process.stdout.write = (text) => void write(text);
       process.exit(await main(process.argv.slice(2)));`,
     );
     const { code, stdout } = await run(
