@@ -9,9 +9,10 @@
 
 import process from "node:process";
 import { onAbort } from "../base/abort.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
 import { codeOf } from "../base/error_code.ts";
 import { escapeUnprintable } from "../base/printable.ts";
-import { sleep } from "../base/waits.ts";
+import { endsWithin } from "../base/waits.ts";
 import { Outlet } from "./outlet.ts";
 import { withoutQuotedSecrets } from "./passwords.ts";
 
@@ -48,9 +49,7 @@ export function beginLog(): void {
 export async function finishOutput(): Promise<boolean> {
   // A failure of stdout adds a line to stderr.
   const written = stdout.written().then(() => stderr.written());
-  const done = new AbortController();
-  await (isLog ? Promise.race([written, sleep(LOG_WAIT, done.signal)]) : written);
-  done.abort();
+  await (isLog ? endsWithin(written, LOG_WAIT, SYSTEM_CLOCK) : written);
   isLog = false;
   return !hasStdoutFailed();
 }

@@ -78,8 +78,8 @@ export class LeaseDraft {
   }
 
   /**
-   * Deletes histories and tombstones, the largest first, so that the annotation `written` can grow by `growth` bytes. Returns
-   * false, and deletes nothing, if they do not free enough.
+   * Deletes histories and tombstones, the largest first, so that the annotation `written` can grow by `growth` bytes.
+   * Returns false, and deletes nothing, if they do not free enough.
    */
   #makeRoom(written: string, growth: number): boolean {
     const expendable = this.#recordsBeside(written)
