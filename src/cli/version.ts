@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.12.0";
+export const VERSION = "0.13.0";
