@@ -47,6 +47,7 @@ export type LogEvent =
   | "fence-refused"
   | "fence-freed"
   | "fence-blocked"
+  | "fence-old-progress"
   | "work-failed"
   | "work-stuck"
   | "request-failed"
