@@ -2,21 +2,31 @@
 
 import { Test } from "@nestjs/testing";
 import { assert, assertEquals } from "@std/assert";
+import { once } from "node:events";
 import { Democracy } from "../../mod.ts";
 import { DemocracyModule, RunOnce, WhileLeading } from "../../src/nestjs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { decorate } from "./application.ts";
 
-function deployment() {
+function deployment(common = {}) {
   const network = memoryNetwork();
   const witness = network.witness();
   /** The replicas on which a method has begun, in order. */
   const starts = [];
+  const members = [];
   let count = 0;
 
   /** Starts a replica, whose boot waits in `step` until `finish` is called. Later replicas rank higher. */
   async function boot(id, { step = "hook", decorators = [WhileLeading()], isFromFactory = false } = {}) {
-    const member = network.join({ id, cluster: "shop", source: `10.0.0.${++count}:7000`, weight: count, witness });
+    const member = network.join({
+      id,
+      cluster: "shop",
+      source: `10.0.0.${++count}:7000`,
+      weight: count,
+      witness,
+      ...common,
+    });
+    members.push(member);
     const [reached, gate] = [Promise.withResolvers(), Promise.withResolvers()];
     const waitIn = (current) => current === step ? (reached.resolve(), gate.promise) : undefined;
     class Relay {
@@ -48,7 +58,7 @@ function deployment() {
     return replica.member;
   }
 
-  return { network, starts, boot, up, [Symbol.asyncDispose]: () => network.close() };
+  return { network, starts, members, boot, up, [Symbol.asyncDispose]: () => network.close() };
 }
 
 for (const options of [{ step: "hook" }, { step: "factory" }, { isFromFactory: true }]) {
@@ -121,4 +131,51 @@ Deno.test("a standby that calls lead() in its boot gets the lead, and keeps it",
   await old.resign({ to: "standby" });
   await cluster.network.advance(10_000);
   assertEquals([member.token, cluster.starts], [await elected, ["old"]]);
+});
+
+const ONE_TIME_WAITS = {
+  "once": (member) => new Promise((resolve) => member.once("elected", resolve)),
+  "events.once": (member) => once(member, "elected"),
+  "{ once: true }": (member) => new Promise((resolve) => member.addEventListener("elected", resolve, { once: true })),
+};
+const HAND_OVERS = {
+  "close()": (old) => old.close(),
+  "resign()": (old) => old.resign(),
+  "preempt": () => {},
+};
+
+for (const [wait, awaitLead] of Object.entries(ONE_TIME_WAITS)) {
+  for (const [cause, handOver] of Object.entries(HAND_OVERS)) {
+    Deno.test(`a standby that awaits elected with ${wait} leads after ${cause}, and through its boot`, async () => {
+      await using cluster = deployment({ preempt: cause === "preempt" });
+      await cluster.up("old");
+      await cluster.up("up");
+      const { member, finish, started } = await cluster.boot("standby");
+      const leader = cluster.members.find((each) => each.isLeader());
+      const elected = awaitLead(member);
+      await cluster.network.advance(5000);
+      void handOver(leader);
+      await cluster.network.advance(1000);
+      assert(member.isLeader());
+      const { token } = member;
+      await elected;
+      await cluster.network.advance(30_000);
+      finish();
+      await started;
+      await cluster.network.advance(1000);
+      assertEquals([cluster.starts.at(-1), member.token], ["standby", token]);
+    });
+  }
+}
+
+Deno.test("a lasting listener, or a one-time listener for another event, leaves a booting replica a last resort", async () => {
+  await using cluster = deployment();
+  const old = await cluster.up("old");
+  await cluster.up("up");
+  const { member } = await cluster.boot("new");
+  member.on("elected", () => {}).once("leader", () => {}).addEventListener("elected", () => {});
+  await cluster.network.advance(1000);
+  await old.close();
+  await cluster.network.advance(1000);
+  assertEquals(cluster.starts, ["old", "up"]);
 });

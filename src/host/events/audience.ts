@@ -50,7 +50,7 @@ export function audienceOf(target: object): Audience | undefined {
 /** Mirrors an EventTarget's listener list, following the DOM standard. */
 export class Audience {
   readonly #listeners = new Map<string, Set<Listener>>();
-  #onAdd: ((name: string) => void) | undefined;
+  #onAdd: ((name: string, once: boolean) => void) | undefined;
 
   /** Whether the event has any listeners. */
   hears(name: string): boolean {
@@ -62,8 +62,8 @@ export class Audience {
     return [...this.#listeners.get(name) ?? []].some(({ callback }) => !isObserver(callback));
   }
 
-  /** Sets the function that is called with the event's name for each new listener that is not an observer. */
-  watch(onAdd: (name: string) => void): void {
+  /** Sets the function that is called for each new listener that is not an observer. */
+  watch(onAdd: (name: string, once: boolean) => void): void {
     this.#onAdd = onAdd;
   }
 
@@ -77,7 +77,7 @@ export class Audience {
     if (listeners === undefined) this.#listeners.set(name, new Set([listener]));
     else listeners.add(listener);
     signal?.addEventListener("abort", () => this.#forget(name, listener), { once: true });
-    if (!isObserver(callback)) this.#onAdd?.(name);
+    if (!isObserver(callback)) this.#onAdd?.(name, once);
   }
 
   /** Records a `removeEventListener` call. */
