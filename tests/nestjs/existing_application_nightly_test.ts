@@ -4,6 +4,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { rmSync } from "node:fs";
 import { docBlock } from "../doc_pages.ts";
 import { copyExample } from "../examples.ts";
+import { openDatabase } from "../fence/support.ts";
 import { Project } from "../package/recipes/project.ts";
 import { missingServer, startPostgres } from "../support/harness/servers.ts";
 import { skipIf } from "../tools.ts";
@@ -212,6 +213,19 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
     assertEquals(lines("APP "), ["APP reads 0 projects, without a member"]);
     start("dist/main.js");
     await project.until("a server finds the seed", () => lines("APP reads 1 projects").length > 0);
+  });
+
+  await test.step("each start in development migrates", async () => {
+    await using db = openDatabase(server.url);
+    for (let count = 0; count < 2; count++) {
+      await project.reset();
+      await db.rows("DROP TABLE projects, migrations");
+      const replica = start("dist/main.js", { RELEASE: "dev" });
+      await project.until("it listens", () => project.output.includes("successfully started"));
+      assertEquals(lines("APP migrates").length, 1);
+      replica.kill("SIGTERM");
+      await replica.ended();
+    }
   });
 
   await test.step("a job's tags stay on its own error, which is reported once", async () => {

@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertLess, assertMatch, assertRejects } from "@std/assert";
 import { jobAdmin, JobError, runOnce, schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
+import { docBlock } from "../../doc_pages.ts";
 import { loggerTo, memoryLease } from "../../kubernetes/memory_lease.ts";
 import { env, oncePerRelease, warnings } from "./once_per_release.ts";
 
@@ -10,12 +11,16 @@ const DAY = 86_400_000;
 const hashOf = (release) => String(release).padStart(40, "0");
 const namesOf = (from, to) => Array.from({ length: to - from + 1 }, (_, index) => `migrate@${hashOf(from + index)}`);
 
-/** A service with one replica, which starts once a day. */
+/** A service with one replica, which starts five times a day. */
 function service(store = memoryLease()) {
-  let day = 0;
+  let starts = 0;
   warnings.length = 0;
   const start = () =>
-    new FakeDemocracy({ cluster: "shop", logger: loggerTo([]), now: new Date(Date.UTC(2030, 0) + day++ * DAY) });
+    new FakeDemocracy({
+      cluster: "shop",
+      logger: loggerTo([]),
+      now: new Date(Date.UTC(2030, 0, 1, 0, 0, 30) + starts++ * DAY / 5),
+    });
   const admin = jobAdmin({ cluster: "shop", store });
   const ran = [];
   const deploy = async (release, work = () => ran.push(release)) => {
@@ -42,7 +47,7 @@ Deno.test("after 2000 deploys the Lease is small, a schedule keeps its history, 
   const runs = { report: 0, paused: 0 };
   const runSchedules = async () => {
     await using member = start();
-    for (const name in runs) schedule(member, name, "1-5 0 * * *", () => runs[name]++, { store, catchUp: "none" });
+    for (const name in runs) schedule(member, name, "*/2 * * * *", () => runs[name]++, { store, catchUp: "none" });
     await member.advance(600_000);
   };
   await runSchedules();
@@ -108,6 +113,18 @@ Deno.test("without RELEASE the start fails, and a line break after it makes no n
   }
   for (env.RELEASE of ["v1", "v1\n"]) await oncePerRelease(member, "migrate", () => runs++);
   assertEquals(runs, 1);
+});
+
+Deno.test("each start in development migrates, and a release does so once", async () => {
+  const AsyncFunction = (async () => {}).constructor;
+  const call = await docBlock("js", "// With RELEASE=dev");
+  const start = new AsyncFunction("process", "oncePerRelease", "democracy", "migrate", call);
+  await using member = new FakeDemocracy();
+  const ran = [];
+  for (env.RELEASE of ["dev", "dev", "v1", "v1"]) {
+    await start({ env }, oncePerRelease, member, () => ran.push(env.RELEASE));
+  }
+  assertEquals(ran, ["dev", "dev", "v1"]);
 });
 
 Deno.test("replicas that start together run each release once, and remove without a warning", async () => {
