@@ -60,7 +60,7 @@ export function reportGap(job: Job, span: Span, firings: Firings, control: Contr
 export function reportDropped(job: Job, { cause, firings, span, isLost }: Dropped, calendar: Calendar): void {
   const { timetable, control, since, now } = calendar;
   const own = timetable.starts.firings;
-  const times = timesIn(firings, span, DROPPED_COUNTED);
+  const times = firings.within(...span, DROPPED_COUNTED);
   const hasMore = times.length > DROPPED_COUNTED;
   const dropped = times.slice(0, DROPPED_COUNTED).filter((at) => isLost?.(at) ?? true);
   if (dropped.length === 0) return;
@@ -87,7 +87,7 @@ export function reportDropped(job: Job, { cause, firings, span, isLost }: Droppe
 }
 
 function reportSpan(job: Job, span: Span, firings: Firings, why: string): void {
-  const times = timesIn(firings, span, LIMITS.missedFirings);
+  const times = firings.within(...span, LIMITS.missedFirings);
   const count = Math.min(times.length, LIMITS.missedFirings);
   warnOfSkipped(job, { first: times[0]!, last: firings.last(...span)!, count, hasMore: times.length > count }, why);
 }
@@ -124,16 +124,9 @@ export function reportCatchUp(
   control: Control,
 ): void {
   const count = outsidePauses(firings, control, span)
-    .reduce((sum, part) => sum + timesIn(firings, part, LIMITS.missedFirings).length, 0);
+    .reduce((sum, part) => sum + firings.within(...part, LIMITS.missedFirings).length, 0);
   const at = timeText(firings.after(span[0]));
   job.warn("job-catching-up", `begins to make up ${count} firings, from ${at} on`, { at, count });
-}
-
-/** Returns the first firings in a span. It stops at one more than `most`, which shows that there are more. */
-function timesIn(firings: Firings, [since, until]: Span, most: number): number[] {
-  const times: number[] = [];
-  for (let at = firings.after(since); at <= until && times.length <= most; at = firings.after(at)) times.push(at);
-  return times;
 }
 
 /** Returns the likely reason why the firing `first` did not begin before it was too late to make it up. */
