@@ -14,14 +14,14 @@ import { MISSED_AFTER, type RunInfo } from "../records/record.ts";
 import type { Control, Span } from "../records/commands.ts";
 import { timeText } from "../records/time_text.ts";
 import { outsidePauses, pastPauses, pausesIn } from "../rules/pauses.ts";
-import { attemptsOf, type Firing, retriableIn } from "../records/firing.ts";
+import { attemptsOf, type Firing, retriableIn, unfinishedIn } from "../records/firing.ts";
 import { type AttemptRules, MAX_OUTAGES } from "../rules/attempts.ts";
 import type { Calendar, Timetable } from "../rules/calendar.ts";
 import type { Dropped } from "../rules/dropped.ts";
 import type { GivenUpBy } from "../rules/step.ts";
 
 const CATCH_UP_RULES = {
-  none: `With catchUp "none", a firing that is over ${MISSED_AFTER / 1000} s late is not made up`,
+  none: `With catchUp "none", a firing is not made up once it is ${MISSED_AFTER / 1000} s late, or the next is due`,
   last: 'With catchUp "last", only the last missed firing is made up',
   all: `It makes up only its last ${LIMITS.missedFirings} missed firings`,
 } as const;
@@ -41,7 +41,7 @@ export interface Skip {
 export function reportSkip(job: Job, span: Span, skip: Skip): void {
   const { starts: { firings }, catchUp } = skip.settings;
   for (const part of outsidePauses(firings, skip.control, span)) {
-    reportSpan(job, part, firings, `${causeOf(job, firings.after(part[0]), skip)}. ${CATCH_UP_RULES[catchUp]}`);
+    reportSpan(job, part, firings, `${causeOf(job, part, skip)}. ${CATCH_UP_RULES[catchUp]}`);
   }
 }
 
@@ -129,23 +129,30 @@ export function reportCatchUp(
   job.warn("job-catching-up", `begins to make up ${count} firings, from ${at} on`, { at, count });
 }
 
-/** Returns the likely reason why the firing `first` did not begin before it was too late to make it up. */
-function causeOf({ health: { trouble }, host: { clock } }: Job, first: number, skip: Skip): string {
+/** Returns the likely reason why the first firing in a span did not begin before it was too late to make it up. */
+function causeOf({ health: { trouble }, host: { clock } }: Job, span: Span, skip: Skip): string {
   const { settings: { starts, starts: { firings }, catchUp, poll, declaredAt }, control, last } = skip;
+  const first = firings.after(span[0]);
   const start = starts.of(first);
-  const limit = catchUp === "none"
-    ? start + MISSED_AFTER
-    : starts.of(firings.after(catchUp === "last" ? pastPauses(firings, control, first) : first));
+  const next = starts.of(firings.after(catchUp === "all" ? first : pastPauses(firings, control, first)));
+  const limit = catchUp === "none" ? Math.min(next, start + MISSED_AFTER) : next;
   const [pausedAt = 0, resumedAt = -Infinity] = pausesIn(control).findLast(([from]) => from < limit) ?? [];
   if (resumedAt >= limit) return `it was paused at ${timeText(pausedAt)}, before that could begin`;
   if (last?.at && last.duration !== null && last.startedAt + last.duration >= limit) {
     const attempts = last.attempt > 1 ? `took ${last.attempt} attempts, and ` : "";
     return `its run for ${timeText(last.at)} ${attempts}lasted until ${timeText(last.startedAt + last.duration)}`;
   }
-  if (trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= start) return `its store ${trouble.what}`;
+  const hadTrouble = trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= start;
+  if (hadTrouble && declaredAt <= start) return `its store ${trouble.what}`;
   if (last?.at && last.outcome === "running") return `its run for ${timeText(last.at)} was lost, and held up the job`;
-  if (declaredAt > start) return `no member was running the job before this one declared it at ${timeText(declaredAt)}`;
-  if (resumedAt + poll >= limit && clock.wall() - resumedAt <= poll + MISSED_AFTER) {
+  // This member cannot know what kept its predecessors from the firing, if it had any.
+  if (declaredAt > start) {
+    return `no member was running the job before this one declared it at ${
+      timeText(declaredAt)
+    }, or none could begin ` +
+      `it, as in an outage of the store${hadTrouble ? `. Since then, its store ${trouble.what}` : ""}`;
+  }
+  if (resumedAt + poll >= limit && starts.of(firings.last(...span)!) <= resumedAt + poll + MISSED_AFTER) {
     return `it was paused until ${timeText(resumedAt)}, and the members can take ${poll / 1000} s to learn of that`;
   }
   return "no member could begin it in time: none was eligible, the election had no winner, or the member that led the " +
@@ -166,7 +173,11 @@ export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }
     firing: "since its next firing is due",
     trigger: "since it was triggered again",
   }[by];
-  const isRetriable = retriableIn(job.store.known?.record).some((each) => each.at === at);
+  const { record } = job.store.known!;
+  // The known record shows the firing as unfinished if the write that gave it up has got no answer.
+  const isRetriable = [...retriableIn(record), ...unfinishedIn(record).map(({ run }) => run)].some((each) =>
+    each.at === at
+  );
   // After a failed last attempt the error is left out, because the failure's own log line has just shown it.
   const cause = by === "limit" && outcome === "failed" ? "" : `: ${error}`;
   const ending = isRetriable ? `${why}${cause}. To finish it, "retry" it` : `for good${cause}`;

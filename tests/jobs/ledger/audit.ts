@@ -1,0 +1,136 @@
+/**
+ * Holds what the members have logged against what really happened in a history of `play.ts`. Every due firing must
+ * have run, or be reported as skipped or given up for a reason that is true.
+ */
+
+import { assertEquals } from "@std/assert";
+import { SECOND } from "../scene.ts";
+import { play } from "./play.ts";
+
+/** For this long after a pause, the manual lets a member start a run. */
+const PAUSE_TAKES = 35 * SECOND;
+/** For this long after a deploy or an outage, a job may still be without a leader or a store. */
+const AFTERMATH = 30 * SECOND;
+/** For this long after a failed run or call, the job may be on its way to another member. */
+const HAND_OVER = 5 * SECOND;
+const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+
+const timesIn = (text) => (text.match(TIME) ?? []).map(Date.parse);
+const isNear = (one, other) => Math.abs(one - other) <= SECOND;
+const overlaps = (spans, from, to, after = 0) => spans.some((span) => span.from <= to && span.to + after >= from);
+const mayBePaused = ({ pauses }, at) => overlaps(pauses, at, at);
+
+function firingsIn({ period }, from, to) {
+  const firings = [];
+  for (let at = Math.ceil(from / period) * period; at <= to; at += period) firings.push(at);
+  return firings;
+}
+
+const wasHindered = ({ ledger, job, first, tooLate }) =>
+  overlaps(ledger.troubles, first, tooLate, AFTERMATH) ||
+  overlaps(job.runs.filter(({ hasSucceeded }) => !hasSucceeded), first, tooLate, HAND_OVER);
+
+/**
+ * Each reason that a line can give, and whether it is true. `times` are those that the reason names. `first` is the
+ * first of the line's firings, and `tooLate` the latest time at which it could still have begun. `lastTooLate` is that
+ * time for the line's last firing.
+ */
+const REASONS = {
+  "it was paused then": ({ job, firings }) => firings.every((at) => mayBePaused(job, at)),
+  "it was paused at": ({ job, times: [at], first, tooLate }) =>
+    job.pauses.some(({ from, to }) => isNear(from, at) && from <= tooLate && to >= first),
+  "it was paused until": ({ job, times: [at], first }) =>
+    job.pauses.some(({ to }) => isNear(to, at) && first - to <= PAUSE_TAKES),
+  "was lost, and held up": ({ job, times: [at] }) => job.runs.some((run) => run.at === at),
+  // The line takes the time at which the claim was sent for the run's start. A slow store delays the real one.
+  "lasted until": ({ ledger, job, times: [at, end], first }) =>
+    end > first &&
+    job.runs.some(({ from, to, ...run }) =>
+      run.at === at && (isNear(to, end) || (end < to && overlaps(ledger.outages, from - (to - end), from)))
+    ),
+  "or none could begin it": (line) =>
+    line.ledger.lives.some(({ from }) => isNear(from, line.times[0]) && from > line.first) &&
+    (wasHindered(line) || overlaps(line.job.pauses, line.first, line.tooLate, PAUSE_TAKES)),
+  "no member was running the job": ({ ledger, first, tooLate }) =>
+    !ledger.lives.some(({ from, to }) => from <= first && to >= tooLate),
+  "because its store": ({ ledger, first, lastTooLate }) => overlaps(ledger.outages, first, lastTooLate, HAND_OVER),
+  "no member could begin it in time": wasHindered,
+};
+
+/** Returns the firings that a line reports as skipped, and what is wrong with the line, if anything. */
+function readSkip(ledger, job, { text, count, loggedAt }) {
+  const [which, why] = text.split(", because ");
+  const firings = firingsIn(job, timesIn(which)[0], timesIn(which).at(-1));
+  const { catchUp, jitter } = job.options;
+  const [first] = firings;
+  const [tooLate, lastTooLate] = [first, firings.at(-1)].map((at) => {
+    let next = at + job.period;
+    while (next < loggedAt && mayBePaused(job, next)) next += job.period;
+    return jitter + { none: Math.min(next, at + 10 * SECOND), last: next, all: loggedAt }[catchUp];
+  });
+  const reason = Object.keys(REASONS).find((words) => text.includes(words));
+  const owedAfter = () => firingsIn(job, firings.at(-1) + 1, loggedAt).filter((at) => !mayBePaused(job, at)).length;
+  const faults = {
+    "has an unknown reason": () => reason === undefined,
+    "has a false reason": () =>
+      !REASONS[reason]({ ledger, job, times: timesIn(why), firings, first, tooLate, lastTooLate }),
+    "has a false count": () => which.includes("more than") ? firings.length <= count : firings.length !== count,
+    "names a firing that ran": () => job.runs.some(({ at }) => first <= at && at <= firings.at(-1)),
+    "has room for the firings": () => why.includes("only its last 1000") && owedAfter() < 1000 - PAUSE_TAKES / SECOND,
+  };
+  return { firings, reason, fault: Object.keys(faults).find((fault) => faults[fault]()) };
+}
+
+/** Returns the firing that a line reports as given up, and what is wrong with the line, if anything. */
+function readGivenUp(job, { text, at: time, loggedAt }) {
+  const at = Date.parse(time);
+  const runs = job.runs.filter((run) => run.at === at);
+  const isSuperseded = text.includes("its next firing is due");
+  const isTrue = isSuperseded
+    ? job.options.catchUp !== "all" && at + job.period <= loggedAt
+    : runs.length > Math.min(job.options.retries, 2);
+  return { firings: [at], reason: "given up", fault: isTrue ? undefined : "has a false reason" };
+}
+
+function auditJob(ledger, job, reasons) {
+  const { catchUp, retries } = job.options;
+  const faults = [];
+  const reported = new Set();
+  for (const line of job.lines) {
+    if (line.event !== "firing-skipped" && line.event !== "firing-given-up") continue;
+    const { firings, reason, fault } = line.event === "firing-skipped"
+      ? readSkip(ledger, job, line)
+      : readGivenUp(job, line);
+    reasons.add(reason);
+    for (const at of firings) reported.add(at);
+    if (fault !== undefined) faults.push(`a line ${fault}: ${line.text}`);
+  }
+  // A job that wants neither retries nor each firing only logs the failure of a firing's one run.
+  const isAttemptEnough = retries === 0 && catchUp !== "all";
+  const done = new Set(job.runs.filter(({ hasSucceeded }) => hasSucceeded || isAttemptEnough).map(({ at }) => at));
+  for (const at of firingsIn(job, ledger.lives[0].from + 1, ledger.end)) {
+    // Only a job that wants each firing reports those of a pause.
+    if (done.has(at) || reported.has(at) || (catchUp !== "all" && mayBePaused(job, at))) continue;
+    faults.push(`the firing of ${new Date(at).toISOString()} is lost in silence`);
+  }
+  for (const { at, from } of job.runs) {
+    const isForbidden = ({ since, until }) =>
+      (since + PAUSE_TAKES < at && at < until) || (since + PAUSE_TAKES < from && from < until);
+    if (job.pauses.some(isForbidden)) faults.push(`the firing of ${new Date(at).toISOString()} ran despite a pause`);
+  }
+  return faults.map((fault) => `${job.name} ${JSON.stringify(job.options)}: ${fault}`);
+}
+
+/** Returns what is wrong, and the reasons that the lines have given. */
+export function audit(ledger) {
+  const reasons = new Set();
+  return { faults: ledger.jobs.flatMap((job) => auditJob(ledger, job, reasons)), reasons };
+}
+
+/** Plays and audits the history of one seed. Returns the reasons that its lines have given. */
+export async function check(seed) {
+  const ledger = await play(seed);
+  const { faults, reasons } = audit(ledger);
+  assertEquals(faults.slice(0, 5), [], `${faults.length} faults after ${ledger.story.join(", ")}`);
+  return reasons;
+}
