@@ -8,7 +8,7 @@
 import type { NetworkInterfaceInfo } from "node:os";
 import { canonicalHost, formatAddress } from "../base/address.ts";
 import { DEFAULTS } from "../base/limits.ts";
-import { isLocalOnly, namedInterfaces } from "../transport/interfaces.ts";
+import { isLocalOnly, LISTING_NEEDS, namedInterfaces } from "../transport/interfaces.ts";
 
 /** Interfaces that lead to a machine's own containers and guests, or into a tunnel. */
 const VIRTUAL = /^(?:docker|br-|veth|virbr|cni|flannel|cali|podman|lx[cd]|vmnet|vboxnet|bridge|u?tun|tailscale|wg)/iu;
@@ -23,8 +23,8 @@ const PRIVATE_IPV4 = /^(?:10\.|172\.(?:1[6-9]|2\d|3[01])\.|192\.168\.)/u;
 const ANCHOR_RANGE = /^10\./u;
 /** The best come first: the private network of Fly.io, private IPv4, any IPv4, private IPv6 and any other. */
 const PREFERRED = [/^fdaa:/u, PRIVATE_IPV4, IPV4, /^f[cd]/u, /^/u];
-const UNLISTED = "Cannot list this machine's addresses, so members on other machines cannot reach this one. Run Deno " +
-  'with --allow-sys=networkInterfaces, or set "source"';
+const UNLISTED = "Cannot list this machine's addresses, so members on other machines cannot reach this one. " +
+  `Set "source", or let it list them: ${LISTING_NEEDS}`;
 
 type Interfaces = Readonly<Record<string, readonly Pick<NetworkInterfaceInfo, "address">[] | undefined>>;
 

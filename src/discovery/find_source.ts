@@ -8,7 +8,7 @@ import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
 import { Backoff } from "../base/backoff.ts";
 import { sleep } from "../base/waits.ts";
 import { SourceError } from "../base/errors.ts";
-import { isOffline, localHosts } from "../transport/interfaces.ts";
+import { isOffline, LISTING_NEEDS, localHosts } from "../transport/interfaces.ts";
 import { isLocalhost } from "../transport/name_files.ts";
 import { systemNames } from "../transport/names.ts";
 import { canBind, routeFrom } from "../transport/routes.ts";
@@ -190,6 +190,6 @@ function missText(problem: string, compared: readonly Comparison[], hosts: Reado
   });
   const local = hosts.size > 0
     ? `the local addresses ${[...hosts].join(", ")}`
-    : "the addresses that can be bound here (--allow-sys=networkInterfaces lets Deno list the local addresses)";
+    : `the addresses that can be bound here (to list the local addresses, ${LISTING_NEEDS})`;
   return `${problem}. Compared ${entries.join(", ")} with ${local}`;
 }
