@@ -50,7 +50,10 @@ export function sleep(
   });
 }
 
-/** Follows a promise, but rejects with the signal's reason as soon as that aborts. */
+/**
+ * Follows a promise, but rejects with the signal's reason as soon as that aborts. In a loop, use this instead of
+ * `Promise.race`: a promise that stays pending keeps the result of every race that it has lost in memory.
+ */
 export function unlessAborted<Result>(promise: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
   if (signal === undefined) return promise;
   return new Promise((resolve, reject) => {

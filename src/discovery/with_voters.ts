@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LinkedController } from "../base/abort.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "./discovery.ts";
 
 /** Reports members from `peers` and voters from `voters`. Yields nothing until both have produced an update. */
@@ -17,14 +18,24 @@ export class WithVoters implements Discovery {
     let voters: readonly string[] | undefined;
     let unresolved: Pick<DiscoveryUpdate, "unresolved"> = {};
     const [one, other] = eitherStale(context);
-    for await (const [who, update] of merge(this.peers.watch(one), this.voters.watch(other))) {
-      if (who === 0) peers = update.peers;
-      else {
-        voters = update.peers;
-        unresolved = update.unresolved === undefined ? {} : { unresolved: update.unresolved };
+    // If `peers` throws, only a signal can stop the lookups of the voters' names. A generator's `return` waits for its
+    // next update, which may never come.
+    const stop = new LinkedController(context.signal);
+    try {
+      for await (
+        const [who, update] of merge(this.peers.watch(one), this.voters.watch({ ...other, signal: stop.signal }))
+      ) {
+        if (who === 0) peers = update.peers;
+        else {
+          voters = update.peers;
+          unresolved = update.unresolved === undefined ? {} : { unresolved: update.unresolved };
+        }
+        if (peers === undefined || voters === undefined) continue;
+        yield { peers: [...new Set([...peers, ...voters])], voters, clusterSize: this.clusterSize, ...unresolved };
       }
-      if (peers === undefined || voters === undefined) continue;
-      yield { peers: [...new Set([...peers, ...voters])], voters, clusterSize: this.clusterSize, ...unresolved };
+    } finally {
+      stop.abort();
+      stop.release();
     }
   }
 }
@@ -45,19 +56,29 @@ function eitherStale(context: DiscoveryContext): readonly [DiscoveryContext, Dis
 /** Merges the iterables and tags each item with the index of its source. */
 async function* merge<Item>(...sources: readonly AsyncIterable<Item>[]): AsyncGenerator<readonly [number, Item]> {
   const iterators = sources.map((source) => source[Symbol.asyncIterator]());
-  const next = async (index: number): Promise<readonly [number, IteratorResult<Item>]> => [
-    index,
-    await iterators[index]!.next(),
-  ];
-  const pending = new Map(iterators.map((_, index) => [index, next(index)]));
+  // This queue replaces a `Promise.race`, by which a quiet source would keep all items of the others in memory.
+  const settled: (readonly [number, Promise<IteratorResult<Item>>])[] = [];
+  let wake = (): void => {};
+  const pull = (index: number): void => {
+    const next = Promise.resolve(iterators[index]!.next());
+    const enqueue = (): void => {
+      settled.push([index, next]);
+      wake();
+    };
+    next.then(enqueue, enqueue);
+  };
   try {
-    while (pending.size > 0) {
-      const [index, result] = await Promise.race(pending.values());
+    for (const index of iterators.keys()) pull(index);
+    let running = iterators.length;
+    while (running > 0) {
+      if (settled.length === 0) await new Promise<void>((resolve) => wake = resolve);
+      const [index, next] = settled.shift()!;
+      const result = await next;
       if (result.done === true) {
-        pending.delete(index);
+        running--;
         continue;
       }
-      pending.set(index, next(index));
+      pull(index);
       yield [index, result.value];
     }
   } finally {

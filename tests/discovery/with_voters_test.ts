@@ -1,4 +1,5 @@
 import { assertEquals, assertRejects } from "@std/assert";
+import { getEventListeners } from "node:events";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
 import { WithVoters } from "../../src/discovery/with_voters.ts";
@@ -165,4 +166,32 @@ Deno.test("an unresolved voter name is omitted but still counted", async () => {
   }
   controller.abort();
   assertEquals(seen, [" of 2", "10.0.0.1:1 of 2", "10.0.0.1:1,10.0.0.2:1 of 2"]);
+});
+
+Deno.test("an error of the discovery stops the lookups of the voters' names, but not the discovery's signal", async () => {
+  const controller = new AbortController();
+  const lookingUp = Promise.withResolvers<AbortSignal>();
+  const voters = new StaticPeers(["app-0:1"], {
+    resolve(_, signal) {
+      lookingUp.resolve(signal);
+      return new Promise(() => {});
+    },
+  });
+  let own;
+  const peers = {
+    async *watch({ signal }) {
+      own = signal;
+      yield { peers: [] };
+      await lookingUp.promise;
+      throw new Error("the registry is down");
+    },
+  };
+  const context = { signal: controller.signal, source: "10.0.0.9:1", logger: console };
+  try {
+    await assertRejects(() => Array.fromAsync(new WithVoters(peers, voters, 1).watch(context)), Error, "is down");
+    assertEquals([(await lookingUp.promise).aborted, own.aborted], [true, false]);
+    assertEquals(getEventListeners(controller.signal, "abort"), []);
+  } finally {
+    controller.abort();
+  }
 });
