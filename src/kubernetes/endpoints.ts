@@ -28,7 +28,8 @@ export interface Found {
   readonly terminating: ReadonlySet<string>;
   /**
    * Whether each pod passes its readiness probe, by address, if its endpoint has the condition `serving`. The condition
-   * `ready` cannot tell, because `publishNotReadyAddresses` makes it always true. Empty for Endpoints.
+   * `ready` cannot tell, because `publishNotReadyAddresses` makes it always true. The API's default for `serving` does
+   * not apply here, because it would mark a starting pod as having passed its probe. Empty for Endpoints.
    */
   readonly serving: ReadonlyMap<string, boolean>;
   /** The zones of the pods' nodes by address. Empty for Endpoints, which lack this information. */
@@ -94,8 +95,8 @@ function listsPort(group: unknown, port: number): boolean {
 }
 
 /**
- * Whether an endpoint with these conditions is included. Per the API documentation, `ready` defaults to true, `serving`
- * defaults to `ready`, and `ready` means serving and not terminating.
+ * Whether an endpoint with these conditions is included. Per the API documentation, `ready` and `serving` both default
+ * to true, and `ready` means serving and not terminating.
  *
  * @example
  * ```ts
@@ -106,11 +107,7 @@ function listsPort(group: unknown, port: number): boolean {
  * ```
  */
 export function includes(including: Including, conditions: unknown): boolean {
-  if (including === "running") return true;
-  const ready = at(conditions, "ready") !== false;
-  if (including === "ready") return ready;
-  const serving = at(conditions, "serving");
-  return typeof serving === "boolean" ? serving : ready;
+  return including === "running" || at(conditions, including) !== false;
 }
 
 /**

@@ -10,7 +10,7 @@ Deno.test("includes reads conditions as the API documents them", () => {
     [{ ready: false, serving: true, terminating: true }, true, true, false],
     [{ ready: false, serving: false, terminating: true }, true, false, false],
     [{ ready: false, serving: false, terminating: false }, true, false, false],
-    [{ ready: false }, true, false, false],
+    [{ ready: false }, true, true, false],
     [{ ready: true, serving: true, terminating: true }, true, true, true],
     [{ ready: null, serving: null }, true, true, true],
     [{}, true, true, true],
