@@ -10,7 +10,7 @@ import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { manifests } from "../../src/kubernetes/manifests/manifests.ts";
 import { capture, ROOT } from "../../scripts/base/process.ts";
 import { runCli } from "../support/harness/command.ts";
-import { FINE, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
+import { FINE, listOf, type Objects, objectsOf, workloadOf } from "./manifest_objects.ts";
 import { manifestVariants } from "./variants.ts";
 
 Deno.test("every variant of the manifests fits its schema", () => {
@@ -307,14 +307,23 @@ Deno.test("too few replicas cause a warning, and incomplete options for a base a
   assertStringIncludes(stderr, "--format kustomize and --output go together");
 });
 
+Deno.test("a Service's name may begin with a digit, and stays a string if it looks like a number", async () => {
+  for (const name of ["3d-shop", "123", "1e3", "0x1f", "0o17", "0b1", "2027-01-02"]) {
+    for (const values of [{ name }, { service: name }, { leaderService: name, leaderPort: 80 }]) {
+      const services = (await listOf(values)).filter(({ kind }) => kind === "Service");
+      assertEquals(services.at(-1)?.metadata.name, name);
+    }
+  }
+});
+
 Deno.test("invalid settings are reported", () => {
   const wrong: readonly [Values, RegExp][] = [
-    [{ image: "x" }, /--name must be a letter and then .*got nothing/],
+    [{ image: "x" }, /--name must be lower-case letters, .*got nothing/],
     [{ ...FINE, name: "App" }, /--name .* got "App"/],
     [{ ...FINE, name: "a".repeat(53) }, /--name .* at most 52 characters/],
     [{ name: "app" }, /--image must be the container's image.*got nothing/],
     [{ ...FINE, namespace: "-a" }, /--namespace must be .*got "-a"/],
-    [{ ...FINE, service: "a.b" }, /--service must be a letter and then .*got "a.b"/],
+    [{ ...FINE, service: "a.b" }, /--service must be lower-case letters, .*got "a.b"/],
     [{ ...FINE, replicas: 0 }, /--replicas must be a whole number from 1 to 1025, got 0/],
     [{ ...FINE, probePort: 1.5 }, /--probe-port must be a whole number from 1 to 65535, got 1.5/],
     [{ ...FINE, probePath: "health" }, /--probe-path must start with "\/", got "health"/],
