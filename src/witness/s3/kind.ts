@@ -5,7 +5,6 @@
  */
 
 import { readFileSync } from "node:fs";
-import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { optionalVariable } from "../../base/permission.ts";
 import { hasMethods } from "../clients.ts";
@@ -15,6 +14,7 @@ import { serverUrlIn, type StoreUrl, type UrlForm } from "../connection/store_ur
 import { certificateRemedy, NO_TLS, SSL_PARAMETERS } from "../connection/tls_remedies.ts";
 import { Bucket, BUCKET_NAME, folderOf, PREFIX_RULE, type S3Driver } from "./bucket.ts";
 import { objectLink } from "./objects.ts";
+import { OwnClients } from "./own_clients.ts";
 import { CONDITION_IGNORED, ConditionProbe } from "./probe.ts";
 
 const S3_URL: UrlForm = {
@@ -91,10 +91,10 @@ function withScheme(endpoint: string): string {
 
 function s3Connector(driver: S3Driver, url: StoreUrl): Connector {
   const probe = new ConditionProbe();
+  const clients = new OwnClients(driver);
   return {
     open(owner) {
-      const client = new driver.S3Client(s3Config(url, owner.connectingTime));
-      onAbort(owner.closed, () => client.destroy());
+      const client = clients.open(s3Config(url, owner.connectingTime), owner.closed);
       return objectLink(new Bucket(client, driver, url.host, folderOf(url.database)!), probe, owner);
     },
   };
