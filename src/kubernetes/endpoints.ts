@@ -28,8 +28,7 @@ export interface Found {
   readonly terminating: ReadonlySet<string>;
   /**
    * Whether each pod passes its readiness probe, by address, if its endpoint has the condition `serving`. The condition
-   * `ready` cannot tell, because `publishNotReadyAddresses` makes it always true. The API's default for `serving` does
-   * not apply here, because it would mark a starting pod as having passed its probe. Empty for Endpoints.
+   * `ready` cannot tell, because `publishNotReadyAddresses` makes it always true. Empty for Endpoints.
    */
   readonly serving: ReadonlyMap<string, boolean>;
   /** The zones of the pods' nodes by address. Empty for Endpoints, which lack this information. */
