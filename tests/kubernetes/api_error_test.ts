@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { adviceOn, ApiError, errorOfAnswer } from "../../src/kubernetes/api_error.ts";
 
 Deno.test("a line break in the server's message reads as a space, and other control characters are escaped", () => {
@@ -18,4 +18,11 @@ Deno.test("only a 403 that a Role can fix gets the advice to grant rights", () =
     "unable to create new content in namespace shop because it is being terminated": false,
   };
   for (const [why, expected] of Object.entries(reasons)) assertEquals(blamesRole(why), expected, why);
+});
+
+Deno.test("only the API server's own 401 names a recreated ServiceAccount", () => {
+  const messageOf = (code) => errorOfAnswer(code, JSON.stringify({ kind: "Status", code, message: "No" })).message;
+  assertMatch(messageOf(401), /^No .*ServiceAccount was recreated/);
+  assertEquals(messageOf(403), "No");
+  assertEquals(errorOfAnswer(401, "Log in").message, 'HTTP 401, "Log in"');
 });
