@@ -1,7 +1,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
-import { FINE, objectsOf, workloadOf } from "./manifest_objects.ts";
+import { FINE, listOf, objectsOf, workloadOf } from "./manifest_objects.ts";
 
 Deno.test("--former-lock names the lock to the pods, and grants them that one object", async () => {
   const cases = [
@@ -15,6 +15,21 @@ Deno.test("--former-lock names the lock to the pods, and grants them that one ob
     assertEquals(objects.Role?.rules, [
       { apiGroups: [group], resources: [resource], resourceNames: ["old"], verbs: ["get", "create", "update"] },
     ]);
+  }
+});
+
+Deno.test("Helm, Flux and Argo CD spare exactly the objects that go with --former-lock", async () => {
+  const idOf = ({ kind, metadata }) => `${kind}/${metadata.name}`;
+  const staying = (await listOf({ witness: true })).map(idOf);
+  const spared = {
+    "helm.sh/resource-policy": "keep",
+    "kustomize.toolkit.fluxcd.io/prune": "disabled",
+    "argocd.argoproj.io/sync-options": "PruneLast=true",
+  };
+  for (const formerLock of ["lease/old", "endpoints/locks/old"]) {
+    for (const object of await listOf({ witness: true, namespace: "shop", formerLock })) {
+      assertEquals(object.metadata.annotations, staying.includes(idOf(object)) ? undefined : spared, idOf(object));
+    }
   }
 });
 

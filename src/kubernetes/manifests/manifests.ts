@@ -54,6 +54,16 @@ const AT_ONCE = "25%";
 /** The autoscaler's target, in percent of the requested CPU. */
 const CPU_TARGET = 80;
 
+/**
+ * The annotations of an object that the old pods need in the rollout that drops it from the manifests. Without them,
+ * Helm, Flux and Argo CD delete the object as that rollout begins. Only Argo CD can delete it afterwards instead.
+ */
+const OUTLIVES_ROLLOUT = {
+  "helm.sh/resource-policy": "keep",
+  "kustomize.toolkit.fluxcd.io/prune": "disabled",
+  "argocd.argoproj.io/sync-options": "PruneLast=true",
+};
+
 /** Returns all objects in apply order. Throws if one does not match its schema. */
 export function manifests(options: ManifestOptions): readonly Manifest[] {
   const rules = rulesFor(options);
@@ -82,6 +92,7 @@ interface Metadata {
   readonly name: string;
   readonly namespace?: string;
   readonly labels: Record<string, string>;
+  readonly annotations?: Record<string, string>;
 }
 
 function metadataOf(options: ManifestOptions, name = options.name): Metadata {
@@ -117,7 +128,7 @@ function formerLockRights(options: ManifestOptions): readonly Manifest[] {
     formerLockRoleOf(options),
   );
   const rule = { ...API_RESOURCES[lock.kind], resourceNames: [lock.name], verbs: READ_AND_WRITE };
-  return roleAndBinding(options, [rule], metadata);
+  return roleAndBinding(options, [rule], { ...metadata, annotations: OUTLIVES_ROLLOUT });
 }
 
 function roleAndBinding(
