@@ -1,6 +1,6 @@
-/** Restores Leases on a real API server, with the commands of docs/backups.md. */
+/** Restores Leases on a real API server, with the commands of the manual. */
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { pathToFileURL } from "node:url";
 import { capture } from "../../../scripts/base/process.ts";
 import * as today from "../../../src/kubernetes/mod.ts";
@@ -56,6 +56,17 @@ async function checkRestores(plane, { step }) {
   await production.works();
   await production.pause();
   await run(docBlock("sh", "kubectl label lease"));
+
+  await step("the annotations that keep the witness's Lease survive the members' writes", async () => {
+    await run(docBlock("sh", "kubectl annotate lease"));
+    const read = () => plane.admin.call("GET", "/apis/coordination.k8s.io/v1/namespaces/shop/leases/app");
+    const { metadata: before } = await read();
+    await production.deploy(pod);
+    await production.works();
+    const { metadata: after } = await read();
+    assertNotEquals(after.resourceVersion, before.resourceVersion);
+    assertEquals(after.annotations["helm.sh/resource-policy"], "keep");
+  });
 
   await step("a copy with the same secret stays apart, says so once, and remembers the jobs", async () => {
     const copiedPod = await podsIn("copy", { DEMOCRACY_CLUSTER: "shop/app" });
