@@ -22,9 +22,8 @@ export class WithVoters implements Discovery {
     // next update, which may never come.
     const stop = new LinkedController(context.signal);
     try {
-      for await (
-        const [who, update] of merge(this.peers.watch(one), this.voters.watch({ ...other, signal: stop.signal }))
-      ) {
+      const updates = merge(this.peers.watch(one), this.voters.watch({ ...other, signal: stop.signal }));
+      for await (const [who, update] of updates) {
         if (who === 0) peers = update.peers;
         else {
           voters = update.peers;

@@ -32,6 +32,17 @@ function shellIn(cwd, plane) {
   };
 }
 
+async function checkKept(plane, run, service, pod) {
+  const read = () => plane.admin.call("GET", "/apis/coordination.k8s.io/v1/namespaces/shop/leases/app");
+  await run(docBlock("sh", "kubectl annotate lease"));
+  const { metadata: before } = await read();
+  await service.deploy(pod);
+  await service.works();
+  const { metadata: after } = await read();
+  assertNotEquals(after.resourceVersion, before.resourceVersion);
+  assertEquals(after.annotations["helm.sh/resource-policy"], "keep");
+}
+
 async function checkRestores(plane, { step }) {
   await using stack = new AsyncDisposableStack();
   const { cwd } = stack.use(temporaryFolder());
@@ -57,16 +68,7 @@ async function checkRestores(plane, { step }) {
   await production.pause();
   await run(docBlock("sh", "kubectl label lease"));
 
-  await step("the annotations that keep the witness's Lease survive the members' writes", async () => {
-    await run(docBlock("sh", "kubectl annotate lease"));
-    const read = () => plane.admin.call("GET", "/apis/coordination.k8s.io/v1/namespaces/shop/leases/app");
-    const { metadata: before } = await read();
-    await production.deploy(pod);
-    await production.works();
-    const { metadata: after } = await read();
-    assertNotEquals(after.resourceVersion, before.resourceVersion);
-    assertEquals(after.annotations["helm.sh/resource-policy"], "keep");
-  });
+  await step("the annotations that keep a Lease survive a deploy", () => checkKept(plane, run, production, pod));
 
   await step("a copy with the same secret stays apart, says so once, and remembers the jobs", async () => {
     const copiedPod = await podsIn("copy", { DEMOCRACY_CLUSTER: "shop/app" });
