@@ -18,6 +18,7 @@ export const PLACES = {
     "tests/protocol/events/table_slow_test.ts",
     "tests/jobs/admin_slow_test.ts",
     "tests/jobs/chaos_slow_test.ts",
+    "tests/jobs/ledger",
     "tests/jobs/obstacles_slow_test.ts",
     "tests/jobs/store_cost_slow_test.ts",
     "tests/jobs/store_faults_slow_test.ts",

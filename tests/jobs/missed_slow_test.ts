@@ -1,8 +1,9 @@
 /** What a schedule says when it does not run, and where it goes when it fails. */
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { runOnce, schedule } from "../../src/jobs/mod.ts";
+import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { countsOf } from "../../src/jobs/status.ts";
+import { quiet } from "../support/harness/members.ts";
 import { cluster, logged, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const CALM = { interval: 300 };
@@ -23,6 +24,17 @@ const CAUSES = {
     await scene.close(scene.members());
     await runUntil(scene, 55);
     scene.add(2).forEach(declare);
+  },
+  "before this one declared it at .*, or none could begin it.* Since then, its store failed": async (
+    scene,
+    declare,
+  ) => {
+    await scene.close(scene.members());
+    await runUntil(scene, 45);
+    scene.jobs.set({ away: true });
+    scene.add(2).forEach(declare);
+    await runUntil(scene, 55);
+    scene.jobs.set({ away: false });
   },
   "none was eligible": async (scene) => {
     for (const member of scene.members()) void member.update({ eligible: false });
@@ -57,6 +69,45 @@ Deno.test("with catchUp none, a skipped firing is reported before the next one, 
   await runUntil(scene, 75);
   assertEquals([said(scene, /has skipped/).length, total(scene, "skipped")], [1, 1]);
 });
+
+Deno.test("the time that members need to learn of a resume is named, even after a later pause", async () => {
+  await using scene = await cluster(1, CALM);
+  const witness = Object.assign(scene.network.witness(), { jobs: scene.jobs });
+  const admin = jobAdmin(scene.network.join({ cluster: "billing", source: "10.1.0.1:7000", witness, logger: quiet }));
+  schedule(scene.members()[0], "report", "*/2 * * * * *", () => {});
+  for (const [second, verb] of [[9, "pause"], [61, "resume"], [67, "pause"], [181, "resume"]]) {
+    await runUntil(scene, second);
+    await admin[verb]("report");
+  }
+  await runUntil(scene, 210);
+  assertMatch(said(scene, /has skipped/)[0], /from \S*01:02.* because it was paused until \S*01:01.* to learn of that/);
+});
+
+for (const [catchUp, write] of [["last", "claim"], ["none", "write"]]) {
+  Deno.test(`a member that closes before it learns that its ${write} is stored logs the skipped firings`, async () => {
+    await using scene = await cluster(1, CALM);
+    const [member] = scene.members();
+    let state = "well";
+    const store = through(scene, (call, args) => {
+      if (state === "away") return refusal();
+      if (state === "loses an answer" && call === "swap") {
+        state = "away";
+        return scene.jobs.swap(...args).then(refusal);
+      }
+    });
+    schedule(member, "report", "10,20,30 0 * * * *", () => {}, { store, catchUp });
+    await runUntil(scene, 15);
+    state = "away";
+    await runUntil(scene, 45);
+    state = "loses an answer";
+    await runUntil(scene, 55);
+    assertEquals([state, said(scene, /has skipped/)], ["away", []]);
+    await scene.close([member]);
+    schedule(scene.start(), "report", "10,20,30 0 * * * *", () => {}, { catchUp });
+    await runUntil(scene, 90);
+    assertMatch(said(scene, /has skipped/).join("\n"), /^.* \S*00:00:20.* because its store failed.*$/);
+  });
+}
 
 Deno.test("a run that lasts past its next firing is reported while it runs, and is named as the cause", async () => {
   await using scene = await cluster(2, CALM);

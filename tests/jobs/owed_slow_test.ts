@@ -89,6 +89,12 @@ Deno.test("a trigger does not hide the long run for which firings are skipped", 
   assertMatch(reports, /^skipped its firing of 00:20, because its run for 00:10 lasted until 00:35.*$/);
 });
 
+Deno.test("with catchUp none, a short overrun is named as the cause of the firing that the next replaces", async () => {
+  const { runs, reports } = await play({ pattern: "10-12 0 * * * *", catchUp: "none", firstTakes: 2.5 }, {}, 15);
+  assertEquals(runs, "10:1 12:1");
+  assertMatch(reports, /^skipped its firing of 00:11, because its run for 00:10 lasted until 00:12.* the next is due$/);
+});
+
 Deno.test("a retry that has long ended is not blamed for a skipped firing", async () => {
   const { reports } = await play({ retries: 1, fails: (name) => name === "10:1" }, { 15: "close", 32: "start" }, 39);
   assertMatch(reports, /^skipped its firing of 00:20, because no member was running the job.*$/);

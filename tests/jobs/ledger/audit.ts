@@ -78,7 +78,7 @@ function readSkip(ledger, job, { text, count, loggedAt }) {
     "names a firing that ran": () => job.runs.some(({ at }) => first <= at && at <= firings.at(-1)),
     "has room for the firings": () => why.includes("only its last 1000") && owedAfter() < 1000 - PAUSE_TAKES / SECOND,
   };
-  return { firings, reason, fault: Object.keys(faults).find((fault) => faults[fault]()) };
+  return { firings, fault: Object.keys(faults).find((fault) => faults[fault]()) };
 }
 
 /** Returns the firing that a line reports as given up, and what is wrong with the line, if anything. */
@@ -89,19 +89,16 @@ function readGivenUp(job, { text, at: time, loggedAt }) {
   const isTrue = isSuperseded
     ? job.options.catchUp !== "all" && at + job.period <= loggedAt
     : runs.length > Math.min(job.options.retries, 2);
-  return { firings: [at], reason: "given up", fault: isTrue ? undefined : "has a false reason" };
+  return { firings: [at], fault: isTrue ? undefined : "has a false reason" };
 }
 
-function auditJob(ledger, job, reasons) {
+export function faultsOf(ledger, job) {
   const { catchUp, retries } = job.options;
   const faults = [];
   const reported = new Set();
   for (const line of job.lines) {
     if (line.event !== "firing-skipped" && line.event !== "firing-given-up") continue;
-    const { firings, reason, fault } = line.event === "firing-skipped"
-      ? readSkip(ledger, job, line)
-      : readGivenUp(job, line);
-    reasons.add(reason);
+    const { firings, fault } = line.event === "firing-skipped" ? readSkip(ledger, job, line) : readGivenUp(job, line);
     for (const at of firings) reported.add(at);
     if (fault !== undefined) faults.push(`a line ${fault}: ${line.text}`);
   }
@@ -121,16 +118,9 @@ function auditJob(ledger, job, reasons) {
   return faults.map((fault) => `${job.name} ${JSON.stringify(job.options)}: ${fault}`);
 }
 
-/** Returns what is wrong, and the reasons that the lines have given. */
-export function audit(ledger) {
-  const reasons = new Set();
-  return { faults: ledger.jobs.flatMap((job) => auditJob(ledger, job, reasons)), reasons };
-}
-
-/** Plays and audits the history of one seed. Returns the reasons that its lines have given. */
+/** Plays and audits the history of one seed. */
 export async function check(seed) {
   const ledger = await play(seed);
-  const { faults, reasons } = audit(ledger);
+  const faults = ledger.jobs.flatMap((job) => faultsOf(ledger, job));
   assertEquals(faults.slice(0, 5), [], `${faults.length} faults after ${ledger.story.join(", ")}`);
-  return reasons;
 }
