@@ -155,6 +155,20 @@ function controlsOf(project, url) {
   return { start, lines, events };
 }
 
+async function startInDevelopment(project, url) {
+  const { start, lines } = controlsOf(project, url);
+  await using db = openDatabase(url);
+  for (let count = 0; count < 2; count++) {
+    await project.reset();
+    await db.rows("DROP TABLE projects, migrations");
+    const replica = start("dist/main.js", { RELEASE: "dev" });
+    await project.until("it listens", () => project.output.includes("successfully started"));
+    assertEquals(lines("APP migrates").length, 1);
+    replica.kill("SIGTERM");
+    await replica.ended();
+  }
+}
+
 Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentry"), async (test) => {
   const rules = ["host all stranger samenet scram-sha-256", "host all all samenet trust"];
   await using server = await startPostgres({ rules });
@@ -215,18 +229,7 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
     await project.until("a server finds the seed", () => lines("APP reads 1 projects").length > 0);
   });
 
-  await test.step("each start in development migrates", async () => {
-    await using db = openDatabase(server.url);
-    for (let count = 0; count < 2; count++) {
-      await project.reset();
-      await db.rows("DROP TABLE projects, migrations");
-      const replica = start("dist/main.js", { RELEASE: "dev" });
-      await project.until("it listens", () => project.output.includes("successfully started"));
-      assertEquals(lines("APP migrates").length, 1);
-      replica.kill("SIGTERM");
-      await replica.ended();
-    }
-  });
+  await test.step("each start in development migrates", () => startInDevelopment(project, server.url));
 
   await test.step("a job's tags stay on its own error, which is reported once", async () => {
     await project.reset();

@@ -147,10 +147,9 @@ function causeOf({ health: { trouble }, host: { clock } }: Job, span: Span, skip
   if (last?.at && last.outcome === "running") return `its run for ${timeText(last.at)} was lost, and held up the job`;
   // This member cannot know what kept its predecessors from the firing, if it had any.
   if (declaredAt > start) {
-    return `no member was running the job before this one declared it at ${
-      timeText(declaredAt)
-    }, or none could begin ` +
-      `it, as in an outage of the store${hadTrouble ? `. Since then, its store ${trouble.what}` : ""}`;
+    const since = hadTrouble ? `. Since then, its store ${trouble.what}` : "";
+    return `no member was running the job before this one declared it at ${timeText(declaredAt)}, ` +
+      `or none could begin it, as in an outage of the store${since}`;
   }
   if (resumedAt + poll >= limit && starts.of(firings.last(...span)!) <= resumedAt + poll + MISSED_AFTER) {
     return `it was paused until ${timeText(resumedAt)}, and the members can take ${poll / 1000} s to learn of that`;
@@ -175,9 +174,8 @@ export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }
   }[by];
   const { record } = job.store.known!;
   // The known record shows the firing as unfinished if the write that gave it up has got no answer.
-  const isRetriable = [...retriableIn(record), ...unfinishedIn(record).map(({ run }) => run)].some((each) =>
-    each.at === at
-  );
+  const isRetriable = retriableIn(record).some((each) => each.at === at) ||
+    unfinishedIn(record).some(({ run }) => run.at === at);
   // After a failed last attempt the error is left out, because the failure's own log line has just shown it.
   const cause = by === "limit" && outcome === "failed" ? "" : `: ${error}`;
   const ending = isRetriable ? `${why}${cause}. To finish it, "retry" it` : `for good${cause}`;

@@ -9,7 +9,7 @@ import { jobHostOf } from "../../../src/host/job_host.ts";
 import { jobAdmin, schedule } from "../../../src/jobs/mod.ts";
 import { quiet } from "../../support/harness/members.ts";
 import { fleet } from "../../protocol/witness/fleet.ts";
-import { SECOND } from "../scene.ts";
+import { SECOND, watched } from "../scene.ts";
 
 const EPOCH = Date.UTC(2100, 0);
 const MINUTE = 60 * SECOND;
@@ -23,155 +23,182 @@ const SIZES = [
 ];
 const CATCH_UPS = ["all", "last", "none"];
 
-/** The seeds take turns in the number of schedules, and in the `catchUp` of the first schedule. */
-export async function play(seed) {
-  const random = { word: seed };
-  const between = (least, most) => Math.floor(least + (most - least) * nextRandom(random));
-  const pick = (list) => list[between(0, list.length)];
-  const size = SIZES[seed % SIZES.length];
-  await using scene = fleet({ seed, discovery: false, interval: SECOND, timeout: 3 * SECOND });
-  const { network } = scene;
-  const now = () => EPOCH + network.now;
-  const store = scene.witness.jobs = network.witness();
-  const healthy = { away: false, delay: pick([1, 5, 20]) };
-  store.set(healthy);
-  const stores = pick([[store], [store, scene.witness]]);
-
+/** A service and its operator. The seeds take turns in the number of schedules, and in the first one's `catchUp`. */
+class Service {
   /** `lives` are the members' times, and `troubles` the times in which the cluster could miss a firing. */
-  const ledger = { jobs: [], lives: [], outages: [], troubles: [], story: [], end: 0 };
-  for (let index = 0; index < size.count; index++) {
-    const period = pick(size.periods) * SECOND;
-    const options = {
-      catchUp: CATCH_UPS[(seed + index) % CATCH_UPS.length],
-      retries: pick([0, 2, 1000]),
-      jitter: pick([0, 0, period / 2]),
-      onError() {},
-    };
-    const name = `tenant-report-${index}`;
-    ledger.jobs.push({ name, period, options, isDown: false, takes: 0, runs: [], pauses: [], lines: [] });
-  }
-  const jobs = new Map(ledger.jobs.map((job) => [job.name, job]));
-  const note = (text, fields) => jobs.get(fields?.job)?.lines.push({ text, loggedAt: now(), ...fields });
-  const logger = { debug() {}, info: note, warn: note, error: note };
+  ledger = { jobs: [], lives: [], outages: [], troubles: [], story: [], end: 0 };
+  #random;
+  #healthy;
+  /** The stores that fail in an outage: that of the jobs, and perhaps the witness. */
+  #stores;
+  #outsider;
 
-  function start() {
-    const member = scene.start({ logger });
-    ledger.lives.push({ member, from: now(), to: Infinity });
-    for (const job of ledger.jobs) {
-      const work = async ({ at, signal }) => {
-        const run = { at: +at, from: now(), to: Infinity, hasSucceeded: false };
-        job.runs.push(run);
-        const takes = job.takes;
-        job.takes = 0;
-        try {
-          if (takes > 0) await sleep(takes, signal, jobHostOf(member).clock);
-          if (job.isDown) throw new Error("down");
-          run.hasSucceeded = !signal.aborted;
-        } finally {
-          run.to = now();
-        }
+  constructor(seed) {
+    this.#random = { word: seed };
+    this.size = SIZES[seed % SIZES.length];
+    const { network, witness } = this.scene = fleet({ seed, discovery: false, interval: SECOND, timeout: 3 * SECOND });
+    const store = witness.jobs = network.witness();
+    this.#healthy = { away: false, delay: this.pick([1, 5, 20]) };
+    store.set(this.#healthy);
+    this.#stores = this.pick([[store], [store, witness]]);
+    for (let index = 0; index < this.size.count; index++) {
+      const period = this.pick(this.size.periods) * SECOND;
+      const options = {
+        catchUp: CATCH_UPS[(seed + index) % CATCH_UPS.length],
+        retries: this.pick([0, 2, 1000]),
+        jitter: this.pick([0, 0, period / 2]),
+        onError() {},
       };
-      schedule(member, job.name, `@every ${job.period / SECOND}s`, work, job.options);
+      const name = `tenant-report-${index}`;
+      this.ledger.jobs.push({ name, period, options, isDown: false, takes: 0, runs: [], pauses: [], lines: [] });
+    }
+    // This operator reaches only the jobs' store, as the manual's script does. Unlike a script, it has the virtual clock.
+    const own = Object.assign(network.witness(), { jobs: store });
+    this.#outsider = network.join({ cluster: "billing", source: "10.1.0.1:7000", witness: own, logger: quiet });
+  }
+
+  now = () => EPOCH + this.scene.network.now;
+  between = (least, most) => Math.floor(least + (most - least) * nextRandom(this.#random));
+  pick = (list) => list[this.between(0, list.length)];
+  aWhile = () => this.scene.run(this.pick([this.between(0, 5 * SECOND), this.between(5 * SECOND, 70 * SECOND)]));
+
+  someJobs() {
+    const { jobs } = this.ledger;
+    return this.pick([jobs, [this.pick(jobs)], jobs.filter(() => this.pick([true, false]))]);
+  }
+
+  start() {
+    const jobs = new Map(this.ledger.jobs.map((job) => [job.name, job]));
+    const note = (text, fields) => jobs.get(fields?.job)?.lines.push({ text, loggedAt: this.now(), ...fields });
+    const member = this.scene.start({ logger: { debug() {}, info: note, warn: note, error: note } });
+    this.ledger.lives.push({ member, from: this.now(), to: Infinity });
+    for (const job of jobs.values()) {
+      schedule(member, job.name, `@every ${job.period / SECOND}s`, (run) => this.#work(member, job, run), job.options);
     }
   }
 
-  async function close(members) {
-    for (const life of ledger.lives) if (members.includes(life.member)) life.to = now();
-    await scene.close(members);
+  async #work(member, job, { at, signal }) {
+    const run = { at: +at, from: this.now(), to: Infinity, hasSucceeded: false };
+    job.runs.push(run);
+    const { takes } = job;
+    job.takes = 0;
+    try {
+      if (takes > 0) await sleep(takes, signal, jobHostOf(member).clock);
+      if (job.isDown) throw new Error("down");
+      run.hasSucceeded = !signal.aborted;
+    } finally {
+      run.to = this.now();
+    }
   }
 
-  /** Notes the time that `act` takes in each of these lists. */
-  async function during(lists, act) {
-    const span = { from: now(), to: Infinity };
-    for (const list of lists) list.push(span);
+  async close(members) {
+    for (const life of this.ledger.lives) if (members.includes(life.member)) life.to = this.now();
+    await this.scene.close(members);
+  }
+
+  /** Notes the time that `act` takes as a trouble, and returns it. */
+  async trouble(act) {
+    const from = this.now();
     await act();
-    span.to = now();
+    const span = { from, to: this.now() };
+    this.ledger.troubles.push(span);
+    return span;
   }
 
-  // This operator reaches only the jobs' store, as the manual's script does. Unlike a script, it has the virtual clock.
-  const witness = Object.assign(network.witness(), { jobs: store });
-  const outsider = network.join({ cluster: "billing", source: "10.1.0.1:7000", witness, logger: quiet });
+  /** The store either refuses calls, or answers so late that a write which has timed out is stored all the same. */
+  async outage(meanwhile) {
+    const span = await this.trouble(async () => {
+      const fault = this.pick([{ away: true }, { delay: this.between(SECOND, 20 * SECOND) }]);
+      for (const store of this.#stores) store.set(fault);
+      await meanwhile();
+      for (const store of this.#stores) store.set(this.#healthy);
+      await this.scene.run(fault.delay ?? 0);
+    });
+    this.ledger.outages.push(span);
+  }
 
-  /** A pause is certain from `since` until `until`, and possible from `from` until `to`. */
-  async function command(verb, chosen) {
-    const admin = jobAdmin(pick([outsider, outsider, pick(scene.members())]));
-    let isOver = false;
-    const all = (async () => {
-      for (const { name, pauses } of chosen) {
+  /** Pauses or resumes jobs. A pause is certain from `since` until `until`, and possible from `from` until `to`. */
+  async command(verb, jobs) {
+    const admin = jobAdmin(this.pick([this.#outsider, this.#outsider, this.pick(this.scene.members())]));
+    const commandAll = async () => {
+      for (const { name, pauses } of jobs) {
         const isPaused = pauses.at(-1)?.to === Infinity;
         if (isPaused === (verb === "pause")) continue;
-        if (isPaused) pauses.at(-1).until = now();
-        else pauses.push({ from: now(), since: Infinity, until: Infinity, to: Infinity });
+        if (isPaused) pauses.at(-1).until = this.now();
+        else pauses.push({ from: this.now(), since: Infinity, until: Infinity, to: Infinity });
         await admin[verb](name);
-        pauses.at(-1)[isPaused ? "to" : "since"] = now();
+        pauses.at(-1)[isPaused ? "to" : "since"] = this.now();
       }
-    })().finally(() => isOver = true);
-    await scene.until(() => isOver);
-    await all;
+    };
+    const all = watched(commandAll());
+    await this.scene.until(() => all.state !== "pending");
+    if (all.state !== "resolved") throw all.state;
   }
+}
 
-  const some = () => pick([ledger.jobs, [pick(ledger.jobs)], ledger.jobs.filter(() => nextRandom(random) < 0.5)]);
-  const aWhile = () => scene.run(pick([between(0, 5 * SECOND), between(5 * SECOND, 70 * SECOND)]));
-  const setDown = (chosen, isDown) => chosen.forEach((job) => job.isDown = isDown);
-  const deploy = () =>
-    during([ledger.troubles], async () => {
-      for (const member of scene.members()) {
-        start();
-        await scene.run(between(0, 5 * SECOND));
-        await close([member]);
+function setDown(jobs, isDown) {
+  for (const job of jobs) job.isDown = isDown;
+}
+
+const EVENTS = {
+  pause: (service) => service.command("pause", service.someJobs()),
+  resume: (service) => service.command("resume", service.someJobs()),
+  fail: (service) => setDown(service.someJobs(), true),
+  recover: (service) => setDown(service.someJobs(), false),
+  overrun(service) {
+    for (const job of service.someJobs()) job.takes = service.between(0, 3 * job.period + 15 * SECOND);
+  },
+  async maintain(service) {
+    const [jobs, { longPause }] = [service.someJobs(), service.size];
+    await service.command("pause", jobs);
+    await service.scene.run(service.between(0.7 * longPause, longPause));
+    setDown(jobs, false);
+    await service.command("resume", jobs);
+  },
+  deploy: (service) =>
+    service.trouble(async () => {
+      for (const member of service.scene.members()) {
+        service.start();
+        await service.scene.run(service.between(0, 5 * SECOND));
+        await service.close([member]);
       }
-    });
-  const outage = (meanwhile) =>
-    during([ledger.troubles, ledger.outages], async () => {
-      // A store either refuses calls, or answers so late that a write which has timed out is stored all the same.
-      const fault = pick([{ away: true }, { delay: between(SECOND, 20 * SECOND) }]);
-      for (const each of stores) each.set(fault);
-      await meanwhile();
-      for (const each of stores) each.set(healthy);
-      await scene.run(fault.delay ?? 0);
-    });
-  const events = {
-    pause: () => command("pause", some()),
-    resume: () => command("resume", some()),
-    fail: () => setDown(some(), true),
-    recover: () => setDown(some(), false),
-    overrun: () => some().forEach((job) => job.takes = between(0, 3 * job.period + 15 * SECOND)),
-    async maintain() {
-      const chosen = some();
-      await command("pause", chosen);
-      await scene.run(between(0.7 * size.longPause, size.longPause));
-      setDown(chosen, false);
-      await command("resume", chosen);
-    },
-    deploy,
-    restart: () =>
-      during([ledger.troubles], async () => {
-        const { length } = scene.members();
-        await close(scene.members());
-        await aWhile();
-        for (let count = 0; count < length; count++) start();
-      }),
-    outage: () => outage(aWhile),
-    deployInOutage: () => outage(async () => (await aWhile(), await deploy(), await aWhile())),
-  };
+    }),
+  restart: (service) =>
+    service.trouble(async () => {
+      const members = service.scene.members();
+      await service.close(members);
+      await service.aWhile();
+      members.forEach(() => service.start());
+    }),
+  outage: (service) => service.outage(service.aWhile),
+  deployInOutage: (service) =>
+    service.outage(async () => {
+      await service.aWhile();
+      await EVENTS.deploy(service);
+      await service.aWhile();
+    }),
+};
 
-  await during([ledger.troubles], async () => {
-    for (let count = between(1, 4); count > 0; count--) start();
+/** Plays the history of one seed, lets the jobs catch up, and returns the ledger. */
+export async function play(seed) {
+  const service = new Service(seed);
+  const { ledger, size } = service;
+  await using scene = service.scene;
+  await service.trouble(async () => {
+    for (let count = service.between(1, 4); count > 0; count--) service.start();
     await scene.run(20 * SECOND);
   });
   for (let count = 0; count < size.events; count++) {
-    const name = pick(Object.keys(events));
-    ledger.story.push(`${new Date(now()).toISOString().slice(11, 19)} ${name}`);
-    await events[name]();
-    await aWhile();
+    const name = service.pick(Object.keys(EVENTS));
+    ledger.story.push(`${new Date(service.now()).toISOString().slice(11, 19)} ${name}`);
+    await EVENTS[name](service);
+    await service.aWhile();
   }
   setDown(ledger.jobs, false);
-  await command("resume", ledger.jobs);
+  await service.command("resume", ledger.jobs);
   await scene.run(30 * SECOND);
-  ledger.end = now();
-  const isSettled = ({ runs }) => runs.at(-1)?.at > ledger.end && runs.at(-1).hasSucceeded;
-  for (let waited = 0; waited < 10 * MINUTE && !ledger.jobs.every(isSettled); waited += 10 * SECOND) {
-    await scene.run(10 * SECOND);
-  }
+  ledger.end = service.now();
+  const hasCaughtUp = ({ runs }) => runs.at(-1)?.at > ledger.end && runs.at(-1).hasSucceeded;
+  while (!ledger.jobs.every(hasCaughtUp) && service.now() < ledger.end + 10 * MINUTE) await scene.run(10 * SECOND);
   return ledger;
 }
