@@ -169,6 +169,17 @@ async function startInDevelopment(project, url) {
   }
 }
 
+async function reportWithTags(project, url) {
+  const { start, events } = controlsOf(project, url);
+  await project.reset();
+  assertEquals(await start("plain.mjs").ended(), "0", project.output);
+  assertEquals(events().map(({ message, tags }) => [message, tags?.team]).sort(), [
+    ["no mail", "billing"],
+    ["unrelated", undefined],
+  ]);
+  assert(project.output.includes('The job "report" has failed'));
+}
+
 Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentry"), async (test) => {
   const rules = ["host all stranger samenet scram-sha-256", "host all all samenet trust"];
   await using server = await startPostgres({ rules });
@@ -231,13 +242,6 @@ Deno.test(skipIf(await missingServer("postgres"), "NestJS with TypeORM and Sentr
 
   await test.step("each start in development migrates", () => startInDevelopment(project, server.url));
 
-  await test.step("a job's tags stay on its own error, which is reported once", async () => {
-    await project.reset();
-    assertEquals(await start("plain.mjs").ended(), "0", project.output);
-    assertEquals(events().map(({ message, tags }) => [message, tags?.team]).sort(), [
-      ["no mail", "billing"],
-      ["unrelated", undefined],
-    ]);
-    assert(project.output.includes('The job "report" has failed'));
-  });
+  await test.step("a job's tags stay on its own error, which is reported once", () =>
+    reportWithTags(project, server.url));
 });
