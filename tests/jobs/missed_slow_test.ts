@@ -4,7 +4,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { countsOf } from "../../src/jobs/status.ts";
 import { quiet } from "../support/harness/members.ts";
-import { cluster, logged, refusal, said, SECOND, through, watched } from "./scene.ts";
+import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const CALM = { interval: 300 };
 const EVERY_10_S = "*/10 * * * * *";
@@ -108,6 +108,47 @@ for (const [catchUp, write] of [["last", "claim"], ["none", "write"]]) {
     assertMatch(said(scene, /has skipped/).join("\n"), /^.* \S*00:00:20.* because its store failed.*$/);
   });
 }
+
+Deno.test("members that close while the store refuses their writes leave the skipped firings to the next", async () => {
+  await using scene = await cluster(2, CALM);
+  let isReadOnly = false;
+  const store = through(scene, (call) => isReadOnly && call === "swap" ? refusal() : undefined);
+  const declare = (member) => schedule(member, "report", EVERY_10_S, () => {}, { store });
+  scene.members().forEach(declare);
+  await runUntil(scene, 15);
+  isReadOnly = true;
+  for (const [index, member] of scene.members().entries()) {
+    await runUntil(scene, 45 + 10 * index);
+    declare(scene.start());
+    await scene.close([member]);
+  }
+  isReadOnly = false;
+  await runUntil(scene, 100);
+  assertEquals(said(scene, /has skipped/).length, 1);
+});
+
+Deno.test("a member that closes during its unanswered takeover does not call a live run given up", async () => {
+  await using scene = await cluster(2, CALM);
+  const [runner, other] = scene.members();
+  let [isRunnerCutOff, hasTried] = [false, false];
+  const options = (fault) => ({ rerun: false, store: through(scene, fault) });
+  const cutOff = () => isRunnerCutOff ? refusal() : undefined;
+  schedule(runner, "report", "10 0 * * * *", () => isRunnerCutOff = true, options(cutOff));
+  await runUntil(scene, 11);
+  schedule(
+    other,
+    "report",
+    "10 0 * * * *",
+    () => {},
+    options((call) => (hasTried ||= call === "swap") ? refusal() : undefined),
+  );
+  await scene.until(() => hasTried);
+  await scene.run(SECOND);
+  await scene.close([other]);
+  isRunnerCutOff = false;
+  await scene.run(10 * SECOND);
+  assertEquals([(await recordOf(scene, "report")).last.outcome, said(scene, /given up/)], ["succeeded", []]);
+});
 
 Deno.test("a run that lasts past its next firing is reported while it runs, and is named as the cause", async () => {
   await using scene = await cluster(2, CALM);

@@ -219,16 +219,21 @@ export class StoreClient {
     const call = this.#begin("swap", key, caller);
     let failure: { readonly error: unknown } | undefined;
     let text: string | undefined;
+    const { health } = caller;
+    if (health !== undefined) health.hasUnansweredWrite = true;
     try {
       if (await this.#send(call, expected, next)) text = next;
-      caller.health?.noteTimes("swap", call.calledAt, call.sentAt);
+      health?.noteTimes("swap", call.calledAt, call.sentAt);
     } catch (error) {
       failure = { error };
     }
     text ??= await this.#read(key, caller);
     const isUnchanged = text === expected && text !== next;
     if (isUnchanged) failure ??= { error: new Error("its swap() returns false, although the record is unchanged") };
-    if (text === next && caller.health !== undefined) caller.health.hasWritten = true;
+    if (health !== undefined) {
+      health.hasUnansweredWrite = false;
+      health.hasWritten ||= text === next;
+    }
     if (text === next || failure === undefined) this.#noteAnswer(call);
     else this.#noteFailure(call, failure.error);
     if (isUnchanged) throw failure!.error;

@@ -85,6 +85,8 @@ export class StoreHealth {
   /** When a call last failed while the store was away, in monotonic ms. */
   awayAt = -Infinity;
   hasWritten = false;
+  /** Whether the last write was sent, and neither its answer nor the read after it has shown what is stored. */
+  hasUnansweredWrite = false;
   /** How many reads and writes of the job's record have failed. A write that has failed may be stored all the same. */
   failures = 0;
   readonly #waiting: WaitingJobs;

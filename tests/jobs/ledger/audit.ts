@@ -82,24 +82,38 @@ function readSkip(ledger, job, { text, count, loggedAt }) {
 }
 
 /** Returns the firing that a line reports as given up, and what is wrong with the line, if anything. */
-function readGivenUp(job, { text, at: time, loggedAt }) {
+function readGivenUp(ledger, job, { text, at: time, loggedAt }) {
   const at = Date.parse(time);
   const runs = job.runs.filter((run) => run.at === at);
   const isSuperseded = text.includes("its next firing is due");
   const isTrue = isSuperseded
     ? job.options.catchUp !== "all" && at + job.period <= loggedAt
     : runs.length > Math.min(job.options.retries, 2);
-  return { firings: [at], fault: isTrue ? undefined : "has a false reason" };
+  // A runner that was closed in an outage could not record its success.
+  const hasSucceeded = runs.at(-1)?.hasSucceeded &&
+    !overlaps(ledger.outages, runs.at(-1).to, runs.at(-1).to, HAND_OVER);
+  const fault = hasSucceeded ? "names a firing that succeeded" : isTrue ? undefined : "has a false reason";
+  return { firings: [at], fault };
 }
 
 export function faultsOf(ledger, job) {
   const { catchUp, retries } = job.options;
   const faults = [];
-  const reported = new Set();
+  /** The last line about each firing. */
+  const reported = new Map();
   for (const line of job.lines) {
     if (line.event !== "firing-skipped" && line.event !== "firing-given-up") continue;
-    const { firings, fault } = line.event === "firing-skipped" ? readSkip(ledger, job, line) : readGivenUp(job, line);
-    for (const at of firings) reported.add(at);
+    const { firings, fault } = line.event === "firing-skipped"
+      ? readSkip(ledger, job, line)
+      : readGivenUp(ledger, job, line);
+    // Two members cannot tell whose write was stored if an answer is lost, or if both write the same text at once.
+    const isRepeat = ({ member, loggedAt }) =>
+      member === line.member ||
+      !(isNear(loggedAt, line.loggedAt) || overlaps(ledger.outages, loggedAt, loggedAt, HAND_OVER));
+    if (firings.some((at) => reported.has(at) && isRepeat(reported.get(at)))) {
+      faults.push(`a line repeats: ${line.text}`);
+    }
+    for (const at of firings) reported.set(at, line);
     if (fault !== undefined) faults.push(`a line ${fault}: ${line.text}`);
   }
   // A job that wants neither retries nor each firing only logs the failure of a firing's one run.

@@ -9,7 +9,7 @@ import { jobHostOf } from "../../../src/host/job_host.ts";
 import { jobAdmin, schedule } from "../../../src/jobs/mod.ts";
 import { quiet } from "../../support/harness/members.ts";
 import { fleet } from "../../protocol/witness/fleet.ts";
-import { SECOND, watched } from "../scene.ts";
+import { refusal, SECOND, through, watched } from "../scene.ts";
 
 const EPOCH = Date.UTC(2100, 0);
 const MINUTE = 60 * SECOND;
@@ -31,13 +31,15 @@ class Service {
   #healthy;
   /** The stores that fail in an outage: that of the jobs, and perhaps the witness. */
   #stores;
+  #isReadOnly = false;
   #outsider;
 
   constructor(seed) {
     this.#random = { word: seed };
     this.size = SIZES[seed % SIZES.length];
     const { network, witness } = this.scene = fleet({ seed, discovery: false, interval: SECOND, timeout: 3 * SECOND });
-    const store = witness.jobs = network.witness();
+    const store = network.witness();
+    witness.jobs = through({ jobs: store }, (call) => this.#isReadOnly && call === "swap" ? refusal() : undefined);
     this.#healthy = { away: false, delay: this.pick([1, 5, 20]) };
     store.set(this.#healthy);
     this.#stores = this.pick([[store], [store, witness]]);
@@ -105,14 +107,16 @@ class Service {
     return span;
   }
 
-  /** The store either refuses calls, or answers so late that a write which has timed out is stored all the same. */
+  /** The store refuses all calls or only writes, or answers so late that a write which has timed out is stored all the same. */
   async outage(meanwhile) {
     const span = await this.trouble(async () => {
-      const fault = this.pick([{ away: true }, { delay: this.between(SECOND, 20 * SECOND) }]);
-      for (const store of this.#stores) store.set(fault);
+      const fault = this.pick([{ away: true }, { delay: this.between(SECOND, 20 * SECOND) }, undefined]);
+      this.#isReadOnly = fault === undefined;
+      for (const store of this.#stores) store.set(fault ?? {});
       await meanwhile();
       for (const store of this.#stores) store.set(this.#healthy);
-      await this.scene.run(fault.delay ?? 0);
+      this.#isReadOnly = false;
+      await this.scene.run(fault?.delay ?? 0);
     });
     this.ledger.outages.push(span);
   }

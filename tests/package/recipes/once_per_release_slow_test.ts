@@ -121,10 +121,10 @@ Deno.test("each start in development migrates, and a release does so once", asyn
   const start = new AsyncFunction("process", "oncePerRelease", "democracy", "migrate", call);
   await using member = new FakeDemocracy();
   const ran = [];
-  for (env.RELEASE of ["dev", "dev", "v1", "v1"]) {
+  for (env.RELEASE of ["dev", "dev ", "dev ", "v1", "v1"]) {
     await start({ env }, oncePerRelease, member, () => ran.push(env.RELEASE));
   }
-  assertEquals(ran, ["dev", "dev", "v1"]);
+  assertEquals(ran, ["dev", "dev ", "dev ", "v1"]);
 });
 
 Deno.test("replicas that start together run each release once, and remove without a warning", async () => {
