@@ -106,10 +106,10 @@ export function faultsOf(ledger, job) {
     const { firings, fault } = line.event === "firing-skipped"
       ? readSkip(ledger, job, line)
       : readGivenUp(ledger, job, line);
-    // Two members cannot tell whose write was stored if an answer is lost, or if both write the same text at once.
+    // Two members cannot tell whose write was stored if an answer is lost, or if both write the same text.
     const isRepeat = ({ member, loggedAt }) =>
       member === line.member ||
-      !(isNear(loggedAt, line.loggedAt) || overlaps(ledger.outages, loggedAt, loggedAt, HAND_OVER));
+      !(line.loggedAt - loggedAt <= HAND_OVER || overlaps(ledger.outages, loggedAt, loggedAt, HAND_OVER));
     if (firings.some((at) => reported.has(at) && isRepeat(reported.get(at)))) {
       faults.push(`a line repeats: ${line.text}`);
     }
