@@ -42,7 +42,7 @@ import { clearHistory, readHistory } from "./records/history.ts";
 import { listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./records/names.ts";
 import { MemberJobs } from "./member/member_jobs.ts";
-import { withPause } from "./rules/pauses.ts";
+import { passedBy, withPause } from "./rules/pauses.ts";
 import {
   formatJob,
   isFinished,
@@ -85,7 +85,7 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobCommands {
     // `pause` and `resume` write even if the stored state already matches. The store may have lost an opposite command
     // that members still remember and would restore.
     pause: (name) =>
-      admin.command("pause", name, (control, now, { record }) => withPause(control, now, record?.plan?.since ?? 0)),
+      admin.command("pause", name, (control, now, { record }) => withPause(control, now, passedBy(record, control))),
     resume: (name) =>
       admin.command(
         "resume",

@@ -150,6 +150,24 @@ Deno.test("a member that closes during its unanswered takeover does not call a l
   assertEquals([(await recordOf(scene, "report")).last.outcome, said(scene, /given up/)], ["succeeded", []]);
 });
 
+Deno.test("a schedule that stops after a refused takeover of its member's own run does not call that run given up", async () => {
+  await using scene = await cluster(1, CALM);
+  let isReadOnly = false;
+  const store = through(scene, (call) => isReadOnly && call === "swap" ? refusal() : undefined);
+  for (const second of [100, 140]) {
+    const job = schedule(scene.members()[0], "report", "10 0 * * * *", () => isReadOnly = true, {
+      store,
+      rerun: false,
+    });
+    await runUntil(scene, second);
+    const stopped = watched(job.stop());
+    await scene.until(() => stopped.state !== "pending");
+  }
+  isReadOnly = false;
+  await scene.run(10 * SECOND);
+  assertEquals([(await recordOf(scene, "report")).last.outcome, said(scene, /given up/)], ["succeeded", []]);
+});
+
 Deno.test("a run that lasts past its next firing is reported while it runs, and is named as the cause", async () => {
   await using scene = await cluster(2, CALM);
   let runs = 0;

@@ -6,7 +6,7 @@ import { Firings } from "../../src/jobs/rules/firings.ts";
 import { limitOutsidePauses } from "../../src/jobs/rules/pauses.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";
-import { cluster, EVERY_MINUTE, EVERY_SECOND, said, SECOND, watched } from "./scene.ts";
+import { cluster, EVERY_MINUTE, EVERY_SECOND, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
 const DAY = 1440 * MINUTE;
@@ -47,6 +47,32 @@ Deno.test("that limit computes none of the firings in a month's pause", () => {
   firings.after = (time) => (calls++, after(time));
   assertEquals(limitOutsidePauses(firings, { pausedAt: 30_500, resumedAt: 30 * DAY }, [0, 30 * DAY + 5000], 1000), 0);
   assertLess(calls, 100);
+});
+
+Deno.test("the firings of a pause stay out if the claim that passed them is withdrawn in the next pause", async () => {
+  await using scene = await cluster(2, { interval: SECOND, timeout: 3 * SECOND });
+  const [[member, operator], ran] = [scene.members(), []];
+  let state = "well";
+  const store = through(scene, (call, args) => {
+    if (state === "away") return refusal();
+    if (state !== "loses a claim's answer" || call !== "swap" || !args[2].includes('"running"')) return undefined;
+    state = "away";
+    return scene.jobs.swap(...args).then(refusal);
+  });
+  // The first run outlasts the first pause, so the claim of the firing after that pause is the first write to pass it.
+  const work = ({ at }) => ran.push((at - EPOCH) / SECOND) === 1 && scene.network.sleep(52 * SECOND);
+  schedule(member, "export", "*/10 * * * * *", work, { store, catchUp: "all" });
+  const admin = jobAdmin(operator);
+  const at = (second) => scene.run(second * SECOND - scene.network.now);
+  await at(15).then(() => admin.pause("export"));
+  await at(55).then(() => admin.resume("export"));
+  await at(58).then(() => state = "loses a claim's answer");
+  await at(65).then(() => admin.pause("export"));
+  assertEquals(state, "away");
+  await at(75).then(() => state = "well");
+  await at(85).then(() => admin.resume("export"));
+  await at(95);
+  assertEquals(ran, [10, 60, 90]);
 });
 
 for (const catchUp of ["all", "last"]) {

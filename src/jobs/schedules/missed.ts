@@ -30,9 +30,6 @@ const CATCH_UP_RULES = {
 /** The most firings that are counted for one line about dropped ones. In a time zone, each takes about 0.1 ms. */
 const DROPPED_COUNTED = 100;
 
-/** A run that ends less than this many ms before a firing is too late counts as the cause, since a claim takes time. */
-const TIME_TO_BEGIN = 1000;
-
 /** What may explain why firings never begin. Times are in ms since the Unix epoch. */
 export interface Skip {
   readonly settings: Timetable & { readonly poll: number };
@@ -142,7 +139,7 @@ function causeOf({ health: { trouble }, host: { clock } }: Job, span: Span, skip
   const limit = catchUp === "none" ? Math.min(next, start + MISSED_AFTER) : next;
   const [pausedAt = 0, resumedAt = -Infinity] = pausesIn(control).findLast(([from]) => from < limit) ?? [];
   if (resumedAt >= limit) return `it was paused at ${timeText(pausedAt)}, before that could begin`;
-  if (last?.at && last.duration !== null && last.startedAt + last.duration > Math.max(start, limit - TIME_TO_BEGIN)) {
+  if (last?.at && last.duration !== null && last.startedAt + last.duration >= limit) {
     const attempts = last.attempt > 1 ? `took ${last.attempt} attempts, and ` : "";
     return `its run for ${timeText(last.at)} ${attempts}lasted until ${timeText(last.startedAt + last.duration)}`;
   }
