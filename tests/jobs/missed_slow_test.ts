@@ -135,13 +135,11 @@ Deno.test("a member that closes during its unanswered takeover does not call a l
   const cutOff = () => isRunnerCutOff ? refusal() : undefined;
   schedule(runner, "report", "10 0 * * * *", () => isRunnerCutOff = true, options(cutOff));
   await runUntil(scene, 11);
-  schedule(
-    other,
-    "report",
-    "10 0 * * * *",
-    () => {},
-    options((call) => (hasTried ||= call === "swap") ? refusal() : undefined),
-  );
+  const awayFromFirstWrite = (call) => {
+    hasTried ||= call === "swap";
+    return hasTried ? refusal() : undefined;
+  };
+  schedule(other, "report", "10 0 * * * *", () => {}, options(awayFromFirstWrite));
   await scene.until(() => hasTried);
   await scene.run(SECOND);
   await scene.close([other]);
