@@ -48,7 +48,7 @@ Deno.test("--leader-service is refused without a port, and with a name that is t
     [{ leaderPort: undefined }, "--leader-service needs --leader-port"],
     [{ leaderService: undefined }, "--leader-port needs --leader-service"],
     [{ leaderPort: 0 }, "--leader-port must be a whole number"],
-    [{ leaderService: "app.leader" }, "--leader-service must be a letter"],
+    [{ leaderService: "app.leader" }, "--leader-service must be lower-case letters"],
     [{ leaderService: "app" }, "must differ from the name of the members' Service"],
     [{ service: "primary" }, "must differ from the name of the members' Service"],
     [{ witness: { name: "primary" }, format: "kustomize" }, "another Lease than --leader-service"],

@@ -50,6 +50,7 @@ export function audienceOf(target: object): Audience | undefined {
 /** Mirrors an EventTarget's listener list, following the DOM standard. */
 export class Audience {
   readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #oneTime = new WeakSet<object>();
   #onAdd: ((name: string, once: boolean) => void) | undefined;
 
   /** Whether the event has any listeners. */
@@ -67,6 +68,11 @@ export class Audience {
     this.#onAdd = onAdd;
   }
 
+  /** Notes that a callback, which is about to be added without the option `once`, removes itself after one event. */
+  markOneTime(callback: object): void {
+    this.#oneTime.add(callback);
+  }
+
   /** Records an `addEventListener` call. */
   add(name: string, callback: Callback, options: ListenOptions): void {
     const { capture = false, once = false, signal } = typeof options === "object" ? options : { capture: options };
@@ -77,7 +83,7 @@ export class Audience {
     if (listeners === undefined) this.#listeners.set(name, new Set([listener]));
     else listeners.add(listener);
     signal?.addEventListener("abort", () => this.#forget(name, listener), { once: true });
-    if (!isObserver(callback)) this.#onAdd?.(name, once);
+    if (!isObserver(callback)) this.#onAdd?.(name, once || this.#oneTime.has(callback));
   }
 
   /** Records a `removeEventListener` call. */

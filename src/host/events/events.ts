@@ -304,8 +304,8 @@ export class TypedEvents extends EventTarget {
       else if (event instanceof CustomEvent) Reflect.apply(handler, undefined, [event.detail]);
     };
     handlers.set(handler, listener);
-    // The option shows the audience a one-time listener. That of "updated" may let events pass, so it cannot have it.
-    for (const type of typesOf(name)) this.addEventListener(type, listener, { once: once && name !== UPDATED });
+    if (once) this.#audience.markOneTime(listener);
+    for (const type of typesOf(name)) this.addEventListener(type, listener);
     return this;
   }
 }
