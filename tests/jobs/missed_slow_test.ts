@@ -3,8 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { countsOf } from "../../src/jobs/status.ts";
-import { quiet } from "../support/harness/members.ts";
-import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
+import { cluster, logged, outsider, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const CALM = { interval: 300 };
 const EVERY_10_S = "*/10 * * * * *";
@@ -72,8 +71,7 @@ Deno.test("with catchUp none, a skipped firing is reported before the next one, 
 
 Deno.test("the time that members need to learn of a resume is named, even after a later pause", async () => {
   await using scene = await cluster(1, CALM);
-  const witness = Object.assign(scene.network.witness(), { jobs: scene.jobs });
-  const admin = jobAdmin(scene.network.join({ cluster: "billing", source: "10.1.0.1:7000", witness, logger: quiet }));
+  const admin = jobAdmin(outsider(scene));
   schedule(scene.members()[0], "report", "*/2 * * * * *", () => {});
   for (const [second, verb] of [[9, "pause"], [61, "resume"], [67, "pause"], [181, "resume"]]) {
     await runUntil(scene, second);

@@ -6,7 +6,7 @@ import { Firings } from "../../src/jobs/rules/firings.ts";
 import { limitOutsidePauses } from "../../src/jobs/rules/pauses.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";
-import { cluster, EVERY_MINUTE, EVERY_SECOND, refusal, said, SECOND, through, watched } from "./scene.ts";
+import { cluster, EVERY_MINUTE, EVERY_SECOND, outsider, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
 const DAY = 1440 * MINUTE;
@@ -78,8 +78,7 @@ Deno.test("the firings of a pause stay out if the claim that passed them is with
 for (const catchUp of ["all", "last"]) {
   Deno.test(`120 schedules with catchUp ${catchUp} run the firing just after a resume through the store`, async () => {
     await using scene = await cluster(1, { interval: SECOND, timeout: 3 * SECOND });
-    const witness = Object.assign(scene.network.witness(), { jobs: scene.jobs });
-    const admin = jobAdmin(scene.network.join({ cluster: "billing", source: "10.1.0.1:7000", witness, logger: quiet }));
+    const admin = jobAdmin(outsider(scene));
     const [names, ran] = [range(100, 219).map((index) => `tenant-report-${index}`), []];
     for (const name of names) schedule(scene.members()[0], name, "0 1 * * * *", () => ran.push(name), { catchUp });
     for (const [verb, second] of [["pause", 15], ["resume", 59]]) {

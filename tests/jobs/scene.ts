@@ -1,7 +1,8 @@
 /** Members that run jobs in virtual time. */
 
 import { jobHostOf } from "../../src/host/job_host.ts";
-import { fleet } from "../protocol/witness/fleet.ts";
+import { quiet } from "../support/harness/members.ts";
+import { CLUSTER, fleet } from "../protocol/witness/fleet.ts";
 
 export const SECOND = 1000;
 export const EVERY_SECOND = "* * * * * *";
@@ -16,6 +17,12 @@ export async function cluster(size, options) {
   await scene.until(scene.leader);
   await scene.run(3 * SECOND);
   return scene;
+}
+
+/** An operator who reaches only the jobs' store, as the manual's script does. Unlike a script, it has the virtual clock. */
+export function outsider({ network, jobs }) {
+  const witness = Object.assign(network.witness(), { jobs });
+  return network.join({ cluster: CLUSTER, source: "10.1.0.1:7000", witness, logger: quiet });
 }
 
 /** Sets the wall clock that a member's jobs see. */

@@ -96,7 +96,7 @@ function readGivenUp(ledger, job, { text, at: time, loggedAt }) {
   return { firings: [at], fault };
 }
 
-export function faultsOf(ledger, job) {
+function faultsOf(ledger, job) {
   const { catchUp, retries } = job.options;
   const faults = [];
   /** The last line about each firing. */

@@ -7,9 +7,8 @@ import { sleep } from "../../../src/base/waits.ts";
 import { nextRandom } from "../../../src/core/util/random.ts";
 import { jobHostOf } from "../../../src/host/job_host.ts";
 import { jobAdmin, schedule } from "../../../src/jobs/mod.ts";
-import { quiet } from "../../support/harness/members.ts";
 import { fleet } from "../../protocol/witness/fleet.ts";
-import { refusal, SECOND, through, watched } from "../scene.ts";
+import { outsider, refusal, SECOND, through, watched } from "../scene.ts";
 
 const EPOCH = Date.UTC(2100, 0);
 const MINUTE = 60 * SECOND;
@@ -54,9 +53,7 @@ class Service {
       const name = `tenant-report-${index}`;
       this.ledger.jobs.push({ name, period, options, isDown: false, takes: 0, runs: [], pauses: [], lines: [] });
     }
-    // This operator reaches only the jobs' store, as the manual's script does. Unlike a script, it has the virtual clock.
-    const own = Object.assign(network.witness(), { jobs: store });
-    this.#outsider = network.join({ cluster: "billing", source: "10.1.0.1:7000", witness: own, logger: quiet });
+    this.#outsider = outsider({ network, jobs: store });
   }
 
   now = () => EPOCH + this.scene.network.now;
