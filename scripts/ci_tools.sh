@@ -15,6 +15,8 @@ declare -A debian=(
   [pgbouncer]=pgbouncer [mariadbd]=mariadb-server [rsync]=rsync [systemd-analyze]=systemd [openssl]=openssl
   [sysctl]=procps [wine]=wine [python3]=python3 [busybox]=busybox [wrk]=wrk
   [g++]=g++ [make]=make [/usr/include/postgresql/libpq-fe.h]=libpq-dev
+  # Without it, a program fails to start whenever the kernel happens to put its heap at an address that Wine needs.
+  [/usr/lib/wine/wine64-preloader]=wine64-preloader
 )
 # MariaDB installs itself as /usr/sbin/mysqld, so MySQL goes by a path that comes earlier.
 declare -A conda=(

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { existsSync } from "node:fs";
 import { INSTALL, NPM } from "../../../scripts/npm/runtimes.ts";
 import { capture, mustRun } from "../../../scripts/base/process.ts";
 
@@ -17,13 +18,21 @@ export interface Wine extends AsyncDisposable {
 export async function missingWine(): Promise<string | undefined> {
   if (Deno.build.os !== "linux" || Deno.build.arch !== "x86_64") return "it needs Linux on x86-64";
   if (!(await capture("wine", ["--version"])).ok) return "wine is not installed; it is in Debian's package wine";
+  if (existsSync("/usr/lib/wine/wine64") && !existsSync("/usr/lib/wine/wine64-preloader")) {
+    return "programs fail to start at random without Debian's package wine64-preloader";
+  }
 }
 
 /** Creates and boots a Windows. */
 export async function startWine(): Promise<Wine> {
   const folder = await Deno.makeTempDir({ prefix: "wine-" });
-  // Without these libraries, Wine downloads nothing and adds no menus to the desktop.
-  const variables = [`WINEPREFIX=${folder}`, "WINEDEBUG=-all", "WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe="];
+  const variables = [
+    `WINEPREFIX=${folder}`,
+    // This channel says why a program has not started.
+    "WINEDEBUG=-all,err+virtual",
+    // Without these libraries, Wine downloads nothing and adds no menus to the desktop.
+    "WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe=",
+  ];
   const shell = [...variables, "DISPLAY=", "sh", "-c"];
   // The server and its services would keep a pipe open.
   const run = (script: string) =>
