@@ -91,6 +91,20 @@ Deno.test("shards that take over a minute to fail run on the healthy members", a
   assertGreaterOrEqual(await service.mean(() => service.running), 5.4);
 });
 
+Deno.test("a member that is held down for its shards gets no others in their place", async () => {
+  await using service = new Service();
+  const names = Array.from({ length: 30 }, (_, index) => `orders-${index}`);
+  const failed = new Set();
+  const onWork = (work) => (shard) => work(shard).catch((error) => (failed.add(shard.name), Promise.reject(error)));
+  // The failures come too late for a probation, which would keep the other shards away too.
+  await service.start((member, work) => member.spread(names, { start: onWork(work) }), 200 * SECOND);
+  await service.failure(20);
+  await service.network.advance(30 * SECOND);
+  const failedTwice = 20 - failed.size;
+  assertGreaterOrEqual(failedTwice, 1);
+  assertGreaterOrEqual(service.running, 20 + failedTwice);
+});
+
 Deno.test("a task on a timer runs on the healthy members", async () => {
   await using service = new Service();
   await service.start(async (member, task, { network }) => {
