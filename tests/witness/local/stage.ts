@@ -44,6 +44,7 @@ export interface Logged {
     | "leads"
     | "ends"
     | "provable"
+    | "started"
     | "stored"
     | "exhausting"
     | "freed";
