@@ -201,6 +201,21 @@ Deno.test("a member that cannot start one shard still gives a new member its sha
   assertLessOrEqual(fleet.counts[1]!, 6);
 });
 
+Deno.test("a member on probation gives a new member only what it has beyond its share", async () => {
+  await using fleet = new Fleet(4, 36);
+  let bad: string | undefined;
+  const started: string[] = [];
+  fleet.onLastStart = (name) => started.push(name) && name === (bad ??= name) && fleet.network.sleep(2000).then(fail);
+  fleet.spread([0, 1]);
+  await fleet.network.advance(CALM);
+  fleet.spread([3]);
+  await fleet.network.until(() => fleet.counts[3] === 12);
+  await fleet.network.until(() => fleet.counts[3] === 11);
+  fleet.spread([2]);
+  assertEquals(await fleet.stopsIn(5 * TIMEOUT), 3 + 4);
+  assertEquals([fleet.counts, started.length], [[9, 9, 9, 9], 12]);
+});
+
 Deno.test("a member on probation takes the shards that nobody else can", async () => {
   await using fleet = new Fleet(3, 12);
   fleet.onLastStart = fail;
