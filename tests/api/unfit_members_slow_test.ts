@@ -203,6 +203,8 @@ Deno.test("a member that cannot start one shard still gives a new member its sha
 
 Deno.test("a member on probation gives a new member only what it has beyond its share", async () => {
   await using fleet = new Fleet(4, 36);
+  // Shards that no other member lists do not count towards that share.
+  fleet.members[3]!.spread([..."abcdefgh"], { start() {} });
   let bad: string | undefined;
   const started: string[] = [];
   fleet.onLastStart = (name) => started.push(name) && name === (bad ??= name) && fleet.network.sleep(2000).then(fail);

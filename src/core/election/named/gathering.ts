@@ -12,25 +12,33 @@ import type { Gather } from "../../input.ts";
 import type { ElectionState } from "../state.ts";
 import type { Gathering, NamedParticipation } from "./state.ts";
 
+/**
+ * Timeouts for which a gathering goes on once this member is able to stand, unless the option's time is shorter. That
+ * time may run out while the witness is away or waits for crashed voters, and members meet only after that.
+ */
+const INTRODUCTION_TIMEOUTS = 3;
+
 /** Returns the gathering that a new shard shares with the others of its `spread`. */
-export function joinGathering({ named: { gatherings }, context: { now } }: ElectionState, gather: Gather): Gathering {
-  for (const [id, { deadline }] of gatherings) if (deadline < now) gatherings.delete(id);
-  const deadline = now + gather.remaining;
-  if (!gatherings.has(gather.id)) gatherings.set(gather.id, { deadline, endsAt: deadline });
-  return gatherings.get(gather.id)!;
+export function joinGathering(self: ElectionState, { id, remaining }: Gather): Gathering {
+  const { named: { gatherings }, context: { now, config } } = self;
+  for (const [other, { deadline }] of gatherings) if (deadline < now) gatherings.delete(other);
+  const introduction = Math.min(remaining, INTRODUCTION_TIMEOUTS * config.timeout);
+  if (!gatherings.has(id)) gatherings.set(id, { deadline: now + remaining, introduction, ownedAt: Infinity });
+  return gatherings.get(id)!;
 }
 
 /** Ends the gathering of a shard that has an owner. */
-export function endGathering({ named, context: { now } }: ElectionState, { gathering }: NamedParticipation): void {
-  if (gathering === undefined || gathering.endsAt <= now) return;
-  gathering.endsAt = now;
-  named.isDirty = true;
+export function endGathering({ context: { now } }: ElectionState, { gathering }: NamedParticipation): void {
+  if (gathering !== undefined) gathering.ownedAt = Math.min(gathering.ownedAt, now);
 }
 
 /**
- * Returns until when a gathering keeps a member of this `rank` from standing. Lower ranks wait a timeout longer, because
- * members that have just started are often too busy to take their shards within a turn.
+ * Returns until when a gathering keeps a member of this `rank` from standing. Lower ranks wait a timeout longer,
+ * because members that have just started are often too busy to take their shards within a turn.
  */
 export function gathersUntil(self: ElectionState, { gathering }: NamedParticipation, rank: number): number {
-  return gathering === undefined ? -Infinity : gathering.endsAt + (rank > 0 ? self.context.config.timeout : 0);
+  if (gathering === undefined) return -Infinity;
+  const { named: { readySince }, context: { now, config } } = self;
+  const { deadline, introduction, ownedAt } = gathering;
+  return Math.min(ownedAt, Math.max(deadline, (readySince ?? now) + introduction)) + (rank > 0 ? config.timeout : 0);
 }
