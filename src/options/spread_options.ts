@@ -1,0 +1,60 @@
+/**
+ * Options of shards.
+ *
+ * @module
+ */
+
+import { Checks, unknownOption } from "../base/checks.ts";
+import { BOUNDS } from "../base/limits.ts";
+import { readWaits, type Waits } from "./election_options.ts";
+
+/** Options for {@linkcode Democracy.spread}. */
+export interface SpreadOptions {
+  /**
+   * How long a handover waits for `start` and `stop` to finish, in ms.
+   *
+   * @default The member's `patience`
+   */
+  readonly patience?: number;
+  /**
+   * Delay between acquiring a shard and calling `start`, in ms. See `Options.settle`.
+   *
+   * @default The member's `settle`
+   */
+  readonly settle?: number;
+  /**
+   * How long to wait for other members while none of these shards has an owner, in ms from the call of `spread`.
+   * Members that start within that time each start only their share. A lone member waits the whole time too.
+   *
+   * @default 0
+   */
+  readonly gather?: number;
+}
+
+const OPTION_NAMES: readonly (keyof SpreadOptions)[] = ["patience", "settle", "gather"];
+
+/** Validates the arguments of `spread`. */
+export const SPREAD: Checks = new Checks("spread");
+
+/** Validates the options of `spread`, and applies the defaults. */
+export function readSpreadOptions(options: SpreadOptions, defaults: Waits): Required<SpreadOptions> {
+  const { gather = 0 } = options;
+  return {
+    ...readWaits(options, defaults, SPREAD),
+    gather: SPREAD.number("gather", gather, { min: 0, max: BOUNDS.maxTimeout, unit: "ms" }),
+  };
+}
+
+/**
+ * Returns a warning if an option is misspelled or misplaced. It cannot be an error, because programs for earlier releases
+ * may pass anything here.
+ */
+export function ignoredOption(options: unknown, handlers: object): string | undefined {
+  const misplaced = OPTION_NAMES.find((name) => typeof Reflect.get(handlers, name) === "number");
+  if (misplaced !== undefined || typeof options !== "object") {
+    return `spread() takes its options as an object in the third argument, as in { ${misplaced ?? "gather"}: 5000 }, ` +
+      "and ignores them elsewhere";
+  }
+  const unknown = unknownOption(options ?? {}, OPTION_NAMES);
+  return unknown && `spread() ignores the ${unknown}`;
+}
