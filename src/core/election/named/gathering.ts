@@ -23,13 +23,13 @@ export function joinGathering(self: ElectionState, { id, remaining }: Gather): G
   const { named: { gatherings }, context: { now, config } } = self;
   for (const [other, { deadline }] of gatherings) if (deadline < now) gatherings.delete(other);
   const introduction = Math.min(remaining, INTRODUCTION_TIMEOUTS * config.timeout);
-  if (!gatherings.has(id)) gatherings.set(id, { deadline: now + remaining, introduction, ownedAt: Infinity });
+  if (!gatherings.has(id)) gatherings.set(id, { deadline: now + remaining, introduction, endsAt: undefined });
   return gatherings.get(id)!;
 }
 
 /** Ends the gathering of a shard that has an owner. */
 export function endGathering({ context: { now } }: ElectionState, { gathering }: NamedParticipation): void {
-  if (gathering !== undefined) gathering.ownedAt = Math.min(gathering.ownedAt, now);
+  if (gathering !== undefined) gathering.endsAt = Math.min(gathering.endsAt ?? now, now);
 }
 
 /**
@@ -39,6 +39,8 @@ export function endGathering({ context: { now } }: ElectionState, { gathering }:
 export function gathersUntil(self: ElectionState, { gathering }: NamedParticipation, rank: number): number {
   if (gathering === undefined) return -Infinity;
   const { named: { readySince }, context: { now, config } } = self;
-  const { deadline, introduction, ownedAt } = gathering;
-  return Math.min(ownedAt, Math.max(deadline, (readySince ?? now) + introduction)) + (rank > 0 ? config.timeout : 0);
+  const { deadline, introduction } = gathering;
+  // The end is set only once, or a quorum that comes and goes would put it off for ever.
+  if (now >= deadline) gathering.endsAt ??= Math.max(deadline, (readySince ?? now) + introduction);
+  return (gathering.endsAt ?? deadline) + (rank > 0 ? config.timeout : 0);
 }
