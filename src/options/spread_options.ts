@@ -46,8 +46,8 @@ export function readSpreadOptions(options: SpreadOptions, defaults: Waits): Requ
 }
 
 /**
- * Returns a warning if an option is misspelled or misplaced. It cannot be an error, because programs for earlier releases
- * may pass anything here.
+ * Returns a warning if an option is misspelled or misplaced. It cannot be an error, because programs for earlier
+ * releases may pass anything here.
  */
 export function ignoredOption(options: unknown, handlers: object): string | undefined {
   const misplaced = OPTION_NAMES.find((name) => typeof Reflect.get(handlers, name) === "number");
