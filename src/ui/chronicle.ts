@@ -8,6 +8,7 @@
 import { formatEvent, Streams } from "../sidecar/streams.ts";
 import { CHRONICLE_LIMITS } from "./limits.ts";
 import type { Change, Heading, Story } from "./page/change.ts";
+import { MAX_ENDED, Pruner } from "./page/pruner.ts";
 
 interface Numbered {
   readonly sequence: number;
@@ -52,6 +53,8 @@ export class Chronicle {
   readonly #base = new Map<string, Map<string, Change>>();
   /** The latest evicted change of each named election, by the election's name. */
   readonly #elections = new Map<string, Change>();
+  readonly #memberPruner = new Pruner(this.#base, MAX_ENDED.members);
+  readonly #electionPruner = new Pruner(this.#elections, MAX_ENDED.elections);
   #sequence = 0;
   /** The highest evicted sequence number. */
   #forgotten = 0;
@@ -128,16 +131,15 @@ export class Chronicle {
     this.#base.delete(change.id);
     known.delete(key);
     this.#base.set(change.id, known.set(key, change));
-    const [stalest] = this.#base.keys();
-    if (this.#base.size > CHRONICLE_LIMITS.members && stalest !== undefined) this.#base.delete(stalest);
+    const isPresent = [...known.values()].some((each) => each.kind === "phase" && each.phase !== "gone");
+    this.#memberPruner.note(change.id, !isPresent);
   }
 
-  #forgetElection(change: Change): void {
+  #forgetElection(change: Extract<Change, { kind: "election" }>): void {
     // Reinsert to keep the map in chronological order.
     this.#elections.delete(change.id);
     this.#elections.set(change.id, change);
-    const [stalest] = this.#elections.keys();
-    if (this.#elections.size > CHRONICLE_LIMITS.elections && stalest !== undefined) this.#elections.delete(stalest);
+    this.#electionPruner.note(change.id, change.isIdle === true);
   }
 
   #next(cursor: number | undefined): { text: string; cursor: number } | undefined {

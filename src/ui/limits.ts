@@ -8,11 +8,6 @@
 export const CHRONICLE_LIMITS = {
   /** The most changes in the history. */
   kept: 2000,
-  /**
-   * The most members whose last state is kept after their changes are evicted. `elections` is the same for elections.
-   */
-  members: 256,
-  elections: 10_000,
   /** The most open streams. This field and those after it are explained in `sidecar/streams.ts`. */
   readers: 64,
   readersPerClient: 16,

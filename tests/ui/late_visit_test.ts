@@ -4,11 +4,10 @@ import { assertEquals, assertMatch } from "@std/assert";
 import type { WitnessInfo } from "../../src/ipc/quorum.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { MemberPage } from "../../src/ui/member_page.ts";
-import { readStory } from "../../src/ui/page/change.ts";
 import { beliefSpans } from "../../src/ui/page/layout.ts";
-import { Trace } from "../../src/ui/page/trace.ts";
 import { headlineOf } from "../../src/ui/page/words.ts";
 import { quiet } from "../support/harness/members.ts";
+import { storyFrom, traceOf } from "./stories.ts";
 
 /** A member and its page, on a wall clock that only the test moves. */
 class Stage {
@@ -43,12 +42,8 @@ class Stage {
   }
 
   async visit() {
-    const reader = this.page.respond("changes", "visitor")!.body!.getReader();
-    const { value } = await reader.read();
-    await reader.cancel();
-    const { heading, changes, now } = readStory(/^data: (.*)$/mu.exec(new TextDecoder().decode(value))![1]!)!;
-    const trace = new Trace(heading.observer);
-    for (const change of changes) trace.apply(change);
+    const story = await storyFrom(this.page.respond("changes", "visitor"));
+    const [trace, now] = [traceOf(story), story.now];
     const { title, detail } = headlineOf(trace.sceneAt(now), "simulated");
     return { trace, headline: `${title} ${detail}`, led: beliefSpans(trace.tracks.get("self")!, now) };
   }

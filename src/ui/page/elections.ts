@@ -15,7 +15,7 @@ const ROWS_SHOWN = 100;
 /** The table's contents. */
 export interface ElectionsShown {
   readonly rows: readonly NamedLead[];
-  /** How many elections each member leads, the highest count first. The id "" counts the elections without a leader. */
+  /** How many elections each member leads, the highest count first. The id "" counts those that wait for a leader. */
   readonly shares: readonly (readonly [id: string, count: number])[];
   /** The number of elections that match the filter. */
   readonly found: number;
@@ -35,7 +35,7 @@ export function choose(elections: Iterable<NamedLead>, filter: string, latest: b
     (latest ? other.at - one.at : 0) || one.name.localeCompare(other.name, "en", { numeric: true })
   );
   const counts = new Map<string, number>();
-  for (const { leader } of all) counts.set(leader ?? "", (counts.get(leader ?? "") ?? 0) + 1);
+  for (const { leader, isIdle } of all) if (!isIdle) counts.set(leader ?? "", (counts.get(leader ?? "") ?? 0) + 1);
   const shares = [...counts].sort(([one, many], [other, more]) => more - many || one.localeCompare(other, "en"));
   return { rows: found.slice(0, ROWS_SHOWN), shares, found: found.length };
 }

@@ -6,6 +6,7 @@
  */
 
 import type { Change, Phase } from "./change.ts";
+import { MAX_ENDED, Pruner } from "./pruner.ts";
 
 /** A period in which a member considered itself leader. */
 export interface Belief {
@@ -108,7 +109,7 @@ export interface Scene {
 const LINGER = { scene: 10_000, timeline: 600_000 } as const;
 
 /** Retention limits. The oldest entries are evicted first. */
-const KEPT = { members: 256, elections: 10_000, steps: 20_000, beliefs: 5_000, notes: 20_000, links: 20_000 } as const;
+const KEPT = { steps: 20_000, beliefs: 5_000, notes: 20_000, links: 20_000 } as const;
 
 /** The accumulated history of a cluster. */
 export class Trace {
@@ -123,6 +124,8 @@ export class Trace {
   /** The time of the first change. */
   begin = Infinity;
   readonly #links: Extract<Change, { kind: "link" }>[] = [];
+  readonly #memberPruner = new Pruner(this.tracks, MAX_ENDED.members);
+  readonly #electionPruner = new Pruner(this.elections, MAX_ENDED.elections);
   readonly #observer: string | null;
 
   /** `observer` is the member whose view this is, or null for a global view. */
@@ -149,6 +152,7 @@ export class Trace {
         track.metadata = change.metadata;
         return;
       case "phase":
+        this.#memberPruner.note(track.id, change.phase === "gone");
         if (change.phase === "down" || change.phase === "gone") end(track, change.at);
         return keep(track.phases, { at: change.at, value: change.phase }, KEPT.steps);
       case "lead":
@@ -197,8 +201,7 @@ export class Trace {
   #elect({ id: name, leader, token, isIdle, isUndated, at }: Extract<Change, { kind: "election" }>): void {
     this.electionChanges++;
     this.elections.set(name, { name, leader, token, isIdle, isUndated, at });
-    const [first] = this.elections.keys();
-    if (this.elections.size > KEPT.elections && first !== undefined) this.elections.delete(first);
+    this.#electionPruner.note(name, isIdle === true);
   }
 
   #track(id: string): Track {
@@ -218,8 +221,8 @@ export class Trace {
         reasons: [],
       };
       this.tracks.set(id, track);
-      const [first] = this.tracks.keys();
-      if (this.tracks.size > KEPT.members && first !== undefined) this.tracks.delete(first);
+      // Until a phase says that the member is present, it may be one that was forgotten after it had gone.
+      this.#memberPruner.note(id, true);
     }
     return track;
   }
