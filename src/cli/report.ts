@@ -7,6 +7,7 @@
 import type { MemberInfo } from "../core/effect.ts";
 import type { Democracy } from "../api/democracy.ts";
 import { onEach } from "../host/events/events.ts";
+import { onRemoval } from "../host/events/removals.ts";
 
 /** The output format: human-readable text, or one JSON object per line. */
 export type Format = "text" | "json";
@@ -25,10 +26,13 @@ export function report(democracy: Democracy, format: Format, say: (line: string)
     if (metadata !== undefined) facts.push(JSON.stringify(metadata));
     tell(type, { id, source, weight, eligible, voter, metadata }, facts.join(", "));
   };
+  onRemoval(democracy, ({ id, source }, hasLeft) => {
+    tell("removed", { id, source, ...hasLeft && { hasLeft } }, `${id} at ${source}${hasLeft ? " has left" : ""}`);
+  });
   onEach(democracy, {
     added: (member) => tellMember("added", member),
     updated: (member) => tellMember("updated", member),
-    removed: ({ id, source }) => tell("removed", { id, source }, `${id} at ${source}`),
+    removed: undefined,
     leader: (leader) => {
       const text = leader === null ? "nobody leads" : `${leader.id} leads with token ${leader.token}`;
       tell("leader", { leader }, text);

@@ -139,7 +139,8 @@ export type Effect =
   }
   | { readonly kind: "added"; readonly member: MemberInfo }
   | { readonly kind: "updated"; readonly member: MemberInfo }
-  | { readonly kind: "removed"; readonly member: MemberInfo }
+  /** `hasLeft` is set if the peer itself has said that it leaves. */
+  | { readonly kind: "removed"; readonly member: MemberInfo; readonly hasLeft?: true }
   | { readonly kind: "leader"; readonly leader: LeaderInfo | undefined; readonly election?: ElectionName }
   | { readonly kind: "elected"; readonly id: string; readonly token: number; readonly election?: ElectionName }
   | {

@@ -76,7 +76,7 @@ function hearLeave({ membership, lease, context }: MemberState, { peer }: Heard,
   // Only a trusted peer's leave counts for the kernel, because a stranger could send one under the boot of a voter.
   if (hasSay(membership, peer)) noteLeave(context.voters, fact(lease.received), idle);
   depart(membership, peer);
-  if (peer.alive) declareDead(membership, peer);
+  if (peer.alive) declareDead(membership, peer, true);
   if (hasSay(membership, peer)) freeLeaver(lease, fact(lease.received));
 }
 

@@ -39,9 +39,9 @@ const ANNOUNCEMENTS: Announcements = {
     change: { type: "updated", id: member.id, term, peer: member },
     report: { type: "updated", member },
   }),
-  removed: ({ member }, term) => ({
+  removed: ({ member, hasLeft }, term) => ({
     change: { type: "removed", id: member.id, term, peer: member },
-    report: { type: "removed", member },
+    report: { type: "removed", member, ...hasLeft && { hasLeft } },
   }),
   leader: ({ leader = null, election }) => ({
     change: { type: "leader", id: leader?.id ?? null, term: leader?.token ?? null, leader },

@@ -40,6 +40,9 @@ export type EventHandler<Handled> = ((event: Handled) => void) | { handleEvent(e
 /** A handler for each event. Use undefined to ignore an event explicitly. */
 export type LifecycleHandlers = { readonly [Name in keyof LifecycleEvents]: LifecycleHandler<Name> | undefined };
 
+/** Called just before the event `removed`. See `removals.ts`. */
+export type RemovalListener = (peer: MemberInfo, hasLeft: boolean) => void;
+
 /**
  * Handles a custom event or channel message.
  *

@@ -24,7 +24,8 @@ export type Change =
     /** The member's metadata, as JSON. */
     readonly metadata?: string;
   }
-  | { readonly kind: "phase"; readonly at: number; readonly id: string; readonly phase: Phase }
+  /** `hasLeft` is set if the member has gone, and has said so itself. */
+  | { readonly kind: "phase"; readonly at: number; readonly id: string; readonly phase: Phase; readonly hasLeft?: true }
   /**
    * The member has considered itself leader from `from` through `at`. Its lease expires at `until` unless a majority
    * renews it. `until` is null if the change comes from another member, which does not know the leader's deadline.
@@ -126,7 +127,7 @@ const among = (...values: readonly string[]): Check => (value) => typeof value =
 
 const CHANGE_FIELDS: Readonly<Record<Change["kind"], Readonly<Record<string, Check>>>> = {
   member: { weight: time, source: text, eligible: truth, metadata: optional(text) },
-  phase: { phase: among("up", "down", "gone", "blocked", "paused", "suspended", "starting") },
+  phase: { phase: among("up", "down", "gone", "blocked", "paused", "suspended", "starting"), hasLeft: optional(truth) },
   lead: { token: time, from: time, until: orNull(time), isUndated: optional(truth) },
   yield: {},
   election: { leader: orNull(text), token: orNull(time), isIdle: optional(truth), isUndated: optional(truth) },

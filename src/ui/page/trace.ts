@@ -36,6 +36,8 @@ export interface Track {
   metadata?: string;
   /** Whether the demo has cut the member off from the rest of the cluster. */
   apart: boolean;
+  /** Whether the member has gone, and has said so itself. */
+  hasLeft?: boolean;
   readonly beliefs: Belief[];
   /** The member's lease deadline after each renewal, or null where the deadline is unknown. */
   readonly leases: Step<number | null>[];
@@ -152,6 +154,7 @@ export class Trace {
         track.metadata = change.metadata;
         return;
       case "phase":
+        track.hasLeft = change.hasLeft;
         this.#memberPruner.note(track.id, change.phase === "gone");
         if (change.phase === "down" || change.phase === "gone") end(track, change.at);
         return keep(track.phases, { at: change.at, value: change.phase }, KEPT.steps);

@@ -30,7 +30,7 @@ export function badgeOf({ phase, belief, follows, track }: SceneMember): Badge {
   const leads = belief !== undefined;
   if (phase === "blocked") return { text: leads ? "Leads, blocked" : "Blocked", tone: leads ? "leader" : "away" };
   if (phase !== "up") {
-    const text = PHASES[phase];
+    const text = track.hasLeft ? "Left" : PHASES[phase];
     return leads ? { text: `Leads, ${text.toLowerCase()}`, tone: "leader" } : { text, tone: "away" };
   }
   if (leads) return { text: "Leader", tone: "leader" };

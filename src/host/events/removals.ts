@@ -1,0 +1,26 @@
+/**
+ * Tells the web page and the command's output of each removed peer, and whether it has said that it leaves. The value
+ * of the event `removed` has no field for that, because programs compare it with the value of `added`.
+ *
+ * A peer's leave is no sign of a clean end. A process also sends it when it dies of an uncaught error, and the guard of
+ * `exec` sends it for a member that was killed.
+ *
+ * @module
+ */
+
+import type { MemberInfo } from "../../core/effect.ts";
+import { jobHostOf } from "../job_host.ts";
+import type { RemovalListener, TypedEvents } from "./events.ts";
+
+/** Adds a listener to a `Democracy`, and returns a function that removes it. */
+export function onRemoval(democracy: TypedEvents, listener: RemovalListener): () => void {
+  const listeners = jobHostOf(democracy)?.removalListeners;
+  if (listeners !== undefined) {
+    listeners.add(listener);
+    return () => void listeners.delete(listener);
+  }
+  // A member from a copy of 0.12.0 or earlier has only the event.
+  const onRemoved = (peer: MemberInfo): void => listener(peer, false);
+  democracy.on("removed", onRemoved);
+  return () => void democracy.off("removed", onRemoved);
+}
