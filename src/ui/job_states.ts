@@ -30,7 +30,7 @@ function statesOf(job: JobStatus): [JobState, ...JobState[]] {
     ["failing", isOverdue && isHeldUp(job)],
     ["overdue", isOverdue],
     ["retrying", isRetry(last)],
-    ["failing", !isPaused && isFailing(job)],
+    ["failing", isFailing(job)],
     ["undone", owedFirings(job) > 0],
     ["running", isRunning],
     ["waiting", last === null || waiting !== undefined],
@@ -38,7 +38,8 @@ function statesOf(job: JobStatus): [JobState, ...JobState[]] {
   ];
   const [shown = pattern === null ? "done" : "ok", ...hidden] = conditions.filter(([, holds]) => holds)
     .map(([state]) => state);
-  return [shown, ...hidden];
+  // An undone firing that is not owed leaves the row alone. It still raises an alert, so the filter must find it.
+  return job.undone ? [shown, ...hidden, "undone"] : [shown, ...hidden];
 }
 
 /**

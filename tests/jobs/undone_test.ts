@@ -111,6 +111,39 @@ Deno.test("last: later firings take the place of those that were given up", asyn
   assertEquals([job.gauge(), await job.page()], [0, ["All is well", "ok"]]);
 });
 
+Deno.test("last: the retry of an older firing does not take the place of a later one, but the next firing does", async () => {
+  await using fake = new FakeDemocracy({ now: 0, logger: quiet });
+  const admin = jobAdmin(fake);
+  let work = () => Promise.reject(new Error("broken"));
+  schedule(fake, "a", "0 * * * *", () => work());
+  const undoneAfter = async (ms) => {
+    await fake.advance(ms);
+    return (await admin.list())[0].undone ?? 0;
+  };
+  const counts = [await undoneAfter(2 * HOUR + MINUTE)];
+  work = () => {};
+  await admin.retry("a", { at: HOUR });
+  counts.push(await undoneAfter(MINUTE));
+  const next = Promise.withResolvers();
+  work = () => next.promise;
+  counts.push(await undoneAfter(HOUR));
+  next.resolve();
+  counts.push(await undoneAfter(MINUTE));
+  assertEquals(counts, [2, 1, 1, 0]);
+});
+
+Deno.test("last: the filter finds a lost night while it raises the alert, and the top line stays green", async () => {
+  await using fake = new FakeDemocracy({ now: 0, logger: quiet });
+  schedule(fake, "a", "0 3 * * *", ({ at }) => at < DAY && Promise.reject(new Error("broken")));
+  const seen = [];
+  for (const ms of [DAY + 4 * HOUR, DAY]) {
+    await fake.advance(ms);
+    const overview = await new Board(fake).overview("undone", 0);
+    seen.push([verdictOf({ overview, isLost: false }).title, ...overview.jobs.map(({ state }) => state)]);
+  }
+  assertEquals(seen, [["All is well", "ok"], ["All is well"]]);
+});
+
 Deno.test("a firing counts for a week, or without all until the second firing after its last attempt", () => {
   const record = { givenUp: [[3 * HOUR, 2, 4 * HOUR]] };
   for (

@@ -1,6 +1,8 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { MeterProvider } from "@opentelemetry/sdk-metrics";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
+import { Firings } from "../../src/jobs/rules/firings.ts";
+import { Starts } from "../../src/jobs/rules/starts.ts";
 import { instrument, PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { quiet } from "../support/harness/members.ts";
@@ -55,6 +57,20 @@ Deno.test("the metrics count skipped firings, firings that are given up, and run
     'missed_total{democracy_job="a",democracy_reason="given-up"} 1',
     'overruns_total{democracy_job="a"} 1',
   ]);
+});
+
+Deno.test("with jitter, a run overruns only if it lasts past the start of the next firing", async () => {
+  const starts = new Starts(new Firings("0 * * * *"), "a", 3_000_000);
+  const [first, second] = [3_600_000, 7_200_000];
+  assert(starts.of(second) > second + 60_000);
+  for (const [endsAt, expected] of [[starts.of(second) - 1000, "0"], [starts.of(second) + 1000, "1"]]) {
+    await using fake = new FakeDemocracy({ now: first - 1, logger: quiet });
+    const end = Promise.withResolvers();
+    schedule(fake, "a", "0 * * * *", () => end.promise, { jitter: starts.jitter });
+    await fake.advance(endsAt - first);
+    end.resolve();
+    assertEquals(/^democracy_job_overruns_total\S* (.*)$/mu.exec(new PrometheusText(fake).render())[1], expected);
+  }
 });
 
 Deno.test("cancelled runs raise no metric that an alert could read", async () => {

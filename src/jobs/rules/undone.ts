@@ -40,27 +40,33 @@ export function countUndone(
     return next <= now && firings.after(next) <= now;
   };
   const trigger = succeededTrigger(record) ?? -Infinity;
-  const isReplaced = ({ at, isTriggered }: Retriable): boolean => {
+  const isReplaced = ({ at, startedAt, isTriggered }: Retriable): boolean => {
     if (needsEachFiring) return false;
-    // `failures` is 0 only if a run has succeeded since the firing was given up. The last run's outcome would not do,
-    // because the next claim replaces it with "running".
-    return trigger > at || (record.failures === 0 && (isTriggered || !isDailyOrRarer(firings, at)));
+    if (trigger > at) return true;
+    return hasSucceeded(record, firings.after(startedAt)) && (isTriggered || !isDailyOrRarer(firings, at));
   };
   // Asking the pattern is slow. The list is sorted latest first, so the search can stop at the first expired firing.
   const expired = givenUp.findIndex(hasExpired);
   return givenUp.slice(0, expired < 0 ? undefined : expired).filter((firing) => !isReplaced(firing)).length;
 }
 
-/**
- * Returns the time of the triggered firing that ran last, if it has succeeded. The record does not store that success,
- * but lists the firing as ended or unfinished in every other case.
- */
+/** Returns the time of the triggered firing that ran last, if it has succeeded. */
 function succeededTrigger(record: JobRecord): number | undefined {
-  const others = [
-    ...endedIn(record),
-    ...unfinishedIn(record).map(({ run: { at }, isTriggered }) => ({ at, isTriggered })),
-  ];
-  return others.some(({ at, isTriggered }) => isTriggered && at === record.trigger) ? undefined : record.trigger;
+  return isListed(record, record.trigger, true) ? undefined : record.trigger;
+}
+
+/**
+ * Whether the scheduled firing `at` has succeeded. The plan also passes a firing that is skipped, so `failures` must
+ * show a success too. Alone it would not do, because the retry of an older firing also resets it.
+ */
+function hasSucceeded(record: JobRecord, at: number): boolean {
+  return record.failures === 0 && at <= (record.plan?.since ?? -Infinity) && !isListed(record, at, false);
+}
+
+/** Whether a firing has ended badly or is unfinished. The record stores no success, but lists every other firing. */
+function isListed(record: JobRecord, at: number | undefined, isTriggered: boolean): boolean {
+  const unfinished = unfinishedIn(record).map(({ run, isTriggered }) => ({ at: run.at, isTriggered }));
+  return [...endedIn(record), ...unfinished].some((firing) => firing.at === at && firing.isTriggered === isTriggered);
 }
 
 /**

@@ -19,6 +19,7 @@ import { attemptsOf, type Firing, retriableIn, unfinishedIn } from "../records/f
 import { type AttemptRules, MAX_OUTAGES } from "../rules/attempts.ts";
 import type { Calendar, Timetable } from "../rules/calendar.ts";
 import type { Dropped } from "../rules/dropped.ts";
+import type { Starts } from "../rules/starts.ts";
 import type { GivenUpBy } from "../rules/step.ts";
 
 const CATCH_UP_RULES = {
@@ -191,13 +192,14 @@ export function reportGivenUp(job: Job, firing: Firing, by: GivenUpBy, { rerun }
   );
 }
 
-/** Calls the work for the firing `at`. Warns if that lasts past the next firing, and counts it. */
-export async function watchOverrun(job: Job, firings: Firings, at: number, work: () => unknown): Promise<void> {
+/** Calls the work for the firing `at`. Warns if that lasts past the start of the next firing, and counts it. */
+export async function watchOverrun(job: Job, starts: Starts, at: number, work: () => unknown): Promise<void> {
   const { clock, over } = job.host;
+  const { firings } = starts;
   const startedAt = clock.wall();
-  const next = firings.after(Math.max(at, startedAt));
+  const next = firings.after(starts.last(at, startedAt) ?? at);
   // A run that makes up a missed firing may begin just before the next one is due, so every run gets a minimum time.
-  const limit = Math.max(next, startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
+  const limit = Math.max(starts.of(next), startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
   let cancel = (): void => {};
   const watch = (): void => {
     const left = limit - clock.wall();

@@ -100,6 +100,8 @@ export interface Overview {
    * The voters that the member which serves the page does not hear, each with its state. Empty if there is no member.
    */
   readonly absent: readonly string[];
+  /** Set if the work of an election or a shard keeps failing on that member. See {@linkcode keepsFailing}. */
+  readonly isWorkFailing?: true;
   /**
    * The addresses of the voters in the witness's record, if the server only reads the store. Null if it has a member.
    */
@@ -110,6 +112,14 @@ export interface Overview {
   readonly jobs: readonly JobReport[];
   /** The latest failed runs and commands, the oldest first. */
   readonly notes: readonly Note[];
+}
+
+/**
+ * Whether the work of an election or a shard has failed for so long that the alert `WorkFailing` fires. `failingFor` is
+ * that of `stats()`, in ms.
+ */
+export function keepsFailing(failingFor: number = 0): boolean {
+  return failingFor > 120_000;
 }
 
 /** Whether the run is in progress, and is a second or later attempt. */
@@ -125,11 +135,14 @@ export function shownOutcome({ outcome, isCancelled }: RunReport): string {
   return isCancelled && (outcome === "failed" || outcome === "lost") ? "cancelled" : outcome;
 }
 
-type JobHealth = Pick<JobReport, "failures" | "waiting"> & { readonly last: RunReport | null };
+type JobHealth = Pick<JobReport, "failures" | "waiting"> & {
+  readonly last: RunReport | null;
+  readonly isPaused: boolean;
+};
 
-/** Whether the job has failed, and neither another attempt nor an operator's cancel has followed. */
-export function isFailing({ failures, last }: JobHealth): boolean {
-  return failures > 0 && !isRetry(last) && !last?.isCancelled;
+/** Whether the job has failed, and neither another attempt nor an operator's cancel or pause has followed. */
+export function isFailing({ failures, last, isPaused }: JobHealth): boolean {
+  return failures > 0 && !isPaused && !isRetry(last) && !last?.isCancelled;
 }
 
 /**
