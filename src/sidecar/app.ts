@@ -40,6 +40,11 @@ export function createApp(sidecar: Sidecar, options: AppOptions = {}): SidecarAp
   const app: SidecarApp = new Hono({ getPath: ({ url }) => routedPath(new URL(url).pathname) });
   const hosts = readHostNames(options.hosts ?? []);
   app.use(async (context, next) => isKnownHost(context.req.header("host"), hosts) ? await next() : notFrom());
+  app.use(async (context, next) => {
+    await next();
+    // Hono answers HEAD with the route for GET. Older versions drop the body unread, so a stream would keep its slot.
+    if (context.req.method === "HEAD") await context.res.body?.cancel();
+  });
   app.all("/leader", () => leaderOf(sidecar.lead()));
   app.get("/elections", () => json(sidecar.elections()));
   app.all("/elections/:name/leader", ({ req }) => leaderOf(sidecar.election(req.param("name"))));
@@ -66,7 +71,9 @@ function leaderOf({ leading, token, leader }: ServedLead): Response {
 
 function resignFrom(sidecar: Sidecar, req: HonoRequest, token: string | undefined): Promise<Response> | Response {
   const election = sidecar.standing(req.param("name") ?? "");
-  if (election === undefined) return json({ error: "This member is not a candidate in that election" }, 404);
+  if (election === undefined) {
+    return json({ error: 'This sidecar has not entered that election with "--elections"' }, 404);
+  }
   return resign(election, req, token);
 }
 

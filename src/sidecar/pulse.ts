@@ -13,13 +13,13 @@ const STALLED_CHECKS = 3;
 const MIN_CHECK_PERIOD = 1000;
 
 /**
- * Watches a member's loop, which ticks at least once per `timeout`. It counts checks rather than elapsed time, so that
- * a pause of the whole process does not get the member killed.
+ * Watches a member's loop, which ticks at least once per `timeout` from the first answer of its discovery on. It counts
+ * checks rather than elapsed time, so that a pause of the whole process does not get the member killed.
  */
 export class Pulse {
   readonly #democracy: Democracy;
   readonly #timer: ReturnType<typeof setInterval>;
-  #ticks = -1;
+  #ticks = 0;
   #stalledChecks = 0;
   #failed = false;
 
@@ -49,7 +49,8 @@ export class Pulse {
 
   #look(): void {
     const ticks = this.#count();
-    this.#stalledChecks = ticks === this.#ticks ? this.#stalledChecks + 1 : 0;
+    // A loop that has never ticked waits for its discovery, which a restart would not hurry.
+    this.#stalledChecks = ticks > 0 && ticks === this.#ticks ? this.#stalledChecks + 1 : 0;
     this.#ticks = ticks;
   }
 

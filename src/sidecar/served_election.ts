@@ -34,6 +34,12 @@ export interface ServedLead {
   readonly leader: LeaderInfo | null;
 }
 
+/** Describes an election with this leader to the clients of the member `id`. */
+export function servedLeadOf(leader: LeaderInfo | null, id: string): ServedLead {
+  const leading = leader?.id === id;
+  return { leading, token: leading ? leader.token : null, leader };
+}
+
 /** Sends an event to the clients. */
 type Tell = (type: "leader" | "elected" | "resigned", detail: object) => void;
 
@@ -75,9 +81,7 @@ export class ServedElection {
 
   lead(): ServedLead {
     const known = this.election.leader();
-    const leader = this.#isWithheld(known) ? null : known;
-    const leading = leader?.id === this.election.id;
-    return { leading, token: leading ? leader.token : null, leader };
+    return servedLeadOf(this.#isWithheld(known) ? null : known, this.election.id);
   }
 
   /** Makes a hand-over wait until `ms` from now, because a client may work for that long. */

@@ -20,7 +20,7 @@ import { Journal } from "./journal.ts";
 import { naisBody } from "./leader_elector.ts";
 import { EVENT_LIMITS } from "./limits.ts";
 import { Pulse } from "./pulse.ts";
-import { type ClientWaits, ServedElection, type ServedLead } from "./served_election.ts";
+import { type ClientWaits, ServedElection, type ServedLead, servedLeadOf } from "./served_election.ts";
 import { type Feed, formatEvent, Streams } from "./streams.ts";
 
 /** Options for a {@linkcode Sidecar}. */
@@ -81,6 +81,8 @@ export interface SidecarState {
   };
   /** The named elections that the member knows of. */
   readonly elections: readonly SidecarElection[];
+  /** For how many ms the work of an election or a shard has kept failing on the member. Absent if it has not. */
+  readonly failingFor?: number;
   /** The jobs that the member has declared. Absent if there are none. */
   readonly jobs?: readonly SidecarJob[];
   /** The members that are alive, self included. */
@@ -195,13 +197,14 @@ export class Sidecar {
     return this.#describe(name, this.democracy.elections()[name] ?? null);
   }
 
-  /** Returns the election if the member has entered it. */
+  /** Returns the election if the sidecar has entered it. Only such a lead may be resigned over HTTP. */
   standing(name: string): Election | undefined {
     return this.#elections.get(name)?.election;
   }
 
   #describe(name: string, leader: LeaderInfo | null): SidecarElection {
-    return { name, ...this.#elections.get(name)?.lead() ?? { leading: false, token: null, leader } };
+    // Under `exec`, the member also stands in an election that the sidecar has not entered: the command's or its job's.
+    return { name, ...this.#elections.get(name)?.lead() ?? servedLeadOf(leader, this.democracy.id) };
   }
 
   /** Enters a named election and records its events. Returns a function that stops recording. */
@@ -221,6 +224,7 @@ export class Sidecar {
     const leader = democracy.leader();
     const { leading, token } = this.lead();
     const jobs = jobsOf(democracy).map(sidecarJobOf);
+    const stats = democracy.stats();
     return {
       id: democracy.id,
       cluster: this.cluster,
@@ -233,9 +237,10 @@ export class Sidecar {
       leader: leader === null ? null : { ...leader, since: (this.#since ?? new Date()).toISOString() },
       quorum: quorumOf(democracy),
       elections: this.elections(),
+      ...stats.failingFor !== undefined && { failingFor: stats.failingFor },
       ...(jobs.length === 0 ? {} : { jobs }),
       members: Object.values(democracy.nodes()),
-      dropped: droppedOf(democracy.stats()),
+      dropped: droppedOf(stats),
       at: new Date().toISOString(),
     };
   }

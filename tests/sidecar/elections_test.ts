@@ -1,4 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
+import { statusLines } from "../../src/cli/commands/status.ts";
 import { until } from "../support/harness/waiting.ts";
 import { withSidecar } from "./serving.ts";
 
@@ -36,6 +37,23 @@ Deno.test("resigning a named lead over HTTP requires the token", async () => {
     assertEquals(election.isLeader(), true);
     assertEquals(await resign("invoices", "s3cret"), 200);
     assertEquals([election.isLeader(), democracy.isLeader()], [false, true], "the default lead stays");
+  });
+});
+
+Deno.test("a lead that the sidecar has not entered, as under exec, is reported and cannot be resigned", async () => {
+  await withSidecar({ resignToken: "s3cret" }, async ({ get, democracy }) => {
+    const mail = democracy.election("mail");
+    await until("it leads", () => mail.isLeader());
+    const answer = await get("/elections/mail/leader");
+    const { leading, token } = await answer.json();
+    assertEquals([answer.status, leading, token], [200, true, mail.token]);
+    assertMatch(statusLines(await (await get("/state")).json()).join("\n"), /led by this member: 1,/u);
+    const refusal = await get("/elections/mail/resign", {
+      method: "POST",
+      headers: { authorization: "Bearer s3cret" },
+    });
+    await refusal.body?.cancel();
+    assertEquals([refusal.status, mail.token], [404, token]);
   });
 });
 

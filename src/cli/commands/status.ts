@@ -8,6 +8,8 @@ import { secondsOf } from "../../base/log/events.ts";
 import { WATCHER_HEADER } from "../../sidecar/http_address.ts";
 import { jobStatusOf } from "../../sidecar/jobs.ts";
 import type { SidecarState } from "../../sidecar/sidecar.ts";
+import { formatDuration } from "../../ui/page/layout.ts";
+import { keepsFailing } from "../../ui/page/overview.ts";
 import { jobLines } from "../job_lines.ts";
 import { askSidecar, UNAVAILABLE } from "../http/sidecar_client.ts";
 import { complainOf, say } from "../terminal.ts";
@@ -27,8 +29,13 @@ export async function status(address: unknown, asJson: boolean, fallback?: () =>
     if (!asJson) await fallback?.().catch(complainOf);
     return UNAVAILABLE;
   }
-  say(...(asJson ? [JSON.stringify(state)] : [...describe(state), ...named(state.elections), ...declared(state)]));
+  say(...(asJson ? [JSON.stringify(state)] : statusLines(state)));
   return state.leader === null ? LEADERLESS : 0;
+}
+
+/** Returns what `status` prints for a sidecar's state. */
+export function statusLines(state: SidecarState): string[] {
+  return [...describe(state), ...named(state.elections), ...failingWork(state), ...declared(state)];
 }
 
 function isState(value: unknown): value is SidecarState {
@@ -92,6 +99,11 @@ function named(elections: SidecarState["elections"] | undefined): string[] {
     ),
     ...(more > 0 ? [`  and ${more} more; --json lists all`] : []),
   ];
+}
+
+function failingWork({ failingFor }: SidecarState): string[] {
+  if (!keepsFailing(failingFor)) return [];
+  return [`WORK KEEPS FAILING on this member, for ${formatDuration(failingFor!)} so far; its log has the error`];
 }
 
 /** Lists the jobs. Older sidecars report none. */
