@@ -47,9 +47,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} is overdue"
+      - record: democracy_job:paused:max10m
+        # The ten minutes bridge a restart, in which OpenTelemetry reports 0 for the member that has stopped.
+        # So a shorter resume does not restart JobPaused's day. With OpenTelemetry, a longer outage of the store does.
+        expr: max by (democracy_cluster, democracy_job) (max_over_time(democracy_job_paused[10m]))
       - alert: DemocracyJobFailing
         # A daily job takes three days to get here. Lower the number for jobs that are rare.
-        expr: max by (democracy_cluster, democracy_job) (democracy_job_failures) >= 3
+        # A paused schedule is not failing, as on the web page. JobPaused reminds you of it.
+        expr: max by (democracy_cluster, democracy_job) (democracy_job_failures) >= 3 unless democracy_job:paused:max10m == 1
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has failed {{ $value }} times in a row"
@@ -60,10 +65,6 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.democracy_cluster }}: the job {{ $labels.democracy_job }} has given up {{ $value }} of its firings"
-      - record: democracy_job:paused:max10m
-        # The ten minutes bridge a restart, in which OpenTelemetry reports 0 for the member that has stopped.
-        # So a shorter resume does not restart the day. With OpenTelemetry, a longer outage of the store does.
-        expr: max by (democracy_cluster, democracy_job) (max_over_time(democracy_job_paused[10m]))
       - alert: DemocracyJobPaused
         # The job was paused over a day ago, was not seen resumed since, and is paused now. With "for: 1d", a gap in the
         # scrapes would restart the day.

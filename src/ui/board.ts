@@ -16,7 +16,15 @@ import { parseRecord } from "../wire/record_text.ts";
 import { JobNotes } from "./job_notes.ts";
 import { judge, type Judged } from "./job_states.ts";
 import { BOARD_LIMITS } from "./limits.ts";
-import { FAULTS, type JobReport, JOBS_SHOWN, type Overview, owedFirings, type PageAction } from "./page/overview.ts";
+import {
+  FAULTS,
+  type JobReport,
+  JOBS_SHOWN,
+  keepsFailing,
+  type Overview,
+  owedFirings,
+  type PageAction,
+} from "./page/overview.ts";
 import { SharedReading } from "./readings.ts";
 
 /** The source of a page that has no member, and shows a cluster only by reading its store. */
@@ -97,6 +105,7 @@ export class Board {
         names: owing.slice(0, BOARD_LIMITS.names).map(({ name }) => name),
       },
       absent: isMember(source) ? absentVoters(source) : [],
+      ...isMember(source) && keepsFailing(source.stats().failingFor) && { isWorkFailing: true },
       voters: voters === undefined ? null : voters.value ?? [],
       found: found.length,
       offset: start,

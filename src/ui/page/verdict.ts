@@ -60,11 +60,15 @@ function clusterProblems({ scene, vacancy, isWitnessAway }: Findings): Problem[]
   return problems;
 }
 
-function overviewProblems({ error, faults, undone, absent }: Overview): Problem[] {
+function overviewProblems({ error, faults, undone, absent, isWorkFailing }: Overview): Problem[] {
   const are = (count: number, noun: string): string => `${amount(count, noun)} ${count === 1 ? "is" : "are"}`;
   const problems: Problem[] = error === null ? [] : [{ brief: "the store cannot be read", detail: error }];
   if (absent.length > 0) {
     problems.push({ brief: `${are(absent.length, "voter")} away`, detail: `Not voting: ${absent.join(", ")}` });
+  }
+  if (isWorkFailing) {
+    const detail = 'The work of an election or a shard has failed for minutes. See "work-failed" in this member\'s log';
+    problems.push({ brief: "work keeps failing", detail });
   }
   for (const { fault, count, names } of faults) {
     const hint = fault === "overdue" ? `\n${UNDECLARED_HINT}` : "";

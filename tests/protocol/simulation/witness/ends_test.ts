@@ -56,6 +56,18 @@ for (const size of [2, 3]) {
   });
 }
 
+Deno.test("a killed peer whose end is proved is removed, but has not said that it leaves", () => {
+  const stage = running(3);
+  const removals = [];
+  stage.tamper = (_, effect) => {
+    if (effect.kind === "removed") removals.push(effect.hasLeft);
+    return effect;
+  };
+  prove(stage, "gone");
+  stage.run(AT_ONCE);
+  assertEquals(removals, [undefined, undefined]);
+});
+
 Deno.test("a member that starts alone founds at once", () => {
   const stage = new Stage({ witness: { hasPlaces: false, proofDelay: 0, size: 1 } });
   stage.world.crash(stage.a);
