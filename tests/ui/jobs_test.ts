@@ -277,3 +277,14 @@ Deno.test("a job whose firings wait behind another's retries is failing, and a r
     ["paused", "Calls wait until resumed"],
   ]);
 });
+
+Deno.test("a row names the runner of the latest run, and that of an error from another member", () => {
+  const textsOf = (...runs) => {
+    const { runner, error } = jobTextsOf({ state: "failing", next: null, overdueSince: null, failures: 1, runs }, 9000);
+    return [runner, error];
+  };
+  const failed = { ...RUN, outcome: "failed", error: "down" };
+  assertEquals(textsOf(), ["", ""]);
+  assertEquals(textsOf(failed), ["on m1", "down"]);
+  assertEquals(textsOf({ ...RUN, outcome: "running", runner: "m2" }, failed), ["on m2", "down (on m1)"]);
+});

@@ -1,5 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Change } from "../../src/ui/page/change.ts";
+import { lanesOf } from "../../src/ui/page/lanes.ts";
 import { stepAt, Trace } from "../../src/ui/page/trace.ts";
 import { announcementOf, badgeOf, headlineOf, leaseOf, linksOf } from "../../src/ui/page/words.ts";
 
@@ -161,4 +162,16 @@ Deno.test("a departed member soon leaves the scene, and stays on the timeline", 
   trace.apply({ kind: "phase", at: 0, id: "old", phase: "gone" });
   assertEquals([9000, 10_000].map((at) => trace.sceneAt(at).members.length), [1, 0]);
   assertEquals(trace.members(70_000).length, 1);
+});
+
+Deno.test("the timeline lists the live members first, and says how the others have gone", () => {
+  const trace = traceOf(
+    { kind: "phase", at: 1, id: "a", phase: "gone", hasLeft: true },
+    { kind: "phase", at: 1, id: "b", phase: "gone" },
+    { kind: "phase", at: 1, id: "c", phase: "up" },
+  );
+  assertEquals(lanesOf(trace.members(2), 2), [{ id: "c" }, { id: "a", absence: "Left" }, {
+    id: "b",
+    absence: "Not heard",
+  }]);
 });

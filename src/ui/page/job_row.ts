@@ -24,6 +24,7 @@ export class JobRow {
     nextDate: html("p", { class: "quiet" }),
     trigger: html("p"),
     last: html("span", { class: "quiet" }),
+    runner: html("span", { class: "job-runner" }),
     pending: html("p", { class: "job-pending" }),
     error: html("p", { class: "job-error" }),
   };
@@ -45,9 +46,9 @@ export class JobRow {
   #cancellable: RunReport | undefined;
 
   constructor(name: string, act: (action: PageAction, time?: number) => Promise<void>) {
-    const { badge, next, nextDate, trigger, last, pending, error } = this.#texts;
+    const { badge, next, nextDate, trigger, last, runner, pending, error } = this.#texts;
     this.#retries = new RetryList((at) => act("retry", at));
-    this.#opener.append(html("span", { class: "unseen" }, `Runs of ${name}`), this.#strip, last);
+    this.#opener.append(html("span", { class: "unseen" }, `Runs of ${name}`), this.#strip, last, runner);
     this.item = html(
       "li",
       { class: "job" },

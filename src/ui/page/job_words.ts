@@ -26,12 +26,14 @@ const STATE_LABELS: Readonly<Record<JobState, string>> = {
 export function jobTextsOf(
   job: JobReport,
   at: number,
-): Readonly<Record<"badge" | "next" | "nextDate" | "trigger" | "last" | "pending" | "error", string>> {
+): Readonly<Record<"badge" | "next" | "nextDate" | "trigger" | "last" | "runner" | "pending" | "error", string>> {
   const { state, next, overdueSince, failures, runs } = job;
   const failed = failures > 0 && state !== "cancelled"
     ? runs.find((run) => ["failed", "lost"].includes(shownOutcome(run)))
     : undefined;
   const streak = failures > 1 ? `${failures} failed attempts in a row: ` : "";
+  // The row names the runner of the latest run, which may be another member than the one whose log has the error.
+  const elsewhere = failed?.runner === runs[0]?.runner ? "" : ` (on ${failed?.runner})`;
   const date = state === "paused" ? null : overdueSince ?? next;
   return {
     badge: state === "retrying" ? `${STATE_LABELS[state]}, attempt ${runs[0]?.attempt}` : STATE_LABELS[state],
@@ -39,8 +41,9 @@ export function jobTextsOf(
     nextDate: date === null ? "" : dateOf(date),
     trigger: job.isTriggered ? "Triggered, not yet begun" : "",
     last: lastOf(runs[0], at),
+    runner: runs[0] === undefined ? "" : `on ${runs[0].runner}`,
     pending: pendingOf(job).join("\n"),
-    error: failed === undefined ? "" : `${streak}${errorOf(failed)}`,
+    error: failed === undefined ? "" : `${streak}${errorOf(failed)}${elsewhere}`,
   };
 }
 

@@ -20,8 +20,8 @@ import {
   ticksOf,
 } from "./layout.ts";
 import type { Phase } from "./change.ts";
-import type { Trace, Track } from "./trace.ts";
-import type { Clock } from "./words.ts";
+import { stepAt, type Trace, type Track } from "./trace.ts";
+import { absenceOf, type Clock } from "./words.ts";
 
 /** A lane's size in SVG units. The browser scales it to fit. */
 const WIDTH = 1000;
@@ -31,9 +31,13 @@ const MIN_BAR_WIDTH = 1.5;
 /** Width of a tick label in pixels. */
 const LABEL_WIDTH = 88;
 
-/** The layers and their positions in a lane, from back to front. */
+/**
+ * The layers and their positions in a lane, from back to front. A member does not know whom its peers follow, so their
+ * lanes have `heard` instead of `follows`.
+ */
 const LAYERS = [
   { name: "away", top: 0, height: HEIGHT },
+  { name: "heard", top: 21, height: 3 },
   { name: "follows", top: 21, height: 3 },
   { name: "leads", top: 5, height: 13 },
   { name: "overlap", top: 2, height: 24 },
@@ -61,6 +65,21 @@ export interface Shown {
  */
 const SETTLING = 1000;
 
+/** A member's row. `absence` is set if the member has gone, and says how. */
+interface Lane {
+  readonly id: string;
+  readonly absence?: string;
+}
+
+/** Returns the lanes at time `now`, with the members that have gone last. */
+export function lanesOf(tracks: readonly Track[], now: number): Lane[] {
+  const hasGone = ({ phases }: Track): boolean => stepAt(phases, now)?.value === "gone";
+  return [
+    ...tracks.filter((track) => !hasGone(track)).map(({ id }) => ({ id })),
+    ...tracks.filter(hasGone).map((track) => ({ id: track.id, absence: absenceOf(track, "gone") })),
+  ];
+}
+
 export class Lanes {
   readonly #root = byId("lanes");
   readonly #axis = byId("axis");
@@ -87,7 +106,7 @@ export class Lanes {
   /** Shows a part of a trace. */
   show(trace: Trace, shown: Shown): void {
     const tracks = trace.members(shown.now);
-    this.#arrange(tracks);
+    this.#arrange(lanesOf(tracks, shown.now));
     this.#point(shown);
     const drawn = JSON.stringify([shown.span, shown.now, this.#axis.clientWidth]);
     if (drawn === this.#drawn) return;
@@ -99,21 +118,22 @@ export class Lanes {
     this.#tell(tracks, overlaps, shown);
   }
 
-  #arrange(tracks: readonly Track[]): void {
-    const order = JSON.stringify(tracks.map(({ id }) => id));
+  #arrange(lanes: readonly Lane[]): void {
+    const order = JSON.stringify(lanes);
     if (order === this.#order) return;
     this.#order = order;
     this.#lanes.clear();
-    const rows = tracks.map(({ id }) => {
+    const rows = lanes.map(({ id, absence }) => {
       const paths = LAYERS.map(({ name }) => svg("path", { class: `lane-${name}` }));
       const picture = svg(
         "svg",
         { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: "none", "aria-hidden": "true" },
         ...paths,
       );
-      const [away, follows, leads, overlap] = paths;
-      if (away && follows && leads && overlap) this.#lanes.set(id, { away, follows, leads, overlap });
-      return html("div", { class: "lane" }, html("span", { class: "lane-name", title: id }, shorten(id, 24)), picture);
+      this.#lanes.set(id, Object.fromEntries(LAYERS.map(({ name }, index) => [name, paths[index]])) as Layers);
+      const name = html("span", { class: "lane-name", title: id }, shorten(id, 24));
+      if (absence !== undefined) name.append(html("small", { class: "quiet" }, absence));
+      return html("div", { class: "lane" }, name, picture);
     });
     this.#root.replaceChildren(...rows);
   }
@@ -124,6 +144,7 @@ export class Lanes {
     const here = (phase: Phase): boolean => phase === "up";
     const spans: Record<keyof Layers, readonly Span[]> = {
       away: spansWhere(track.phases, (phase) => !here(phase), now),
+      heard: track.follows.length === 0 ? spansWhere(track.phases, here, now) : [],
       follows: spansWhere(track.follows, (leader) => leader !== null && leader !== track.id, now),
       leads: beliefSpans(track, now),
       overlap: overlaps.filter(({ members }) => members.includes(track.id)),

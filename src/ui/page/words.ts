@@ -6,7 +6,7 @@
 
 import type { Heading } from "./change.ts";
 import { formatDuration, formatSimulated } from "./layout.ts";
-import type { Cut, Scene, SceneMember, WitnessReport } from "./trace.ts";
+import type { Cut, Scene, SceneMember, Track, WitnessReport } from "./trace.ts";
 
 /** Whether times are wall-clock or simulated. */
 export type Clock = "wall" | "simulated";
@@ -25,12 +25,17 @@ const PHASES = {
   starting: "Starting",
 } as const;
 
+/** Says in a word or two why a member takes no part. */
+export function absenceOf({ hasLeft }: Track, phase: keyof typeof PHASES): string {
+  return hasLeft ? "Left" : PHASES[phase];
+}
+
 /** Returns a member's current badge. */
 export function badgeOf({ phase, belief, follows, track }: SceneMember): Badge {
   const leads = belief !== undefined;
   if (phase === "blocked") return { text: leads ? "Leads, blocked" : "Blocked", tone: leads ? "leader" : "away" };
   if (phase !== "up") {
-    const text = track.hasLeft ? "Left" : PHASES[phase];
+    const text = absenceOf(track, phase);
     return leads ? { text: `Leads, ${text.toLowerCase()}`, tone: "leader" } : { text, tone: "away" };
   }
   if (leads) return { text: "Leader", tone: "leader" };

@@ -61,6 +61,7 @@ browserTest("a mounted page shows what is wrong with the jobs, and its buttons w
     ]);
     const failing = page.locator("[data-state=failing]");
     assertEquals(await failing.locator("h3").innerText(), MARKUP);
+    assertEquals(await failing.locator(".job-runner").innerText(), `on ${democracy.id}`);
     assertEquals(await failing.locator(".strip [data-outcome=failed]").count(), 5);
     await press(`Runs of ${MARKUP}`);
     await failing.locator(".runs li").last().getByText(MARKUP).waitFor();

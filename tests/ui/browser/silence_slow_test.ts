@@ -45,6 +45,9 @@ browserTest(
       await textWith("Who leads is unknown");
       await reconnect();
       assertEquals(await page.innerText("#links"), "");
+      await page.locator(".lane", { hasText: /^b$/u }).locator(".lane-heard:not([d='M0 0'])").waitFor({
+        state: "attached",
+      });
       await page.focus("#elections-filter");
       const before = await layout();
 
