@@ -114,6 +114,11 @@ export class Inbox {
     (result.action === "store" ? this.#prover : this.#gate)?.takeResult(result);
   }
 
+  /** See `Prover.waitingPeers`. */
+  waitingPeers(now: number): readonly string[] {
+    return this.#prover?.waitingPeers(now) ?? [];
+  }
+
   /** Notes this member's new boot, the random process id that it replaces after a clock jump. */
   reboot(boot: Boot): void {
     this.#prover?.reboot(boot);

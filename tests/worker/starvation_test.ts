@@ -37,3 +37,16 @@ Deno.test("a blocked main thread is blamed in the place of the store, and does n
     "use the witness: refused",
   ]);
 });
+
+Deno.test("voters that wait for a proof explain a missing quorum only if they would complete it", () => {
+  const voters = [2, 3, 4].map((host) => ({ address: `10.0.0.${host}:7000`, id: "", state: "silent", since: 0 }));
+  const textWith = (waitingPeers) => {
+    const texts = [];
+    const warnings = new Warnings({ timeout: 1000 }, 0, ({ line }) => line && texts.push(line[2]));
+    const status = { ...STATUS, voters, witness: { wait: STATUS.witness.wait } };
+    for (const now of [0, 3000]) warnings.quorumStatus(status, now, now, undefined, waitingPeers);
+    return texts.join().match(/UDP ports|not admitted/u)[0];
+  };
+  assertEquals(textWith(["10.0.0.2:7000", "10.0.0.9:7000"]), "UDP ports");
+  assertEquals(textWith(["10.0.0.2:7000", "10.0.0.3:7000"]), "not admitted");
+});

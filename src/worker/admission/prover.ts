@@ -8,7 +8,7 @@
 import { LIMITS } from "../../base/limits.ts";
 import { remember } from "../../base/remembered.ts";
 import type { Boot } from "../../core/message/message.ts";
-import { drawNonceText } from "../../core/step.ts";
+import { drawNonceText, peersOf } from "../../core/step.ts";
 import { hashOf } from "../../core/util/hash.ts";
 import type { NonceResult } from "../../ipc/protocol.ts";
 import type { AdmissionMessage } from "../../wire/admission.ts";
@@ -25,6 +25,8 @@ const NONCE_SERVES = 10;
 const FAILED_NONCES = 3;
 /** A write that has no answer after this many multiples of the member's `timeout` may be repeated. */
 const WRITE_TIMEOUTS = 4;
+/** How long a peer counts as waiting for a proof after it has asked, in multiples of the member's `timeout`. */
+const WAITING_TIMEOUTS = 2;
 
 /** One member's proofs. Times are monotonic ms. */
 export class Prover {
@@ -34,6 +36,8 @@ export class Prover {
   #formerBoots: readonly Boot[] = [];
   /** The addresses of the members that have asked for a proof and wait for the nonce to be written. */
   readonly #askers = new Map<string, true>();
+  /** When each address last asked for a proof. */
+  readonly #askedAt = new Map<string, number>();
   #nonce = "";
   /** Until when `#nonce`, the last nonce that was stored, is reused. */
   #servesUntil = -Infinity;
@@ -60,11 +64,26 @@ export class Prover {
     this.#servesUntil = -Infinity;
   }
 
+  /**
+   * Returns the addresses of the processes that keep asking for a proof, and are no peers yet. They seem silent, but
+   * each request answers a datagram of this member, and so shows that UDP passes both ways.
+   */
+  waitingPeers(now: number): string[] {
+    const { member } = this.#link;
+    for (const [address, at] of this.#askedAt) {
+      if (now - at >= WAITING_TIMEOUTS * member.context.config.timeout) this.#askedAt.delete(address);
+    }
+    if (this.#askedAt.size === 0) return [];
+    const peers = new Set(peersOf(member).map(({ source }) => source));
+    return [...this.#askedAt.keys()].filter((address) => !peers.has(address));
+  }
+
   /** Answers a member that asks for a proof. */
   answer(address: string): void {
     const { member } = this.#link;
     const { config } = member.context;
     const now = this.#link.now();
+    remember(this.#askedAt, LIMITS.waitingProcesses, address, now);
     if (now < this.#servesUntil) return this.#tell(address, "stored", this.#nonce);
     if (this.#formerBoots.length > 0) this.#tell(address, "unstored", "");
     remember(this.#askers, LIMITS.waitingProcesses, address, true);

@@ -87,5 +87,5 @@ Deno.test("a member that the voters never admit says so", async () => {
   await scene.until(scene.leader);
   passes = false;
   scene.add(1);
-  await warns(scene, /no quorum|does not answer, has not closed/, 12);
+  await warns(scene, /have not admitted it yet/, 12);
 });
