@@ -92,3 +92,19 @@ Deno.test("secrets are suspected only if a voter has never answered", () => {
   assertMatch(why(NOW - 5000), /\. They answered before: check whether they were stopped, scaled away or cut off$/);
   assertMatch(why(null), /\. Check that they are running, have the same "cluster" and "secret"/);
 });
+
+Deno.test("only voters that are all on loopback are said to be in another network", () => {
+  const witness = { error: null, waitsUntil: null };
+  const texts = (addresses) => [
+    reasonOf(report([], { witness, wait: { reason: "unreachable", addresses } }), NOW),
+    reasonOf(report([], { witness, wait: { reason: "unheard", addresses } }), NOW),
+    reasonOf(report([{ self: true }, ...addresses.map((source) => ({ source, state: "silent", since: null }))]), NOW),
+  ];
+  const onLoopback = texts(["127.0.0.1:7000", "[::1]:7000"]);
+  for (const text of onLoopback) assertMatch(text, /on loopback.* share (?:no|one) network/u);
+  assertEquals(onLoopback[0].includes("Open"), false);
+  for (const text of texts(["127.0.0.1:7000", "10.0.0.127:7000"])) {
+    assertMatch(text, /UDP/u);
+    assertEquals(text.includes("loopback"), false);
+  }
+});
