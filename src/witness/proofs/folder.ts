@@ -16,6 +16,7 @@ import { cleaned } from "../../base/typed_text.ts";
 import { mkdir, stat } from "./disk.ts";
 import { syncFolder, unlessMissing } from "./files.ts";
 import { digestOf } from "./machine.ts";
+import { adviceOnParent, takeBackAdvice } from "./take_back.ts";
 
 const DEFAULT_DIRECTORY = "~/.local/state/democracy";
 const IN_HOME = /^~(?:[/\\]|$)/u;
@@ -103,17 +104,29 @@ const FS_GROUP = ' (with an fsGroup in Kubernetes, also set "fsGroupChangePolicy
 
 /** Returns false if the path is missing, and throws if it is anything but this user's own directory. */
 async function isPrivate(path: string): Promise<boolean> {
-  const status = await unlessMissing(stat(path));
+  const status = await unlessMissing(stat(path)).catch((cause) => {
+    const advice = codeOf(cause) === "EACCES" ? adviceOnParent(path) : undefined;
+    throw advice === undefined ? cause : refusal(path, advice, { cause });
+  });
   if (status === undefined) return false;
   const refuse = (why: string): never => {
-    throw new WitnessError(`local() refuses ${JSON.stringify(path)}, because ${why}, or set another "directory"`);
+    throw refusal(path, why);
   };
   if (!status.isDirectory()) refuse("it is not a directory. Remove it");
   if (IS_WINDOWS) return true;
   const user = process.geteuid?.();
-  if (status.uid !== user) refuse(`user ${status.uid} owns it, and this is user ${user}. Run as its owner`);
+  if (status.uid !== user) {
+    refuse(`user ${status.uid} owns it, and this is user ${user}. ${takeBackAdvice(path) ?? "Run as its owner"}`);
+  }
   if ((status.mode & WRITABLE_BY_OTHERS) !== 0) {
     refuse(`other users can write to it (mode ${(status.mode & 0o7777).toString(8)}). Give it mode 700${FS_GROUP}`);
   }
   return true;
+}
+
+function refusal(path: string, why: string, options?: ErrorOptions): WitnessError {
+  return new WitnessError(
+    `local() refuses ${JSON.stringify(path)}, because ${why}, or set another "directory"`,
+    options,
+  );
 }

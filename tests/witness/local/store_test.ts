@@ -1,6 +1,7 @@
 /** The record of `local()`, its directory and its options. */
 
-import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import { execFileSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { Democracy, WitnessError } from "../../../mod.ts";
 import { checkWitness } from "../../../src/testing/mod.ts";
@@ -92,9 +93,42 @@ Deno.test(
   skipIf(Deno.uid() !== 0 && "only root can give one away", "another user's directory is refused"),
   inDirectory(async (directory) => {
     Deno.chownSync(directory, 12345, null);
-    await assertRefused(directory, "user 12345 owns it");
+    await assertRefused(directory, "user 12345 owns it, and this is user 0. Run as its owner");
   }),
 );
+
+/** Creates the default folder in a process with this user and home, and returns the error's message, if any. */
+async function createAs(user, HOME) {
+  const program = `
+    import process from "node:process";
+    import { explained, Folder } from "${import.meta.resolve("../../../src/witness/proofs/folder.ts")}";
+    process.seteuid(${user});
+    await explained(() => new Folder(undefined, "test").create()).catch(({ message }) => console.log(message));
+    process.seteuid(0);`;
+  const env = { HOME, DENO_DIR: `${HOME}/../cache` };
+  const command = new Deno.Command(Deno.execPath(), { args: ["eval", "--no-config", program], env, stderr: "inherit" });
+  const { success, stdout } = await command.output();
+  assert(success);
+  return new TextDecoder().decode(stdout);
+}
+
+for (const [existing, taken] of [["", ".local"], [".local/state", ".local/state/democracy"]]) {
+  Deno.test(
+    skipIf(Deno.uid() !== 0 && "only root can change its user", `the advice takes ~/${taken} back from root`),
+    inDirectory(async (directory) => {
+      const home = `${directory}/ann's home`;
+      Deno.chmodSync(directory, 0o755);
+      Deno.mkdirSync(`${home}/${existing}`, { recursive: true });
+      execFileSync("chown", ["-R", "12345", home]);
+      assertEquals(await createAs(0, home), "");
+      const [, command] = /take it back with: sudo (.*), or set/u.exec(await createAs(12345, home));
+      assert(command.endsWith(`/${taken}'`), command);
+      execFileSync("sh", ["-c", command]);
+      assertEquals(await createAs(12345, home), "");
+      assertStringIncludes(await createAs(0, home), "Run as its owner");
+    }),
+  );
+}
 
 Deno.test(
   "a file in the directory's place is refused",
