@@ -6,6 +6,7 @@
  */
 
 import { mkdir, writeFile } from "node:fs/promises";
+import process from "node:process";
 import { stringify } from "yaml";
 import { codeOf } from "../../base/error_code.ts";
 import { type ManifestOptions, usesApi } from "../../kubernetes/manifests/manifest_options.ts";
@@ -128,11 +129,17 @@ async function load(): Promise<{ manifests(options: ManifestOptions): readonly {
     if (!isMissing(error)) throw error;
     throw new UsageError(
       'Cannot write manifests without the npm package "kubernetes-models". Only this command needs it, so it is ' +
-        "not installed by default. Install it beside @polis/democracy, with --global if that is global:\n" +
-        "  npm install --no-save kubernetes-models@4",
+        `not installed by default. ${installAdvice()}`,
       { cause: error },
     );
   }
+}
+
+/** Says how to install `kubernetes-models`. In a Deno project, `npm install` would break the `npm:` imports. */
+function installAdvice(): string {
+  return "deno" in process.versions
+    ? "At the root of your project or workspace, run\n  deno add npm:kubernetes-models@4"
+    : "Install it beside @polis/democracy, with --global if that is global:\n  npm install --no-save kubernetes-models@4";
 }
 
 function isMissing(error: unknown): boolean {
