@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Checks } from "../../base/checks.ts";
+import { Checks, unknownOption } from "../../base/checks.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 
 const LEAD = new Checks("lead");
@@ -21,6 +21,20 @@ export function readBackoff({ first, longest }: Partial<BackoffLimits> = {}): Ba
   const least = checkWait("backoff.first", first ?? Math.min(DEFAULTS.firstBackoff, most));
   if (least <= most) return { first: least, longest: most };
   throw LEAD.outOfRange("backoff.first", `at most "backoff.longest" (${most})`, least);
+}
+
+/**
+ * Returns a warning if `readBackoff` ignores the option, or a part of it. It cannot be an error, because programs for
+ * earlier releases may pass anything here.
+ */
+export function ignoredBackoff(backoff: unknown): string | undefined {
+  if (backoff === undefined) return undefined;
+  const form = "Write it as { backoff: { first: 5000, longest: 60_000 } }, in ms";
+  if (typeof backoff !== "object" || backoff === null || Array.isArray(backoff)) {
+    return `whileLeading() ignores a "backoff" that is not an object. Only jobs take a number. ${form}`;
+  }
+  const unknown = unknownOption(backoff, ["first", "longest"]);
+  return unknown && `In "backoff", whileLeading() ignores the ${unknown}`;
 }
 
 function checkWait(name: string, value: unknown): number {
