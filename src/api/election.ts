@@ -78,7 +78,7 @@ export interface Election {
    *
    * @param options `to` is the id of the next leader.
    * @returns A promise that resolves once the peers have been notified.
-   * @throws {HandOverError} If that member cannot lead now.
+   * @throws {HandOverError} If `to` is this member, is unknown or cannot lead now, even if this member does not lead.
    */
   resign(options?: { readonly to?: string }): Promise<void>;
   /**

@@ -142,7 +142,8 @@ export class NamedElection extends TypedEvents implements Election {
    *
    * @param options `to` is the id of the next leader.
    * @returns A promise that resolves once the peers have been notified.
-   * @throws {HandOverError} If that member cannot lead now. This member then stays leader.
+   * @throws {HandOverError} If `to` is this member, is unknown or cannot lead now, even if this member does not lead.
+   * A leader then stays leader.
    * @throws {TypeError} If `to` is not a string.
    */
   resign(options?: { readonly to?: string }): Promise<void> {
