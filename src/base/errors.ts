@@ -175,12 +175,6 @@ export function closedError(action: string, id: string, cause?: CloseCause): Clo
   );
 }
 
-/** Makes an error from {@linkcode closedError} name another action, and keeps its explanation. */
-export function withAction({ message, cause }: ClosedError, action: string): ClosedError {
-  const text = `Cannot ${action}${message.slice(message.indexOf(":"))}`;
-  return new ClosedError(text, cause === undefined ? undefined : { cause });
-}
-
 /** The worker that runs the election could not start, or died. */
 export class WorkerError extends DemocracyError {
   /**
