@@ -6,6 +6,7 @@ import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { endedIn, withoutRetriable } from "../../src/jobs/records/firing.ts";
 import { Firings } from "../../src/jobs/rules/firings.ts";
+import { Starts } from "../../src/jobs/rules/starts.ts";
 import { countUndone } from "../../src/jobs/rules/undone.ts";
 import { PrometheusText } from "../../src/metrics/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
@@ -14,6 +15,7 @@ import { verdictOf } from "../../src/ui/page/verdict.ts";
 import { quiet } from "../support/harness/members.ts";
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const startsOf = (pattern, jitter = 0) => new Starts(new Firings(pattern), "a", jitter);
 
 /** A job of each minute, whose first two firings throw until `isBroken` is cleared. It has run five times. */
 async function minutely(options) {
@@ -132,6 +134,38 @@ Deno.test("last: the retry of an older firing does not take the place of a later
   assertEquals(counts, [2, 1, 1, 0]);
 });
 
+Deno.test("last: a firing that a pause has skipped takes the place of none", async () => {
+  await using fake = new FakeDemocracy({ now: 0, logger: quiet });
+  const admin = jobAdmin(fake);
+  let isBroken = true;
+  schedule(fake, "a", "0 * * * *", () => isBroken && Promise.reject(new Error("broken")));
+  await fake.advance(2 * HOUR + MINUTE);
+  await admin.pause("a");
+  await fake.advance(HOUR);
+  await admin.resume("a");
+  isBroken = false;
+  await admin.retry("a", { at: HOUR });
+  await fake.advance(MINUTE);
+  const [{ failures, undone }] = await admin.list();
+  assertEquals([failures, undone], [0, 1]);
+});
+
+Deno.test("last: a firing takes the place of a trigger that failed while the firing waited for its jitter", async () => {
+  const jitter = 50 * MINUTE;
+  assertEquals(startsOf("0 * * * *", jitter).of(HOUR) > HOUR + 2 * MINUTE, true);
+  await using fake = new FakeDemocracy({ now: HOUR - 1, logger: quiet });
+  const admin = jobAdmin(fake);
+  schedule(fake, "a", "0 * * * *", ({ at }) => at > HOUR && Promise.reject(new Error("broken")), { jitter });
+  await fake.advance(MINUTE);
+  await admin.trigger("a");
+  const counts = [];
+  for (const ms of [MINUTE, jitter]) {
+    await fake.advance(ms);
+    counts.push((await admin.list())[0].undone ?? 0);
+  }
+  assertEquals(counts, [1, 0]);
+});
+
 Deno.test("last: the filter finds a lost night while it raises the alert, and the top line stays green", async () => {
   await using fake = new FakeDemocracy({ now: 0, logger: quiet });
   schedule(fake, "a", "0 3 * * *", ({ at }) => at < DAY && Promise.reject(new Error("broken")));
@@ -153,14 +187,14 @@ Deno.test("a firing counts for a week, or without all until the second firing af
       ["0 3 1 * *", false, 7 * DAY + 4 * HOUR],
     ]
   ) {
-    const countAt = (now) => countUndone(record, {}, { firings: new Firings(pattern), needsEachFiring }, now);
+    const countAt = (now) => countUndone(record, {}, { starts: startsOf(pattern), needsEachFiring }, now);
     assertEquals([pattern, countAt(endsAt - 1), countAt(endsAt)], [pattern, 1, 0]);
   }
 });
 
 Deno.test("a firing whose progress the fence has dropped still counts, unless it was cancelled", () => {
   const record = { givenUp: [[HOUR, 1, HOUR], [2 * HOUR, 1, 2 * HOUR, true], [3 * HOUR, 1, 3 * HOUR, 0, 1]] };
-  const schedule = { firings: new Firings("0 * * * *"), needsEachFiring: true };
+  const schedule = { starts: startsOf("0 * * * *"), needsEachFiring: true };
   assertEquals(countUndone(withoutRetriable(record, endedIn(record)), {}, schedule, DAY), 2);
 });
 

@@ -10,6 +10,8 @@ import { type Control, pendingRetries } from "../records/commands.ts";
 import { endedIn, type Retriable, unfinishedIn } from "../records/firing.ts";
 import type { JobRecord } from "../records/record.ts";
 import type { Firings } from "./firings.ts";
+import { outsidePauses } from "./pauses.ts";
+import type { Starts } from "./starts.ts";
 
 /** A firing that nobody retries stops counting this many ms after its last attempt began, so that its alert ends. */
 const UNDONE_FOR = 7 * 86_400_000;
@@ -26,10 +28,11 @@ const DAILY_GAP = 20 * 3_600_000;
 export function countUndone(
   record: JobRecord | undefined,
   control: Control,
-  { firings, needsEachFiring }: { readonly firings: Firings; readonly needsEachFiring: boolean },
+  { starts, needsEachFiring }: { readonly starts: Starts; readonly needsEachFiring: boolean },
   now: number,
 ): number {
   if (record?.givenUp === undefined) return 0;
+  const { firings } = starts;
   const retried = pendingRetries(control, record).map(({ id }) => id);
   const givenUp = endedIn(record).filter(({ id, isCancelled }) => !isCancelled && !retried.includes(id))
     .filter(({ startedAt }) => !control.dismissed?.includes(startedAt))
@@ -43,7 +46,7 @@ export function countUndone(
   const isReplaced = ({ at, startedAt, isTriggered }: Retriable): boolean => {
     if (needsEachFiring) return false;
     if (trigger > at) return true;
-    return hasSucceeded(record, firings.after(startedAt)) && (isTriggered || !isDailyOrRarer(firings, at));
+    return hasSucceededAfter(startedAt, record, control, starts) && (isTriggered || !isDailyOrRarer(firings, at));
   };
   // Asking the pattern is slow. The list is sorted latest first, so the search can stop at the first expired firing.
   const expired = givenUp.findIndex(hasExpired);
@@ -56,11 +59,14 @@ function succeededTrigger(record: JobRecord): number | undefined {
 }
 
 /**
- * Whether the scheduled firing `at` has succeeded. The plan also passes a firing that is skipped, so `failures` must
- * show a success too. Alone it would not do, because the retry of an older firing also resets it.
+ * Whether a scheduled firing has begun after `time`, and has succeeded. The plan also passes firings that are skipped,
+ * so `failures` must show a success too. Alone it would not do, because the retry of an older firing also resets it.
  */
-function hasSucceeded(record: JobRecord, at: number): boolean {
-  return record.failures === 0 && at <= (record.plan?.since ?? -Infinity) && !isListed(record, at, false);
+function hasSucceededAfter(time: number, record: JobRecord, control: Control, starts: Starts): boolean {
+  if (record.failures !== 0 || !record.plan) return false;
+  const { firings } = starts;
+  return outsidePauses(firings, control, [starts.upcoming(time) - 1, record.plan.since])
+    .some((span) => firings.within(...span, 1).some((at) => !isListed(record, at, false)));
 }
 
 /** Whether a firing has ended badly or is unfinished. The record stores no success, but lists every other firing. */
