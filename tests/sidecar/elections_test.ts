@@ -47,7 +47,9 @@ Deno.test("a lead that the sidecar has not entered, as under exec, is reported a
     const answer = await get("/elections/mail/leader");
     const { leading, token } = await answer.json();
     assertEquals([answer.status, leading, token], [200, true, mail.token]);
-    assertMatch(statusLines(await (await get("/state")).json()).join("\n"), /led by this member: 1,/u);
+    await democracy.resign();
+    const status = statusLines(await (await get("/state")).json()).join("\n");
+    assertMatch(status, /does not lead the default election, but leads a named one[^]*led by this member: 1,/u);
     const refusal = await get("/elections/mail/resign", {
       method: "POST",
       headers: { authorization: "Bearer s3cret" },

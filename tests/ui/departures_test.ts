@@ -13,7 +13,7 @@ const ENDS = {
     end: (peer) => void peer.close(),
     log: "The member b at 10.0.0.2:7000 is gone: it has left",
     output: "b at 10.0.0.2:7000 has left",
-    page: ["has left", "Left"],
+    page: ["has left; its log says why", "Left"],
   },
   crashes: {
     end: (peer, network) => network.crash(peer),

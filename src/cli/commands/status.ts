@@ -114,11 +114,12 @@ function declared({ jobs, at }: SidecarState): string[] {
 /** Formats the state as separate lines, so that a newline in a name cannot forge another line. */
 function describe(state: SidecarState): string[] {
   const { id, cluster, source, leading, token, remaining, leader, members, quorum } = state;
+  const leadsNamed = Array.isArray(state.elections) && state.elections.some((election) => election.leading);
   const own = leading
     ? `leads with token ${token}, ${remaining} ms of its lease are left`
     : leader?.id === id
     ? "is elected, but has not told its program yet"
-    : "does not lead";
+    : `does not lead${leadsNamed ? " the default election, but leads a named one below" : ""}`;
   const lead = leader === null
     ? "no known leader"
     : `${leader.id} at ${leader.source} leads, token ${leader.token}, known since ${leader.since}`;

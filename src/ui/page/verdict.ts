@@ -67,7 +67,7 @@ function overviewProblems({ error, faults, undone, absent, isWorkFailing }: Over
     problems.push({ brief: `${are(absent.length, "voter")} away`, detail: `Not voting: ${absent.join(", ")}` });
   }
   if (isWorkFailing) {
-    const detail = 'The work of an election or a shard has failed for minutes. See "work-failed" in this member\'s log';
+    const detail = "The work of an election or a shard has failed for minutes. This member's log says which, and why";
     problems.push({ brief: "work keeps failing", detail });
   }
   for (const { fault, count, names } of faults) {
