@@ -106,13 +106,24 @@ Deno.test("the masks leave other values, and the rest of a message, as they are"
 Deno.test("in Deno, a missing kubernetes-models is reported with Deno's command", async () => {
   // The import map leads the package to a folder that does not exist.
   const { imports } = JSON.parse(readFileSync(`${ROOT}/deno.json`, "utf8"));
-  const map = { imports: { ...imports, "kubernetes-models/": import.meta.resolve("./no/kubernetes-models/") } };
+  const map = { imports: { ...imports, "kubernetes-models/": import.meta.resolve("./no_such/kubernetes-models/") } };
   const flags = [
     "--no-config",
     "--no-lock",
     `--import-map=data:application/json,${encodeURIComponent(JSON.stringify(map))}`,
   ];
-  const args = ["run", "-A", ...flags, `${ROOT}/src/cli/mod.ts`, "manifests", "--name", "app", "--image", "app:1"];
+  const args = [
+    "run",
+    "--quiet",
+    "-A",
+    ...flags,
+    `${ROOT}/src/cli/mod.ts`,
+    "manifests",
+    "--name",
+    "app",
+    "--image",
+    "app:1",
+  ];
   const { code, stderr } = await new Deno.Command(Deno.execPath(), { args }).output();
   const text = new TextDecoder().decode(stderr);
   assertEquals([code, text.includes("npm install")], [2, false], text);
