@@ -65,7 +65,7 @@ export function scheduleStatus(
   now: number,
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
-  const undone = countUndone(record, control, { starts, needsEachFiring: catchUp === "all" }, now);
+  const undone = countUndone(record, control, { firings, needsEachFiring: catchUp === "all" }, now);
   const status: JobStatus = {
     ...statusFrom(name, record, control, room),
     pattern,

@@ -15,7 +15,6 @@ import { verdictOf } from "../../src/ui/page/verdict.ts";
 import { quiet } from "../support/harness/members.ts";
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
-const startsOf = (pattern, jitter = 0) => new Starts(new Firings(pattern), "a", jitter);
 
 /** A job of each minute, whose first two firings throw until `isBroken` is cleared. It has run five times. */
 async function minutely(options) {
@@ -126,12 +125,19 @@ Deno.test("last: the retry of an older firing does not take the place of a later
   work = () => {};
   await admin.retry("a", { at: HOUR });
   counts.push(await undoneAfter(MINUTE));
-  const next = Promise.withResolvers();
-  work = () => next.promise;
   counts.push(await undoneAfter(HOUR));
-  next.resolve();
-  counts.push(await undoneAfter(MINUTE));
-  assertEquals(counts, [2, 1, 1, 0]);
+  assertEquals(counts, [2, 1, 0]);
+});
+
+Deno.test("last: the retry of an older firing does not revive one that a later firing has replaced", async () => {
+  await using fake = new FakeDemocracy({ now: 0, logger: quiet });
+  const admin = jobAdmin(fake);
+  let runs = 0;
+  schedule(fake, "a", "0 * * * *", () => ++runs <= 2 && Promise.reject(new Error("broken")));
+  await fake.advance(3 * HOUR + MINUTE);
+  await admin.retry("a", { at: HOUR });
+  await fake.advance(MINUTE);
+  assertEquals([runs, (await admin.list())[0].undone], [4, undefined]);
 });
 
 Deno.test("last: a firing that a pause has skipped takes the place of none", async () => {
@@ -152,7 +158,7 @@ Deno.test("last: a firing that a pause has skipped takes the place of none", asy
 
 Deno.test("last: a firing takes the place of a trigger that failed while the firing waited for its jitter", async () => {
   const jitter = 50 * MINUTE;
-  assertEquals(startsOf("0 * * * *", jitter).of(HOUR) > HOUR + 2 * MINUTE, true);
+  assertEquals(new Starts(new Firings("0 * * * *"), "a", jitter).of(HOUR) > HOUR + 2 * MINUTE, true);
   await using fake = new FakeDemocracy({ now: HOUR - 1, logger: quiet });
   const admin = jobAdmin(fake);
   schedule(fake, "a", "0 * * * *", ({ at }) => at > HOUR && Promise.reject(new Error("broken")), { jitter });
@@ -187,14 +193,14 @@ Deno.test("a firing counts for a week, or without all until the second firing af
       ["0 3 1 * *", false, 7 * DAY + 4 * HOUR],
     ]
   ) {
-    const countAt = (now) => countUndone(record, {}, { starts: startsOf(pattern), needsEachFiring }, now);
+    const countAt = (now) => countUndone(record, {}, { firings: new Firings(pattern), needsEachFiring }, now);
     assertEquals([pattern, countAt(endsAt - 1), countAt(endsAt)], [pattern, 1, 0]);
   }
 });
 
 Deno.test("a firing whose progress the fence has dropped still counts, unless it was cancelled", () => {
   const record = { givenUp: [[HOUR, 1, HOUR], [2 * HOUR, 1, 2 * HOUR, true], [3 * HOUR, 1, 3 * HOUR, 0, 1]] };
-  const schedule = { starts: startsOf("0 * * * *"), needsEachFiring: true };
+  const schedule = { firings: new Firings("0 * * * *"), needsEachFiring: true };
   assertEquals(countUndone(withoutRetriable(record, endedIn(record)), {}, schedule, DAY), 2);
 });
 

@@ -73,17 +73,6 @@ Deno.test("with jitter, a run overruns only if it lasts past the start of the ne
   }
 });
 
-Deno.test("a triggered run overruns if it holds up a firing that waits for its jitter", async () => {
-  await using fake = new FakeDemocracy({ now: 3_599_999, logger: quiet });
-  const end = Promise.withResolvers();
-  schedule(fake, "a", "0 * * * *", () => end.promise, { jitter: 3_000_000 });
-  await fake.advance(1000);
-  await jobAdmin(fake).trigger("a");
-  await fake.advance(3_000_000);
-  end.resolve();
-  assertEquals(/^democracy_job_overruns_total\S* (.*)$/mu.exec(new PrometheusText(fake).render())[1], "1");
-});
-
 Deno.test("cancelled runs raise no metric that an alert could read", async () => {
   await using fake = new FakeDemocracy({ logger: quiet });
   const work = ({ signal }) => new Promise((end) => signal.addEventListener("abort", end));

@@ -35,15 +35,10 @@ export class Starts {
     return at === undefined || this.of(at) <= until ? at : this.firings.last(since, at - 1);
   }
 
-  /** Returns the first firing after `since` that begins after `now`, or Infinity. */
-  upcoming(now: number, since: number = -Infinity): number {
-    let at = this.firings.after(Math.max(since, now - this.jitter));
-    while (this.of(at) <= now) at = this.firings.after(this.last(at, now) ?? at);
-    return at;
-  }
-
   /** Returns the first start after `now` of a firing after `since`, or Infinity. */
   next(since: number, now: number): number {
-    return this.of(this.upcoming(now, since));
+    let at = this.firings.after(Math.max(since, now - this.jitter));
+    while (this.of(at) <= now) at = this.firings.after(this.last(at, now) ?? at);
+    return this.of(at);
   }
 }

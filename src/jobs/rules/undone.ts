@@ -11,7 +11,6 @@ import { endedIn, type Retriable, unfinishedIn } from "../records/firing.ts";
 import type { JobRecord } from "../records/record.ts";
 import type { Firings } from "./firings.ts";
 import { outsidePauses } from "./pauses.ts";
-import type { Starts } from "./starts.ts";
 
 /** A firing that nobody retries stops counting this many ms after its last attempt began, so that its alert ends. */
 const UNDONE_FOR = 7 * 86_400_000;
@@ -28,11 +27,10 @@ const DAILY_GAP = 20 * 3_600_000;
 export function countUndone(
   record: JobRecord | undefined,
   control: Control,
-  { starts, needsEachFiring }: { readonly starts: Starts; readonly needsEachFiring: boolean },
+  { firings, needsEachFiring }: { readonly firings: Firings; readonly needsEachFiring: boolean },
   now: number,
 ): number {
   if (record?.givenUp === undefined) return 0;
-  const { firings } = starts;
   const retried = pendingRetries(control, record).map(({ id }) => id);
   const givenUp = endedIn(record).filter(({ id, isCancelled }) => !isCancelled && !retried.includes(id))
     .filter(({ startedAt }) => !control.dismissed?.includes(startedAt))
@@ -43,10 +41,10 @@ export function countUndone(
     return next <= now && firings.after(next) <= now;
   };
   const trigger = succeededTrigger(record) ?? -Infinity;
-  const isReplaced = ({ at, startedAt, isTriggered }: Retriable): boolean => {
+  const isReplaced = ({ at, isTriggered }: Retriable): boolean => {
     if (needsEachFiring) return false;
     if (trigger > at) return true;
-    return hasSucceededAfter(startedAt, record, control, starts) && (isTriggered || !isDailyOrRarer(firings, at));
+    return hasSucceededAfter(at, record, control, firings) && (isTriggered || !isDailyOrRarer(firings, at));
   };
   // Asking the pattern is slow. The list is sorted latest first, so the search can stop at the first expired firing.
   const expired = givenUp.findIndex(hasExpired);
@@ -58,15 +56,17 @@ function succeededTrigger(record: JobRecord): number | undefined {
   return isListed(record, record.trigger, true) ? undefined : record.trigger;
 }
 
-/**
- * Whether a scheduled firing has begun after `time`, and has succeeded. The plan also passes firings that are skipped,
- * so `failures` must show a success too. Alone it would not do, because the retry of an older firing also resets it.
- */
-function hasSucceededAfter(time: number, record: JobRecord, control: Control, starts: Starts): boolean {
-  if (record.failures !== 0 || !record.plan) return false;
-  const { firings } = starts;
-  return outsidePauses(firings, control, [starts.upcoming(time) - 1, record.plan.since])
-    .some((span) => firings.within(...span, 1).some((at) => !isListed(record, at, false)));
+/** Whether a later firing has succeeded since the firing `at` was given up. */
+function hasSucceededAfter(at: number, record: JobRecord, control: Control, firings: Firings): boolean {
+  const { failures, last, plan, givenUp = [] } = record;
+  // `failures` is 0 only if some run has succeeded since. The last run's outcome would not do, because the next claim
+  // replaces it with "running".
+  if (failures !== 0) return false;
+  const isOlderRetry = last !== null && last.attempt > 1 && last.at! < at;
+  if (!isOlderRetry) return true;
+  // That retry has reset `failures` too, so only a later firing that the plan has passed shows a success.
+  return outsidePauses(firings, control, [at, plan?.since ?? at])
+    .some((span) => firings.within(...span, givenUp.length).some((later) => !isListed(record, later, false)));
 }
 
 /** Whether a firing has ended badly or is unfinished. The record stores no success, but lists every other firing. */

@@ -197,9 +197,7 @@ export async function watchOverrun(job: Job, starts: Starts, at: number, work: (
   const { clock, over } = job.host;
   const { firings } = starts;
   const startedAt = clock.wall();
-  // A triggered run may also hold up a firing that was due before it, and waits for its jitter.
-  const upcoming = starts.upcoming(startedAt);
-  const next = upcoming === at ? firings.after(at) : upcoming;
+  const next = firings.after(starts.last(at, startedAt) ?? at);
   // A run that makes up a missed firing may begin just before the next one is due, so every run gets a minimum time.
   const limit = Math.max(starts.of(next), startedAt + Math.min(firings.after(at) - at, MISSED_AFTER));
   let cancel = (): void => {};
