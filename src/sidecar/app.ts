@@ -71,9 +71,7 @@ function leaderOf({ leading, token, leader }: ServedLead): Response {
 
 function resignFrom(sidecar: Sidecar, req: HonoRequest, token: string | undefined): Promise<Response> | Response {
   const election = sidecar.standing(req.param("name") ?? "");
-  if (election === undefined) {
-    return json({ error: 'This sidecar has not entered that election with "--elections"' }, 404);
-  }
+  if (election === undefined) return json({ error: "This sidecar has not entered that election" }, 404);
   return resign(election, req, token);
 }
 

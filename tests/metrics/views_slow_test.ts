@@ -1,6 +1,6 @@
 /**
- * Puts a cluster into each state that an operator meets, and compares what its views say: the page's top line, `status`,
- * the metrics and the alerts. Where they differ, the row names the page of the manual that gives the reason.
+ * Puts a cluster into each state that an operator meets, and compares its views: the page's top line, `status`, the
+ * metrics and the alerts. Where they differ, the row names the page of the manual that gives the reason.
  */
 
 import { assertEquals } from "@std/assert";
@@ -34,11 +34,9 @@ const METRIC_PROBLEMS = {
   "job paused": ["democracy_job_paused"],
 };
 
-async function topLineOf(member, network) {
+async function topLineOf(member) {
   const handler = page(member);
-  let overview;
-  void overviewFrom(handler).then((answer) => overview = answer);
-  while (overview === undefined) await network.advance(1);
+  const overview = await overviewFrom(handler);
   const story = await storyFrom(await handler(new Request("http://app.example/?part=changes")));
   handler.close();
   const trace = traceOf(story);
@@ -74,8 +72,9 @@ const failsOnce = () => {
 };
 
 /**
- * `declare` runs on each of three members. `play` follows once they have settled, and may call `look` in between. A cell
- * holds all that its view has said, on any member. An empty cell means that the view reports no problem.
+ * `declare` runs on each of three members. `play` follows once they have settled, and may call `look` in between. A
+ * cell holds all that its view has said, on any member. A missing cell means that the view reports no problem.
+ * `earlier` lists the alerts that have fired and ended.
  */
 const TABLE = {
   "healthy": { declare: declareHealthy, play: (service) => service.run(300), page: "All is well" },
@@ -216,7 +215,7 @@ for (const [state, row] of Object.entries(TABLE)) {
     const look = async () => {
       said.metrics.add(metricsOf(service.scrapes.at(-1)));
       for (const member of service.members) said.status.add(statusOf(member));
-      for (const member of service.members) said.page.add(await topLineOf(member, service.network));
+      for (const member of service.members) said.page.add(await topLineOf(member));
     };
     try {
       for (const member of service.start(3, OPTIONS)) declare?.(member, service);

@@ -38,9 +38,10 @@ for (const [name, { end, ...expected }] of Object.entries(ENDS)) {
     ];
     const handler = page(watcher);
     const badge = async () => {
-      const story = await storyFrom(await handler(new Request("http://app.example/?part=changes")));
-      const trace = traceOf(story);
-      const member = trace.sceneAt(story.now).members.find(({ track }) => track.id === "b");
+      const trace = traceOf(await storyFrom(await handler(new Request("http://app.example/?part=changes"))));
+      const member = trace.sceneAt(trace.tracks.get("b").phases.at(-1).at).members.find(({ track }) =>
+        track.id === "b"
+      );
       return [
         trace.notes.findLast(({ id, text }) => id === "b" && !text.startsWith("leads")).text,
         badgeOf(member).text,
