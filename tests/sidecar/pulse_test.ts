@@ -6,7 +6,7 @@ import { Pulse } from "../../src/sidecar/pulse.ts";
 import { quiet } from "../support/harness/members.ts";
 import { until } from "../support/harness/waiting.ts";
 
-Deno.test("a member that waits for its first discovery is alive", async () => {
+Deno.test("a member that waits for its first discovery is alive, until it closes", async () => {
   const peers = { watch: () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => {}) }) }) };
   await using democracy = new Democracy({
     source: "127.0.0.1:0",
@@ -23,6 +23,8 @@ Deno.test("a member that waits for its first discovery is alive", async () => {
   try {
     await until("the loop has been checked four times", () => checks >= 4);
     assertEquals(pulse.alive(), true);
+    await democracy.close();
+    await until("the loop counts as stalled", () => !pulse.alive());
   } finally {
     pulse.stop();
   }
