@@ -3,9 +3,9 @@
 import { assertGreaterOrEqual, assertLessOrEqual } from "@std/assert";
 import { nextRandom } from "../../src/core/util/random.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { namesOf } from "./shard_names.ts";
 
 const MINUTE = 60_000;
-const namesOf = (length, prefix) => Array.from({ length }, (_, index) => `${prefix}-${index}`);
 
 /**
  * Four members run 24 healthy shards, three that fail about once a minute, and `revoked` ones that never start. Nothing

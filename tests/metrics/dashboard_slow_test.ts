@@ -9,10 +9,9 @@ import { memoryNetwork } from "../../src/testing/mod.ts";
 import { agreed, STEADY, withCluster } from "../support/harness/members.ts";
 import { capture, ROOT } from "../../scripts/base/process.ts";
 import { until } from "../support/harness/waiting.ts";
-import { type Tool, toolTest } from "../tools.ts";
+import { toolTest } from "../tools.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";
-
-const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "prometheus" };
+import { PROMTOOL } from "./service.ts";
 
 interface Panel {
   readonly id: number;

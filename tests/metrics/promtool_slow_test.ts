@@ -4,10 +4,9 @@ import { PrometheusText } from "../../src/metrics/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { capture, ROOT } from "../../scripts/base/process.ts";
 import { docBlock } from "../doc_pages.ts";
-import { type Tool, toolTest } from "../tools.ts";
+import { toolTest } from "../tools.ts";
 import { respell, respellings, scrapes } from "./scrapes.ts";
-
-const PROMTOOL: Tool = { program: "promtool", probe: ["--version"], debian: "prometheus" };
+import { PROMTOOL } from "./service.ts";
 
 const RULES = `${ROOT}/scripts/operations/democracy.rules.yaml`;
 const STORIES = `${ROOT}/tests/metrics/alert_stories.yaml`;
