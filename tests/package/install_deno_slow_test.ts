@@ -8,6 +8,8 @@ import { CLONE, run } from "./installs.ts";
 const pages = await readPages();
 /** Returns the code span that follows these words on a page. */
 const spanAfter = (page, words) => pages.get(page).replaceAll(/\s+/gu, " ").split(`${words} \``)[1].split("`")[0];
+/** Returns the first code span of a page that starts with this text. */
+const spanLike = (page, start) => start + pages.get(page).replaceAll(/\s+/gu, " ").split(`\`${start}`)[1].split("`")[0];
 const LINK = await docBlock("json", '{\n  "links"');
 
 Deno.test("the README and the manual link the clone in the same way", async () => {
@@ -22,7 +24,7 @@ for (const hasManifest of [false, true]) {
     using project = new DenoProject();
     await project.create({ hasManifest });
     project.configure(LINK);
-    if (hasManifest) project.configure(`{ ${spanAfter("docs/installing.md", "also set")} }`);
+    if (hasManifest) project.configure(`{ ${spanLike("docs/installing.md", '"nodeModulesDir":')} }`);
     await project.assertWorks();
 
     await t.step("the README's first program has the permissions that it needs", async () => {
@@ -32,7 +34,7 @@ for (const hasManifest of [false, true]) {
     });
     await t.step("a store finds its driver", async () => {
       await project.deno("add npm:pg@8");
-      if (hasManifest) project.configure(`{ "imports": { ${spanAfter("docs/installing.md", "`deno.json`, as in")} } }`);
+      if (hasManifest) project.configure(`{ "imports": { ${spanLike("docs/installing.md", '"pg":')} } }`);
       await project.assertLoadsDriver();
     });
   });
@@ -60,7 +62,7 @@ for (const hasManifest of [false, true]) {
     });
     await t.step("the listener of threads.md compiles, also with typed posts", async () => {
       const text = await docBlock("js", "import { BroadcastChannel }");
-      const typed = text.replace("Object(event)", spanAfter("docs/threads.md", "and write"));
+      const typed = text.replace("Object(event)", spanLike("docs/threads.md", "event as"));
       project.write("plain.ts", text);
       project.write("typed.ts", `import type { BroadcastPost } from "@polis/democracy";\n${typed}`);
       await project.deno("check plain.ts typed.ts");

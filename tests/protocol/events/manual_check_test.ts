@@ -46,9 +46,25 @@ function filledIn(page, phrase) {
   return found.slice(1);
 }
 
-function rowOf(title) {
-  const line = pages.get(CHOOSING).split("\n").find((each) => each.startsWith(`| ${title}`));
+/** Returns the cells after the title, for the first such row under a heading of choosing.md. */
+function rowOf(title, heading = "Time without a leader") {
+  const [, section = ""] = pages.get(CHOOSING).split(`# ${heading}\n`);
+  const line = section.split("\n").find((each) => each.startsWith(`| ${title}`));
+  assert(line, `"${heading}" in ${CHOOSING} should have a row "${title}"`);
   return line.split("|").slice(2, -1).map((cell) => cell.trim());
+}
+
+const timesIn = (text) => text.match(/(?:up to )?\d[\d.]* s\b/giu) ?? [];
+
+/** Returns the paragraphs, list items and tables of a page, each on one line. */
+const passagesOf = (page) => pages.get(page).split(/\n\n|\n- /u).map((text) => text.replace(/\s+/gu, " "));
+
+/** Returns the last time in the only note of choosing.md that has a time and all of these terms. */
+function timeAbout(...terms) {
+  const notes = passagesOf(CHOOSING).filter((text) => !text.startsWith("|") && timesIn(text).length > 0)
+    .filter((text) => terms.every((term) => text.includes(term)));
+  assertEquals(notes.length, 1, `${CHOOSING} should have one note with a time on ${terms.join(" and ")}`);
+  return timesIn(notes[0]).at(-1);
 }
 
 Deno.test("the times in the table of choosing.md are those of the ordinary events", () => {
@@ -67,18 +83,29 @@ Deno.test("the times in the table of choosing.md are those of the ordinary event
 });
 
 Deno.test("so are the times in its notes", () => {
-  const [short, long] = filledIn(CHOOSING, "the leader stays for at least …, or … in a settled cluster");
-  expectStay(short, UNSETTLED);
-  expectStay(long, SETTLED);
-  expectTime(filledIn(CHOOSING, "the very first leader** comes after about …")[0], ["A first install"], ["Redis"]);
-  const [withRedis] = filledIn(CHOOSING, "nobody leads for up to two minutes, or … with Redis");
+  expectTime(timeAbout("Redis", "first"), ["A first install"], ["Redis"]);
   expectTime("up to 120 s", ["The store loses the record"], STORES);
-  expectTime(`up to ${withRedis}`, ["The store loses the record"], ["Redis"]);
-  expectTime(filledIn(CHOOSING, "Replaced in 2 to … |")[0], MOST_GONE, STORES);
-  expectTime(filledIn(CHOOSING, "Free when it expires | Replaced in … |")[0], CRASH, STORES);
-  expectStay(filledIn(CHOOSING, "Kept for 10 or … |")[0], SETTLED);
-  const [afterSplit] = filledIn(CHOOSING, "are then lost. The others wait for …");
-  expectTime(afterSplit, ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
+  expectTime(`up to ${parseFloat(timeAbout("Redis", "record"))} s`, ["The store loses the record"], ["Redis"]);
+  expectTime(timeAbout("partition"), ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
+});
+
+Deno.test("so are the times in its comparison with locks", () => {
+  const timesOf = (title) => timesIn(rowOf(title, "When a lock is better").at(-1));
+  expectTime(timesOf("The leader crashes").at(-1), CRASH, STORES);
+  expectTime(timesOf("Its machine fails").at(-1), CRASH, STORES);
+  expectTime(timesOf("All replicas are killed").at(-1), MOST_GONE, STORES);
+  // The cell may link to the figure instead.
+  for (const time of timesOf("The store is down").slice(-1)) expectStay(time, SETTLED);
+});
+
+Deno.test("the manual says how long the leader stays without its store, before and after the cluster settles", () => {
+  const worst = [UNSETTLED, SETTLED].map((columns) => worstOf(["The store is away for 3 min"], columns));
+  const fits = (time, kind) => roundSeconds(180 - parseFloat(time)) === worst[kind];
+  const hasBoth = (times) => times.slice(1).some((long, at) => fits(times[at], 0) && fits(long, 1));
+  assert(
+    [CHOOSING, "docs/stores.md"].flatMap(passagesOf).map(timesIn).some(hasBoth),
+    `choosing.md or stores.md should give about ${180 - worst[0]} s, and then about ${180 - worst[1]} s`,
+  );
 });
 
 Deno.test("so are the times in the README", () => {

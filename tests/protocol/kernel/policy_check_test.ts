@@ -121,7 +121,7 @@ Deno.test("policy cannot write the context or the kernel's state", () => {
 
 Deno.test("only the files that the protocol page names make facts", () => {
   const page = Deno.readTextFileSync(`${ROOT}/docs/internals/protocol.md`);
-  const row = page.split("\n").find((line) => line.startsWith("| Each value that is passed to `fact`"));
+  const row = page.split("\n").find((line) => /^\|[^|]*`fact`/u.test(line));
   const outside = core.filter(({ path }) => !/^src\/core\/(lease\/|voters\/|util\/access|context|fact)/u.test(path));
   assertEquals(
     outside.filter(({ text }) => /\/fact\.ts"|\bFact</u.test(text)).map(({ path }) => path),
