@@ -1,3 +1,19 @@
+/**
+ * Runs the application in a whole cluster on one machine: the control plane, CoreDNS and three nodes. Each node has its
+ * own kubelet with the `cgroupfs` driver, containerd and network namespace.
+ *
+ * Each scene applies the generated manifests in its own `restricted` namespace, and disrupts the application or runs
+ * the documented commands. Each pod samples `isLeader()` every 20 ms, and reads the machine's clock before and after.
+ * A scene fails if:
+ *
+ * - Two pods lead at once, or a token does not grow.
+ * - A lease expires without a fault, or the lead leaves a pod that has not ended.
+ * - Nobody leads for longer than the scene expects; see `scene.ts` and `witness_scenes.ts`. Pods measure their stalls
+ *   and the minting of tokens, and that time does not count.
+ *
+ * The last two rules are waived after a pod has stalled for half a `timeout`, and the output says so.
+ */
+
 import { assert, assertEquals } from "@std/assert";
 import { NPM_IMPORTS, ROOT } from "../../../scripts/base/process.ts";
 import { table } from "../../support/harness/table.ts";

@@ -1,5 +1,6 @@
 /**
  * Adds the election to a running Deployment with an ordinary Service, by the text of docs/kubernetes.md.
+ * No test runs Helm.
  *
  * @module
  */

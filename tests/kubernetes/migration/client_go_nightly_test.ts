@@ -1,4 +1,10 @@
-/** Holds `formerLock` against the real client-go, on a real API server and with the generated Roles. */
+/**
+ * Tests `formerLock` against client-go 0.37 with a Lease, and 0.23 with Endpoints. The pods are processes on a real API
+ * server, with the Roles and variables of the generated manifests.
+ *
+ * Pods move in and back, and each side is killed and cut off. No lead, shard or job may overlap an old pod's lead, and
+ * each rollout must finish. Two more scenes plant a fault, and must find an overlap.
+ */
 
 import { assertEquals, assertGreater } from "@std/assert";
 import { obtainPrograms } from "../../support/kubernetes/pods/programs.ts";

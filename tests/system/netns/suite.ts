@@ -1,6 +1,14 @@
 /**
  * Plays the scenes with five processes: one of each kind of fault for every change, and their variants at night.
  *
+ * The processes are alternately Deno and Node. Each has a network namespace, connected to a bridge in another. The
+ * bridge cuts links, nftables drops datagrams, a relay delays, reorders and duplicates them, and signals stop and kill
+ * processes.
+ *
+ * Each process checks `isLeader()` every millisecond or two, against a shared clock. In every scene, leaders must
+ * overlap for 0 ms, tokens must grow, the majority must get a leader, and all must agree after healing. The last scene
+ * has quorum `"none"`, to show that two leaders would be detected.
+ *
  * @module
  */
 

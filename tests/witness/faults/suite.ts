@@ -1,6 +1,21 @@
 /**
  * The faults of all stores. Every change meets each fault of each store, and further clients follow at night.
  *
+ * Each pair of a client and a fault has its own TCP relay, and in a database its own login, so that all run side by
+ * side. The restart comes last. What must hold:
+ *
+ * - A store object holds at most four connections, one when idle, and none after its last member.
+ * - Abandoned statements end while the lock is still held, and locked rows do not stop other keys.
+ * - Refused calls give the reason, and open few connections. Where the library borrows the application's open
+ *   connection instead, it works and warns.
+ * - Many jobs whose calls fail cause few round trips. `scenes.ts` has both rates.
+ * - Calls work again after the fault. The application's client still works, with the same time limits.
+ *
+ * The waits are long, so `deno task bench --only store-return` checks how fast a store recovers.
+ *
+ * MariaDB's replica is a second server with `read_only`. The relay imitates a full MongoDB by hanging up, and the
+ * servers of Deno KV and Kubernetes are stand-ins.
+ *
  * @module
  */
 
