@@ -1,7 +1,7 @@
 /**
- * `deno task test [--slow | --nightly | --failed] [FILE | FOLDER]... [FLAG]...`: runs the quick tests, another group,
- * or the files that failed in the last run. A folder without a group means all of its tests but the nightly ones. Other
- * flags go to `deno test`.
+ * `deno task test [--quick | --slow | --nightly | --failed] [FILE | FOLDER]... [FLAG]...`: runs the quick tests,
+ * another group, or the files that failed in the last run. A folder without a group means all of its tests but the
+ * nightly ones. Other flags go to `deno test`.
  * `--part=NAME` keeps only the files of that part of CI.
  *
  * @module
@@ -22,7 +22,8 @@ export function select(args: readonly string[]): { files: string[]; flags: strin
   const flags: string[] = [];
   let part: string | undefined;
   for (const [index, arg] of args.entries()) {
-    if (arg === "--slow" || arg === "--nightly") groups.push(arg === "--slow" ? "slow" : "nightly");
+    const group = (["quick", "slow", "nightly"] as const).find((name) => arg === `--${name}`);
+    if (group !== undefined) groups.push(group);
     else if (arg === "--failed") places.push(...lastFailed());
     else if (arg.startsWith("--part=")) part = arg.slice("--part=".length);
     else if (arg.startsWith("-") || args[index - 1] === "--filter" || flags.includes("--")) flags.push(arg);

@@ -155,6 +155,9 @@ Deno.test("task: each file is in one group, and paths and flags narrow it", () =
   assertEquals(flags, ["--filter", "tests", "--", "update"]);
   assert(files.every((file) => file.startsWith("tests/protocol/simulation/")));
   assertEquals(new Set(files.map(groupOf)), new Set(["check", "quick", "slow"]));
+  const quick = select(["--quick", "tests/protocol/simulation"]);
+  assertEquals(quick, { files: files.filter((file) => groupOf(file) === "quick"), flags: [] });
+  assertEquals(select(["--quick"]), select([]));
   assertThrows(() => select(["tests/core", "tests/croe"]), RangeError, "tests/croe");
 });
 
