@@ -9,7 +9,6 @@ import { createInterface } from "node:readline";
 import process from "node:process";
 import { Democracy } from "../../../mod.ts";
 import type { Options } from "../../../mod.ts";
-import { block } from "../../support/harness/waiting.ts";
 import { quiet } from "../../support/harness/members.ts";
 
 /** A line of a member's output. Times are in ms since the Unix epoch. */
@@ -62,7 +61,8 @@ async function main(options: Options): Promise<void> {
     if (order === "resign") await democracy.resign();
     if (order === "block") {
       const before = democracy.isLeader();
-      block(Number(ms));
+      // As a synchronous call does, this blocks the thread without taking a processor from the other tests.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(ms));
       const after = democracy.isLeader();
       say({ type: "unblocked", before, after });
     }
