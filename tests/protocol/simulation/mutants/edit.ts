@@ -7,7 +7,7 @@
 import ts from "typescript";
 import type { Change, Confusion, Omission, Replacement } from "./mutant.ts";
 
-type Declared = ts.FunctionDeclaration | ts.MethodDeclaration;
+type Declared = ts.FunctionDeclaration | ts.MethodDeclaration | ts.ConstructorDeclaration;
 
 /** Returns the source with the change applied, or undefined if it has no function with that name. */
 export function edit(text: string, change: Change): string | undefined {
@@ -24,14 +24,17 @@ function declarationsIn(source: ts.SourceFile): Declared[] {
   const found: Declared[] = [];
   for (const statement of source.statements) {
     if (ts.isFunctionDeclaration(statement)) found.push(statement);
-    if (ts.isClassDeclaration(statement)) found.push(...statement.members.filter(ts.isMethodDeclaration));
+    if (!ts.isClassDeclaration(statement)) continue;
+    found.push(
+      ...statement.members.filter((each) => ts.isMethodDeclaration(each) || ts.isConstructorDeclaration(each)),
+    );
   }
   return found;
 }
 
 function nameOf(node: Declared): string {
-  const owner = ts.isMethodDeclaration(node) ? `${(node.parent as ts.ClassDeclaration).name?.text}.` : "";
-  return `${owner}${node.name?.getText()}`;
+  const owner = ts.isClassDeclaration(node.parent) ? `${node.parent.name?.text}.` : "";
+  return `${owner}${node.name?.getText() ?? "constructor"}`;
 }
 
 function replaced(text: string, node: Declared, { of, instead }: Replacement): string {
@@ -46,7 +49,7 @@ function replaced(text: string, node: Declared, { of, instead }: Replacement): s
 function confused(text: string, node: Declared, { of, swap: [name, other] }: Confusion): string {
   const places: number[] = [];
   visit(node.body!, (part) => {
-    if (ts.isIdentifier(part) && part.text === name) places.push(part.getStart());
+    if (ts.isExpression(part) && part.getText() === name) places.push(part.getStart());
   });
   if (places.length === 0) throw new Error(`${of} does not mention ${name}`);
   return places.reverse().reduce((now, at) => now.slice(0, at) + other + now.slice(at + name.length), text);

@@ -7,6 +7,9 @@ export function ready(self: Self): boolean {
   return self.alive && self.voter;
 }
 class Pool {
+  constructor(size) {
+    this.#size = size + 1;
+  }
   next(): void {
     this.used++;
     this.kept += 1;
@@ -29,6 +32,11 @@ Deno.test("an operand, an if, or a method's statement can be removed", () => {
 
 Deno.test("a name is swapped for another in one function only", () => {
   assertEquals(edit(TEXT, { of: "ready", swap: ["alive", "dead"] })?.includes("self.dead && self.voter"), true);
+});
+
+Deno.test("an expression is swapped, in a constructor too", () => {
+  assertEquals(edit(TEXT, { of: "ready", swap: ["self.alive", "true"] })?.includes("return true && self.voter"), true);
+  assertEquals(edit(TEXT, { of: "Pool.constructor", swap: ["size + 1", "0"] })?.includes("this.#size = 0;"), true);
 });
 
 Deno.test("planting reports a missing function, a missing part or an ambiguous match", () => {

@@ -1,5 +1,5 @@
 /**
- * Defines mutants: typical protocol bugs, planted by function name.
+ * Defines mutants: typical bugs, planted by function name.
  *
  * A mutant still applies after files move or lines change. Renaming its function makes it fail instead of silently
  * having no effect.
@@ -9,10 +9,12 @@
 
 import type { Search } from "./search.ts";
 
-/** Identifies a function in the core, the wire layer or the jobs. */
+/** Identifies a function. */
 export interface Target {
-  /** The function's name. A method includes its class, as in `Pool.next`. */
+  /** The function's name. A method includes its class, as in `Pool.next` or `Pool.constructor`. */
   readonly of: string;
+  /** The folder of `src` that has the function, unless that is in the core, the wire layer or the jobs. */
+  readonly under?: string;
   /** A suffix of the module's path without `.ts`. Needed if several modules have a function with this name. */
   readonly in?: string;
 }
@@ -30,7 +32,7 @@ export interface Omission extends Target {
   readonly without: readonly string[];
 }
 
-/** Replaces every occurrence of one name in the function with another. */
+/** Replaces every occurrence of one name or expression in the function with another. */
 export interface Confusion extends Target {
   readonly swap: readonly [name: string, other: string];
 }

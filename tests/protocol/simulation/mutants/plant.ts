@@ -24,15 +24,18 @@ function sourcesIn(folder: string): [path: string, text: string][] {
   });
 }
 
-const SOURCES = ["src/core", "src/wire", "src/jobs"].flatMap(sourcesIn);
+const SOURCES = sourcesIn("src");
+const USUAL_FOLDERS = ["core", "wire", "jobs"];
 
 /** Returns the new text of each changed file, by path. Throws unless each change fits exactly one function. */
 export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> {
   const mutated = new Map<string, string>();
   for (const change of changes) {
     const declaration = new RegExp(`(function|class)\\*? ${change.of.split(".")[0]}\\b`);
+    const folders = (change.under === undefined ? USUAL_FOLDERS : [change.under]).map((name) => `src/${name}/`);
     let count = 0;
     for (const [path, source] of SOURCES) {
+      if (!folders.some((folder) => path.startsWith(folder))) continue;
       if (!path.endsWith(`${change.in ?? ""}.ts`) || !declaration.test(source)) continue;
       const text = edit(mutated.get(path) ?? source, change);
       if (text === undefined) continue;
@@ -40,7 +43,7 @@ export function mutate(changes: readonly Change[]): ReadonlyMap<string, string> 
       count++;
     }
     if (count !== 1) {
-      throw new Error(`the core, the wire and the jobs have ${count} functions named ${change.of}, instead of one`);
+      throw new Error(`${count} functions in ${folders.join(", ")} are named ${change.of}, instead of one`);
     }
   }
   return mutated;
@@ -88,7 +91,8 @@ export async function simulateWith(changes: readonly Change[], search: Search): 
  * itself is broken, because that would fail any test.
  */
 export async function failingTest(changes: readonly Change[], tests: string): Promise<string | undefined> {
-  const flags = ["--fail-fast", "--reporter=dot", `--preload=${import.meta.resolve("./repeatable.ts")}`];
+  const preload = `--preload=${import.meta.resolve("./repeatable.ts")}`;
+  const flags = ["--fail-fast", "--reporter=dot", "--unstable-kv", preload];
   const { ok, stdout, stderr } = await denoWith(changes, "test", [...flags, tests]);
   if (ok) return undefined;
   const failed = /^.+? => \.\/tests\/\S+?(?=:\d+:\d+$)/mu.exec(stdout)?.[0];
