@@ -8,7 +8,7 @@ export function ready(self: Self): boolean {
 }
 class Pool {
   constructor(size) {
-    this.#size = size + 1;
+    this.size = size + 1;
   }
   next(): void {
     this.used++;
@@ -36,7 +36,7 @@ Deno.test("a name is swapped for another in one function only", () => {
 
 Deno.test("an expression is swapped, in a constructor too", () => {
   assertEquals(edit(TEXT, { of: "ready", swap: ["self.alive", "true"] })?.includes("return true && self.voter"), true);
-  assertEquals(edit(TEXT, { of: "Pool.constructor", swap: ["size + 1", "0"] })?.includes("this.#size = 0;"), true);
+  assertEquals(edit(TEXT, { of: "Pool.constructor", swap: ["size + 1", "0"] })?.includes("this.size = 0;"), true);
 });
 
 Deno.test("planting reports a missing function, a missing part or an ambiguous match", () => {
