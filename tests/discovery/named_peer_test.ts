@@ -16,3 +16,11 @@ Deno.test("a host name keeps its address when only the other IP family resolves"
   assertThrows(() => peer.answered(["fd00::2"], 1, peerContext), Error, "IP family");
   assertEquals(peer.found, "10.0.0.2:7");
 });
+
+Deno.test("each silent address of a host name gets its whole time to respond", () => {
+  const peerContext = { source: "10.0.0.1:7", isAlive: () => false, responseTime: 100, logger: quiet };
+  const peer = new NamedPeer("beta:7", parseAddress("beta:7", { label: "peer" }));
+  peer.answered(["10.0.0.2", "10.0.0.3"], 1000, peerContext);
+  const foundAt = (now) => (peer.review(now, peerContext), peer.found);
+  assertEquals([1099, 1100, 1199, 1200].map(foundAt), ["10.0.0.2:7", "10.0.0.3:7", "10.0.0.3:7", "10.0.0.2:7"]);
+});

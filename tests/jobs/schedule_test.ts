@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreater, assertLess, assertMatch } from "@std/assert";
 import { jobsOf, schedule } from "../../src/jobs/mod.ts";
-import { cluster, EVERY_MINUTE, EVERY_SECOND, logged, SECOND, skew } from "./scene.ts";
+import { cluster, EVERY_MINUTE, EVERY_SECOND, logged, recordOf, SECOND, skew } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
 const EPOCH = Date.UTC(2100, 0);
@@ -185,4 +185,14 @@ Deno.test("while two patterns are rolled out, no time runs twice, and the new on
     assertLess(at - runs[place].at, 4 * SECOND);
   }
   assertEquals(runs.slice(-3).map(({ at }) => at % 3000), [0, 0, 0]);
+});
+
+Deno.test("a changed jitter is recorded before the next firing", async () => {
+  await using scene = await cluster(1);
+  for (const jitter of [10 * SECOND, 20 * SECOND, undefined]) {
+    const [report] = onAll(scene, [], { pattern: "0 3 * * *", jitter });
+    await scene.run(5 * SECOND);
+    assertEquals((await recordOf(scene, "report")).plan.jitter, jitter);
+    await Promise.all([report.stop(), scene.run(SECOND)]);
+  }
 });

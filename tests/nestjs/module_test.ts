@@ -68,6 +68,23 @@ Deno.test("work starts after every bootstrap hook, and ends before any provider 
   await app.close();
 });
 
+Deno.test("an imported module's @RunOnce methods run before those of the module that imports it", async () => {
+  const steps = [];
+  const providersOf = (name) => {
+    class Service {
+      migrate(): void {
+        steps.push(name);
+      }
+    }
+    decorate(Service, "migrate", RunOnce(name));
+    return [Service];
+  };
+  const database = { module: class Database {}, providers: providersOf("schema") };
+  const orders = { module: class Orders {}, imports: [database], providers: providersOf("orders") };
+  await using _ = await bootstrap({ imports: [orders], providers: providersOf("app") });
+  assertEquals(steps, ["schema", "orders", "app"]);
+});
+
 Deno.test("work also ends first if modules are destroyed in the order of their start, as in NestJS 10", async () => {
   const steps: string[] = [];
   class Service {

@@ -6,6 +6,7 @@
  */
 
 import { startKernel } from "../../support/harness/kernel.ts";
+import { Views } from "../../support/harness/views.ts";
 import type { Effect } from "../../../src/core/effect.ts";
 import type { Ends, List, MemberConfig } from "../../../src/core/input.ts";
 import * as leaseEntry from "../../../src/core/lease/mod.ts";
@@ -73,8 +74,7 @@ export class Member {
   state: "runs" | "ended" | "gone" = "runs";
   skew: number;
   readonly #rate: number;
-  readonly #leads = new Map<string, Extract<Effect, { kind: "lead" }>>();
-  readonly #leases = new Map<number, Extract<Effect, { kind: "lease" }>>();
+  readonly #views = new Views();
 
   constructor(readonly world: World, readonly address: string, options: Partial<MemberConfig>) {
     const { dice } = world;
@@ -96,10 +96,8 @@ export class Member {
   }
 
   leads(election: string): boolean {
-    const [lead, { now, wall }] = [this.#leads.get(election), this.clocks];
-    const held = lead?.leading ? this.#leases.get(lead.slot) : undefined;
-    return this.state !== "gone" && held !== undefined && held.generation === lead!.generation && now < held.deadline &&
-      wall < held.wallDeadline;
+    const { now, wall } = this.clocks;
+    return this.state !== "gone" && this.#views.termAt(election, now, wall) !== undefined;
   }
 
   /** Runs one step of calls. Returns undefined, so that nothing is sent, if the kernel has refused one or a save has failed. */
@@ -133,8 +131,7 @@ export class Member {
 
   #apply(effect: Effect): void {
     const { world } = this;
-    if (effect.kind === "lead") this.#leads.set(effect.election ?? "", effect);
-    if (effect.kind === "lease") this.#leases.set(effect.slot, effect);
+    this.#views.take(effect);
     if (effect.kind === "witness") world.askWitness(this, effect);
     if (effect.kind === "elected") note(world.hasWitness ? "a win under a record" : "a win under a list");
     // Other threads read the view between two effects.

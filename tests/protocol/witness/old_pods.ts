@@ -1,53 +1,11 @@
 /** Members beside old pods that follow client-go's rules, in virtual time. */
 
-import { ApiError } from "../../../src/kubernetes/api_error.ts";
 import { formerLockIn } from "../../../src/kubernetes/former_lock/choice.ts";
 import { FormerLock } from "../../../src/kubernetes/former_lock/former_lock.ts";
 import { withFormerLock } from "../../../src/options/former_lock.ts";
 import { VIRTUAL_EPOCH } from "../../../src/testing/virtual_clock.ts";
+import { LockServer } from "../../kubernetes/fake/lock_server.ts";
 import { fleet } from "./fleet.ts";
-
-const ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
-
-/** The lock on an API server. `refuses(request)` may return a status. */
-class Server {
-  object;
-  requests = [];
-  /** The way to the server and back, in ms. */
-  delay = () => 5;
-  refuses = () => undefined;
-  #version = 10;
-
-  constructor(kind) {
-    this.kind = kind;
-  }
-
-  get record() {
-    return this.object && (this.object.spec ?? JSON.parse(this.object.metadata.annotations[ANNOTATION]));
-  }
-
-  set record(spec) {
-    const annotations = { ...this.object?.metadata.annotations };
-    if (this.kind !== "lease") annotations[ANNOTATION] = JSON.stringify(spec);
-    this.store({ metadata: { annotations }, ...this.kind === "lease" && { spec } });
-  }
-
-  store(object) {
-    return this.object = { ...object, metadata: { ...object.metadata, resourceVersion: String(++this.#version) } };
-  }
-
-  serve(request) {
-    const { path, body, query } = request;
-    this.requests.push(request);
-    const status = this.refuses(request);
-    if (status) throw new ApiError(status, "", "refused");
-    const object = path.endsWith("/old") ? this.object : undefined;
-    if (body === undefined && object === undefined) throw new ApiError(404, "NotFound", "missing");
-    if (body === undefined) return object;
-    if (body.metadata.resourceVersion !== (object?.metadata.resourceVersion ?? "1")) throw new ApiError(409, "", "");
-    return query?.dryRun ? body : this.store(body);
-  }
-}
 
 /** Like an old version of client-go, it waits for its own duration. It compares no times. */
 function oldPod(scene, name, seconds) {
@@ -82,7 +40,7 @@ export function moving(kind = "lease") {
   const scene = fleet();
   const { network } = scene;
   const formerLock = formerLockIn(`${kind}/old`, "lock");
-  const server = new Server(kind);
+  const server = new LockServer(kind);
   const send = (request) => network.sleep(server.delay()).then(() => server.serve(request));
   const clock = {
     now: () => network.now,

@@ -1,0 +1,127 @@
+/** The rules that keep two runs apart, one by one. The test answers each write, and sets the election's lease. */
+
+import { assertEquals } from "@std/assert";
+import { DEFAULTS } from "../../src/base/limits.ts";
+import { takeoverAfter } from "../../src/jobs/rules/takeover.ts";
+import { RunLease } from "../../src/jobs/runs/run_lease.ts";
+import { VirtualClock } from "../../src/testing/virtual_clock.ts";
+
+const RUNNING = { last: { outcome: "running" } };
+/** The duration of a lease in the record, and the part of it that its holder counts on. */
+const DURATION = DEFAULTS.shortOutage;
+const HELD = DURATION * 0.9;
+
+/** A run that has sent its claim. With a `token`, it leads with 900 ms left, until the test changes `lead`. */
+function claiming(token = null) {
+  const [clock, writes, latency] = [new VirtualClock(1), [], { read: 0, swap: 0 }];
+  const write = (record) => new Promise((resolve, reject) => writes.push({ lease: record.lease, resolve, reject }));
+  const lead = { token, left: 900, view: { remaining: () => lead.token === null ? 0 : lead.left } };
+  const settings = { interval: 100, timeout: 1000, drift: 0.1 };
+  const host = { clock, settings, waits: { pollDelay: (ms) => ms }, hasRecordLeases: true };
+  const store = { propose: (_, record) => write(record), amend: write, withdraw() {} };
+  const run = new RunLease({ host, store, health: { latency }, warn() {} }, lead, token, false);
+  const pass = (ms) => clock.run(ms, () => {});
+  /** Answers the oldest write, and returns the lease in it. */
+  const answer = async (isStored = true) => {
+    const { lease, resolve } = writes.shift();
+    resolve(isStored);
+    await pass(0);
+    return lease;
+  };
+  return { run, lead, writes, latency, pass, answer, mayBegin: run.claim({}, RUNNING) };
+}
+
+async function running(token?) {
+  const scene = claiming(token);
+  await scene.answer();
+  return scene;
+}
+
+/** A run that has written a lease into the record, because its lead ran low. */
+async function withBothLeases() {
+  const scene = await running(7);
+  scene.lead.left = 100;
+  scene.run.review();
+  assertEquals((await scene.answer()).leaderWaits, DURATION);
+  return scene;
+}
+
+Deno.test("the election's winner waits for what the record asks of it, and others for the whole duration", () => {
+  const waits = (lease) => [true, false].map((isLeader) => takeoverAfter({ ...RUNNING, lease }, isLeader));
+  assertEquals(waits(undefined), [0, Infinity]);
+  assertEquals(waits({ duration: 9000, leaderWaits: 2000 }), [2000, 9000]);
+  assertEquals(waits({ duration: 9000 }), [9000, 9000]);
+  assertEquals(takeoverAfter(undefined, false), 0);
+});
+
+Deno.test("a lease in the record counts from the sending of its write, less the drift", async () => {
+  const { run, pass, answer } = claiming();
+  await pass(1000);
+  assertEquals((await answer()).duration, DURATION);
+  assertEquals(run.remaining(), HELD - 1000);
+  await pass(DURATION / 5 - 1000 + 500);
+  await answer();
+  assertEquals(run.remaining(), HELD - 500);
+});
+
+Deno.test("work does not begin if the claim's answer leaves less than half of the lease", async () => {
+  const { pass, answer, mayBegin } = claiming();
+  await pass(DURATION / 2);
+  await answer();
+  assertEquals(await mayBegin, false);
+});
+
+Deno.test("a run is aborted when its lease ends, or as soon as it finds the record taken", async () => {
+  const unanswered = await running();
+  await unanswered.pass(HELD - 1);
+  assertEquals(unanswered.run.signal.aborted, false);
+  await unanswered.pass(1);
+  assertEquals(unanswered.run.signal.aborted, true);
+
+  const replaced = await running();
+  await replaced.pass(DURATION / 5);
+  await replaced.answer(false);
+  assertEquals([replaced.run.signal.aborted, replaced.run.remaining()], [true, 0]);
+});
+
+Deno.test("a run does not count on a lead that began after its own had ended", async () => {
+  const { run, lead } = await running(7);
+  assertEquals(run.remaining(), 900);
+  lead.token = 8;
+  assertEquals(run.remaining(), 0);
+});
+
+Deno.test("a lead stops counting once a write is sent that lets any member take over", async () => {
+  const { run, lead, writes, pass } = await withBothLeases();
+  lead.token = null;
+  await pass(DURATION / 5);
+  assertEquals(writes.map(({ lease }) => [lease.duration, lease.leaderWaits]), [[DURATION, undefined]]);
+  Object.assign(lead, { token: 8, left: 10 * DURATION });
+  run.review();
+  assertEquals(run.remaining(), HELD - DURATION / 5);
+});
+
+Deno.test("the record's lease stops counting once a write is sent that removes it", async () => {
+  const { run, lead, writes, pass } = await withBothLeases();
+  lead.left = 900;
+  await pass(DURATION / 5);
+  assertEquals([writes.map(({ lease }) => lease), run.remaining()], [[undefined], 900]);
+});
+
+Deno.test("no write removes a lease of which the work has been told", async () => {
+  const { run, lead, pass, answer } = await withBothLeases();
+  assertEquals(run.remainingForWork(), HELD);
+  lead.left = 900;
+  await pass(DURATION / 5);
+  assertEquals((await answer()).leaderWaits, DURATION);
+});
+
+Deno.test("a lease grows with the store's latency, and neither a renewal nor an exit shortens it", async () => {
+  const { run, latency, pass, answer } = await running();
+  latency.swap = DURATION;
+  await pass(DURATION / 5);
+  assertEquals((await answer()).duration, 4 * DURATION);
+  latency.swap = 0;
+  await pass(4 * DURATION / 5);
+  assertEquals([(await answer()).duration, run.lastLease().duration], [4 * DURATION, 4 * DURATION]);
+});
