@@ -197,3 +197,9 @@ Deno.test("a window that moves on frees the slots of the numbers that it skips",
     assert(window.isFresh(newest - 1), `${newest - 1} shares its slot with 1, and was never seen`);
   }
 });
+
+Deno.test("after a new boot, datagrams are sealed with that boot's key", () => {
+  const [sender, receiver] = [ALICE, BOB].map((boot) => createWire({ cluster: CLUSTER, boot, secrets: ["secret"] }));
+  sender.reboot("c".repeat(16));
+  assertEquals(receiver.open(sender.seal(BOB, PING)).packet?.from, "c".repeat(16));
+});
