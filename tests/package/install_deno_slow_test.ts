@@ -6,15 +6,12 @@ import { DenoProject } from "./deno_project.ts";
 import { CLONE, run } from "./installs.ts";
 
 const pages = await readPages();
-/** Returns the code span that follows these words on a page. */
-const spanAfter = (page, words) => pages.get(page).replaceAll(/\s+/gu, " ").split(`${words} \``)[1].split("`")[0];
 /** Returns the first code span of a page that starts with this text. */
 const spanLike = (page, start) => start + pages.get(page).replaceAll(/\s+/gu, " ").split(`\`${start}`)[1].split("`")[0];
 const LINK = await docBlock("json", '{\n  "links"');
 
-Deno.test("the README and the manual link the clone in the same way", async () => {
-  assertEquals(JSON.parse(await docBlock("json", '{ "links"')), JSON.parse(LINK));
-  assertEquals(spanAfter("README.md", "also set"), spanAfter("docs/installing.md", "also set"));
+Deno.test("the README and the manual link the clone in the same way", () => {
+  assertEquals(JSON.parse(`{ ${spanLike("README.md", '"links":')} }`), JSON.parse(LINK));
 });
 
 for (const hasManifest of [false, true]) {
@@ -27,9 +24,9 @@ for (const hasManifest of [false, true]) {
     if (hasManifest) project.configure(`{ ${spanLike("docs/installing.md", '"nodeModulesDir":')} }`);
     await project.assertWorks();
 
-    await t.step("the README's first program has the permissions that it needs", async () => {
+    await t.step("the README's member.mjs has the permissions that it needs", async () => {
       project.write("member.mjs", (await docBlock("js", "// member.mjs")).replace(/(?<=peers: )\[.*\]/u, "[]"));
-      const command = spanAfter("README.md", "In Deno, write").replace("deno ", "");
+      const command = spanLike("README.md", "deno run --allow-").replace("deno ", "");
       await project.assertElects(`${command} member.mjs 127.0.0.1:0`);
     });
     await t.step("a store finds its driver", async () => {

@@ -16,9 +16,10 @@ Deno.test("the README has both registries, the BroadcastChannel, and one true se
   assertEquals(readme.match(/\bdnt\b/gu).length, 1, "a build in a clone does not use dnt");
 });
 
-Deno.test("the README's first commands are the demo and the tests, and its programs are whole files", async () => {
+Deno.test("the README opens with a program, the demo and the tests, and its programs are whole files", async () => {
   const blocks = (await docBlocks()).filter(({ path }) => path === "README.md");
-  assertEquals(blocks[0].text.match(/task \S+/gu), ["task demo", "task test"]);
+  assert(/local\(.*whileLeading/su.test(blocks[0].text), blocks[0].text);
+  assertEquals(blocks[1].text.match(/task \S+/gu), ["task demo", "task test"]);
   for (const { text } of blocks.filter(({ language }) => ["js", "ts"].includes(language))) {
     assert(/^\/\/ \w+\.(mjs|ts)\nimport /u.test(text), text);
   }

@@ -113,7 +113,6 @@ Deno.test("so are the times in the README", () => {
   const [short, long] = filledIn(README, "is down**, the leader stays for at least …, or … in");
   expectStay(short, UNSETTLED);
   expectStay(long, SETTLED);
-  filledIn(README, "with a witness can have no leader for [about two minutes]");
   expectTime("120 s", MOST_GONE, STORES);
   expectTime(filledIn(README, "replacing a leader takes …")[0], [...CRASH, ...FREEZE], ["no UDP"]);
 });

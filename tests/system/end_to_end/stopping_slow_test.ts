@@ -63,8 +63,8 @@ async function assertEnds(child, signal) {
   assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
 }
 
-/** The README's first program, with these `peers`. */
-async function firstProgram(addresses) {
+/** The README's member.mjs, with these `peers`. */
+async function memberProgram(addresses) {
   return (await docBlock("js", "// member.mjs")).replace(/(?<=peers: )\[.*\]/u, JSON.stringify(addresses));
 }
 
@@ -104,9 +104,24 @@ async function assertRestarts(name, text, command, leads, ...args) {
 }
 
 for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
-  Deno.test(`the README's first program outlives a failure, and finishes its task on SIGTERM and Ctrl-C in ${runtime}`, async () => {
+  Deno.test(`the README's work.mjs works in one of two processes, and each ends on Ctrl-C in ${runtime}`, async () => {
+    await using program = saved("work.mjs", await docBlock("js", "// work.mjs"));
+    const first = program.start(command);
+    await printed(first, /^I work$/mu);
+    const second = program.start(command);
+    await printed(first, /(^I work\n){4}/mu);
+    assertEquals(second.stdout, "");
+    for (const child of [first, second]) {
+      await printed(child, /^I work$/mu);
+      child.signal("SIGINT");
+      await child.overWithin(WAIT);
+      assertEquals(child.stderr.replace(/^democracy: local\(\) runs in a container.*\n/mu, ""), "");
+    }
+  });
+
+  Deno.test(`the README's member.mjs outlives a failure, and finishes its task on SIGTERM and Ctrl-C in ${runtime}`, async () => {
     const addresses = await freeAddresses(3);
-    const text = withRealWork(await firstProgram(addresses));
+    const text = withRealWork(await memberProgram(addresses));
     await using program = saved("member.mjs", `${text}console.log("Up");\n`);
     const children = addresses.map((address) => program.start(command, address));
     await Promise.all(children.map((child) => printed(child, /^Up$/mu)));
@@ -120,9 +135,9 @@ for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
     }
   });
 
-  Deno.test(`the README's first program restarts under --watch in ${runtime}`, async () => {
+  Deno.test(`the README's member.mjs restarts under --watch in ${runtime}`, async () => {
     const addresses = await freeAddresses(1);
-    await assertRestarts("member.mjs", await firstProgram(addresses), command, "I lead, ", addresses[0]);
+    await assertRestarts("member.mjs", await memberProgram(addresses), command, "I lead, ", addresses[0]);
   });
 }
 
@@ -299,9 +314,9 @@ Deno.test("the printed pods answer their probes, outlive a failure, finish their
   await assertPodWorks(readExample("kubernetes/main.mjs"));
 });
 
-Deno.test("the README's first program ends with the server of deno serve, also without its exit", async () => {
+Deno.test("the README's member.mjs ends with the server of deno serve, also without its exit", async () => {
   const addresses = await freeAddresses(1);
-  const whole = await firstProgram(addresses);
+  const whole = await memberProgram(addresses);
   for (const text of [whole, whole.replace(".then(() => process.exit())", "")]) {
     await using program = saved("member.mjs", text + HANDLER);
     const child = program.start(DENO_SERVE, addresses[0]);

@@ -1,4 +1,4 @@
-// Runs the first programs of the packaged README and of docs/local.md, each in three processes.
+// Runs programs of the packaged README and of docs/local.md, each in three processes.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -8,11 +8,11 @@ import { it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { freeAddresses, until } from "./support.mjs";
 
-/** Saves the first code block of a packaged page under that name, and returns the file's path. */
-async function saveProgram(page, name, change = (text) => text) {
+/** Saves a packaged page's code block with this `heading` under that name, and returns the file's path. */
+async function saveProgram(page, heading, name, change = (text) => text) {
   const text = await readFile(new URL(`./node_modules/@polis/democracy/${page}`, import.meta.url), "utf8");
   const file = fileURLToPath(new URL(name, import.meta.url));
-  await writeFile(file, change(/^```\w+ ignore\n(.*?)^```$/msu.exec(text)[1]));
+  await writeFile(file, change(text.split(/^```.*\n/mu).find((block) => block.startsWith(heading))));
   return file;
 }
 
@@ -38,10 +38,10 @@ class Program {
   }
 }
 
-it("the README's first program: one of three leads, and another after it", async () => {
+it("the README's member.mjs: one of three leads, and another after it", async () => {
   const addresses = await freeAddresses(3);
   const withAddresses = (text) => text.replace(/(?<=peers: )\[.*\]/u, JSON.stringify(addresses));
-  const file = await saveProgram("README.md", "readme_member.mjs", withAddresses);
+  const file = await saveProgram("README.md", "// member.mjs", "readme_member.mjs", withAddresses);
   const programs = addresses.map((address) => new Program([file, address]));
   try {
     await until(() => programs.every(({ stdout }) => stdout.match(/ is here$/gm)?.length >= 2), "all to meet");
@@ -60,7 +60,7 @@ it("the program of local.md: one of three works, and another after it", async ()
   const home = await mkdtemp(`${tmpdir()}/democracy-`);
   const programs = [];
   try {
-    const file = await saveProgram("docs/local.md", "invoices.mjs");
+    const file = await saveProgram("docs/local.md", "import ", "invoices.mjs");
     while (programs.length < 3) programs.push(new Program([file], { HOME: home }));
     // A leader that dies before the others have become voters leaves a wait, with a warning.
     await until(() => programs.every(({ stdout }) => stdout.startsWith("I am here")), "all to start");
