@@ -28,11 +28,11 @@ export const DURABILITY: readonly Mutant[] = [
   {
     bug: "a leader waits for a heartbeat before it asks a restarted voter",
     changes: [{ of: "noteVoting", instead: "() => {}" }],
-    byTests: "tests/protocol/sweeps/changeover_slow_test.ts",
+    byTests: "tests/protocol/sweeps/changeover_test.ts",
   },
   {
     bug: "a restarted voter gets only one batch of claims in each round",
     changes: [{ of: "hasClaimsToSend", instead: "() => false" }],
-    byTests: "tests/protocol/sweeps/changeover_slow_test.ts",
+    byTests: "tests/protocol/sweeps/changeover_test.ts",
   },
 ];
