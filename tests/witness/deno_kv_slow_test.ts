@@ -1,114 +1,15 @@
 /// <reference lib="deno.unstable" />
-import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { DatabaseSync } from "node:sqlite";
-import { resolve } from "node:path";
 import { KV_TOKEN, startKvConnect } from "../support/harness/deno_kv_servers.ts";
 import { sleep } from "../support/harness/waiting.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
-import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
-import { fileRisk } from "../../src/witness/deno_kv/sharing.ts";
-import { storeUrlIn } from "../../src/witness/connection/kinds.ts";
+import { denoKv } from "../../src/witness/deno_kv.ts";
 import type { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { DENO_KV_FILE } from "./subjects/deno_kv.ts";
 import { NEVER, serverTest } from "./support.ts";
-import { join } from "./url_support.ts";
 
 const PLAIN = { proofs: false };
-const KEY = ["democracy", "billing"];
-const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-
-/** Returns a client on which `interfere` runs after the first read. */
-function interrupted(kv: Deno.Kv, interfere: () => Promise<unknown>): DenoKvClient {
-  let reads = 0;
-  return {
-    async get(key, options) {
-      assertEquals(options, { consistency: "strong" });
-      const entry = await kv.get(key, options);
-      if (reads++ === 0) await interfere();
-      return entry;
-    },
-    atomic: () => kv.atomic(),
-  };
-}
-
-Deno.test("denoKv: a URL names a file or a server", () => {
-  const locations = {
-    "denokv:data/kv #1.db": resolve("data/kv #1.db"),
-    "denokv:./4512": resolve("4512"),
-    "denokv:2027/kv.db": resolve("2027/kv.db"),
-    "DenoKV:///data/kv.db": "/data/kv.db",
-    "denokv:file:///data/a%20b.db": "/data/a b.db",
-    "denokv:HTTPS://kv.example/databases/1/connect": "https://kv.example/databases/1/connect",
-    "denokv:http://[::1]:4512": "http://[::1]:4512/",
-  };
-  for (const [url, location] of Object.entries(locations)) assertEquals(storeUrlIn(url, "").database, location);
-});
-
-Deno.test("denoKv: a bad argument is refused, and not quoted", () => {
-  const refusals: [unknown, string][] = [
-    [undefined, "DENO_KV_URL not set"],
-    ["", "DENO_KV_URL not set"],
-    [":memory:", "its own leader"],
-    ["denokv:", "its own leader"],
-    ["file::memory:", "must look like"],
-    ["denokv://kv.example/hunter2", "must look like"],
-    ["10.0.0.5:4512", "http:// or https://"],
-    ["[::1]:4512", "http:// or https://"],
-    ["kv_1:4512", "http:// or https://"],
-    ["denokv:4512", "http:// or https://"],
-    ["~/kv.db", "home directory"],
-    ["file:///a%2Fb", "malformed"],
-    ["postgres://app:hunter2@db/app", "must look like"],
-    ["https://app:hunter2@kv.example", "DENO_KV_ACCESS_TOKEN"],
-    ["https://kv.example?token=hunter2", "DENO_KV_ACCESS_TOKEN"],
-    ["https://kv.example:hunter2", "malformed"],
-    [Promise.resolve(), "await it first"],
-    [null, "an open Deno.Kv"],
-  ];
-  for (const [given, reason] of refusals) {
-    const { message } = assertThrows(() => denoKv(given as string), TypeError, reason);
-    assert(!message.includes("hunter2"), message);
-  }
-});
-
-Deno.test("denoKv: a swap compares the text, whatever has happened since its read", async () => {
-  using kv = await Deno.openKv(":memory:");
-  const swapBeside = async (...texts: string[]): Promise<boolean> => {
-    await kv.set(KEY, bytes("A"));
-    const client = interrupted(kv, async () => {
-      for (const text of texts) await kv.set(KEY, bytes(text));
-    });
-    return await denoKv(client, PLAIN).swap("billing", "A", "C", NEVER);
-  };
-  assertEquals([await swapBeside("B"), (await kv.get(KEY)).value], [false, bytes("B")]);
-  assertEquals([await swapBeside("B", "A"), (await kv.get(KEY)).value], [true, bytes("C")]);
-});
-
-Deno.test("denoKv: a swap that is aborted during its read writes nothing", async () => {
-  using kv = await Deno.openKv(":memory:");
-  const stop = new AbortController();
-  const witness = denoKv(interrupted(kv, () => Promise.resolve(stop.abort())), PLAIN);
-  await assertRejects(() => witness.swap("billing", undefined, "A", stop.signal));
-  await sleep(20);
-  assertEquals((await kv.get(KEY)).versionstamp, null);
-});
-
-Deno.test("denoKv: another value is left as it is, and keys and texts are exact", async () => {
-  using kv = await Deno.openKv(":memory:");
-  const witness = denoKv(kv, PLAIN);
-  for (const value of [null, undefined, "A", { a: 1 }, new Uint8Array([0xff])]) {
-    await kv.set(KEY, value);
-    await assertRejects(() => witness.read("billing", NEVER), TypeError, "holds something else");
-    await assertRejects(() => witness.swap("billing", undefined, "B", NEVER), TypeError, "holds something else");
-    assertEquals((await kv.get(KEY)).value, value);
-  }
-  const keys = ["a", "A", "a ", "a\0", "\u00e9", "e\u0301", "\ufffd", "k".repeat(2000)];
-  for (const key of keys) assert(await witness.swap(key, undefined, `\ufeff${key}`, NEVER));
-  for (const key of keys) assertEquals(await witness.read(key, NEVER), `\ufeff${key}`);
-  await assertRejects(() => witness.read("\ud800", NEVER), TypeError, "lone surrogates");
-  await assertRejects(() => witness.swap("b", undefined, "\ud800", NEVER), TypeError, "lone surrogates");
-  await assertRejects(() => witness.read("k".repeat(2001), NEVER), RangeError, "at most 2000 bytes");
-});
 
 await serverTest([], "denoKv: a file is created by no peek, keeps the contract, and is waited for", async () => {
   await using store = await DENO_KV_FILE.start();
@@ -145,20 +46,4 @@ await serverTest([], "denoKv: a server's refusal, absence and lost reply are err
   await witness.close();
   await server.stop();
   assertMatch((await assertRejects(read, Error)).message, /^Deno KV at 127.0.0.1:\d+: .*refused/u);
-});
-
-Deno.test("denoKv: a file on a network file system gets a warning", async () => {
-  assertMatch(await fileRisk("/missing/kv", () => Promise.resolve(0x6969)) ?? "", /network file system/u);
-  assertEquals(await fileRisk("/missing/kv", () => Promise.resolve(0xef53)), undefined);
-});
-
-await serverTest([], "denoKv: a path that looks like a host gets a warning", async () => {
-  const driver = { openKv: () => Deno.openKv(":memory:") };
-  const hosts = ["kv.internal", "kv", "denokv:10.0.0.5", "kv.example/databases/1/connect", "localhost/kv"];
-  for (const path of [...hosts, "./kv.internal", "/kv.internal", "kv.sqlite3", "app.v2.db", "data/kv", ".kv"]) {
-    const witness = denoKv(path, { ...PLAIN, driver });
-    using member = await join(witness);
-    await witness.read("billing", NEVER);
-    assertEquals(member.warnings.some((text) => text.includes("looks like a host")), hosts.includes(path), path);
-  }
 });

@@ -5,7 +5,6 @@ import { startPostgres } from "../support/harness/servers.ts";
 import { Democracy } from "../../mod.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres } from "../../src/witness/postgres.ts";
-import { schemaWarning } from "../../src/witness/postgres/url_schema.ts";
 import { docBlock } from "../doc_pages.ts";
 import {
   administer,
@@ -200,14 +199,4 @@ await serverTest(["postgres"], "administering Postgres", async ({ step }) => {
       "DROP OWNED BY app CASCADE; DROP OWNED BY backup; GRANT CREATE ON DATABASE postgres TO app",
     );
   }
-});
-
-Deno.test("only a connection whose own tables go outside public gets the warning", () => {
-  const paths = { "": false, public: false, '"$user",\\ public,extensions': false, "$user,a": true, "a,public": true };
-  for (const [path, isWarned] of Object.entries(paths)) {
-    for (const flag of ["-c search_path", "-csearch_path", "-c jit=off --search-path"]) {
-      assertEquals(schemaWarning({ options: `${flag}=${path} -c role=app` }, {}) !== undefined, isWarned, flag + path);
-    }
-  }
-  assertEquals(schemaWarning({ schema: "public" }, {}), undefined);
 });

@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { block } from "../support/harness/blocked.ts";
 import { capture } from "../../scripts/base/process.ts";
 import { freePort, startPgBouncer, startPostgres } from "../support/harness/servers.ts";
@@ -159,12 +159,3 @@ await serverTest(
     assertMatch(member.warnings.join(), /no free connection/u);
   },
 );
-
-Deno.test("postgres(): look-alikes of the package postgres are refused for the true reason", () => {
-  const shaped = (...names: string[]): never =>
-    Object.assign(() => {}, Object.fromEntries(names.map((name) => [name, () => {}]))) as never;
-  const refusal = (client: never): string => assertThrows(() => postgres(client), TypeError, "URL").message;
-  assertMatch(refusal(shaped("unsafe", "begin", "end", "beginDistributed")), /Bun\.sql/u);
-  assertMatch(refusal(shaped("unsafe", "query", "transaction")), /neon\(\).*HTTP.*Pool/u);
-  assert(!refusal(shaped("unsafe")).includes("transaction"));
-});

@@ -1,12 +1,12 @@
 /** All members find the same table, and notice when there are two. */
 
-import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { startPgBouncer, startPostgres } from "../support/harness/servers.ts";
 import { kindOf } from "../../src/contracts/failure_kind.ts";
 import type { Witness } from "../../src/contracts/witness.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, type PostgresClient } from "../../src/witness/postgres.ts";
-import { readTableOptions, type TableOptions } from "../../src/witness/connection/table_options.ts";
+import type { TableOptions } from "../../src/witness/connection/table_options.ts";
 import { COLUMNS, CREATION_LOCK } from "../../src/witness/postgres/creation.ts";
 import { docBlock } from "../doc_pages.ts";
 import { administer, asRole, LIBRARIES, openClient, openPool, watching } from "./postgres_clients.ts";
@@ -260,15 +260,4 @@ await serverTest(["postgres", "pgbouncer"], "the table: a race behind PgBouncer 
   const outcomes = (await race(server.url, members)).map((outcome) => Object(outcome).value);
   assertEquals([outcomes.sort(), await tablesIn(server.url)], [[false, false, true], [OWN]]);
   assertEquals(await administer(server.url, "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"), []);
-});
-
-Deno.test("the table: bad names are refused", () => {
-  const bad = [["", "not be empty"], ["ü".repeat(32), "at most 63 bytes"], ["a\0b", "control"], [1, "a string"]];
-  for (const option of ["schema", "table"]) {
-    for (const [name, words] of bad) {
-      const { message } = assertThrows(() => readTableOptions({ [option]: name }), Error, `"${option}" must`);
-      assert(message.includes(String(words)), message);
-    }
-  }
-  assertThrows(() => readTableOptions({ schema: "pg_temp" }), RangeError, "reserved");
 });

@@ -1,49 +1,14 @@
-import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connect, createServer } from "node:net";
 import { inspect } from "node:util";
 import { capture } from "../../scripts/base/process.ts";
 import { freePort, startPostgres, startRedis } from "../support/harness/servers.ts";
-import { WitnessError } from "../../src/base/errors.ts";
 import { checkWitness } from "../../src/testing/check_witness.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
-import { loadDriver } from "../../src/witness/connection/drivers.ts";
-import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
-import { storeUrlIn } from "../../src/witness/connection/kinds.ts";
 import { openClient, pg } from "./postgres_clients.ts";
 import { io, ioredis6 } from "./redis_clients.ts";
 import { eventually, NEVER, serverTest } from "./support.ts";
 import { join, outcomeOf, POSTGRES_DRIVERS, REDIS_DRIVERS, witnessOf } from "./url_support.ts";
-
-Deno.test("URLs: a missing, foreign or malformed one is refused at once, without being quoted", () => {
-  const refusals: [() => unknown, RegExp][] = [
-    [() => postgres(undefined), /got undefined; is a variable such as DATABASE_URL not set/u],
-    [() => redis(" "), /got an empty string; is a variable such as REDIS_URL not set/u],
-    [() => postgres("redis://:hunter2@cache"), /begins with postgres:\/\//u],
-    [() => redis(new URL("https://:hunter2@cache")), /begins with redis:\/\//u],
-    [() => postgres("postgres://app:hunter2#@db"), /^The URL for postgres\(\) must look like/u],
-    [() => redis("redis://:hunter2@cache?sslmode=no-verify"), /must begin with rediss:/u],
-    [() => redis("redis://cache", { driver: pg }), /"driver" must be the imported package ioredis or redis/u],
-    [() => postgres("postgres://db", { driver: "hunter2" as never }), /"driver" must be an imported package/u],
-  ];
-  for (const [act, expected] of refusals) {
-    const error = assertThrows(act, TypeError);
-    assertMatch(error.message, expected);
-    assert(!inspect(error).includes("hunter2"));
-  }
-});
-
-Deno.test("URLs: the witness has the defaults of its store, and does not show its password", () => {
-  const witnesses = [postgres(new URL("postgres://app:hunter2@db")), redis("redis://:hunter2@cache")];
-  assertEquals(witnesses.map((each) => [each.patient, each.adaptiveOutage]), [[false, true], [true, true]]);
-  assert(!inspect(witnesses, { depth: 9 }).includes("hunter2"));
-});
-
-Deno.test("URLs: a missing driver fails a member's start and every call, by name", async () => {
-  const absent = (name: string): Promise<never> => Promise.reject(new Error(`Cannot find package '${name}'`));
-  const witness = new StoreConnection(storeUrlIn("postgres://db", ""), () => loadDriver("postgres", absent));
-  await assertRejects(() => join(witness), WitnessError, '"deno add npm:pg", at the root');
-  await assertRejects(() => witness.read("k", NEVER), WitnessError, '"pg" or "postgres"');
-});
 
 /** `connections` lists the server's identifiers of the witness's connections. */
 async function assertShared(driver: string, url: string, connections: () => Promise<unknown[]>): Promise<void> {

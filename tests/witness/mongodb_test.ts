@@ -1,0 +1,84 @@
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { inspect } from "node:util";
+import { mongodb } from "../../src/witness/mongodb.ts";
+import { connectionStringOf } from "../../src/witness/mongodb/link.ts";
+import { storeUrlIn, titleOf } from "../../src/witness/connection/kinds.ts";
+import { mongoWitness, openMongo } from "./mongodb_support.ts";
+import { NEVER } from "./support.ts";
+
+const LIMITS = "serverSelectionTimeoutMS=5000&connectTimeoutMS=5000&socketTimeoutMS=10000";
+
+Deno.test("mongodb: URLs reach the driver as it wants them", async () => {
+  const cases = {
+    "mongodb://localhost": "mongodb://localhost/?",
+    "MongoDB://a:1,b,[::1]:3/app?replicaSet=rs": "mongodb://a:1,b,[::1]:3/app?replicaSet=rs&",
+    "mongodb://u:p@s:s,%2F@a:1/app?authSource=admin": "mongodb://u:p%40s%3As%2C%2F@a:1/app?authSource=admin&",
+    "mongodb+srv://u:p@c.example.test/?retryWrites=true&w=majority&appName=C":
+      "mongodb+srv://u:p@c.example.test/?retryWrites=true&appName=C&",
+    "mongodb://u:k==@a:10255/?ssl=true&appName=@u@": "mongodb://u:k%3D%3D@a:10255/?ssl=true&appName=%40u%40&",
+    "mongodb://%2Ftmp%2Fm.sock/app": "mongodb://%2Ftmp%2Fm.sock/app?",
+    "mongodb://a/?W=0&journal=false&readPreference=nearest&readPreferenceTags=a:b&maxPoolSize=1": "mongodb://a/?",
+  };
+  for (const [typed, wanted] of Object.entries(cases)) {
+    const text = connectionStringOf(storeUrlIn(typed, "It"));
+    assertEquals(text, wanted + LIMITS);
+    // The constructor parses, and looks nothing up.
+    await openMongo(text).close();
+  }
+  assertEquals(
+    connectionStringOf(storeUrlIn("mongodb://a/?serverselectiontimeoutms=9", "It")),
+    "mongodb://a/?serverselectiontimeoutms=9&connectTimeoutMS=5000&socketTimeoutMS=10000",
+  );
+  assertEquals(titleOf(storeUrlIn("mongodb://u:hunter2@a:1,b:2/app", "It")), "MongoDB at a:1,b:2");
+});
+
+Deno.test("mongodb: a bad URL is refused with the cause, and without the password", () => {
+  const cases = {
+    "mongodb://u:hunter2@a,,b/app": "empty entry",
+    "mongodb://u:hunter2@a:1,b:70000/app": "port is not from",
+    "mongodb://u:1,hunter2/x@a/app": "malformed",
+    "mongodb://u:1,hunter2?x=y@a/app": "an @ after the host",
+    "mongodb+srv://u:hunter2@a.example.test:27017/app": "one name, and no port",
+    "mongodb+srv://u:hunter2@a.example.test,b.example.test": "one name, and no port",
+    "mongodb://u:hunter2@a/local": "does not replicate",
+    "mongodb://u:hunter2@a/my.app": "without a space",
+    "postgres://u:hunter2@a/app": "begins with mongodb:// or mongodb+srv://",
+    "": "MONGODB_URI",
+  };
+  for (const [url, reason] of Object.entries(cases)) {
+    assert(!inspect(assertThrows(() => mongodb(url), TypeError, reason)).includes("hunter2"));
+  }
+});
+
+Deno.test("mongodb: bad arguments are refused", async () => {
+  await using client = openMongo("mongodb://127.0.0.1/app");
+  assertThrows(() => mongodb({ db: {} } as never), TypeError, "Mongoose's connection, got");
+  assertThrows(() => mongodb({ getClient() {} } as never), TypeError, "await mongoose.connect() first");
+  assertThrows(() => mongodb(Promise.resolve(client) as never), TypeError, "await it first");
+  assertThrows(() => mongodb(client.db("local")), RangeError, "does not replicate");
+  assertThrows(() => mongodb(client.db(), { database: "other" }), TypeError, "differs");
+  assertThrows(() => mongodb(client, { collection: "system.users" }), RangeError, '"collection"');
+  assertThrows(() => mongodb(client, { database: 1 as never }), TypeError, '"database"');
+  assertThrows(() => mongodb("mongodb://127.0.0.1", { driver: {} }), TypeError, "imported package mongodb");
+});
+
+Deno.test("mongodb: a server without collations is asked for none, but for all else", async () => {
+  let refusals = 0;
+  const lacking = (option: string) =>
+    mongoWitness({
+      databaseName: "app",
+      command(given) {
+        const reply = { operationTime: 1, n: 1, cursor: { firstBatch: [{ text: "old" }] } };
+        if (!JSON.stringify(given).includes(option)) return Promise.resolve(reply);
+        refusals++;
+        return Promise.reject(Object.assign(new Error(`option ${option} is currently not supported.`), { code: 303 }));
+      },
+    });
+  const witness = lacking("collation");
+  assertEquals([await witness.swap("k", "old", "new", NEVER), await witness.read("k", NEVER), refusals], [
+    true,
+    "old",
+    1,
+  ]);
+  await assertRejects(() => lacking("linearizable").read("k", NEVER), Error, "not supported");
+});
