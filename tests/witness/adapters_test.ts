@@ -9,6 +9,7 @@ import { loadDriver } from "../../src/witness/connection/drivers.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
 import { storeUrlIn } from "../../src/witness/connection/kinds.ts";
 import { temporaryFolder } from "../repository_copy.ts";
+import { mongodb } from "../../src/witness/mongodb.ts";
 import { NEVER } from "./support.ts";
 import { join } from "./url_support.ts";
 
@@ -114,4 +115,16 @@ Deno.test("URLs: an unknown parameter is ignored, unless it may ask for TLS or f
   for (const [scheme, names] of Object.entries(refused)) {
     for (const name of names) assertThrows(() => parsed(scheme, `${name}=1`), TypeError, "a parameter");
   }
+});
+
+Deno.test("stores: witnesses on one client keep to their own tables", async () => {
+  const asked = [];
+  const command = ({ find }) => (asked.push(find), Promise.resolve({ cursor: { firstBatch: [] } }));
+  const database = { databaseName: "app", command };
+  for (const collection of ["one", "other", "one"]) {
+    const witness = mongodb(database, { proofs: false, collection });
+    using _member = await join(witness);
+    await witness.read("k", NEVER);
+  }
+  assertEquals(asked, ["one", "other", "one"]);
 });

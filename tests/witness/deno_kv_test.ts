@@ -6,8 +6,10 @@ import { sleep } from "../support/harness/waiting.ts";
 import { denoKv, type DenoKvClient } from "../../src/witness/deno_kv.ts";
 import { fileRisk } from "../../src/witness/deno_kv/sharing.ts";
 import { storeUrlIn } from "../../src/witness/connection/kinds.ts";
+import { entryLink } from "../../src/witness/deno_kv/entries.ts";
 import { NEVER } from "./support.ts";
 import { join } from "./url_support.ts";
+import { assertOneWinner, assertSwapsExactly, linkOf } from "./stand_ins/links.ts";
 
 const PLAIN = { proofs: false };
 const KEY = ["democracy", "billing"];
@@ -120,4 +122,42 @@ Deno.test("denoKv: a path that looks like a host gets a warning", async () => {
     await witness.read("billing", NEVER);
     assertEquals(member.warnings.some((text) => text.includes("looks like a host")), hosts.includes(path), path);
   }
+});
+
+Deno.test("denoKv: a swap stores its text only in place of the expected one", async () => {
+  using kv = await Deno.openKv(":memory:");
+  const link = await linkOf({ open: () => entryLink(() => kv) });
+  await assertSwapsExactly(link);
+  await assertOneWinner([link, link, link]);
+});
+
+Deno.test("denoKv: a failed call is an error, and only a locked file is tried again", async () => {
+  using kv = await Deno.openKv(":memory:");
+  const failingOnce = (method, message) => {
+    const errors = [new Error(message)];
+    const client = { get: (...values) => kv.get(...values), atomic: () => kv.atomic() };
+    const failing = (...values) => {
+      if (errors.length > 0) throw errors.pop();
+      return kv[method](...values);
+    };
+    return entryLink(() => ({ ...client, [method]: failing }));
+  };
+  await assertRejects(() => failingOnce("get", "away").read("k", NEVER), Error, "away");
+  await assertRejects(() => failingOnce("atomic", "away").swap("k", undefined, "A", NEVER), Error, "away");
+  assertEquals(await failingOnce("atomic", "database is locked").swap("k", undefined, "A", NEVER), true);
+  assertEquals(await failingOnce("get", "database is locked").read("k", NEVER), "A");
+});
+
+Deno.test("denoKv: a commit that took long enough to be resent, and finds its own text, is no mismatch", async () => {
+  using kv = await Deno.openKv(":memory:");
+  let now = 0;
+  using _clock = { [Symbol.dispose]: () => delete performance.now };
+  performance.now = () => now;
+  const atomic = () => {
+    const operation = kv.atomic();
+    const commit = operation.commit.bind(operation);
+    return Object.assign(operation, { commit: () => commit().then(() => (now += 1000, commit())) });
+  };
+  const link = entryLink(() => ({ get: (...values) => kv.get(...values), atomic }));
+  await assertRejects(() => link.swap("k", undefined, "A", NEVER), Error, "may have written it");
 });

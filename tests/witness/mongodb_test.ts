@@ -5,6 +5,8 @@ import { connectionStringOf } from "../../src/witness/mongodb/link.ts";
 import { storeUrlIn, titleOf } from "../../src/witness/connection/kinds.ts";
 import { mongoWitness, openMongo } from "./mongodb_support.ts";
 import { NEVER } from "./support.ts";
+import { assertOneWinner, assertSwapsExactly, failure } from "./stand_ins/links.ts";
+import { MongodbServer } from "./stand_ins/mongodb.ts";
 
 const LIMITS = "serverSelectionTimeoutMS=5000&connectTimeoutMS=5000&socketTimeoutMS=10000";
 
@@ -81,4 +83,49 @@ Deno.test("mongodb: a server without collations is asked for none, but for all e
     1,
   ]);
   await assertRejects(() => lacking("linearizable").read("k", NEVER), Error, "not supported");
+});
+
+for (const isStandalone of [false, true]) {
+  Deno.test(`mongodb: ${isStandalone ? "a standalone server" : "a replica set"} swaps exactly and durably`, async () => {
+    const server = Object.assign(new MongodbServer(), { isStandalone });
+    await assertSwapsExactly(await server.connect());
+    await assertOneWinner([await server.connect(), await server.connect(), await server.connect()]);
+    assertEquals(server.unsafe, 0);
+  });
+}
+
+Deno.test("mongodb: a primary that has lost its majority gives no answer", async () => {
+  for (const key of ["k", "missing"]) {
+    for (const expected of [undefined, "old", "other"]) {
+      const server = new MongodbServer();
+      const link = await server.connect();
+      await link.swap("k", undefined, "old");
+      server.isDeposed = true;
+      await assertRejects(() => link.read(key), Error, "time");
+      for (const next of ["old", "new"]) await assertRejects(() => link.swap(key, expected, next), Error, "time");
+    }
+  }
+});
+
+Deno.test("mongodb: a write is not confirmed if its server has joined a replica set meanwhile", async () => {
+  const server = Object.assign(new MongodbServer(), { isStandalone: true });
+  const link = await server.connect();
+  await link.swap("k", undefined, "a");
+  server.isStandalone = false;
+  await assertRejects(() => link.swap("k", "a", "b"), Error, "not confirmed");
+  server.unsafe = 0;
+  assertEquals([await link.swap("k", "b", "c"), server.unsafe], [true, 0]);
+});
+
+Deno.test("mongodb: a refusal, an odd reply and a foreign document are no missing record or mismatch", async () => {
+  const server = new MongodbServer();
+  const link = await server.connect();
+  server.documents.push({ _id: "foreign" });
+  await assertRejects(() => link.read("foreign"), Error, "no text");
+  server.before = ({ insert }) => insert && { n: 0, writeErrors: [{ code: 121, errmsg: "invalid" }] };
+  await assertRejects(() => link.swap("k", undefined, "a"), Error, "invalid");
+  server.before = () => ({ ok: 1 });
+  await assertRejects(() => link.read("k"), Error, "no cursor");
+  server.before = ({ find }) => find && Promise.reject(failure({ code: 13_435 }, "not primary"));
+  await assertRejects(() => link.read("k"), Error, "not primary");
 });

@@ -1,7 +1,10 @@
-import { assert, assertEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { mysql } from "../../src/witness/mysql.ts";
 import { mysqlTls, mysqlUrlIn } from "../../src/witness/mysql/url.ts";
+import { LockedError } from "../../src/witness/connection/link.ts";
 import { callbacks } from "./mysql_clients.ts";
+import { assertOneWinner, assertSwapsExactly, failure } from "./stand_ins/links.ts";
+import { MysqlServer } from "./stand_ins/mysql.ts";
 
 const ADDRESS = "mysql://app:hunter2@127.0.0.1/app";
 
@@ -45,4 +48,84 @@ Deno.test("mysql: each way to ask for TLS keeps its checks", () => {
   for (const [query, ssl] of Object.entries(options)) {
     assertEquals(mysqlTls(mysqlUrlIn(`${ADDRESS}?${query}`, "URL")), ssl, query);
   }
+});
+
+const isWrite = (sql) => /^(?:INSERT|UPDATE)/u.test(sql);
+
+Deno.test("mysql: a swap stores its text only in place of the expected one", async () => {
+  using server = new MysqlServer();
+  await assertSwapsExactly(await server.connect());
+  await assertOneWinner([await server.connect(), await server.connect(), await server.connect()]);
+});
+
+Deno.test("mysql: a server that has become read-only gives no answer and takes no write", async () => {
+  for (const readOnly of [{ read_only: "1" }, { read_only: "ON" }, { innodb_read_only: 1 }]) {
+    using server = new MysqlServer();
+    const link = await server.connect();
+    await link.swap("k", undefined, "old");
+    Object.assign(server.variables, readOnly);
+    for (const key of ["k", "missing"]) {
+      await assertRejects(() => link.read(key), Error, "read-only");
+      for (const expected of [undefined, "old", "other", "new"]) {
+        await assertRejects(() => link.swap(key, expected, "new"), Error, "read-only");
+      }
+    }
+    Object.assign(server.variables, { read_only: "OFF", innodb_read_only: 0 });
+    assertEquals([await link.read("k"), await link.read("missing")], ["old", undefined]);
+  }
+});
+
+Deno.test("mysql: a node of Galera or Group Replication catches up before it reads", async () => {
+  for (const cluster of [{ wsrep_on: "ON" }, { group_replication_group_name: "group" }]) {
+    using server = new MysqlServer();
+    Object.assign(server.variables, cluster);
+    await (await server.connect()).swap("k", undefined, "text");
+    assertEquals(await (await server.connect()).read("k"), "text");
+  }
+});
+
+Deno.test("mysql: a write is repeated only after an error that proves that it had no effect", async () => {
+  using server = new MysqlServer();
+  const link = await server.connect();
+  const swapAfter = (error) => {
+    const errors = [error];
+    server.before = (sql) => isWrite(sql) && errors.length > 0 && Promise.reject(errors.pop());
+    return link.swap(crypto.randomUUID(), undefined, "text");
+  };
+  assertEquals(await swapAfter(failure({ errno: 1213 })), true);
+  assertEquals(await swapAfter(failure({ errno: 1180 }, "Got error 149 during COMMIT")), true);
+  await assertRejects(() => swapAfter(failure({ errno: 1180 }, "Got error 1 during COMMIT")), Error, "COMMIT");
+  await assertRejects(() => swapAfter(failure({ errno: 2013 })), Error, "planted");
+  await assertRejects(() => swapAfter(failure({ errno: 1205 })), LockedError);
+});
+
+Deno.test("mysql: a read that fails is no missing record, and endless conflicts are no mismatch", async () => {
+  using server = new MysqlServer();
+  const link = await server.connect();
+  for (const errno of [1146, 1213, 2013]) {
+    server.before = (sql) => sql.startsWith("SELECT") && Promise.reject(failure({ errno }));
+    await assertRejects(() => link.read("k"), Error, "planted");
+  }
+  server.before = (sql) => isWrite(sql) && Promise.reject(failure({ errno: 1213 }));
+  await assertRejects(() => link.swap("k", undefined, "text"), Error, "no effect");
+});
+
+Deno.test("mysql: a table that could confuse or lose records is refused", async () => {
+  for (const [right, wrong] of [["varbinary", "varchar"], ["blob", "text"], ["PRIMARY ", ""], ["InnoDB", "MyISAM"]]) {
+    using server = new MysqlServer();
+    server.definition = server.definition.replace(right, wrong);
+    await assertRejects(async () => (await server.connect()).read("k"), Error, "cannot keep records exactly");
+  }
+});
+
+Deno.test("mysql: settings that can lose a write get a warning, and a log of statements is refused", async () => {
+  using server = new MysqlServer();
+  const warnedOf = async (variables) => {
+    Object.assign(server.variables, variables);
+    return (await server.connect()).events.map((text) => /innodb_flush|sync_binlog/u.exec(text)[0]);
+  };
+  assertEquals(await warnedOf({ sync_binlog: "0" }), []);
+  assertEquals(await warnedOf({ log_bin: "ON" }), ["sync_binlog"]);
+  assertEquals(await warnedOf({ sync_binlog: "1", innodb_flush_log_at_trx_commit: "2" }), ["innodb_flush"]);
+  await assertRejects(() => warnedOf({ binlog_format: "STATEMENT" }), Error, "binlog_format");
 });

@@ -5,6 +5,7 @@ import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { QUEUE_LENGTH } from "../../src/witness/connection/call_queue.ts";
 import { LockedError } from "../../src/witness/connection/link.ts";
 import { StoreConnection } from "../../src/witness/connection/store_connection.ts";
+import { traitsOf } from "../../src/contracts/store_traits.ts";
 import { hang, refuse, Scene, shed } from "./pool_scene.ts";
 
 const outcomes = (calls) => [...new Set(calls.map(({ outcome }) => outcome))];
@@ -160,4 +161,40 @@ Deno.test("pool: a server gets the pause that it asks for, up to a limit, and ke
     }
     assertEquals([scene.sent.length, scene.opened], [3, 1]);
   }
+});
+
+Deno.test("pool: a swap gets the store's own answer, and one that fails is not sent again", async () => {
+  await using scene = new Scene(undefined, { swap: (key) => key === "stored" });
+  const swap = async (key) => {
+    const outcome = scene.store.swap(key, "a", "b", scene.stop.signal).catch(({ message }) => message);
+    await scene.pass(200_000);
+    return await outcome;
+  };
+  assertEquals([await swap("stored"), await swap("other")], [true, false]);
+  scene.serve = refuse("ECONNRESET");
+  assertEquals([await swap("lost"), scene.sent], ["ECONNRESET", ["stored", "other", "lost"]]);
+});
+
+Deno.test("pool: a read does not take the answer of one that began before it", async () => {
+  await using scene = new Scene(undefined, { read: (key) => `${key} ${++answers}` });
+  let answers = 0;
+  scene.serve = () => scene.wait(100);
+  const first = scene.read("k");
+  await scene.pass(50);
+  const second = scene.read("k");
+  await scene.pass(1000);
+  assertEquals([first.outcome, second.outcome], ["k 1", "k 2"]);
+});
+
+Deno.test("pool: a member is told only the texts that the store has under its key", async () => {
+  await using scene = new Scene(undefined, { read: (key) => `read ${key}`, swap: (_, expected) => expected === "a" });
+  const [{ signal }, told] = [scene.stop, []];
+  await traitsOf(scene.store).attach({ key: "k", timeout: 1000, signal, warn() {}, onText: (text) => told.push(text) });
+  for (const key of ["k", "other"]) {
+    scene.read(key);
+    await scene.pass(1000);
+    for (const expected of ["a", "b"]) scene.store.swap(key, expected, `after ${expected}`, signal);
+    await scene.pass(1000);
+  }
+  assertEquals(told, ["read k", "after a"]);
 });

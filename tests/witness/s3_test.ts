@@ -5,6 +5,9 @@ import { s3 } from "../../src/witness/s3.ts";
 import { storeFailure } from "../../src/witness/connection/failures.ts";
 import { storeUrlIn, titleOf } from "../../src/witness/connection/kinds.ts";
 import { NEVER } from "./support.ts";
+import { assertOneWinner, assertSwapsExactly, failure } from "./stand_ins/links.ts";
+import { DRIVER, refusal, S3Server } from "./stand_ins/s3.ts";
+import { join } from "./url_support.ts";
 
 Deno.test("s3: a URL may have a pasted secret, which no message shows", () => {
   const text = "S3://KEY:12/hush+x=@state/a/b/?endpoint=127.0.0.1:9000";
@@ -85,4 +88,87 @@ Deno.test("s3: wrong arguments are refused", () => {
   assertThrows(() => s3(client, { bucket: "state", prefix: ".." }), TypeError, '"prefix"');
   assertThrows(() => s3(client, { bucket: "state", prefix: "é".repeat(257) }), TypeError, '"prefix"');
   assertThrows(() => s3(client, { bucket: "state", driver: {} }), TypeError, "@aws-sdk/client-s3");
+});
+
+Deno.test("s3: a swap stores its text only in place of the expected one", async () => {
+  const server = new S3Server();
+  await assertSwapsExactly(await server.connect());
+  await assertOneWinner([await server.connect(), await server.connect(), await server.connect()]);
+});
+
+Deno.test("s3: a swap compares the text, whatever has happened since its read", async () => {
+  for (const [texts, outcome] of [[["B"], [false, "B"]], [["C"], [false, "C"]], [["B", "A"], [true, "C"]]]) {
+    const server = new S3Server();
+    const [link, rival] = [await server.connect(), await server.connect()];
+    await link.swap("k", undefined, "A");
+    server.around = async ({ Body }, serve) => {
+      if (Body !== undefined) {
+        for (const text of texts.splice(0)) await rival.swap("k", await rival.read("k"), text);
+      }
+      return serve();
+    };
+    assertEquals([await link.swap("k", "A", "C"), await link.read("k")], outcome);
+  }
+});
+
+Deno.test("s3: a store that ignores a condition gets no record", async () => {
+  for (const ignored of ["IfMatch", "IfNoneMatch"]) {
+    const link = await Object.assign(new S3Server(), { ignored }).connect();
+    for (const text of ["first", "second"]) {
+      await assertRejects(() => link.swap("k", undefined, text), Error, "despite");
+    }
+    assertEquals(await link.read("k"), undefined);
+  }
+});
+
+Deno.test("s3: a failed request is no missing record, success or mismatch", async () => {
+  const server = new S3Server();
+  const link = await server.connect();
+  for (const error of [refusal(404, "NoSuchBucket"), refusal(403, "AccessDenied"), refusal(503, "Slow"), failure({})]) {
+    server.around = () => Promise.reject(error);
+    await assertRejects(() => link.read("k"), Error, "planted");
+    server.around = ({ Body }, serve) => Body === undefined ? serve() : Promise.reject(error);
+    await assertRejects(() => link.swap("k", undefined, "text"), Error, "planted");
+  }
+});
+
+Deno.test("s3: a replica is not read, and an object without an ETag is not replaced", async () => {
+  const server = new S3Server();
+  const link = await server.connect();
+  await link.swap("k", undefined, "old");
+  server.around = (_, serve) => ({ ...serve(), ReplicationStatus: "REPLICA" });
+  await assertRejects(() => link.read("k"), Error, "replica");
+  server.around = (_, serve) => ({ ...serve(), ETag: undefined });
+  await assertRejects(() => link.swap("k", "old", "new"), Error, "ETag");
+  assertEquals(await link.read("k"), "old");
+});
+
+Deno.test("s3: a write that was stored, resent and then refused is no mismatch", async () => {
+  const server = new S3Server();
+  const [link, rival] = [await server.connect(), await server.connect()];
+  const resend = (meanwhile) => {
+    server.around = async ({ Body }, serve) => {
+      if (Body === undefined) return serve();
+      serve();
+      server.around = (_, serve) => serve();
+      await meanwhile();
+      throw refusal(412, "PreconditionFailed", 2);
+    };
+  };
+  resend(() => {});
+  assertEquals(await link.swap("k", undefined, "A"), true);
+  resend(() => rival.swap("k", "B", "C"));
+  await assertRejects(() => link.swap("k", "A", "B"), Error, "may have been stored");
+});
+
+Deno.test("s3: the bucket and the prefix of a client name the objects, and keys never collide", async () => {
+  const server = new S3Server();
+  const places = new Set();
+  server.around = ({ Bucket, Key }, serve) => (places.add(`${Bucket}:${Key.replace(/[^/]*$/u, "")}`), serve());
+  const witness = s3(server, { bucket: "state", prefix: "/a/b/", driver: DRIVER, proofs: false });
+  using _member = await join(witness);
+  for (const key of ["a/b", "a_b", "../probe", "k".repeat(200), "k".repeat(201)]) {
+    assert(await witness.swap(key, undefined, "text", NEVER), key);
+  }
+  assertEquals([...places], ["state:a/b/"]);
 });
