@@ -1,11 +1,11 @@
 /** Databases and holders for the tests of the fence. */
 
 import { fence } from "../../src/fence/mod.ts";
-import { holderOf, setHolder } from "../../src/host/holder.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { docBlock } from "../doc_pages.ts";
 import { promises as mysql } from "../witness/mysql_clients.ts";
 import { openPool } from "../witness/postgres_clients.ts";
+
+export { altered, leads, listening, unaware } from "./holders.ts";
 
 /** The statement with which the manual creates the table in MySQL. */
 export const MYSQL_TABLE = await docBlock("sql", "CREATE TABLE democracy_fence");
@@ -48,34 +48,4 @@ export function openDatabase(url: string) {
     },
     [Symbol.asyncDispose]: () => pool.end(),
   };
-}
-
-/** Returns a logger, and its warnings and errors. */
-export function listening() {
-  const [warnings, errors] = [[], []];
-  const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error: (text) => errors.push(text) };
-  return { logger, warnings, errors };
-}
-
-/** Returns the contexts of successive leads of a new fake, whose tokens count from 1. The last still leads. */
-export async function leads(count: number, democracy = new FakeDemocracy()) {
-  const contexts = [];
-  while (contexts.length < count) {
-    await democracy.lose();
-    await democracy.elect();
-    contexts.push(await democracy.lead((context) => context));
-  }
-  return contexts;
-}
-
-/** Returns the context of a holder that differs, as that of another process would. */
-export function altered(context, changes) {
-  const { signal } = new AbortController();
-  setHolder(signal, { ...holderOf(context), hasLease: () => true, onRefused() {}, ...changes });
-  return { signal };
-}
-
-/** Returns the context of a former lead whose process has yet to notice the end, so that its signal ends no wait. */
-export function unaware(context) {
-  return altered(context, { hasLease: () => false });
 }
