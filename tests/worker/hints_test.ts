@@ -1,8 +1,9 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { MemberInfo } from "../../src/core/effect.ts";
 import type { AliveRumor, Message, Status } from "../../src/core/message/message.ts";
-import { DROP_TEXTS } from "../../src/worker/diagnostics/drop_texts.ts";
+import { DROP_TEXTS, OTHER_KEY } from "../../src/worker/diagnostics/drop_texts.ts";
 import { type DropContext, hasHint, hintOf } from "../../src/worker/diagnostics/hints.ts";
+import { mismatchText, noticeText, refusalText } from "../../src/worker/diagnostics/mismatches.ts";
 import { type DropReason, SUSPICIOUS } from "../../src/ipc/counters.ts";
 import { ROOT } from "../../scripts/base/process.ts";
 
@@ -56,4 +57,34 @@ Deno.test("the documented alert covers every reason that is an attack or a mista
   const [, reasons = ""] = /alert: DemocracyForgedDatagrams[^]*?democracy_reason=~"([^"]+)"/u.exec(rules) ?? [];
   assertEquals(new Set(reasons.split("|")), new Set(SUSPICIOUS));
   for (const reason of HINTED) assert(SUSPICIOUS.includes(reason), `the alert should cover ${reason}`);
+});
+
+Deno.test("a mismatch names the other member, the side that differs, and the values of both", () => {
+  const day = 86_400_000;
+  const rows = [
+    ["clock-ahead", 9.94 * day, /term that is 9\.9 days ahead/u],
+    ["own-clock-ahead", 10 * day, /this machine's clock is 10 days ahead/u],
+    ["longer-timeout", 3000, /3000 ms.* longer .* 1000 ms/u],
+    ["shorter-timeout", 500, /500 ms.* shorter .* 1000 ms/u],
+    ["unlisted", 0, /not count here/u],
+    ["own-unlisted", 0, /not count there/u],
+    ["other-voters", 2, /by 2 voters/u],
+    ["witness", 0, /has a "witness"/u],
+    ["no-witness", 0, /has no "witness"/u],
+    ["too-many-elections", 64, /64 elections/u],
+    ["foreign", 1, /"shop".* one voter /u],
+  ];
+  for (const [what, value, pattern] of rows) {
+    const text = mismatchText({ what, member: MEMBERS[0], value }, { cluster: "shop", timeout: 1000 });
+    assertMatch(text, /^"m1" at 10\.0\.0\.8:1 /u);
+    assertMatch(text, pattern);
+  }
+});
+
+Deno.test("a bad seal is blamed on the witness's key only if this member uses that key", () => {
+  const isBlamed = (reason, keyring) => refusalText({ reason }, { cluster: "shop", keyring }) === OTHER_KEY;
+  const keyrings = [{ sharesKey: true }, { sharesKey: false }, undefined];
+  assertEquals(keyrings.map((keyring) => isBlamed("bad-seal", keyring)), [true, false, false]);
+  const [notice, own] = [{ reason: "other-cluster", cluster: "bank" }, { cluster: "shop", keyring: keyrings[0] }];
+  assertMatch(noticeText(notice, "10.0.0.9:7", own), /10\.0\.0\.9:7.*"bank".*"shop"/u);
 });
