@@ -138,3 +138,21 @@ Deno.test("a wildcard in --source is not taken for a second machine", async () =
   const flags = { job: "a", store: "local:a", source: "0.0.0.0:1", peers: "10.0.0.7:1,10.0.0.7:2,10.0.0.7:3" };
   await openJobStore(read(flags), {});
 });
+
+Deno.test(skipIf(LACKS.processGroups, "exec refuses settings under which two commands could run"), async () => {
+  // With valid settings, a job gets as far as the search for its store.
+  const valid = "without a store";
+  const rows = [
+    [{ preempt: true }, "preempt"],
+    [{ preempt: false }, valid],
+    [{ stallTimeout: 1999 }, "stallTimeout"],
+    [{ stallTimeout: 2000 }, valid],
+    [{ timeout: 3000, stallTimeout: 5999 }, "stallTimeout"],
+    [{ job: undefined, leaderService: "db", election: "a" }, "--leader-service with --election"],
+    [{ leaderService: "db", election: "a" }, valid],
+  ];
+  for (const [values, message] of rows) {
+    await assertRejects(() => exec(["true"], { job: "a", source: "127.0.0.1:0", ...values }, {}), UsageError, message);
+  }
+  await assertRejects(() => exec([""], { job: "a" }, {}), UsageError, "without a name");
+});
