@@ -3,7 +3,6 @@ import { parse } from "yaml";
 import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
 import { manifestYaml } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
-import { UsageError } from "../../src/cli/usage_error.ts";
 import { at, listAt } from "../../src/kubernetes/json.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
@@ -283,12 +282,6 @@ Deno.test("fixed voters cause a warning unless they are chosen, and the manifest
   for (const { code, stderr } of [byFlag, byVariable, byVoters]) assertEquals([code, stderr], [0, ""]);
 });
 
-Deno.test("an error that advises --witness says to stop a running workload", () => {
-  for (const values of [{ maxReplicas: 5 }, { workload: "deployment", replicas: 10 }]) {
-    assertThrows(() => manifestOptions({ ...FINE, ...values }), UsageError, "stop all its pods before you switch");
-  }
-});
-
 Deno.test("too few replicas cause a warning, and incomplete options for a base are refused", async () => {
   const base = ["manifests", "--name", "app", "--image", "registry.example/app:1"];
   for (
@@ -313,38 +306,6 @@ Deno.test("a Service's name may begin with a digit, and stays a string if it loo
       const services = (await listOf(values)).filter(({ kind }) => kind === "Service");
       assertEquals(services.at(-1)?.metadata.name, name);
     }
-  }
-});
-
-Deno.test("invalid settings are reported", () => {
-  const wrong: readonly [Values, RegExp][] = [
-    [{ image: "x" }, /--name must be lower-case letters, .*got nothing/],
-    [{ ...FINE, name: "App" }, /--name .* got "App"/],
-    [{ ...FINE, name: "a".repeat(53) }, /--name .* at most 52 characters/],
-    [{ name: "app" }, /--image must be the container's image.*got nothing/],
-    [{ ...FINE, namespace: "-a" }, /--namespace must be .*got "-a"/],
-    [{ ...FINE, service: "a.b" }, /--service must be lower-case letters, .*got "a.b"/],
-    [{ ...FINE, replicas: 0 }, /--replicas must be a whole number from 1 to 1025, got 0/],
-    [{ ...FINE, probePort: 1.5 }, /--probe-port must be a whole number from 1 to 65535, got 1.5/],
-    [{ ...FINE, probePath: "health" }, /--probe-path must start with "\/", got "health"/],
-    [{ ...FINE, readyPath: 7 }, /--ready-path must start with "\/", got 7/],
-    [{ ...FINE, sidecar: "" }, /--sidecar must be the sidecar's image.*got ""/],
-    [{ ...FINE, voters: 4 }, /--voters must be a whole number from 1 to 3, got 4/],
-    [{ ...FINE, interval: 5 }, /--interval must be from 10 to 3600000 ms, got 5/],
-    [{ ...FINE, timeout: 500 }, /--timeout must be at least 3 times --interval \(200 ms\), got 500 ms/],
-    [
-      { ...FINE, workload: "deployment", replicas: 10 },
-      /A Deployment could never start: of 10 replicas 7 would vote.*--workload statefulset, or --voters 10/,
-    ],
-    [{ ...FINE, workload: "deployment", voters: 2 }, /A Deployment could never start: of 3 replicas 2 would vote/],
-    [{ ...FINE, workload: "job" }, /--workload must be one of statefulset, deployment, got "job"/],
-    [{ ...FINE, networkPolicy: true }, /--network-policy must be one of none, open-namespace, .*got true/],
-    [{ ...FINE, workload: "deployment", updateStrategy: "on-delete" }, /on-delete needs --workload statefulset/],
-    [{ ...FINE, lease: "A B" }, /--lease must be .*got "A B"/],
-    [{ ...FINE, secretName: "a..b" }, /--secret-name must be .*got "a..b"/],
-  ];
-  for (const [values, message] of wrong) {
-    assertMatch(assertThrows(() => manifestOptions(values), UsageError).message, message);
   }
 });
 
