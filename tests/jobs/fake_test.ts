@@ -1,7 +1,9 @@
 import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { setImmediate } from "node:timers/promises";
 import { ClosedError } from "../../mod.ts";
-import { JobError, runOnce, schedule } from "../../src/jobs/mod.ts";
+import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { refusal, SECOND, watched } from "./scene.ts";
 
 const DAY = 86_400_000;
 
@@ -81,4 +83,70 @@ Deno.test("a start or a span that is no time is refused", async () => {
     for (const ms of ["1", new Date(), undefined]) await assertRejects(() => time.advance(ms), TypeError, '"ms"');
     for (const ms of [-1, NaN, 3653 * DAY + 1]) await assertRejects(() => time.advance(ms), RangeError, '"ms"');
   }
+});
+
+/** A fake whose job "a" has failed once, and was then paused from outside. */
+async function pausedFake() {
+  const fake = new FakeDemocracy({ cluster: "billing", logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  const texts = new Map();
+  const store = {
+    read: (key) => Promise.resolve(texts.get(key)),
+    swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && !!texts.set(key, next)),
+  };
+  const outside = jobAdmin({ cluster: "billing", store });
+  schedule(fake, "nightly", "0 3 * * *", () => {}, { store });
+  await runOnce(fake, "a", refusal, { store, retries: 0 }).catch(() => {});
+  await outside.pause("a");
+  return { fake, outside, call: () => watched(runOnce(fake, "a", () => {}, { store })) };
+}
+
+Deno.test("a fake's call sees a pause from outside while the clock stands still", async () => {
+  const { fake, call } = await pausedFake();
+  await using _ = fake;
+  const waiting = call();
+  while (waiting.state === "pending" && !jobsOf(fake).some(({ isPaused }) => isPaused)) await setImmediate();
+  assertEquals(waiting.state, "pending");
+});
+
+Deno.test("a fake's call sees a resume from outside in the middle of an advance", async () => {
+  const { fake, outside, call } = await pausedFake();
+  await using _ = fake;
+  const waiting = call();
+  schedule(fake, "operator", "10 0 0 * * *", () => outside.resume("a"));
+  await fake.advance(9 * SECOND);
+  assertEquals(waiting.state, "pending");
+  await fake.advance(4 * SECOND);
+  assertEquals(waiting.state, "resolved");
+});
+
+Deno.test("a cancel ends a call of runOnce without another attempt, and the next call starts afresh", async () => {
+  await using fake = new FakeDemocracy({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  let runs = 0;
+  const began = Promise.withResolvers();
+  const work = ({ signal }) => {
+    began.resolve();
+    if (++runs === 1) return new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+  };
+  const rejected = assertRejects(() => runOnce(fake, "a", work), JobError, "cancelled");
+  await began.promise;
+  await jobAdmin(fake).cancel("a");
+  await rejected;
+  assertEquals([runs, jobsOf(fake)[0].last.isCancelled], [1, true]);
+  await runOnce(fake, "a", work);
+  assertEquals(runs, 2);
+});
+
+Deno.test("a retry runs the firing that was given up once more, with its own time", async () => {
+  await using fake = new FakeDemocracy({ now: 0, logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  const times = [];
+  schedule(fake, "a", "10 0 0 * * *", ({ at }) => times.push(+at) === 1 && refusal(), { retries: 0 });
+  await fake.advance(60 * SECOND);
+  assertEquals([times, await jobAdmin(fake).retry("a")], [[10_000], {
+    at: 10_000,
+    isTriggered: false,
+    isRetried: true,
+  }]);
+  await fake.advance(60 * SECOND);
+  assertEquals(times, [10_000, 10_000]);
+  await assertRejects(() => jobAdmin(fake).retry("a"), JobError, "no firing");
 });

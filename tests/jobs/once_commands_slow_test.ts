@@ -1,9 +1,7 @@
 /** How a call of `runOnce` follows commands, and what that costs its store. */
 
 import { assertEquals, assertLess } from "@std/assert";
-import { setImmediate } from "node:timers/promises";
 import { jobAdmin, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
-import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { cluster, logged, refusal, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
@@ -221,38 +219,4 @@ Deno.test("calls that begin while the commands hang share the reads that overtak
   }
   // One for each half of a `timeout`.
   assertEquals(scene.reads, 5);
-});
-
-/** A fake whose job "a" has failed once, and was then paused from outside. */
-async function pausedFake() {
-  const fake = new FakeDemocracy({ cluster: "billing", logger: { debug() {}, info() {}, warn() {}, error() {} } });
-  const texts = new Map();
-  const store = {
-    read: (key) => Promise.resolve(texts.get(key)),
-    swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && !!texts.set(key, next)),
-  };
-  const outside = jobAdmin({ cluster: "billing", store });
-  schedule(fake, "nightly", "0 3 * * *", () => {}, { store });
-  await runOnce(fake, "a", refusal, { store, retries: 0 }).catch(() => {});
-  await outside.pause("a");
-  return { fake, outside, call: () => watched(runOnce(fake, "a", () => {}, { store })) };
-}
-
-Deno.test("a fake's call sees a pause from outside while the clock stands still", async () => {
-  const { fake, call } = await pausedFake();
-  await using _ = fake;
-  const waiting = call();
-  while (waiting.state === "pending" && !jobsOf(fake).some(({ isPaused }) => isPaused)) await setImmediate();
-  assertEquals(waiting.state, "pending");
-});
-
-Deno.test("a fake's call sees a resume from outside in the middle of an advance", async () => {
-  const { fake, outside, call } = await pausedFake();
-  await using _ = fake;
-  const waiting = call();
-  schedule(fake, "operator", "10 0 0 * * *", () => outside.resume("a"));
-  await fake.advance(9 * SECOND);
-  assertEquals(waiting.state, "pending");
-  await fake.advance(4 * SECOND);
-  assertEquals(waiting.state, "resolved");
 });
