@@ -1,0 +1,90 @@
+/** The page's requests, with stand-ins for the browser's `fetch`, `EventSource` and timers. */
+
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { askJobs, commandJob, follow, load, request } from "../../src/ui/page/feed.ts";
+
+const NEWS = { now: 1, changes: [] };
+const STORY = { ...NEWS, heading: { title: "shop", detail: "", timeout: 1000, exclusive: true, observer: null } };
+
+/** Replaces globals until the result is disposed of. */
+function browser(globals, isMounted = false) {
+  const all = { document: { documentElement: { getAttribute: () => isMounted ? "" : null } }, ...globals };
+  const before = Object.fromEntries(Object.keys(all).map((name) => [name, globalThis[name]]));
+  Object.assign(globalThis, all);
+  return { [Symbol.dispose]: () => Object.assign(globalThis, before) };
+}
+
+/** Calls `act` with a server that gives `response`, or none. Returns the result and the request. */
+async function answered(response, act, isMounted) {
+  let sent;
+  const fetch = (url, init) => {
+    sent = { url, ...init };
+    return response ? Promise.resolve(response) : Promise.reject(new TypeError("offline"));
+  };
+  using _ = browser({ fetch }, isMounted);
+  return { result: await act(), ...sent };
+}
+
+Deno.test("only an overview counts as the answer for the jobs", async () => {
+  const ask = (response, isMounted) => answered(response, () => askJobs("a b", 20), isMounted);
+  const { result, url, redirect } = await ask(Response.json({ jobs: [] }));
+  assertEquals([result, url, redirect], [{ jobs: [] }, "jobs?find=a+b&offset=20", "error"]);
+  assertEquals((await ask(undefined, true)).url, "?part=jobs&find=a+b&offset=20");
+  const others = [undefined, new Response("<html>"), Response.json({}), Response.json({ jobs: [] }, { status: 500 })];
+  for (const response of others) assertEquals((await ask(response)).result, undefined);
+});
+
+Deno.test("a command names its run or firing, and has succeeded only if the server says so", async () => {
+  for (const [action, time] of [["pause", ""], ["cancel", "&started=5"], ["retry", "&at=5"]]) {
+    const { result, url, method, headers } = await answered(new Response("Stored\n"), () => commandJob(action, "a", 5));
+    assertEquals([result, url], [undefined, `command?deed=${action}&job=a${time}`]);
+    assertEquals([method, headers], ["POST", { "x-democracy-page": "1" }]);
+  }
+  const failures = [
+    [new Response("No such job", { status: 404 }), /^No such job$/u],
+    [new Response("Stored", { status: 500 }), /^Stored$/u],
+    [new Response("<html>", { headers: { "content-type": "text/html" } }), /\(200\)/u],
+    [new Response("", { status: 403 }), /\(403\)/u],
+    [undefined, /may or may not/u],
+  ];
+  for (const [response, text] of failures) {
+    assertMatch((await answered(response, () => commandJob("pause", "a"))).result, text);
+  }
+});
+
+Deno.test("a recorded story and the demo's actions report their failures", async () => {
+  assertEquals((await answered(Response.json(STORY), load)).result, STORY);
+  await assertRejects(() => answered(Response.json(STORY, { status: 404 }), load), Error, "404");
+  const act = (response) => answered(response, () => request("m1", "pause"));
+  const { result, body } = await act(new Response("ok"));
+  assertEquals([result, JSON.parse(body)], [undefined, { id: "m1", action: "pause" }]);
+  assertEquals((await act(new Response("busy", { status: 409 }))).result, "busy");
+});
+
+Deno.test("a stream is replaced after 30 s of silence, or 5 s after the server has rejected it", () => {
+  const [sources, heard, timers] = [[], [], new Set()];
+  class EventSource extends EventTarget {
+    static CLOSED = 2;
+    number = sources.push(this);
+    close = () => heard.push(`closed ${this.number}`);
+  }
+  const setTimeout = (run, ms) => [...timers.add({ run, ms })].at(-1);
+  using _ = browser({ EventSource, setTimeout, clearTimeout: (timer) => timers.delete(timer) });
+  const hear = (each) => heard.push(each);
+  follow({ onStory: hear, onNews: hear, onCut: () => hear("cut") });
+  const rows = [
+    ["error", 0, undefined, ["cut"], 30_000],
+    ["error", 2, undefined, ["cut"], 5000],
+    ["story", 1, STORY, [STORY], 30_000],
+    ["story", 1, NEWS, [], 30_000],
+    ["error", 2, undefined, ["cut"], 5000],
+    ["news", 1, NEWS, [NEWS], 30_000],
+    ["news", 1, {}, [], 30_000],
+  ];
+  for (const [type, readyState, data, expected, wait] of rows) {
+    Object.assign(sources[0], { readyState }).dispatchEvent(new MessageEvent(type, { data: JSON.stringify(data) }));
+    assertEquals([heard.splice(0), [...timers].map(({ ms }) => ms)], [expected, [wait]]);
+  }
+  [...timers][0].run();
+  assertEquals([heard, sources.length], [["closed 1"], 2]);
+});

@@ -1,0 +1,98 @@
+/** What the page says of a job and its runs. */
+
+import { assertEquals, assertMatch } from "@std/assert";
+import {
+  cancelQuestion,
+  dateOf,
+  givenUpTextOf,
+  jobTextsOf,
+  lengthOf,
+  runTextsOf,
+} from "../../src/ui/page/job_words.ts";
+import { isFailing, isHeldUp, keepsFailing, owedFirings } from "../../src/ui/page/overview.ts";
+
+const NOW = 1_000_000;
+const RUN = { at: 5000, startedAt: NOW - 200_000, duration: 1500, runner: "a", attempt: 1, outcome: "succeeded" };
+const JOB = { state: "ok", pattern: "@daily", next: null, overdueSince: null, failures: 0, runs: [] };
+
+const runOf = (fields) => ({ ...RUN, error: null, ...fields });
+const textsOf = (fields) => jobTextsOf({ ...JOB, ...fields }, NOW);
+
+Deno.test("a job shows when it is due, unless it is paused", () => {
+  const rows = [
+    [{}, "No further firing"],
+    [{ next: NOW + 999 }, "Next now", NOW + 999],
+    [{ next: NOW + 1000 }, "Next in 1 s", NOW + 1000],
+    [{ next: NOW + 59_999 }, "Next in 59 s", NOW + 59_999],
+    [{ next: NOW + 1000, overdueSince: NOW - 60_000 }, "Due 1 min 0 s ago", NOW - 60_000],
+    [{ next: NOW, state: "paused" }, "No firing until resumed"],
+    [{ pattern: null, state: "paused" }, "Calls wait until resumed"],
+    [{ pattern: null }, ""],
+  ];
+  for (const [fields, text, date] of rows) {
+    const { next, nextDate } = textsOf(fields);
+    assertEquals([next, nextDate], [text, date ? dateOf(date) : ""]);
+  }
+});
+
+Deno.test("a job shows the age and the length of its latest run", () => {
+  const runs = [{}, { duration: null }, { outcome: "running" }, { outcome: "lost", isCancelled: true }].map(runOf);
+  assertEquals(runs.map((run) => textsOf({ runs: [run] }).last), [
+    "Took 1.5 s, 3 min ago",
+    "Began 3 min ago",
+    "Running for 3 min",
+    "Cancelled, began 3 min ago",
+  ]);
+  assertEquals(runs.map((run) => lengthOf(run, NOW)), [1500, null, 200_000, 1500]);
+  assertEquals([lengthOf(runs[2], 0), textsOf({}).runner, textsOf({ runs }).runner], [0, "", "on a"]);
+});
+
+Deno.test("a failing job shows its latest error, with the runner if that was another one", () => {
+  const failed = runOf({ outcome: "failed", error: "down" });
+  const retry = runOf({ outcome: "running", runner: "b", attempt: 3 });
+  const jobs = [{ failures: 0 }, { state: "cancelled" }, {}, { failures: 2, runs: [retry, failed] }];
+  assertEquals(jobs.map((fields) => textsOf({ failures: 1, runs: [failed], ...fields }).error), [
+    "",
+    "",
+    "down",
+    "2 failed attempts in a row: down (on a)",
+  ]);
+  assertEquals(textsOf({ state: "retrying", runs: [retry] }).badge, "Retrying, attempt 3");
+  assertEquals(runTextsOf(failed), [dateOf(RUN.startedAt), "failed", "1.5 s", "a", "down"]);
+  assertMatch(
+    runTextsOf(runOf({ outcome: "lost", attempt: 2, duration: null })).join("|"),
+    /\|lost, attempt 2\|\|a\|./u,
+  );
+});
+
+Deno.test("a job lists what is pending, and a cancel asks about the right firing", () => {
+  const givenUp = [{ at: 1000, isTriggered: true }, { at: 2000, isRetried: true }];
+  assertEquals(textsOf({ waiting: runOf(), givenUp }).pending.split("\n"), [
+    `The firing of ${dateOf(5000)} waits for attempt 2`,
+    `The retry of ${dateOf(2000)} has not yet begun`,
+  ]);
+  assertMatch(textsOf({ state: "paused", givenUp }).pending, /resumed$/u);
+  assertMatch(textsOf({ isRunnerAbsent: true, isCancelling: true, runs: [RUN] }).pending, /runner a .*\nCancelling/u);
+  assertEquals(givenUp.map(givenUpTextOf), [`${dateOf(1000)} · triggered`, `${dateOf(2000)} · retry pending`]);
+  const questions = [{ outcome: "running" }, {}, { at: null }].map((fields) => cancelQuestion("a", runOf(fields)));
+  assertEquals(
+    questions.map((text) => [dateOf(RUN.startedAt), dateOf(5000), "next call"].map((part) => text.includes(part))),
+    [[true, false, false], [false, true, false], [false, false, true]],
+  );
+});
+
+Deno.test("a job is failing until a retry, a cancel or a pause follows", () => {
+  const failing = { failures: 1, last: runOf({ outcome: "running" }) };
+  const others = [{ failures: 0 }, { isPaused: true }, { last: { isCancelled: true } }];
+  const retried = { last: runOf({ outcome: "running", attempt: 2 }) };
+  assertEquals([{}, ...others, retried].map((each) => isFailing({ ...failing, ...each })), [
+    true,
+    false,
+    false,
+    false,
+    false,
+  ]);
+  assertEquals([isHeldUp(failing), isHeldUp({ ...failing, waiting: RUN })], [false, true]);
+  assertEquals([keepsFailing(120_000), keepsFailing(120_001)], [false, true]);
+  assertEquals([owedFirings({ undone: 2 }), owedFirings({ undone: 2, catchUp: "all" })], [0, 2]);
+});
