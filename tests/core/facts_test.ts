@@ -31,7 +31,8 @@ function removeSecondByRumor(solo) {
 
 const noncesTo = (solo, n) =>
   messages(solo.log, "ping").filter(({ address }) => address === addressOf(n)).map(({ message }) => message.nonce);
-const dropSecond = (solo) => solo.input({ kind: "peers", addresses: [addressOf(3)], clusterSize: 2 });
+/** m4 takes the place of m2 in the list, so four voters count until m2 is retired. */
+const dropSecond = (solo) => solo.input({ kind: "peers", addresses: [3, 4].map(addressOf), clusterSize: 3 });
 
 Deno.test("a stranger's leave under a voter's boot frees no vote", () => {
   const solo = voter();
@@ -90,6 +91,16 @@ Deno.test("a cookie holds for one address, and a new process is not shown that o
   assertNotEquals(greetings[0].message.cookie, greetings[1].message.cookie);
 });
 
+Deno.test("a deferred vote does not reach the process that has replaced its candidate", () => {
+  const solo = voter();
+  const [second, third] = solo.puppets;
+  assertEquals([solo.claim(second, claimOf(10)), solo.claim(third, claimOf(11))], ["granted", "held"]);
+  solo.puppets[1] = puppetOf(3, { boot: bootOf(33), incarnation: 2 });
+  solo.introduce(solo.puppets[1]);
+  const votes = messages(solo.release(second, 10), "ack").filter(({ message }) => message.answer !== undefined);
+  assertEquals(votes.map(({ address, cookie }) => [address, cookie]), [[third.address, ""]]);
+});
+
 Deno.test("a member that its peers have dropped stays outgoing when it gets its own list again", () => {
   const solo = voter();
   Object.assign(solo.state.membership.listing, { listedBy: "voters", isDelisted: true });
@@ -103,9 +114,9 @@ Deno.test("a dropped voter whose process is replaced counts for a timeout after 
   solo.puppets[0] = puppetOf(2, { boot: bootOf(22), incarnation: 2, voting: false });
   solo.introduce(solo.puppets[0]);
   solo.advance(TIMEOUT - 1);
-  assertEquals(sizesOf(solo.state).all, 3);
+  assertEquals(sizesOf(solo.state).all, 4);
   solo.advance(TIMEOUT);
-  assertEquals(sizesOf(solo.state).all, 2);
+  assertEquals(sizesOf(solo.state).all, 3);
 });
 
 Deno.test("a dropped voter whose leave is only rumored counts for a timeout, because its votes may be in force", () => {
@@ -113,17 +124,17 @@ Deno.test("a dropped voter whose leave is only rumored counts for a timeout, bec
   removeSecondByRumor(solo);
   dropSecond(solo);
   solo.advance(TIMEOUT - INTERVAL);
-  assertEquals(sizesOf(solo.state).all, 3);
+  assertEquals(sizesOf(solo.state).all, 4);
   solo.advance(3 * INTERVAL);
-  assertEquals(sizesOf(solo.state).all, 2);
+  assertEquals(sizesOf(solo.state).all, 3);
 });
 
 Deno.test("a dropped voter that abstains counts until it is idle too, because it may be finishing a lead", () => {
   const solo = voter({}, { voting: false, idle: false });
   dropSecond(solo);
   solo.advance(3 * TIMEOUT);
-  assertEquals(sizesOf(solo.state).all, 3);
+  assertEquals(sizesOf(solo.state).all, 4);
   solo.puppets[0].idle = true;
   solo.advance(2 * TIMEOUT);
-  assertEquals(sizesOf(solo.state).all, 2);
+  assertEquals(sizesOf(solo.state).all, 3);
 });

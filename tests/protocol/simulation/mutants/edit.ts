@@ -40,7 +40,9 @@ function nameOf(node: Declared): string {
 function replaced(text: string, node: Declared, { of, instead }: Replacement): string {
   if (!ts.isFunctionDeclaration(node)) throw new Error(`${of} is a method: only functions can be replaced`);
   const exported = node.modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword) === true ? "export " : "";
-  const real = `function ${of}$real${text.slice(node.name!.end, node.end)}`;
+  const real = `${text.slice(node.getStart() + exported.length, node.name!.end)}$real${
+    text.slice(node.name!.end, node.end)
+  }`;
   const planted =
     `${exported}function ${of}(...args: any[]): any { return ((${instead}) as any)(${of}$real, ...args); }`;
   return `${text.slice(0, node.getStart())}${real}\n${planted}${text.slice(node.end)}`;

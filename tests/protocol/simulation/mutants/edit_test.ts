@@ -6,6 +6,9 @@ export function ready(self: Self): boolean {
   if (self.closed) return false;
   return self.alive && self.voter;
 }
+export async function later() {
+  return await 1;
+}
 class Pool {
   constructor(size) {
     this.size = size + 1;
@@ -21,6 +24,8 @@ Deno.test("a function is replaced, and its replacement can call it", async () =>
   const text = edit(TEXT, { of: "ready", instead: "(real, self) => !real(self)" })!;
   const changed = await import(`data:application/typescript,${encodeURIComponent(text)}`);
   assertEquals(changed.ready({ closed: true }), true);
+  const waiting = edit(TEXT, { of: "later", instead: "async (real) => await real() + 1" })!;
+  assertEquals(await (await import(`data:application/typescript,${encodeURIComponent(waiting)}`)).later(), 2);
 });
 
 Deno.test("an operand, an if, or a method's statement can be removed", () => {

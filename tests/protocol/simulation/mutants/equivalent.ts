@@ -22,4 +22,9 @@ export const EQUIVALENT: readonly (Mutant & { readonly reason: string })[] = [
     changes: [{ of: "Sealer.open", without: ["#prefer"] }],
     reason: "All secrets are still tried. The order only saves time.",
   },
+  {
+    bug: "a stranger's status shows that a peer is idle",
+    changes: [{ of: "receive", without: ["mayClaim"] }],
+    reason: "The kernel notes only a voter's word, and every voter may claim.",
+  },
 ];

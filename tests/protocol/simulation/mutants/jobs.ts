@@ -10,17 +10,17 @@ export const JOBS: readonly Mutant[] = [
   {
     bug: "a member without the lead takes over a run that has no lease in the record",
     changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => real(record, isLeader || !record?.lease)" }],
-    byTests: "tests/jobs/run_lease_slow_test.ts",
+    byTests: "tests/jobs/run_lease_test.ts",
   },
   {
     bug: "the election's winner ignores a lease in the record",
     changes: [{ of: "takeoverAfter", instead: "(real, record, isLeader) => isLeader ? 0 : real(record, isLeader)" }],
-    byTests: "tests/jobs/run_lease_slow_test.ts",
+    byTests: "tests/jobs/run_lease_test.ts",
   },
   {
     bug: "a lease in the record is taken over after half of its time",
     changes: [{ of: "takeoverAfter", instead: "(real, ...args) => 0.5 * real(...args)" }],
-    byTests: "tests/jobs/run_lease_slow_test.ts",
+    byTests: "tests/jobs/run_lease_test.ts",
   },
   {
     bug: "a runner writes over the run of the member that took over from it",
