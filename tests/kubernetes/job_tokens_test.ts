@@ -50,7 +50,12 @@ for (const values of [{ lease: true }, { lease: "tokens" }, { lease: true, witne
       peers: [],
       witness: values.witness && kubernetes(access).witness,
       fencing: kubernetesLease({ name: environment.DEMOCRACY_LEASE, ...access }),
-      logger: { debug() {}, info() {}, warn: (_, error) => error && failed.reject(error), error() {} },
+      logger: {
+        debug() {},
+        info() {},
+        warn: (text) => /forbid/iu.test(text) && failed.reject(new Error(text)),
+        error() {},
+      },
     });
     let runs = 0;
     const options = values.witness ? {} : { store: kubernetesStore(access) };

@@ -12,5 +12,6 @@ Deno.test("a voter that exits without close() warns of nothing, because its end 
   await Deno.writeTextFile(`${folder.cwd}/main.mjs`, program);
   const args = ["run", "-A", "--quiet", NPM_IMPORTS, `${folder.cwd}/main.mjs`, `${folder.cwd}/state`];
   const { code, stderr } = await capture(Deno.execPath(), args, { timeout: 60_000 });
-  assertEquals([code, stderr], [7, ""]);
+  // The tests may run in a container whose first process is a shell.
+  assertEquals([code, stderr.replace(/^democracy: This process was started by .*\n/mu, "")], [7, ""]);
 });
