@@ -24,7 +24,7 @@ const REPOSITORY = "https://forge.example/polis/democracy";
 const INHERITED = /^(https?_proxy|SSL_CERT_\w+|NODE_EXTRA_CA_CERTS|DENO_CERT|DENO_TLS_CA_STORE)$/iu;
 
 /** Large packages that the commands do not load. Deno would download them all the same. */
-const UNUSED = /^(@nestjs\/|@opentelemetry\/(?!api)|fast-check|playwright|typescript)/u;
+const UNUSED = /^(@nestjs\/|@opentelemetry\/(?!api)|fast-check|linkedom|playwright|typescript)/u;
 
 /**
  * Readies the clone for a release. Builds and type checks take long, and other tests hold them. So the package has one
