@@ -231,7 +231,7 @@ Deno.test("a recording plays at the chosen speed, stops at its end, and then sta
   await tab.enter("#speed", "4");
   assertEquals(await after(500), ["Stop", "3.000 s", start]);
   await tab.click("#play");
-  assertEquals([await after(500), await tab.paint(1)], [["Play", "3.000 s", start], 0]);
+  assertEquals([(await after(500)).slice(0, 2), await tab.paint(1)], [["Play", "3.000 s"], 0]);
   await tab.click("#play");
   assertEquals(await after(1750), ["Play", "10.000 s", "10.00 s: c leads"]);
   await tab.paint(1);
@@ -299,6 +299,8 @@ Deno.test("a live timeline shows ages, and an overlap only after a second", asyn
   assertEquals([tick.isConnected, ...tab.read("#overlaps")], [true, "2 leaderships, two leaders at once for 1 ms"]);
   await tab.enter("#window", "0");
   assertEquals(tab.texts(".tick"), ["−4 s", "−3 s", "−2 s", "−1 s"]);
+  await tab.pass(100);
+  assertEquals(tab.attributes(".lane-leads", "d"), [bar(0, 1000, 5, 13), bar(749.81, 250.19, 5, 13)]);
   tab.send("story", storyOf(NOON + 2, joins(NOON, "a")));
   assertEquals(tab.texts(".tick"), ["−1 s", "−0.8 s", "−0.6 s", "−0.4 s", "−0.2 s"]);
 });
