@@ -13,8 +13,8 @@ export const CALLS: readonly Mutant[] = [
       of: "WitnessLink.take",
       under: "worker",
       swap: [
-        "run",
-        "((event) => run({ ...event, ticket: { ...ticket, sentAt: { ...ticket.sentAt, now: this.#askedAt } } }))",
+        "this.#follow(record, ticket)",
+        "this.#follow(record, ticket = { ...ticket, sentAt: { ...ticket.sentAt, now: this.#askedAt } })",
       ],
     }],
     byTests: "tests/worker/witness_link_test.ts",
