@@ -1,7 +1,7 @@
 /** The rules that keep two runs apart, one by one. The test answers each write, and sets the election's lease. */
 
 import { assertEquals } from "@std/assert";
-import { DEFAULTS } from "../../src/base/limits.ts";
+import { DEFAULTS, LIMITS } from "../../src/base/limits.ts";
 import { takeoverAfter } from "../../src/jobs/rules/takeover.ts";
 import { RunLease } from "../../src/jobs/runs/run_lease.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
@@ -124,4 +124,41 @@ Deno.test("a lease grows with the store's latency, and neither a renewal nor an 
   latency.swap = 0;
   await pass(4 * DURATION / 5);
   assertEquals([(await answer()).duration, run.lastLease().duration], [4 * DURATION, 4 * DURATION]);
+});
+
+Deno.test("under a healthy lead the work is told of that lead only, and reading 0 aborts it at once", async () => {
+  const renewed = await withBothLeases();
+  renewed.lead.left = 900;
+  assertEquals([renewed.run.remainingForWork(), renewed.run.remaining()], [900, HELD]);
+  const { run, lead } = await running(7);
+  lead.left = 0;
+  assertEquals([run.signal.aborted, run.remainingForWork(), run.signal.aborted], [false, 0, true]);
+});
+
+Deno.test("an exit under the lead leaves a lease that only the next winner can take over", async () => {
+  const lease = { duration: Number.MAX_SAFE_INTEGER, renewals: 1, leaderWaits: LIMITS.exitWorkerWait };
+  assertEquals((await running(7)).run.lastLease(), lease);
+  assertEquals((await running()).run.lastLease(), { duration: DURATION, renewals: 1 });
+});
+
+Deno.test("the store is blamed for a lost lease only if it has not answered", async () => {
+  const unanswered = await running();
+  await unanswered.pass(HELD);
+  const deposed = await running(7);
+  deposed.lead.token = null;
+  deposed.run.review();
+  assertEquals([unanswered, deposed].map(({ run }) => [run.signal.aborted, run.wasStoreAway]), [[true, true], [
+    true,
+    false,
+  ]]);
+});
+
+Deno.test("a run that has ended writes nothing more, and reports when its lease has run out", async () => {
+  const { run, writes, pass } = await running();
+  let expiries = 0;
+  await run.end(() => expiries++);
+  await pass(HELD - 1);
+  assertEquals([run.remaining(), writes, expiries], [0, [], 0]);
+  await pass(1);
+  assertEquals(expiries, 1);
 });
