@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { PermissionError } from "../../src/base/errors.ts";
 import { explainWorkerFailure, type FailedWorker } from "../../src/host/worker_failure.ts";
 
 Deno.test("only a missing module blames a bundler", () => {
@@ -21,4 +22,19 @@ Deno.test("only a missing module blames a bundler", () => {
     });
     assertEquals([/bundler|workerUrl/u.test(error.message), error.cause], [isBlamed, cause], error.message);
   }
+});
+
+Deno.test("a missing permission names the flag of its runtime", () => {
+  const flagFor = (fields, url = "file:///app/main.js") => {
+    const error = explainWorkerFailure(Object.assign(new Error("no"), fields), {
+      url,
+      isGiven: false,
+      hasStarted: false,
+    });
+    return [error instanceof PermissionError, /--allow-\w+/u.exec(error.message)?.[0]];
+  };
+  assertEquals(flagFor({ code: "ERR_ACCESS_DENIED", permission: "WorkerThreads" }), [true, "--allow-worker"]);
+  assertEquals(flagFor({ name: "NotCapable" }), [true, "--allow-read"]);
+  assertEquals(flagFor({ message: "Requires import access" }, "https://app.example/main.js"), [true, "--allow-net"]);
+  assertEquals(flagFor({}), [false, undefined]);
 });
