@@ -45,7 +45,7 @@ Deno.test("a paused call warns once, polls the commands, and reads its record wh
   assertEquals(once.readsIn(recordOf("running")), TIMEOUT);
   job.leader = () => "b";
   assertEquals([review(PAUSE), review(PAUSE)], [["invalidated", "woken", 30_000], [30_000]]);
-  assertEquals(review({ kind: "run", lateBy: 0 }), [COMMAND_POLL, "invalidated", "woken", TIMEOUT]);
+  assertEquals(review({ lateBy: 0, kind: "run" }), [COMMAND_POLL, "invalidated", "woken", TIMEOUT]);
 });
 
 Deno.test("without the commands, a first run or a takeover goes ahead, but a further attempt does not", async () => {
@@ -79,6 +79,6 @@ Deno.test("after a failure a member lets others go first, until the next attempt
   const { once, taken } = calling(undefined);
   const obstacles = ["succeeded", "lost", "failed"].map((outcome) => (once.afterRun(recordOf(outcome)), taken()));
   assertEquals(obstacles, [[], [], [true]]);
-  const late = [MISSED_AFTER, MISSED_AFTER + 1].map((lateBy) => (once.review({ kind: "run", lateBy }), taken()));
+  const late = [MISSED_AFTER, MISSED_AFTER + 1].map((lateBy) => (once.review({ lateBy, kind: "run" }), taken()));
   assertEquals(late, [[], [false]]);
 });
