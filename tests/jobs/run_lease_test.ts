@@ -28,7 +28,7 @@ function claiming(token = null) {
     await pass(0);
     return lease;
   };
-  return { run, lead, writes, latency, pass, answer, mayBegin: run.claim({}, RUNNING) };
+  return { run, lead, clock, writes, latency, pass, answer, mayBegin: run.claim({}, RUNNING) };
 }
 
 async function running(token?) {
@@ -42,7 +42,9 @@ async function withBothLeases() {
   const scene = await running(7);
   scene.lead.left = 100;
   scene.run.review();
-  assertEquals((await scene.answer()).leaderWaits, DURATION);
+  // The run also counts on its lead, which can last for ever. So only the election's winner may take it over.
+  const record = { ...RUNNING, lease: await scene.answer() };
+  assertEquals([takeoverAfter(record, true), takeoverAfter(record, false)], [DURATION, Number.MAX_SAFE_INTEGER]);
   return scene;
 }
 
@@ -88,6 +90,23 @@ Deno.test("a run does not count on a lead that began after its own had ended", a
   const { run, lead } = await running(7);
   assertEquals(run.remaining(), 900);
   lead.token = 8;
+  run.review();
+  assertEquals([run.remaining(), run.signal.aborted], [0, true]);
+});
+
+Deno.test("a lead that is won during a run counts only once the record reserves the run for a winner", async () => {
+  const { run, lead, pass, answer } = await running();
+  Object.assign(lead, { token: 8, left: 10 * DURATION });
+  await pass(DURATION / 5);
+  assertEquals(run.remaining(), HELD - DURATION / 5);
+  await answer();
+  assertEquals(run.remaining(), 10 * DURATION);
+});
+
+Deno.test("a lease in the record also ends by the wall clock, as after a suspend", async () => {
+  const { run, clock } = await running();
+  const wall = clock.wall() + HELD;
+  clock.wall = () => wall;
   assertEquals(run.remaining(), 0);
 });
 
@@ -102,10 +121,12 @@ Deno.test("a lead stops counting once a write is sent that lets any member take 
 });
 
 Deno.test("the record's lease stops counting once a write is sent that removes it", async () => {
-  const { run, lead, writes, pass } = await withBothLeases();
+  const { run, lead, writes, pass, answer } = await withBothLeases();
   lead.left = 900;
   await pass(DURATION / 5);
   assertEquals([writes.map(({ lease }) => lease), run.remaining()], [[undefined], 900]);
+  await answer();
+  assertEquals(run.remaining(), 900);
 });
 
 Deno.test("no write removes a lease of which the work has been told", async () => {

@@ -42,6 +42,15 @@ Deno.test("a call does not count on a renewal that was under way before it", asy
   assertEquals([await read(), server.record.leaseTransitions], ["answered", 3]);
 });
 
+Deno.test("a call does not count on a later renewal that has failed", async () => {
+  const { server, lock, signal, outcomeOf, read } = stage({ holderIdentity: MEMBERS });
+  await read();
+  const { length } = server.requests;
+  server.refuses = () => server.requests.length > length + 1 && 500;
+  const outcomes = await outcomeOf(Promise.allSettled([1, 2, 3].map(() => lock.read("app", signal))));
+  assertEquals(outcomes.map(({ status }) => status), ["fulfilled", "rejected", "rejected"]);
+});
+
 Deno.test("a renewal that meets an old pod's write does not count", async () => {
   const { server, read } = stage({ holderIdentity: MEMBERS });
   await read();

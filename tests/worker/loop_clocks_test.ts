@@ -1,10 +1,11 @@
-/** What the loop must get right for the kernel: its clocks, its boot and its prepared leave. In virtual time. */
+/** What the loop must get right for the kernel: its clocks, its saves, its boot and its prepared leave. In virtual time. */
 
 import { assert, assertEquals, assertLessOrEqual } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 import { readOrigin } from "../../src/wire/notice.ts";
 import { createWire } from "../../src/wire/wire.ts";
+import { temporaryFolder } from "../repository_copy.ts";
 import { start } from "./bench.ts";
 
 const TIMES = { interval: 100, timeout: 1000, quarantine: "until-idle" };
@@ -14,7 +15,7 @@ const SECRET = "a secret that is long enough";
  * Starts members that elect the first. That one's clocks are `shift` ms ahead of the application's, and `boots` lists
  * the boot in each of its datagrams.
  */
-async function elected(count, { shift = { now: 0, wall: 0 }, ...options } = {}) {
+async function elected(count, { shift = { now: 0, wall: 0 }, state, ...options } = {}) {
   const [time, sockets, boots] = [new VirtualClock(1), new Map(), []];
   const addresses = Array.from({ length: count }, (_, index) => `127.0.0.1:${7000 + index}`);
   const bind = (address, handlers) => {
@@ -33,7 +34,7 @@ async function elected(count, { shift = { now: 0, wall: 0 }, ...options } = {}) 
     jitter: () => time.jitter(),
   };
   const [leader] = addresses.map((source, index) => {
-    const member = { ...TIMES, source, cluster: "shop", secret: SECRET, eligible: index === 0 };
+    const member = { ...TIMES, source, cluster: "shop", secret: SECRET, eligible: index === 0, state };
     const bench = start({ bind, member, clock: index === 0 ? shifted : time, ownClock: time, ...options });
     bench.port.post({ type: "peers", addresses: addresses.filter((each) => each !== source), clusterSize: count });
     return bench;
@@ -49,6 +50,24 @@ Deno.test("a lease is published on the application's clock, although the loop's 
   await pass(500);
   assert(view.isLeader());
   assertLessOrEqual(view.remaining(), TIMES.timeout);
+});
+
+Deno.test("a reading of the application's clock is compared with the time of its arrival", async () => {
+  const { view, port, time, pass } = await elected(1, { watched: true, shift: { now: 0, wall: 60_000 } });
+  await pass(TIMES.interval / 2);
+  port.post({ type: "clock", sentAt: time.now() });
+  for (let ms = 0; ms < 2 * TIMES.interval; ms += 10) {
+    await pass(10);
+    assertLessOrEqual(view.remaining(), TIMES.timeout);
+  }
+});
+
+Deno.test("a member with a state file leads only with its vote in that file", async () => {
+  using folder = temporaryFolder();
+  const state = `${folder.cwd}/state`;
+  const { view } = await elected(1, { state });
+  const { saved } = JSON.parse(Deno.readTextFileSync(state).split("\n")[1]);
+  assertEquals(saved.votes.map(([election, term]) => [election, term]), [["", view.term()]]);
 });
 
 Deno.test("a tick notices that the lease has ended on the wall clock alone", async () => {

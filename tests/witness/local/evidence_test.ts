@@ -1,16 +1,18 @@
 /** What looks like a proof of an end, and is none. */
 
 import { assertEquals, assertThrows } from "@std/assert";
+import files from "node:fs/promises";
 import { linuxBootId } from "../../../src/base/boot_id.ts";
 import { attach } from "../../../src/witness/local/attach.ts";
 import { localEvidence } from "../../../src/witness/local/evidence.ts";
-import { closedName, entryName, listEntries } from "../../../src/witness/proofs/entries.ts";
+import { closedName, entryName, listEntries, socketName } from "../../../src/witness/proofs/entries.ts";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { isThisKernel } from "../../../src/witness/proofs/kernel.ts";
 import { lock } from "../../../src/witness/proofs/locks.ts";
 import { digestOf, thisMachine } from "../../../src/witness/proofs/machine.ts";
-import { isOriginal } from "../../../src/witness/proofs/origin.ts";
+import { describeSocket, isOriginal } from "../../../src/witness/proofs/origin.ts";
 import { knock } from "../../../src/witness/proofs/proof.ts";
+import { listenAt } from "../../../src/witness/proofs/sockets.ts";
 import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../../tools.ts";
 import { inDirectory } from "./directory.ts";
@@ -38,6 +40,24 @@ Deno.test(skipIf(LACKS.linux, "a machine with this boot id and another time of b
   const second = Number(/^btime (\d+)$/mu.exec(Deno.readTextFileSync("/proc/stat"))[1]);
   assertEquals([second, second + 5].map((each) => isThisKernel(digestOf(`${linuxBootId()} ${each}`))), [true, false]);
 });
+
+Deno.test(
+  skipIf(LACKS.linux, "a socket is known by its file system, its inode and its birth, and only on a local disk"),
+  inDirectory(async (folder) => {
+    const [EXT4, NFS] = [0xef53, 0x6969];
+    (await listenAt(folder, socketName(PLACE), () => {})).close();
+    const { ino, birthtimeMs, ctimeMs } = await files.lstat(`${folder}/${socketName(PLACE)}`, { bigint: true });
+    const { statfs } = files;
+    using _ = { [Symbol.dispose]: () => files.statfs = statfs };
+    const fileOn = async (type) => {
+      files.statfs = () => Promise.resolve({ type });
+      return (await describeSocket(folder, PLACE))?.file;
+    };
+    // Other releases compare this digest with their own.
+    assertEquals(await fileOn(EXT4), digestOf(`${EXT4} ${ino} ${birthtimeMs || ctimeMs / 1000n}`));
+    assertEquals(await fileOn(NFS), undefined);
+  }),
+);
 
 Deno.test("the same socket on another overlay proves nothing while the first may be mounted", () => {
   const origin = { file: "socket", device: 2n ** 40n };

@@ -19,6 +19,8 @@ Deno.test(
     Deno.utimeSync(`${folder}/entry`, 1, 1);
     assertEquals(onWindows(), [true, true, true]);
     assert(isProof(Deno.ppid, "linux") && !isProof(Deno.ppid, "darwin"));
+    await Deno.writeTextFile(`${folder}/entry`, "open");
+    assert(!isProof(Deno.ppid, "darwin"), "this process's open files say nothing of another's");
   }),
 );
 

@@ -298,4 +298,9 @@ export const FACTS: readonly Mutant[] = [
     changes: [{ of: "ack", in: "sending", swap: ["cookieTo(peer, to)", "cookieTo(peer)"] }],
     byTests: "tests/core/facts_test.ts",
   },
+  {
+    bug: "an ack gets the wall time of its arrival",
+    changes: [{ of: "sendTimeOf", swap: ["ping.wall", "membership.context.wall"] }],
+    byTests: "tests/core/recorded_voters_test.ts",
+  },
 ];

@@ -114,4 +114,13 @@ export const FORMER_LOCK: readonly Mutant[] = [
     changes: [{ of: "checkFormerLock", under: "options", without: ["TypeError"] }],
     byTests: "tests/kubernetes/former_lock_options_test.ts",
   },
+  {
+    bug: "a renewal that has failed counts for the calls that waited for it",
+    changes: [{
+      of: "FormerLock.#hold",
+      under: "kubernetes",
+      swap: ["renewals.succeeded > earlier", "renewals.begun > earlier"],
+    }],
+    byTests: "tests/kubernetes/former_lock_rules_test.ts",
+  },
 ];

@@ -184,4 +184,21 @@ export const LOOP: readonly Mutant[] = [
     changes: [{ of: "Seqlock.read", under: "ipc", swap: ["this.version === version", "true"] }],
     byTests: "tests/ipc/lease_view_test.ts",
   },
+  {
+    bug: "the loop saves no votes",
+    changes: [{
+      of: "Loop.constructor",
+      under: "worker",
+      swap: [
+        'new Saver(this.#member, storage, (...line) => port.post({ type: "log", line }))',
+        "new Saver(this.#member, undefined, () => {})",
+      ],
+    }],
+    byTests: "tests/worker/loop_clocks_test.ts",
+  },
+  {
+    bug: "a reading of the other clock is compared with the time of the last step",
+    changes: [{ of: "Loop.#execute", under: "worker", swap: ["this.#clock.now()", "this.#member.context.now"] }],
+    byTests: "tests/worker/loop_clocks_test.ts",
+  },
 ];

@@ -177,4 +177,19 @@ export const PROOFS: readonly Mutant[] = [
     changes: [{ of: "prune", under: "witness", in: "local/versions", without: ["DRAFT_PREFIX"] }],
     byTests: "tests/witness/local/versions_test.ts",
   },
+  {
+    bug: "a socket on a network file system is believed",
+    changes: [{ of: "describeSocket", under: "witness", swap: ["type === false", "false"] }],
+    byTests: "tests/witness/local/evidence_test.ts",
+  },
+  {
+    bug: "a later socket with the same inode is believed",
+    changes: [{ of: "describeSocket", under: "witness", swap: ["`${type} ${inode} ${birth}`", "`${type} ${inode}`"] }],
+    byTests: "tests/witness/local/evidence_test.ts",
+  },
+  {
+    bug: "this process's open files prove another's end",
+    changes: [{ of: "isRefusalProof", under: "witness", swap: ["pid === process.pid", "true"] }],
+    byTests: "tests/witness/local/refusal_test.ts",
+  },
 ];

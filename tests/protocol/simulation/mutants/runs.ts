@@ -140,4 +140,32 @@ export const RUNS: readonly Mutant[] = [
     changes: [{ of: "RunLease.lastLease", swap: ["this.#lease?.ms ?? 0", "0"] }],
     byTests: "tests/jobs/run_lease_test.ts",
   },
+  {
+    bug: "any member may take over a run that counts on its lead",
+    changes: [{ of: "RunLease.#nextLease", swap: ["NO_END", "ms"] }],
+    byTests: "tests/jobs/run_lease_test.ts",
+  },
+  {
+    bug: "a run counts on a lease that its write has removed",
+    changes: [{ of: "RunLease.#write", swap: ["lease && { sentAt, ms }", "{ sentAt, ms }"] }],
+    byTests: "tests/jobs/run_lease_test.ts",
+  },
+  {
+    bug: "a lead counts before the record reserves the run for a winner",
+    changes: [{
+      of: "RunLease.#write",
+      swap: ["this.#needsWinner &&= needsWinner(lease)", "this.#needsWinner = needsWinner(lease)"],
+    }],
+    byTests: "tests/jobs/run_lease_test.ts",
+  },
+  {
+    bug: "a run adopts a new lead without a lease in the record",
+    changes: [{ of: "RunLease.review", swap: ["this.#leftOfLease() > 0", "true"] }],
+    byTests: "tests/jobs/run_lease_test.ts",
+  },
+  {
+    bug: "a lease in the record outlasts a suspend",
+    changes: [{ of: "RunLease.#moment", swap: ["clock.wall()", "0"] }],
+    byTests: "tests/jobs/run_lease_test.ts",
+  },
 ];
