@@ -16,8 +16,11 @@ const FLOOD = fileURLToPath(new URL("./flood.ts", import.meta.url));
 const IMPORT_MAP = fileURLToPath(new URL("../../npm_only.import_map.json", import.meta.url));
 const TIMES = { interval: 600, timeout: 3000 } as const;
 const RATE = 20_000;
-/** The share of the time for which a member may wait for a processor, and still count as having had one. */
-const MAX_WAITING = 0.3;
+/**
+ * A member that waits for a processor for more than this share of the time is short of CPU. On two idle cores it waits
+ * for a fifth, even if it cannot keep up with the flood.
+ */
+const MAX_WAITING = 0.5;
 
 /** How a cluster is flooded. */
 export interface Case {
@@ -64,7 +67,7 @@ export async function withstand({ secrets, ports, ms, targets }: Case): Promise<
       let waiting = 0;
       for (const name of targets) {
         const target = name === "leader" ? leader : voter;
-        const earlier = waitsOf(target.pid);
+        const [earlier, began] = [waitsOf(target.pid), performance.now()];
         const { sent, ms: took } = await run({
           cluster,
           target: target.source,
@@ -74,7 +77,7 @@ export async function withstand({ secrets, ports, ms, targets }: Case): Promise<
           ms,
         });
         const waits = [...waitsOf(target.pid)].map(([thread, waited]) => waited - (earlier.get(thread) ?? waited));
-        const share = Math.max(0, ...waits) / took;
+        const share = Math.max(0, ...waits) / (performance.now() - began);
         waiting = Math.max(waiting, share);
         console.log(
           `${secrets} secrets, ${ports} ports, at the ${name}: ${Math.round(sent / took * 1000)} a second, ` +
