@@ -82,3 +82,8 @@ Deno.test("after a failure a member lets others go first, until the next attempt
   const late = [MISSED_AFTER, MISSED_AFTER + 1].map((lateBy) => (once.review({ lateBy, kind: "run" }), taken()));
   assertEquals(late, [[], [false]]);
 });
+
+Deno.test("a run is overdue since it became due, and any other write may be made at once", () => {
+  const { once } = calling(undefined);
+  assertEquals([once.dueFor({ kind: "run", dueFor: 5 }), once.dueFor({ kind: "write" })], [5, Infinity]);
+});

@@ -22,6 +22,7 @@ class Bench implements AsyncDisposable {
   readonly sockets: Socket[] = [];
   readonly errors: Error[] = [];
   readonly warnings: string[] = [];
+  recoveries = 0;
   received = 0;
   /** The number of binds that fail because the address is not up. */
   refusals = 0;
@@ -47,7 +48,10 @@ class Bench implements AsyncDisposable {
     const socket = await bindUdp(source, {
       onDatagram: () => this.received++,
       onError: (error) => this.errors.push(error),
-      log: (level, _event, text) => level === "warn" && this.warnings.push(text),
+      log: (level, event, text) => {
+        if (level === "warn") this.warnings.push(text);
+        if (event === "socket-recovered") this.recoveries++;
+      },
     }, 1200);
     this.#bound.push(socket);
     return socket;
@@ -102,7 +106,7 @@ Deno.test("udp: a socket that fails forever is replaced after a pause, with one 
   await until("the socket is replaced", () => bench.sockets[1]?.listenerCount("message") === 1);
   assertEquals(bench.break(), 16, "the failures of a replacement");
   await bench.hears(socket);
-  assertEquals([bench.errors, bench.warnings.length], [[], 1]);
+  assertEquals([bench.errors, bench.warnings.length, bench.recoveries], [[], 1, 1]);
   assertMatch(bench.warnings[0]!, /keeps failing \(recvmsg UNKNOWN\)/u);
   bench.break();
   await socket.close();

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { assert } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import type { Options } from "../../../mod.ts";
 import { freeAddresses } from "../../support/harness/addresses.ts";
@@ -103,4 +104,13 @@ export function overlaps(members: readonly MemberProcess[]): string[] {
       ? [`${before.id} until ${before.last}, ${tenure.id} from ${tenure.first}`]
       : [];
   });
+}
+
+/** The leader first, then the others. */
+export function byOffice(members: readonly MemberProcess[]): [MemberProcess, MemberProcess, MemberProcess] {
+  const id = members[0]?.leader();
+  const [leader] = members.filter((member) => member.id === id);
+  const [one, other] = members.filter((member) => member.id !== id);
+  assert(leader !== undefined && one !== undefined && other !== undefined);
+  return [leader, one, other];
 }

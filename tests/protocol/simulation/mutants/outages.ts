@@ -64,12 +64,12 @@ export const OUTAGES: readonly Mutant[] = [
   {
     bug: "a peer that is only ahead counts as a mismatch",
     changes: [{ of: "forgetMismatch", instead: "() => {}" }],
-    byTests: "tests/protocol/witness/ready_while_waiting_test.ts",
+    byTests: "tests/protocol/witness/ready_while_waiting_slow_test.ts",
   },
   {
     bug: "a member that only waits is not ready",
     changes: [{ of: "isOnlyWaiting", instead: "() => false" }],
-    byTests: "tests/protocol/witness/ready_while_waiting_test.ts",
+    byTests: "tests/protocol/witness/ready_while_waiting_slow_test.ts",
   },
   {
     bug: "a cut that has healed leaves the outage short",
