@@ -85,5 +85,5 @@ Deno.test("after a failure a member lets others go first, until the next attempt
 
 Deno.test("a run is overdue since it became due, and any other write may be made at once", () => {
   const { once } = calling(undefined);
-  assertEquals([once.dueFor({ kind: "run", dueFor: 5 }), once.dueFor({ kind: "write" })], [5, Infinity]);
+  assertEquals([once.dueFor({ dueFor: 5, kind: "run" }), once.dueFor({ kind: "write" })], [5, Infinity]);
 });
