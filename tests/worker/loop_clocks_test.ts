@@ -54,9 +54,8 @@ Deno.test("a lease is published on the application's clock, although the loop's 
 
 Deno.test("a reading of the application's clock is compared with the time of its arrival", async () => {
   const { view, port, time, pass } = await elected(1, { watched: true, shift: { now: 0, wall: 60_000 } });
-  await pass(TIMES.interval / 2);
-  port.post({ type: "clock", sentAt: time.now() });
-  for (let ms = 0; ms < 2 * TIMES.interval; ms += 10) {
+  for (let ms = 0; ms < 4 * TIMES.interval; ms += 10) {
+    port.post({ type: "clock", sentAt: time.now() });
     await pass(10);
     assertLessOrEqual(view.remaining(), TIMES.timeout);
   }
