@@ -8,7 +8,8 @@ import { createWire } from "../../src/wire/wire.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { start } from "./bench.ts";
 
-const TIMES = { interval: 100, timeout: 1000, quarantine: "until-idle" };
+const TIMES = { interval: 100, timeout: 1000, drift: 0.01, quarantine: "until-idle" };
+const LEASE = TIMES.timeout * (1 - TIMES.drift);
 const SECRET = "a secret that is long enough";
 
 /**
@@ -49,7 +50,7 @@ Deno.test("a lease is published on the application's clock, although the loop's 
   const { view, pass } = await elected(1, { watched: true, shift: { now: 60_000, wall: 60_000 } });
   await pass(500);
   assert(view.isLeader());
-  assertLessOrEqual(view.remaining(), TIMES.timeout);
+  assertLessOrEqual(view.remaining(), LEASE);
 });
 
 Deno.test("a reading of the application's clock is compared with the time of its arrival", async () => {
@@ -57,7 +58,7 @@ Deno.test("a reading of the application's clock is compared with the time of its
   for (let ms = 0; ms < 4 * TIMES.interval; ms += 10) {
     port.post({ type: "clock", sentAt: time.now() });
     await pass(10);
-    assertLessOrEqual(view.remaining(), TIMES.timeout);
+    assertLessOrEqual(view.remaining(), LEASE);
   }
 });
 
