@@ -1,7 +1,7 @@
 /** Tests that work on thousands of elections is batched and paced. */
 
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { WINDOW } from "../../src/core/election/window.ts";
+import { SendWindow, WINDOW } from "../../src/core/election/window.ts";
 import { INTERVAL, messages, ofKind, puppetOf, Solo, TIMEOUT } from "./harness.ts";
 
 function entered(count: number, peerList = 0, others = []) {
@@ -58,6 +58,21 @@ Deno.test("prompt answers double the window, and the late answers to one burst h
     solo.advance(delay);
     grant(effects);
     assertEquals([...solo.state.election.windows.values()].map(({ size }) => size), [size]);
+  }
+});
+
+Deno.test("the smallest window adapts to a longer route, but never takes late answers for one", () => {
+  for (const [trip, grows] of [[INTERVAL, true], [INTERVAL + 1, false]]) {
+    const context = { now: 0, config: { interval: INTERVAL, timeout: 5 * INTERVAL } };
+    const window = new SendWindow({ context }, { fastestTrip: 2, lateAckAt: -Infinity });
+    window.shrink();
+    for (let answers = 0; answers < 100; answers++) {
+      const flight = { kind: "release", sentAt: context.now, message: { terms: [{}] } };
+      window.add(flight);
+      context.now += trip;
+      window.acknowledge(flight);
+    }
+    assertEquals(window.size > WINDOW.least, grows, `round trips of ${trip} ms`);
   }
 });
 

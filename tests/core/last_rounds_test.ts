@@ -83,6 +83,32 @@ Deno.test("a voter whose acks are late gets no faster retries", () => {
   assertEquals(countHastened(times), 0);
 });
 
+Deno.test("a slow voter gets no faster retries even if the mean round trip is short", () => {
+  const cluster = led("", { size: 2 });
+  const [voter] = cluster.state(1).membership.peers.values();
+  voter.lateAckAt = cluster.now;
+  const times = requestsIn(cluster, Infinity);
+  cluster.run(1500);
+  assertEquals(countHastened(times), 0);
+});
+
+Deno.test("no faster retry goes out when its answer would come after the lease", () => {
+  const cluster = led("", { size: 2 });
+  cluster.delay = 40;
+  // The answer to a retry comes at once, so it measures the round trip.
+  for (let samples = 0; samples < 30; samples++) {
+    const { roundTrips } = cluster.state(1).membership;
+    const { latestAt } = roundTrips;
+    requestsIn(cluster, 2);
+    cluster.runUntil(() => roundTrips.latestAt > latestAt, TIMING.timeout);
+  }
+  const times = requestsIn(cluster, Infinity);
+  cluster.runUntil(() => cluster.leaders.length === 0, TIMING.timeout);
+  const left = cluster.now - times.findLast((at, index) => at - times[index - 1] === TIMING.interval / 16);
+  const spare = left - 2 * cluster.delay;
+  assert(spare >= -1 && spare <= TIMING.interval / 16 + 1, `the last one has ${left} ms for its round trip`);
+});
+
 Deno.test("with a witness, a handshake that has waited for the store slows no retries", () => {
   const cluster = new Cluster([{}, {}], { ...TIMING, witness: WITNESS });
   cluster.start();

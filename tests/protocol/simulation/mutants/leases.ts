@@ -227,6 +227,11 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/protocol/witness/two_voters_slow_test.ts",
   },
   {
+    bug: "the faster retries go on when no answer can come in time",
+    changes: [{ of: "recentTrip", instead: "() => 0" }],
+    byTests: "tests/core/last_rounds_test.ts",
+  },
+  {
     bug: "a leader with a voter to spare retries faster too",
     changes: [{ of: "overdueAt", without: ["isQuorum"] }],
     byTests: "tests/core/last_rounds_test.ts",
