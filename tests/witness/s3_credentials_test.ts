@@ -1,55 +1,10 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { once } from "node:events";
-import { createServer } from "node:http";
-import { S3_KIND } from "../../src/witness/s3/kind.ts";
+import { CredentialCache } from "../../src/witness/s3/credentials.ts";
+import { sleep, until } from "../support/harness/waiting.ts";
+import { LIFE, MISSING, startStore, stoppedDate } from "./s3_issuer.ts";
 import { driver, refusal } from "./s3_support.ts";
-import { NEVER } from "./support.ts";
 
-// The SDK must find nothing but the mock, whatever this machine has.
-for (const name of Object.keys(Deno.env.toObject())) if (name.startsWith("AWS_")) Deno.env.delete(name);
-Deno.env.set("AWS_EC2_METADATA_DISABLED", "true");
-Deno.env.set("AWS_CONFIG_FILE", `${import.meta.dirname}/missing`);
-Deno.env.set("AWS_SHARED_CREDENTIALS_FILE", `${import.meta.dirname}/missing`);
-Deno.env.set("AWS_MAX_ATTEMPTS", "1");
-
-const MISSING = refusal(404, "NoSuchKey");
-
-/** Plays a container's credential service, which issues KEY1, KEY2 and so on, and an empty bucket. */
-async function startStore({ login = "", sdk = driver } = {}) {
-  const store = { issued: 0, reply: MISSING, keys: [] };
-  const server = createServer(({ url, headers }, response) => {
-    if (url === "/credentials") {
-      const Expiration = new Date(Date.now() + 6 * 3_600_000).toISOString();
-      response.end(
-        JSON.stringify({ AccessKeyId: `KEY${++store.issued}`, SecretAccessKey: "s", Token: "t", Expiration }),
-      );
-      return;
-    }
-    store.keys.push(/Credential=(\w+)/u.exec(headers.authorization)[1]);
-    if (store.reply === undefined) response.destroy();
-    else response.writeHead(store.reply.status, { connection: "close", ...store.reply.headers }).end(store.reply.body);
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const origin = `http://127.0.0.1:${server.address().port}`;
-  Deno.env.set("AWS_CONTAINER_CREDENTIALS_FULL_URI", `${origin}/credentials`);
-  const connector = S3_KIND.through(sdk)(S3_KIND.readUrl(`s3://${login}bucket?endpoint=${origin}`, "URL"), {});
-  const connect = () => {
-    const closing = new AbortController();
-    const link = connector.open({ closed: closing.signal, connectingTime: 60_000, warn() {} });
-    return { read: () => link.read("key", NEVER), [Symbol.dispose]: () => closing.abort() };
-  };
-  return Object.assign(store, {
-    connect,
-    async readOnNewConnection() {
-      using connection = connect();
-      await connection.read();
-    },
-    [Symbol.dispose]() {
-      server.close();
-      server.closeAllConnections();
-    },
-  });
-}
+const MINUTE = 60_000;
 
 Deno.test("s3: connections fetch the credentials once, together and one after another", async () => {
   using store = await startStore();
@@ -60,12 +15,26 @@ Deno.test("s3: connections fetch the credentials once, together and one after an
 
 Deno.test("s3: an outage of the store costs no new credentials", async () => {
   using store = await startStore();
-  for (store.reply of [refusal(503, "SlowDown"), refusal(500, "InternalError"), undefined]) {
+  for (store.reply of [refusal(503, "SlowDown"), refusal(500, "InternalError"), "reset"]) {
     await assertRejects(() => store.readOnNewConnection());
   }
   store.reply = MISSING;
   await store.readOnNewConnection();
   assertEquals(store.issued, 1);
+});
+
+Deno.test("s3: valid credentials outlast a silent store", async () => {
+  using store = await startStore();
+  await store.readOnNewConnection();
+  Object.assign(store, { isIssuerDown: true, reply: "silence" });
+  {
+    using unanswered = store.connect();
+    unanswered.read().catch(() => {});
+    await until("the store has the request", () => store.keys.length === 2);
+  }
+  store.reply = MISSING;
+  await store.readOnNewConnection();
+  assertEquals(store.keys, ["KEY1", "KEY1", "KEY1"]);
 });
 
 Deno.test("s3: rejected credentials are replaced, and the new ones are shared", async () => {
@@ -133,4 +102,57 @@ Deno.test("s3: the URL's login comes before the SDK's credentials", async () => 
   using store = await startStore({ login: "OWN:secret@" });
   await store.readOnNewConnection();
   assertEquals([store.issued, store.keys], [0, ["OWN"]]);
+});
+
+/** A cache before an issuer whose credentials carry the number of their fetch. */
+function cacheFor(life) {
+  const issuer = { fetches: 0, isDown: false };
+  const cache = new CredentialCache((options) => {
+    assertEquals(options, { forceRefresh: true });
+    const expiration = life === Infinity ? undefined : new Date(Date.now() + life);
+    const number = ++issuer.fetches;
+    return issuer.isDown ? Promise.reject(new Error("down")) : Promise.resolve({ number, expiration });
+  });
+  /** Resolves with the number that a call gets, and the number of fetches once the background has settled. */
+  const call = async () => {
+    const { number } = await cache.get();
+    await sleep(0);
+    return [number, issuer.fetches];
+  };
+  return { issuer, call };
+}
+
+Deno.test("s3: credentials are renewed with a quarter of their life left, or five minutes", async () => {
+  using date = stoppedDate();
+  for (const [life, renewedAfter] of [[LIFE, 270 * MINUTE], [15 * MINUTE, 10 * MINUTE], [2 * MINUTE, 10_000]]) {
+    const { call } = cacheFor(life);
+    await call();
+    date.now += renewedAfter - 1;
+    assertEquals(await call(), [1, 1]);
+    date.now += 1;
+    assertEquals([await call(), await call()], [[1, 2], [2, 2]], `the call that begins a renewal does not wait`);
+  }
+});
+
+Deno.test("s3: credentials without an expiry are fetched once", async () => {
+  using date = stoppedDate();
+  const { call } = cacheFor(Infinity);
+  await call();
+  date.now += 1000 * LIFE;
+  assertEquals(await call(), [1, 1]);
+});
+
+Deno.test("s3: a failing issuer is asked every 10 s, and fails calls only in the last minute", async () => {
+  using date = stoppedDate();
+  const { issuer, call } = cacheFor(LIFE);
+  await call();
+  issuer.isDown = true;
+  date.now += LIFE - MINUTE - 10_000;
+  assertEquals([await call(), await call()], [[1, 2], [1, 2]]);
+  date.now += 10_000;
+  assertEquals([await call(), await call()], [[1, 3], [1, 3]]);
+  date.now += 1;
+  await assertRejects(call, Error, "down");
+  issuer.isDown = false;
+  assertEquals(await call(), [5, 5]);
 });

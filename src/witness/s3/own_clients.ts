@@ -6,13 +6,15 @@
 
 import { onAbort } from "../../base/abort.ts";
 import type { S3Client, S3Driver } from "./bucket.ts";
+import { CredentialCache } from "./credentials.ts";
 
 /** The statuses with which S3 rejects credentials. An expired or malformed session token gets 400. */
 const REJECTIONS: readonly unknown[] = [400, 401, 403];
 
-/** A client that sends nothing to S3. Its provider finds, caches and renews the credentials for the others. */
+/** A client that sends nothing to S3. Its provider finds the credentials for the others. */
 interface CredentialSource {
   readonly client: InstanceType<S3Driver["S3Client"]>;
+  readonly cache: CredentialCache;
   /** The number of open clients that use it. */
   users: number;
 }
@@ -31,32 +33,35 @@ export class OwnClients {
 
   /** Returns a new client, which is destroyed when `closed` aborts. */
   open(config: object, closed: AbortSignal): S3Client {
-    const source = this.#source ??= { client: new this.#driver.S3Client(config), users: 0 };
-    const client = new this.#driver.S3Client({ credentials: Object(source.client.config).credentials, ...config });
-    let unanswered = 0;
+    const source = this.#source ??= this.#newSource(config);
+    // `memoized` keeps the client from caching the credentials a second time.
+    const credentials = Object.assign(() => source.cache.get(), { memoized: true });
+    const client = new this.#driver.S3Client({ credentials, ...config });
     source.users++;
     onAbort(closed, () => {
       client.destroy();
-      // The call may be waiting for credentials that never come, and later clients would join that wait.
-      if (unanswered > 0) this.#forget(source);
-      // This closes the sockets to STS. The provider keeps its credentials, and can open new sockets.
+      // The fetch may never end, and later clients would wait for it. Valid credentials stay: their issuer may be down.
+      if (source.cache.isWaiting) this.#forget(source);
+      // This closes the sockets to STS. The next fetch opens new ones.
       if (--source.users === 0) source.client.destroy();
     });
     return {
       config: client.config,
       send: async (command, options): Promise<unknown> => {
-        unanswered++;
         try {
           return await client.send(command, options);
         } catch (error) {
-          // The provider would keep revoked credentials until they expire, or for ever if they have no expiry.
+          // The cache would keep revoked credentials until they expire, or for ever if they have no expiry.
           if (REJECTIONS.includes(Object(error).$metadata?.httpStatusCode)) this.#forget(source);
           throw error;
-        } finally {
-          unanswered--;
         }
       },
     };
+  }
+
+  #newSource(config: object): CredentialSource {
+    const client = new this.#driver.S3Client(config);
+    return { client, cache: new CredentialCache(Object(client.config).credentials), users: 0 };
   }
 
   /** Makes the next client fetch new credentials, unless this source has already been replaced. */

@@ -1,0 +1,67 @@
+/**
+ * Keeps the credentials for S3, and renews them in time.
+ *
+ * The SDK has a cache of its own, which we bypass. In versions such as 3.965, that cache repeats a failed fetch for
+ * ever, and a failed renewal ends the process with an unhandled rejection.
+ *
+ * @module
+ */
+
+/** A renewal begins in the background when this share of the credentials' life is left, or `MIN_RENEWAL_LEAD` ms. */
+const RENEWAL_SHARE = 1 / 4;
+const MIN_RENEWAL_LEAD = 300_000;
+/** The ms between two renewals in the background. An issuer can fail, or return the same credentials again. */
+const MIN_RENEWAL_GAP = 10_000;
+/** Credentials with fewer ms left could expire on the way, so a call waits for their renewal. */
+const MIN_VALIDITY = 60_000;
+
+/** The part of the SDK's credentials that the cache reads. */
+export interface Credentials {
+  readonly expiration?: Date;
+}
+
+/** The SDK's way to find credentials. */
+export type CredentialProvider = (options: { readonly forceRefresh: true }) => Promise<Credentials>;
+
+/** A cache that has at most one fetch under way, and forgets a failure at once. */
+export class CredentialCache {
+  readonly #provider: CredentialProvider;
+  #credentials: Credentials | undefined;
+  #fetching: Promise<void> | undefined;
+  /** When the next renewal in the background is due, in ms since the epoch. */
+  #renewAt = 0;
+
+  constructor(provider: CredentialProvider) {
+    this.#provider = provider;
+  }
+
+  /** Whether a call would have to wait for a fetch that has already begun. */
+  get isWaiting(): boolean {
+    return this.#fetching !== undefined && this.#timeLeft() < MIN_VALIDITY;
+  }
+
+  /** Resolves with the credentials. Rejects only if a fetch fails that the call had to wait for. */
+  async get(): Promise<Credentials> {
+    if (this.#timeLeft() < MIN_VALIDITY) await this.#renew();
+    else if (Date.now() >= this.#renewAt) this.#renew().catch(() => {});
+    return this.#credentials!;
+  }
+
+  #renew(): Promise<void> {
+    return this.#fetching ??= this.#fetch().finally(() => {
+      this.#fetching = undefined;
+      this.#renewAt = Math.max(this.#renewAt, Date.now() + MIN_RENEWAL_GAP);
+    });
+  }
+
+  async #fetch(): Promise<void> {
+    this.#credentials = await this.#provider({ forceRefresh: true });
+    const life = this.#timeLeft();
+    this.#renewAt = Date.now() + Math.min((1 - RENEWAL_SHARE) * life, life - MIN_RENEWAL_LEAD);
+  }
+
+  #timeLeft(): number {
+    if (this.#credentials === undefined) return 0;
+    return (this.#credentials.expiration?.getTime() ?? Infinity) - Date.now();
+  }
+}
