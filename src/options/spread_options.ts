@@ -47,14 +47,19 @@ export function readSpreadOptions(options: SpreadOptions, defaults: Waits): Requ
 
 /**
  * Returns a warning if an option is misspelled or misplaced. It cannot be an error, because programs for earlier
- * releases may pass anything here.
+ * releases may pass anything here. The handlers may be an object with fields of its own, such as a `patience` that the
+ * program also passes as the option.
  */
-export function ignoredOption(options: unknown, handlers: object): string | undefined {
-  const misplaced = OPTION_NAMES.find((name) => typeof Reflect.get(handlers, name) === "number");
-  if (misplaced !== undefined || typeof options !== "object") {
+export function ignoredOption(given: unknown, handlers: object, inForce: Required<SpreadOptions>): string | undefined {
+  const misplaced = OPTION_NAMES.find((name) => {
+    const value = Reflect.get(handlers, name);
+    return typeof value === "number" && value !== inForce[name] && Object(given)[name] === undefined;
+  });
+  if (misplaced !== undefined || typeof given !== "object") {
     return `spread() takes its options as an object in the third argument, as in { ${misplaced ?? "gather"}: 5000 }, ` +
       "and ignores them elsewhere";
   }
-  const unknown = unknownOption(options ?? {}, OPTION_NAMES);
+  // One object may serve as the handlers and as the options.
+  const unknown = typeof Object(given).start === "function" ? undefined : unknownOption(given ?? {}, OPTION_NAMES);
   return unknown && `spread() ignores the ${unknown}`;
 }
