@@ -4,6 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { install, Running } from "../../package/releases/projects.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
 import { until } from "../../support/harness/waiting.ts";
+import { isNodeAbort } from "./node_abort.ts";
 import { recordIn } from "./records.ts";
 
 const project = await install([]);
@@ -24,16 +25,36 @@ async function withReplicas(use) {
   await use(replicas, directory);
 }
 
+async function assertExitsOnSigterm(replica) {
+  replica.signal("SIGTERM");
+  const status = await replica.over;
+  if (!await isNodeAbort("node", status, replica.stderr)) assertEquals(status.code, 7, replica.stderr);
+}
+
+Deno.test("only the known abort of Node 20 is excused", async () => {
+  const known = "FATAL ERROR: v8::FromJust Maybe value is Nothing\n----- Native stack trace -----";
+  const aborted = { code: 134, signal: "SIGABRT" };
+  using folder = temporaryFolder();
+  const [node20, node22] = ["20", "22"].map((major) => {
+    Deno.writeTextFileSync(`${folder.cwd}/${major}`, `#!/bin/sh\necho v${major}.19.0`, { mode: 0o755 });
+    return `${folder.cwd}/${major}`;
+  });
+  assert(await isNodeAbort(node20, aborted, known));
+  assert(!await isNodeAbort(node22, aborted, known));
+  assert(!await isNodeAbort(node20, aborted, "FATAL ERROR: Reached heap limit"));
+  assert(!await isNodeAbort(node20, { code: 1, signal: null }, known));
+});
+
 Deno.test("one of three replicas exits without its store", () =>
   withReplicas(async ([first], directory) => {
     Deno.renameSync(directory, `${directory}-away`);
-    assertEquals(await first.end("SIGTERM"), 7);
+    await assertExitsOnSigterm(first);
     assert(!first.stderr.includes("exits before close"), first.stderr);
   }));
 
 Deno.test("replicas that exit together record enough ends for their successors", () =>
   withReplicas(async (replicas, directory) => {
-    assertEquals(await Promise.all(replicas.map((replica) => replica.end("SIGTERM"))), [7, 7, 7]);
+    await Promise.all(replicas.map(assertExitsOnSigterm));
     const { sets, ended } = recordIn(directory);
     const hasLapsed = ({ voters }) => 2 * voters.filter(({ boot }) => ended.includes(boot)).length >= voters.length;
     assert(sets.every(hasLapsed), JSON.stringify({ sets, ended }));
