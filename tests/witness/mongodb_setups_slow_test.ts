@@ -54,7 +54,8 @@ await serverTest(["mongodb"], "mongodb: failures, load and a crash in a replica 
   });
 
   await t.step("a client of any version lends only its settings", async () => {
-    for (const version of ["6.0.0", "^6", "^7"]) {
+    // A range would take the oldest version if that were already loaded.
+    for (const version of ["^7", "^6", "6.0.0"]) {
       const { MongoClient } = await import(`npm:mongodb@${version}`);
       const client = new MongoClient(set.url, { appName: `shop ${version}` });
       const witness = mongoWitness(client);

@@ -7,13 +7,13 @@
 
 // @ts-types="npm:@types/pg@^8"
 import pg from "npm:pg@^8";
-// @ts-types="npm:@types/pg@^8"
-import oldPg from "npm:pg@8.11.3";
 import postgres3 from "npm:postgres@^3";
 import postgres4 from "npm:postgres@^4";
 import type { PostgresClient } from "../../src/witness/postgres.ts";
+import { importOlder } from "../support/harness/older_packages.ts";
 
-export { oldPg, pg, postgres3, postgres4 };
+export { pg, postgres3, postgres4 };
+export const { default: oldPg } = await importOlder<{ default: typeof pg }>("pg@8.11.3");
 
 /** A client that is ended on disposal. */
 export type Ending<Client> = Client & AsyncDisposable;
