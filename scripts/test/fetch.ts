@@ -4,6 +4,9 @@
  * Deno can choose other versions for one file than for all files together. So the fetch writes a lock file, to which
  * the quick tests are then held. It lasts for one run: the date in `deno.json` pins the versions from run to run.
  *
+ * The lock is frozen, so a quick test cannot load a package that the fetch has not seen, whatever this machine's cache
+ * holds. If the product loads a driver by a computed name, the test must import that driver too.
+ *
  * @module
  */
 
@@ -23,7 +26,7 @@ export async function fetchFor(files: readonly string[], folder: string): Promis
   for (const modules of [...PROGRAMS.map((program) => [program]), files.filter((file) => !isQuick(file))]) {
     await fetchTogether(modules, folder);
   }
-  return isLocked ? [lock, "--cached-only"] : [];
+  return isLocked ? [lock, "--frozen", "--cached-only"] : [];
 }
 
 async function fetchTogether(modules: readonly string[], folder: string, ...flags: string[]): Promise<boolean> {

@@ -10,6 +10,7 @@ const ALLOWED = [
   "this machine has only loopback addresses",
   "/var/tmp is not on the root file system",
   "only root can give one away",
+  "only root can change its user",
   // `deno compile` downloads it from outside the npm registry.
   "Deno could not fetch its runtime",
   "this runtime cannot",

@@ -1,5 +1,7 @@
+// deno-lint-ignore-file no-import-prefix
 /** What `exec --job` refuses before it joins, and how it treats the store's password. */
 
+import "npm:pg@8"; // The command loads it by a computed name, which the fetch cannot see.
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
 import { exec } from "../../src/cli/commands/exec.ts";
 import { readExecSettings } from "../../src/cli/settings/exec_settings.ts";

@@ -1,5 +1,7 @@
+// deno-lint-ignore-file no-import-prefix
 /** `democracy jobs`, in this process, on records in a folder. */
 
+import "npm:ioredis@6"; // The command loads it by a computed name, which the fetch cannot see.
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";

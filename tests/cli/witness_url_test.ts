@@ -1,5 +1,7 @@
+// deno-lint-ignore-file no-import-prefix
 /** What `--witness` accepts, and where its password must never show. */
 
+import "npm:pg@8"; // The command loads it by a computed name, which the fetch cannot see.
 import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { runCli } from "../support/harness/command.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";

@@ -7,7 +7,7 @@ import { denoTest } from "../../scripts/test/run_files.ts";
 import { summarize } from "../../scripts/test/tally.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { runJobs } from "../support/harness/lanes.ts";
-import { capture, follow } from "../../scripts/base/process.ts";
+import { capture, follow, mustRun } from "../../scripts/base/process.ts";
 import { sleep, until } from "../support/harness/waiting.ts";
 import { runTestProcess } from "../../scripts/test/test_process.ts";
 import { skipIf } from "../tools.ts";
@@ -130,6 +130,20 @@ Deno.test("task: --failed repeats only the last run's failed files, and a run li
   await Deno.copyFile(good, bad);
   assertMatch(await run("--failed"), /\n1 passed, 0 failed/u);
   assertEquals(await run("--failed"), "No file failed in the last run\n");
+});
+
+Deno.test("task: a quick test cannot load a package that the fetch has not seen, nor spoil the others' lock", async () => {
+  using folder = temporaryFolder();
+  const unseen = "npm:hono@4.13.20";
+  await mustRun(Deno.execPath(), ["cache", "--quiet", unseen]);
+  // The others outnumber the lanes, so some start after the attempt.
+  const others = Array.from({ length: 12 }, () => `import "hono"; Deno.test("passes", () => {});`);
+  const files = [`const name = "${unseen}"; Deno.test("loads", () => import(name));`, ...others].map((text, index) => {
+    Deno.writeTextFileSync(`${folder.cwd}/${index}_test.ts`, text);
+    return `${folder.cwd}/${index}_test.ts`;
+  });
+  const { stdout } = await capture(Deno.execPath(), [...TASK, ...files]);
+  assertMatch(stdout, /\nFAILED \S+\/0_test\.ts: loads\n.*lockfile.*\n12 passed, 1 failed/u);
 });
 
 Deno.test("task: a test gets the controls but not the user's settings, and reaches loopback without the proxy", async () => {

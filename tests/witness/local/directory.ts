@@ -4,10 +4,10 @@
  * @module
  */
 
-/** Returns a test's body, which gets a directory that is removed afterwards. */
-export function inDirectory(body: (directory: string) => Promise<void>): () => Promise<void> {
+/** Returns a test's body, which gets a directory that is removed afterwards. It is made in `dir`, if that is given. */
+export function inDirectory(body: (directory: string) => Promise<void>, dir?: string): () => Promise<void> {
   return async () => {
-    const directory = await Deno.makeTempDir();
+    const directory = await Deno.makeTempDir({ dir });
     try {
       await body(directory);
     } finally {

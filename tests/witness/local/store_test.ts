@@ -13,6 +13,8 @@ import { skipIf } from "../../tools.ts";
 
 const { signal } = new AbortController();
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
+/** Another user may be unable to enter `TMPDIR`. */
+const SHARED_TEMP = "/tmp";
 
 function namesUnder(path: string): string[] {
   return readdirSync(path, { recursive: true, encoding: "utf8" });
@@ -126,7 +128,7 @@ for (const [existing, taken] of [["", ".local"], [".local/state", ".local/state/
       execFileSync("sh", ["-c", command]);
       assertEquals(await createAs(12345, home), "");
       assertStringIncludes(await createAs(0, home), "Run as its owner");
-    }),
+    }, SHARED_TEMP),
   );
 }
 

@@ -1,15 +1,17 @@
 /** Tests HEAD on the streams, also with a Hono that leaves the body of such an answer unread. */
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { createApp } from "../../src/sidecar/mod.ts";
+import { importOlder } from "../support/harness/older_packages.ts";
 import { withSidecar } from "./serving.ts";
 
 /** An application's lock file may hold this version, which the package's range allows. */
-const OLDER_HONO = "npm:hono@4.13.20";
+const OLDER_HONO = "hono@4.13.20";
 
 Deno.test("HEAD on a stream holds no reader's slot", async () => {
-  const { Hono } = await import(OLDER_HONO);
+  const { Hono } = await importOlder(OLDER_HONO);
   await withSidecar({}, async ({ sidecar }) => {
+    assert(!(createApp(sidecar) instanceof Hono), "the sidecar should use the pinned Hono");
     for (const app of [createApp(sidecar), new Hono().route("/", createApp(sidecar))]) {
       for (const path of ["/events", "/sse"]) {
         const request = { method: "HEAD", headers: { host: "localhost" } };
