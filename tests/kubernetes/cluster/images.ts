@@ -83,11 +83,14 @@ async function makeBases(folder: string): Promise<void> {
   await mustRun("cp", ["-r", resolve(npm, "../.."), `${builder}/npm`]);
   await Deno.symlink("/npm/bin/npm-cli.js", `${builder}/bin/npm`);
   const registry = (await capture(NPM, ["config", "get", "registry"])).stdout.trim();
+  // The cache was filled under CI's date. Without that date, npm would want any version that has appeared since.
+  const before = Deno.env.get("npm_config_before");
   const environment = [
     "HOME=/",
     "npm_config_cache=/cache",
     "npm_config_offline=true",
     `npm_config_registry=${registry}`,
+    ...before ? [`npm_config_before=${before}`] : [],
   ];
   await packImage(builder, `${builder}.tar`, { tag: tagOf("NODE"), entrypoint: [], user: "0:0", environment });
 }
