@@ -109,6 +109,19 @@ Deno.test("no faster retry goes out when its answer would come after the lease",
   assert(spare >= -1 && spare <= TIMING.interval / 16 + 1, `the last one has ${left} ms for its round trip`);
 });
 
+Deno.test("distant non-voters cost a near voter none of its faster retries", () => {
+  const cluster = led("", { size: 20, voters: [1, 2] });
+  cluster.onSend = (from, to) => cluster.delay = from > 2 || to > 2 ? 80 : 1;
+  cluster.run(6000);
+  const [from, { onSend }] = [cluster.now, cluster];
+  const times = requestsIn(cluster, 13);
+  const lose = cluster.onSend;
+  cluster.onSend = (...args) => [onSend, lose].forEach((each) => each(...args));
+  cluster.run(2000);
+  assert(times.length > 13);
+  assertEquals(cluster.since(from, "m1").filter((what) => what.startsWith("resigned")), []);
+});
+
 Deno.test("with a witness, a handshake that has waited for the store slows no retries", () => {
   const cluster = new Cluster([{}, {}], { ...TIMING, witness: WITNESS });
   cluster.start();

@@ -228,7 +228,12 @@ export const LEASES: readonly Mutant[] = [
   },
   {
     bug: "the faster retries go on when no answer can come in time",
-    changes: [{ of: "recentTrip", instead: "() => 0" }],
+    changes: [{ of: "soonestAnswer", instead: "() => 0" }],
+    byTests: "tests/core/last_rounds_test.ts",
+  },
+  {
+    bug: "the round trips to distant non-voters stop the faster retries",
+    changes: [{ of: "soonestAnswer", without: ["latestTrip"] }],
     byTests: "tests/core/last_rounds_test.ts",
   },
   {
