@@ -32,32 +32,34 @@ for (const [name, sdk, lead] of SDKS) {
   Deno.test(`s3, ${name}: a failed fetch of credentials is tried again`, async () => {
     using store = await startStore({ sdk });
     using connection = store.connect();
-    store.isIssuerDown = true;
+    store.issuer = "down";
     await assertRejects(() => connection.read());
-    store.isIssuerDown = false;
+    store.issuer = "up";
     await connection.read();
     await store.readOnNewConnection();
     assertEquals(store.keys, ["KEY1", "KEY1"]);
   });
 
-  Deno.test(`s3, ${name}: a failed renewal fails no call, and is tried again`, async () => {
-    using date = stoppedDate();
-    const counted = counting(sdk);
-    using store = await startStore({ sdk: counted });
-    using connection = store.connect();
-    await connection.read();
+  for (const fault of ["down", "silent"]) {
+    Deno.test(`s3, ${name}: a renewal at an issuer that is ${fault} fails no call, and is tried again`, async () => {
+      using date = stoppedDate();
+      const counted = counting(sdk);
+      using store = await startStore({ sdk: counted, isSts: fault === "silent" });
+      using connection = store.connect();
+      await connection.read();
 
-    store.isIssuerDown = true;
-    date.now += LIFE - 4 * MINUTE;
-    await connection.read();
-    await until("the renewal has failed", () => counted.fetches === 2, MINUTE);
-    await connection.read();
+      store.issuer = fault;
+      date.now += LIFE - 4 * MINUTE;
+      await connection.read();
+      await until("the renewal has failed", () => counted.fetches === 2, MINUTE);
+      await connection.read();
 
-    store.isIssuerDown = false;
-    date.now += 20 * MINUTE;
-    await connection.read();
-    assertEquals(store.keys, ["KEY1", "KEY1", "KEY1", "KEY2"]);
-  });
+      store.issuer = "up";
+      date.now += 20 * MINUTE;
+      await connection.read();
+      assertEquals(store.keys, ["KEY1", "KEY1", "KEY1", "KEY2"]);
+    });
+  }
 
   Deno.test(`s3, ${name}: an open connection gets new credentials before the old ones expire`, async () => {
     using date = stoppedDate();

@@ -26,7 +26,7 @@ Deno.test("s3: an outage of the store costs no new credentials", async () => {
 Deno.test("s3: valid credentials outlast a silent store", async () => {
   using store = await startStore();
   await store.readOnNewConnection();
-  Object.assign(store, { isIssuerDown: true, reply: "silence" });
+  Object.assign(store, { issuer: "down", reply: "silence" });
   {
     using unanswered = store.connect();
     unanswered.read().catch(() => {});
@@ -53,6 +53,18 @@ Deno.test("s3: rejected credentials are replaced, and the new ones are shared", 
     await store.readOnNewConnection();
     assertEquals(store.keys, ["KEY1", "KEY2", "KEY1", "KEY2"]);
   }
+});
+
+Deno.test("s3: a call whose token the store calls expired is repeated with a new one", async () => {
+  Deno.env.set("AWS_MAX_ATTEMPTS", "2");
+  using _restore = { [Symbol.dispose]: () => Deno.env.set("AWS_MAX_ATTEMPTS", "1") };
+  using store = await startStore();
+  using connection = store.connect();
+  await connection.read();
+  store.expired = "KEY1";
+  await connection.read();
+  await store.readOnNewConnection();
+  assertEquals(store.keys, ["KEY1", "KEY1", "KEY2", "KEY2"]);
 });
 
 Deno.test("s3: a fetch of credentials that hangs does not hold up the next connection", async () => {
@@ -142,17 +154,31 @@ Deno.test("s3: credentials without an expiry are fetched once", async () => {
   assertEquals(await call(), [1, 1]);
 });
 
-Deno.test("s3: a failing issuer is asked every 10 s, and fails calls only in the last minute", async () => {
+Deno.test("s3: a failing issuer is asked every 10 s, and fails no call while the credentials are valid", async () => {
   using date = stoppedDate();
   const { issuer, call } = cacheFor(LIFE);
   await call();
   issuer.isDown = true;
-  date.now += LIFE - MINUTE - 10_000;
+  date.now += LIFE - MINUTE;
   assertEquals([await call(), await call()], [[1, 2], [1, 2]]);
-  date.now += 10_000;
-  assertEquals([await call(), await call()], [[1, 3], [1, 3]]);
+  date.now += 9999;
+  assertEquals(await call(), [1, 2]);
   date.now += 1;
+  assertEquals([await call(), await call()], [[1, 3], [1, 3]]);
+  date.now += MINUTE - 10_000;
   await assertRejects(call, Error, "down");
   issuer.isDown = false;
   assertEquals(await call(), [5, 5]);
+});
+
+Deno.test("s3: a call waits for the renewal of credentials that are about to expire, but not every call", async () => {
+  using date = stoppedDate();
+  for (const [life, gap] of [[50_000, 10_000], [8000, 4000]]) {
+    const { call } = cacheFor(life);
+    await call();
+    date.now += gap - 1;
+    assertEquals(await call(), [1, 1]);
+    date.now += 1;
+    assertEquals([await call(), await call()], [[2, 2], [2, 2]]);
+  }
 });

@@ -10,25 +10,33 @@
 /** A renewal begins in the background when this share of the credentials' life is left, or `MIN_RENEWAL_LEAD` ms. */
 const RENEWAL_SHARE = 1 / 4;
 const MIN_RENEWAL_LEAD = 300_000;
-/** The ms between two renewals in the background. An issuer can fail, or return the same credentials again. */
-const MIN_RENEWAL_GAP = 10_000;
-/** Credentials with fewer ms left could expire on the way, so a call waits for their renewal. */
+/**
+ * The ms between two fetches, because an issuer can fail, or return the same credentials again. It is half of the
+ * credentials' remaining life if that is less.
+ */
+const RENEWAL_GAP = 10_000;
+/** Credentials with fewer ms left could expire on the way, so a call waits for a renewal that is due. */
 const MIN_VALIDITY = 60_000;
 
 /** The part of the SDK's credentials that the cache reads. */
 export interface Credentials {
+  readonly accessKeyId: string;
   readonly expiration?: Date;
 }
 
 /** The SDK's way to find credentials. */
-export type CredentialProvider = (options: { readonly forceRefresh: true }) => Promise<Credentials>;
+export interface CredentialProvider {
+  (options: { readonly forceRefresh: true }): Promise<Credentials>;
+  /** Newer SDKs have it. */
+  readonly invalidate?: (rejected: Credentials) => void;
+}
 
-/** A cache that has at most one fetch under way, and forgets a failure at once. */
+/** A cache that has at most one fetch under way, and keeps no failure. */
 export class CredentialCache {
   readonly #provider: CredentialProvider;
   #credentials: Credentials | undefined;
   #fetching: Promise<void> | undefined;
-  /** When the next renewal in the background is due, in ms since the epoch. */
+  /** When the next renewal is due, in ms since the epoch. */
   #renewAt = 0;
 
   constructor(provider: CredentialProvider) {
@@ -40,17 +48,28 @@ export class CredentialCache {
     return this.#fetching !== undefined && this.#timeLeft() < MIN_VALIDITY;
   }
 
-  /** Resolves with the credentials. Rejects only if a fetch fails that the call had to wait for. */
+  /** Resolves with the credentials. Rejects if a fetch fails while none are valid. */
   async get(): Promise<Credentials> {
-    if (this.#timeLeft() < MIN_VALIDITY) await this.#renew();
-    else if (Date.now() >= this.#renewAt) this.#renew().catch(() => {});
+    if (this.#timeLeft() <= 0 || Date.now() >= this.#renewAt) this.#renew().catch(() => {});
+    try {
+      if (this.isWaiting) await this.#fetching;
+    } catch (error) {
+      if (this.#timeLeft() <= 0) throw error;
+    }
     return this.#credentials!;
+  }
+
+  /** Drops credentials that the store has called expired. Newer SDKs call this, and then repeat the request. */
+  invalidate(rejected: Credentials): void {
+    this.#provider.invalidate?.(rejected);
+    if (this.#credentials?.accessKeyId !== rejected.accessKeyId) return;
+    this.#credentials = { ...this.#credentials, expiration: new Date(0) };
   }
 
   #renew(): Promise<void> {
     return this.#fetching ??= this.#fetch().finally(() => {
       this.#fetching = undefined;
-      this.#renewAt = Math.max(this.#renewAt, Date.now() + MIN_RENEWAL_GAP);
+      this.#renewAt = Math.max(this.#renewAt, Date.now() + Math.min(RENEWAL_GAP, this.#timeLeft() / 2));
     });
   }
 

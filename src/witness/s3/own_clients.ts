@@ -10,6 +10,8 @@ import { CredentialCache } from "./credentials.ts";
 
 /** The statuses with which S3 rejects credentials. An expired or malformed session token gets 400. */
 const REJECTIONS: readonly unknown[] = [400, 401, 403];
+/** Ends a request that STS leaves unanswered, in ms. No call's deadline ends a renewal in the background. */
+const FETCH_TIMEOUT = { requestTimeout: 10_000, throwOnRequestTimeout: true } as const;
 
 /** A client that sends nothing to S3. Its provider finds the credentials for the others. */
 interface CredentialSource {
@@ -35,7 +37,10 @@ export class OwnClients {
   open(config: object, closed: AbortSignal): S3Client {
     const source = this.#source ??= this.#newSource(config);
     // `memoized` keeps the client from caching the credentials a second time.
-    const credentials = Object.assign(() => source.cache.get(), { memoized: true });
+    const credentials = Object.assign(() => source.cache.get(), {
+      memoized: true,
+      invalidate: source.cache.invalidate.bind(source.cache),
+    });
     const client = new this.#driver.S3Client({ credentials, ...config });
     source.users++;
     onAbort(closed, () => {
@@ -60,7 +65,8 @@ export class OwnClients {
   }
 
   #newSource(config: object): CredentialSource {
-    const client = new this.#driver.S3Client(config);
+    const requestHandler = { ...Object(config).requestHandler, ...FETCH_TIMEOUT };
+    const client = new this.#driver.S3Client({ ...config, requestHandler });
     return { client, cache: new CredentialCache(Object(client.config).credentials), users: 0 };
   }
 
