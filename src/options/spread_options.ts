@@ -5,6 +5,7 @@
  */
 
 import { Checks, unknownOption } from "../base/checks.ts";
+import { closestTo } from "../base/closest.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { readWaits, type Waits } from "./election_options.ts";
 
@@ -59,7 +60,14 @@ export function ignoredOption(given: unknown, handlers: object, inForce: Require
     return `spread() takes its options as an object in the third argument, as in { ${misplaced ?? "gather"}: 5000 }, ` +
       "and ignores them elsewhere";
   }
-  // One object may serve as the handlers and as the options.
-  const unknown = typeof Object(given).start === "function" ? undefined : unknownOption(given ?? {}, OPTION_NAMES);
+  const unknown = unknownOption(meantAsOptions(given ?? {}), OPTION_NAMES);
   return unknown && `spread() ignores the ${unknown}`;
+}
+
+/** One object may serve as the handlers and as the options. Then only a number under a similar name is an option. */
+function meantAsOptions(given: object): object {
+  if (typeof Reflect.get(given, "start") !== "function") return given;
+  return Object.fromEntries(
+    Object.entries(given).filter(([name, value]) => typeof value === "number" && closestTo(name, OPTION_NAMES)),
+  );
 }
