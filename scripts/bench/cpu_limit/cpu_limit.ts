@@ -10,7 +10,7 @@ import { sleep, until } from "../../../tests/support/harness/waiting.ts";
 import type { Effort } from "../effort.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 import { entriesFor, peerPackages, wantProgram } from "../peers/installs.ts";
-import { Rival } from "../peers/rival.ts";
+import { Rival, type Status } from "../peers/rival.ts";
 import { Interruption } from "../../../tests/support/harness/interruption.ts";
 import { UnavailableError } from "../unavailable.ts";
 import { Quota } from "./quota.ts";
@@ -19,12 +19,14 @@ interface Load {
   readonly millicores: number;
   readonly thread: "busy" | "idle";
   readonly schedules: number;
+  readonly shards?: number;
 }
 
-/** The seconds without a leader, and the datagrams a second of all replicas. */
+/** The seconds without a leader, the datagrams a second of all replicas, and the shards that they own at its end. */
 interface Stretch {
   readonly vacant: number;
   readonly rate: number;
+  readonly owned: number;
 }
 
 const LOADS: readonly Load[] = [
@@ -33,6 +35,7 @@ const LOADS: readonly Load[] = [
   { millicores: 50, thread: "busy", schedules: 36 },
   { millicores: 100, thread: "busy", schedules: 0 },
   { millicores: 50, thread: "busy", schedules: 0 },
+  { millicores: 250, thread: "idle", schedules: 0, shards: 1000 },
 ];
 const REPLICA = fileURLToPath(new URL("member.mjs", import.meta.url));
 /** In ms, in their order. The start has no limit. */
@@ -53,13 +56,15 @@ export const CPU_LIMIT: Section = {
       const [calm, recovery, after] = await play(load, effort, interruption.signal).finally(() => {
         if (interruption.exitCode !== undefined) Deno.exit(interruption.exitCode);
       });
-      const title = `${load.millicores}m, ${load.thread}, ${load.schedules} schedules`;
+      const work = load.shards === undefined ? `${load.schedules} schedules` : `${load.shards} shards`;
+      const title = `${load.millicores}m, ${load.thread}, ${work}`;
       const figure = (what: string, unit: string, value: number, most?: number): Figure =>
         bounded({ what: `${title}: ${what}`, unit, values: [value] }, { most });
       yield figure("no leader before", "s", calm.vacant, 0);
       yield figure("no leader after", "s", recovery.vacant + after.vacant, TOLERATED.vacant);
       yield figure("datagrams before", "/s", calm.rate);
       yield figure("datagrams from 30 s after", "/s", after.rate, Math.ceil(TOLERATED.rate * calm.rate));
+      if (load.shards !== undefined) yield figure("no owner 30 s after", "shards", load.shards - recovery.owned, 0);
     }
   },
 };
@@ -68,10 +73,10 @@ async function play(load: Load, effort: Effort, signal: AbortSignal): Promise<[S
   await using stack = new AsyncDisposableStack();
   const quotas = Array.from({ length: 3 }, () => stack.use(new Quota(load.millicores)));
   const { url } = stack.use(await startPostgres());
-  const schedules = effort.size(load.schedules);
+  const [schedules, shards] = [effort.size(load.schedules), load.shards ?? 0];
   const args = [
     REPLICA,
-    JSON.stringify({ ...await entriesFor("Node"), packages: await peerPackages(), url, schedules }),
+    JSON.stringify({ ...await entriesFor("Node"), packages: await peerPackages(), url, schedules, shards }),
   ];
   const replicas = quotas.map(() => stack.use(new Rival({ program: "node", args })));
   const pass = (ms: number): Promise<Stretch> => watch(replicas, effort.ms(ms), signal);
@@ -91,14 +96,15 @@ async function play(load: Load, effort: Effort, signal: AbortSignal): Promise<[S
 
 async function watch(replicas: readonly Rival[], ms: number, signal: AbortSignal): Promise<Stretch> {
   // A starved replica answers late, and the time without a leader must not wait for that.
-  const [first, vacant] = await Promise.all([sentBy(replicas), vacancyOf(replicas, ms, signal)]);
-  const last = await sentBy(replicas);
-  return { vacant: vacant / 1000, rate: 1000 * (last.sent - first.sent) / (last.at - first.at) };
+  const [first, vacant] = await Promise.all([totalsOf(replicas), vacancyOf(replicas, ms, signal)]);
+  const last = await totalsOf(replicas);
+  return { vacant: vacant / 1000, rate: 1000 * (last.sent - first.sent) / (last.at - first.at), owned: last.shards };
 }
 
-async function sentBy(replicas: readonly Rival[]): Promise<{ readonly sent: number; readonly at: number }> {
+async function totalsOf(replicas: readonly Rival[]): Promise<Required<Status> & { readonly at: number }> {
   const statuses = await Promise.all(replicas.map((replica) => replica.status()));
-  return { sent: statuses.reduce((sum, { sent }) => sum + sent, 0), at: performance.now() };
+  const total = (field: keyof Status): number => statuses.reduce((sum, status) => sum + (status[field] ?? 0), 0);
+  return { sent: total("sent"), shards: total("shards"), at: performance.now() };
 }
 
 async function vacancyOf(replicas: readonly Rival[], ms: number, signal: AbortSignal): Promise<number> {

@@ -1,4 +1,4 @@
-/** Runs one replica with idle schedules: `member.mjs SETTINGS`. It speaks the lines that `Rival` reads. */
+/** Runs one replica with idle schedules and shards: `member.mjs SETTINGS`. It speaks the lines that `Rival` reads. */
 
 import { createRequire } from "node:module";
 import process from "node:process";
@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 /** How long a busy main thread works without yielding, in ms. */
 const CHUNK = 50;
 
-const { module, witnesses, packages, url, schedules } = JSON.parse(process.argv[2]);
+const { module, witnesses, packages, url, schedules, shards } = JSON.parse(process.argv[2]);
 const { Democracy } = await import(module);
 const { postgres } = await import(witnesses);
 const { schedule } = await import(new URL("jobs.js", module));
@@ -17,6 +17,7 @@ const witness = postgres(url, { driver: createRequire(packages)("pg"), proofs: f
 const logger = { debug() {}, info() {}, warn() {}, error() {} };
 const democracy = new Democracy({ cluster: "bench", source: "127.0.0.1:0", witness, logger });
 for (let index = 0; index < schedules; index++) schedule(democracy, `job-${index}`, "0 3 29 2 *", () => {});
+const spread = democracy.spread(Array.from({ length: shards }, (_, index) => `shard-${index}`), { start() {} });
 democracy.on("elected", () => tell({ at: Date.now(), leads: true }));
 democracy.on("resigned", () => tell({ at: Date.now(), leads: false }));
 await democracy.ready;
@@ -26,7 +27,10 @@ function work() {
   for (const end = performance.now() + CHUNK; performance.now() < end;);
 }
 
-const commands = { status: () => ({ sent: democracy.stats().sent }), work: () => void setInterval(work, CHUNK) };
+const commands = {
+  status: () => ({ sent: democracy.stats().sent, shards: spread.owned().length }),
+  work: () => void setInterval(work, CHUNK),
+};
 createInterface({ input: process.stdin }).on("line", (line) => {
   const { seq, name } = JSON.parse(line);
   tell({ reply: seq, answer: commands[name]() });

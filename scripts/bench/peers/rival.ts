@@ -22,6 +22,8 @@ export interface Answer {
 export interface Status {
   /** Packets sent since it started. */
   readonly sent: number;
+  /** The number of shards that it owns, if it has any to spread. */
+  readonly shards?: number;
 }
 
 /** Time allowed for starting or replying, in ms, sized for a busy machine. */
