@@ -67,7 +67,9 @@ export function ignoredOption(given: unknown, handlers: object, inForce: Require
 /** One object may serve as the handlers and as the options. Then only a number under a similar name is an option. */
 function meantAsOptions(given: object): object {
   if (typeof Reflect.get(given, "start") !== "function") return given;
+  // The object's getters must not run: they may need the result of `spread`.
+  const fields = Object.entries(Object.getOwnPropertyDescriptors(given));
   return Object.fromEntries(
-    Object.entries(given).filter(([name, value]) => typeof value === "number" && closestTo(name, OPTION_NAMES)),
+    fields.filter(([name, { value }]) => typeof value === "number" && closestTo(name, OPTION_NAMES)),
   );
 }

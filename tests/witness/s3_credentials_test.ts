@@ -118,11 +118,12 @@ Deno.test("s3: the URL's login comes before the SDK's credentials", async () => 
 
 /** A cache before an issuer whose credentials carry the number of their fetch. */
 function cacheFor(life) {
-  const issuer = { fetches: 0, isDown: false };
+  const issuer = { fetches: 0, isDown: false, isSilent: false };
   const cache = new CredentialCache((options) => {
     assertEquals(options, { forceRefresh: true });
     const expiration = life === Infinity ? undefined : new Date(Date.now() + life);
     const number = ++issuer.fetches;
+    if (issuer.isSilent) return new Promise(() => {});
     return issuer.isDown ? Promise.reject(new Error("down")) : Promise.resolve({ number, expiration });
   });
   /** Resolves with the number that a call gets, and the number of fetches once the background has settled. */
@@ -181,4 +182,22 @@ Deno.test("s3: a call waits for the renewal of credentials that are about to exp
     date.now += 1;
     assertEquals([await call(), await call()], [[2, 2], [2, 2]]);
   }
+});
+
+Deno.test("s3: a renewal that never ends is given up, and tried again", async () => {
+  using date = stoppedDate();
+  const [{ timeout }, deadline] = [AbortSignal, new AbortController()];
+  using _restore = { [Symbol.dispose]: () => AbortSignal.timeout = timeout };
+  const { issuer, call } = cacheFor(LIFE);
+  await call();
+  issuer.isSilent = true;
+  date.now += LIFE - 10 * MINUTE;
+  AbortSignal.timeout = () => deadline.signal;
+  assertEquals(await call(), [1, 2]);
+  AbortSignal.timeout = timeout;
+  deadline.abort();
+  await sleep(0);
+  issuer.isSilent = false;
+  date.now += 10_000;
+  assertEquals([await call(), await call()], [[1, 3], [3, 3]]);
 });

@@ -7,6 +7,8 @@
  * @module
  */
 
+import { unlessAborted } from "../../base/waits.ts";
+
 /** A renewal begins in the background when this share of the credentials' life is left, or `MIN_RENEWAL_LEAD` ms. */
 const RENEWAL_SHARE = 1 / 4;
 const MIN_RENEWAL_LEAD = 300_000;
@@ -17,6 +19,8 @@ const MIN_RENEWAL_LEAD = 300_000;
 const RENEWAL_GAP = 10_000;
 /** Credentials with fewer ms left could expire on the way, so a call waits for a renewal that is due. */
 const MIN_VALIDITY = 60_000;
+/** The ms after which a fetch counts as failed. No call's deadline ends a renewal in the background. */
+const MAX_FETCH_TIME = 30_000;
 
 /** The part of the SDK's credentials that the cache reads. */
 export interface Credentials {
@@ -74,7 +78,10 @@ export class CredentialCache {
   }
 
   async #fetch(): Promise<void> {
-    this.#credentials = await this.#provider({ forceRefresh: true });
+    this.#credentials = await unlessAborted(
+      this.#provider({ forceRefresh: true }),
+      AbortSignal.timeout(MAX_FETCH_TIME),
+    );
     const life = this.#timeLeft();
     this.#renewAt = Date.now() + Math.min((1 - RENEWAL_SHARE) * life, life - MIN_RENEWAL_LEAD);
   }

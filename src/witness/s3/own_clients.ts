@@ -10,7 +10,7 @@ import { CredentialCache } from "./credentials.ts";
 
 /** The statuses with which S3 rejects credentials. An expired or malformed session token gets 400. */
 const REJECTIONS: readonly unknown[] = [400, 401, 403];
-/** Ends a request that STS leaves unanswered, in ms. No call's deadline ends a renewal in the background. */
+/** Ends a request that STS leaves unanswered, in ms. Most SDKs would let every later fetch wait for that request. */
 const FETCH_TIMEOUT = { requestTimeout: 10_000, throwOnRequestTimeout: true } as const;
 
 /** A client that sends nothing to S3. Its provider finds the credentials for the others. */
