@@ -20,7 +20,7 @@ import { isDamped, prolongDamping } from "./damping.ts";
 import { distributeVoters, inDomains, isLopsided, type Nominee, trimVoters } from "./domains.ts";
 import { chooseOutage, isSettled, type OutageChoice, type OutageReason } from "./outage.ts";
 import { withoutTerminating, zonesOf } from "./platform.ts";
-import { isLeaving, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
+import { isLeaving, type PeerStatus, statusOf, uptimeOf, type WitnessState, type Zones } from "./state.ts";
 
 /** The number of members from which on a cluster has the most voters. */
 const MANY_MEMBERS = 7;
@@ -243,6 +243,7 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[], zones: Zone
     const status = reachesPeer(self, peer) ? statusOf(self, peer) : undefined;
     // A peer can vote only once it has adopted the stored record. A peer that uses another witness never will.
     if (status === undefined || (base === record && status.lineage !== record?.lineage)) return;
+    if (!current.has(peer.boot) && ignoresLeader(self, status)) return;
     able.push({
       voter: { address: peer.address, boot: peer.boot },
       machine: status.machine,
@@ -269,6 +270,14 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[], zones: Zone
   return able.sort((a, b) =>
     Number(b.votes) - Number(a.votes) || a.since - b.since || (a.voter.address < b.voter.address ? -1 : 1)
   );
+}
+
+/**
+ * Whether this member leads, and a peer does not take its record. Without a secret, a peer takes records and claims only
+ * from members that it has listed. After a cut, a pod can reach its peers again long before it reaches its discovery.
+ */
+function ignoresLeader(self: WitnessState, { heardAt, behindSince }: PeerStatus): boolean {
+  return !self.context.config.sealed && leadIn(self.election) !== undefined && heardAt - behindSince >= silenceOf(self);
 }
 
 /** Whether a choice is the same as a recorded set. */
