@@ -1,4 +1,4 @@
-/** A pod that was cut off and replaced reaches its peers again before it reaches the API server. */
+/** Pods whose discovery is out of date, as after a cut that heals for the peers before it does for the API server. */
 
 import { assertEquals } from "@std/assert";
 import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
@@ -27,3 +27,19 @@ for (const sealed of [false, true]) {
     assertEquals(currentOf(pods.states.get(successor).witness.recorded.record).voters.length, 2);
   });
 }
+
+Deno.test("a pod whose list only lags becomes a voter as soon as it is needed", () => {
+  const pods = new Pods({ sealed: false });
+  const [successor, lagging, first] = pods.all;
+  pods.list([first]);
+  pods.start(first);
+  pods.run(3 * TIMEOUT);
+  pods.list([first, successor], [first]);
+  pods.list([first, lagging], [lagging]);
+  pods.list([first, lagging, successor], [successor]);
+  for (const pod of [lagging, successor]) pods.start(pod);
+  pods.run(3 * TIMEOUT);
+  pods.close(first);
+  pods.run(TIMEOUT / 5);
+  assertEquals(currentOf(pods.world.register.record).voters.length, 2);
+});

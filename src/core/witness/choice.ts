@@ -273,11 +273,12 @@ function nomineesAmong(self: WitnessState, staying: readonly Peer[], zones: Zone
 }
 
 /**
- * Whether this member leads, and a peer does not take its record. Without a secret, a peer takes records and claims only
- * from members that it has listed. After a cut, a pod can reach its peers again long before it reaches its discovery.
+ * Whether this member leads, and a peer would give it no vote. Without a secret, a peer takes records and claims only
+ * from members that its discovery or its own record lists. After a cut, a pod can reach its peers again long before it
+ * reaches those. A peer that only lags is no such case: it reads the record soon.
  */
-function ignoresLeader(self: WitnessState, { heardAt, behindSince }: PeerStatus): boolean {
-  return !self.context.config.sealed && leadIn(self.election) !== undefined && heardAt - behindSince >= silenceOf(self);
+function ignoresLeader({ context, election }: WitnessState, { isOutOfTouch }: PeerStatus): boolean {
+  return isOutOfTouch && !context.config.sealed && leadIn(election) !== undefined;
 }
 
 /** Whether a choice is the same as a recorded set. */

@@ -237,6 +237,11 @@ export const LEASES: readonly Mutant[] = [
     byTests: "tests/core/last_rounds_test.ts",
   },
   {
+    bug: "a leader adds a voter that would give it no vote",
+    changes: [{ of: "ignoresLeader", instead: "() => false" }],
+    byTests: "tests/core/returning_pod_test.ts",
+  },
+  {
     bug: "a leader with a voter to spare retries faster too",
     changes: [{ of: "overdueAt", without: ["isQuorum"] }],
     byTests: "tests/core/last_rounds_test.ts",
