@@ -118,13 +118,13 @@ Deno.test("s3: the URL's login comes before the SDK's credentials", async () => 
 
 /** A cache before an issuer whose credentials carry the number of their fetch. */
 function cacheFor(life) {
-  const issuer = { fetches: 0, isDown: false, isSilent: false };
+  const issuer = { fetches: 0, isDown: false, answers: undefined };
   const cache = new CredentialCache((options) => {
     assertEquals(options, { forceRefresh: true });
     const expiration = life === Infinity ? undefined : new Date(Date.now() + life);
     const number = ++issuer.fetches;
-    if (issuer.isSilent) return new Promise(() => {});
-    return issuer.isDown ? Promise.reject(new Error("down")) : Promise.resolve({ number, expiration });
+    if (issuer.isDown) return Promise.reject(new Error("down"));
+    return Promise.resolve(issuer.answers).then(() => ({ number, expiration }));
   });
   /** Resolves with the number that a call gets, and the number of fetches once the background has settled. */
   const call = async () => {
@@ -184,20 +184,32 @@ Deno.test("s3: a call waits for the renewal of credentials that are about to exp
   }
 });
 
-Deno.test("s3: a renewal that never ends is given up, and tried again", async () => {
+Deno.test("s3: a renewal that never ends is tried again after 30 s", async () => {
   using date = stoppedDate();
-  const [{ timeout }, deadline] = [AbortSignal, new AbortController()];
-  using _restore = { [Symbol.dispose]: () => AbortSignal.timeout = timeout };
   const { issuer, call } = cacheFor(LIFE);
   await call();
-  issuer.isSilent = true;
+  issuer.answers = new Promise(() => {});
   date.now += LIFE - 10 * MINUTE;
-  AbortSignal.timeout = () => deadline.signal;
   assertEquals(await call(), [1, 2]);
-  AbortSignal.timeout = timeout;
-  deadline.abort();
-  await sleep(0);
-  issuer.isSilent = false;
-  date.now += 10_000;
+  issuer.answers = undefined;
+  date.now += 29_999;
+  assertEquals(await call(), [1, 2]);
+  date.now += 1;
   assertEquals([await call(), await call()], [[1, 3], [3, 3]]);
+});
+
+Deno.test("s3: an issuer that takes over 30 s still renews the credentials", async () => {
+  using date = stoppedDate();
+  const { issuer, call } = cacheFor(LIFE);
+  await call();
+  const slow = Promise.withResolvers();
+  issuer.answers = slow.promise;
+  date.now += LIFE - 10 * MINUTE;
+  await call();
+  issuer.answers = new Promise(() => {});
+  date.now += 35_000;
+  assertEquals(await call(), [1, 3]);
+  slow.resolve();
+  await sleep(0);
+  assertEquals(await call(), [2, 3]);
 });

@@ -7,8 +7,6 @@
  * @module
  */
 
-import { unlessAborted } from "../../base/waits.ts";
-
 /** A renewal begins in the background when this share of the credentials' life is left, or `MIN_RENEWAL_LEAD` ms. */
 const RENEWAL_SHARE = 1 / 4;
 const MIN_RENEWAL_LEAD = 300_000;
@@ -19,8 +17,11 @@ const MIN_RENEWAL_LEAD = 300_000;
 const RENEWAL_GAP = 10_000;
 /** Credentials with fewer ms left could expire on the way, so a call waits for a renewal that is due. */
 const MIN_VALIDITY = 60_000;
-/** The ms after which a fetch counts as failed. No call's deadline ends a renewal in the background. */
-const MAX_FETCH_TIME = 30_000;
+/**
+ * The ms after which another fetch may begin beside one that has not ended. No call's deadline ends a renewal in the
+ * background. The earlier fetch still counts if it answers, because its issuer may only be slow.
+ */
+const FETCH_PATIENCE = 30_000;
 
 /** The part of the SDK's credentials that the cache reads. */
 export interface Credentials {
@@ -35,11 +36,13 @@ export interface CredentialProvider {
   readonly invalidate?: (rejected: Credentials) => void;
 }
 
-/** A cache that has at most one fetch under way, and keeps no failure. */
+/** A cache whose calls share a fetch, and that keeps no failure. */
 export class CredentialCache {
   readonly #provider: CredentialProvider;
   #credentials: Credentials | undefined;
   #fetching: Promise<void> | undefined;
+  /** When the latest fetch began, in ms since the epoch. */
+  #fetchingSince = 0;
   /** When the next renewal is due, in ms since the epoch. */
   #renewAt = 0;
 
@@ -54,7 +57,7 @@ export class CredentialCache {
 
   /** Resolves with the credentials. Rejects if a fetch fails while none are valid. */
   async get(): Promise<Credentials> {
-    if (this.#timeLeft() <= 0 || Date.now() >= this.#renewAt) this.#renew().catch(() => {});
+    if (this.#timeLeft() <= 0 || Date.now() >= this.#renewAt) this.#renew();
     try {
       if (this.isWaiting) await this.#fetching;
     } catch (error) {
@@ -70,18 +73,19 @@ export class CredentialCache {
     this.#credentials = { ...this.#credentials, expiration: new Date(0) };
   }
 
-  #renew(): Promise<void> {
-    return this.#fetching ??= this.#fetch().finally(() => {
-      this.#fetching = undefined;
+  #renew(): void {
+    if (this.#fetching !== undefined && Date.now() < this.#fetchingSince + FETCH_PATIENCE) return;
+    const fetching: Promise<void> = this.#fetch().finally(() => {
+      if (this.#fetching === fetching) this.#fetching = undefined;
       this.#renewAt = Math.max(this.#renewAt, Date.now() + Math.min(RENEWAL_GAP, this.#timeLeft() / 2));
     });
+    fetching.catch(() => {}); // Only a call that waits for it reports the failure.
+    this.#fetching = fetching;
+    this.#fetchingSince = Date.now();
   }
 
   async #fetch(): Promise<void> {
-    this.#credentials = await unlessAborted(
-      this.#provider({ forceRefresh: true }),
-      AbortSignal.timeout(MAX_FETCH_TIME),
-    );
+    this.#credentials = await this.#provider({ forceRefresh: true });
     const life = this.#timeLeft();
     this.#renewAt = Date.now() + Math.min((1 - RENEWAL_SHARE) * life, life - MIN_RENEWAL_LEAD);
   }
