@@ -49,11 +49,11 @@ export function readSpreadOptions(options: SpreadOptions, defaults: Waits): Requ
 /**
  * Returns a warning if an option is misspelled or misplaced. It cannot be an error, because programs for earlier
  * releases may pass anything here. The handlers may be an object with fields of its own, such as a `patience` that the
- * program also passes as the option.
+ * program also passes as the option. Their getters must not run: they may need the result of `spread`.
  */
 export function ignoredOption(given: unknown, handlers: object, inForce: Required<SpreadOptions>): string | undefined {
   const misplaced = OPTION_NAMES.find((name) => {
-    const value = Reflect.get(handlers, name);
+    const value = Object.getOwnPropertyDescriptor(handlers, name)?.value;
     return typeof value === "number" && value !== inForce[name] && Object(given)[name] === undefined;
   });
   if (misplaced !== undefined || typeof given !== "object") {
@@ -66,8 +66,7 @@ export function ignoredOption(given: unknown, handlers: object, inForce: Require
 
 /** One object may serve as the handlers and as the options. Then only a number under a similar name is an option. */
 function meantAsOptions(given: object): object {
-  if (typeof Reflect.get(given, "start") !== "function") return given;
-  // The object's getters must not run: they may need the result of `spread`.
+  if (!("start" in given)) return given;
   const fields = Object.entries(Object.getOwnPropertyDescriptors(given));
   return Object.fromEntries(
     fields.filter(([name, { value }]) => typeof value === "number" && closestTo(name, OPTION_NAMES)),
