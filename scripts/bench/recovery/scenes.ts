@@ -106,7 +106,7 @@ async function emptyRestart(stage: Stage): Promise<void> {
   stage.count();
   await store.stop();
   for (const { name } of [...Deno.readDirSync(store.folder)]) {
-    await Deno.remove(`${store.folder}/${name}`, { recursive: true });
+    if (name !== "redis.conf") await Deno.remove(`${store.folder}/${name}`, { recursive: true });
   }
   await store.start();
   // The leader outlasts its record for a while, so the gap comes late.
