@@ -60,7 +60,7 @@ export interface Election {
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` cancels the wait and aborts the signal passed to `work`.
    * @returns The result of `work`.
-   * @throws {ClosedError} If the member is closed before it leads.
+   * @throws {ClosedError} If the member's close has begun before it leads.
    */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result>;
   /**
@@ -68,7 +68,8 @@ export interface Election {
    *
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
-   * @returns A promise that resolves once the member is closed or `signal` aborts, and `work` has finished.
+   * @returns A promise that resolves once `work` has finished, after `signal` has aborted or a close has begun. The
+   *   close is still under way then, so await `close()` before you end your store's client or the process.
    * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
    * @throws {WorkerError} If the local election worker fails permanently.
    */

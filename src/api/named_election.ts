@@ -116,7 +116,7 @@ export class NamedElection extends TypedEvents implements Election {
    * @param work Receives the fencing token, and a signal that aborts when the lead is lost.
    * @param options `signal` cancels the wait, and aborts the signal of `work`.
    * @returns The result of `work`.
-   * @throws {ClosedError} If the member closes or withdraws before it leads.
+   * @throws {ClosedError} If the member's close has begun, or it has withdrawn, before it leads.
    * @throws Any error from `work`.
    */
   lead<Result>(work: LeadWork<Result>, options?: { readonly signal?: AbortSignal }): Promise<Result> {
@@ -124,11 +124,13 @@ export class NamedElection extends TypedEvents implements Election {
   }
 
   /**
-   * Runs `work` each time this member becomes leader; see {@linkcode Democracy.whileLeading}.
+   * Runs `work` each time this member becomes leader; see {@linkcode Democracy.whileLeading}. Once the member's close
+   * has begun, a call does nothing.
    *
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
-   * @returns Resolves when the member closes or withdraws, or `signal` aborts, once `work` has ended.
+   * @returns A promise that resolves once `work` has finished, after `signal` has aborted, or a withdrawal or a close
+   *   has begun. The close is still under way then, so await `close()` before you end your store's client or the process.
    * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
    * @throws {WorkerError} If the local election worker fails permanently.
    */
@@ -138,7 +140,8 @@ export class NamedElection extends TypedEvents implements Election {
 
   /**
    * Hands leadership to the next-ranked member, or to the member named by `to`. This member then leaves leadership to
-   * others for two timeouts. Rebalancing does not take the lead from the member that `to` names.
+   * others for two timeouts. Rebalancing does not take the lead from the member that `to` names. Once the member's
+   * close has begun, a call does nothing, because the close hands over.
    *
    * @param options `to` is the id of the next leader.
    * @returns A promise that resolves once the peers have been notified.

@@ -1,18 +1,49 @@
 /**
- * Hands over all of a member's leads when it closes. Each lead is kept until the work under it has ended.
+ * Hands over all of a member's leads when it closes or turns ineligible. Each lead is kept until the work under it has
+ * ended.
  *
  * @module
  */
 
+import { onAbort } from "../base/abort.ts";
 import { endsWithin } from "../base/waits.ts";
 import type { ClosedError } from "../base/errors.ts";
-import type { ElectionHandle, HandleOwner } from "./election_handle.ts";
+import { awaitable, type ElectionHandle, type HandleOwner } from "./election_handle.ts";
+
+/** Returns the names of the handles' elections. "" is the default election. */
+function namesOf(handles: readonly ElectionHandle[]): string[] {
+  return handles.map(({ election }) => election ?? "");
+}
+
+/** Returns the names of the elections whose leads must be kept until their work has ended. */
+function keptBy(handles: readonly ElectionHandle[]): string[] {
+  return namesOf(handles.filter(({ hasWork }) => hasWork));
+}
 
 /**
- * Returns the names of the elections whose leads must be kept until their work has ended. "" is the default election.
+ * Sends an update to the loop, and resolves once it is in force. If the update makes the member ineligible, the loop
+ * hands over all leads except those in `keep`.
  */
-export function keptBy(handles: readonly ElectionHandle[]): string[] {
-  return handles.filter(({ hasWork }) => hasWork).map(({ election }) => election ?? "");
+type ApplyUpdate = (keep: readonly string[]) => Promise<unknown>;
+
+/** Applies an update of a running member, and hands over the leads of `handles`. */
+export function giveAllAway(handles: readonly ElectionHandle[], owner: HandleOwner, apply: ApplyUpdate): Promise<void> {
+  const steps = [apply(keptBy(handles)), ...handles.map((handle) => handle.giveAway({ aside: 0 }))];
+  return awaitable(handles, owner, Promise.all(steps).then(() => {}));
+}
+
+/**
+ * Applies an update of a closing member, and waits until the close has handed over the leads of `handles`. Work that
+ * makes the call does not wait. The close may be waiting for a job, and the work would outlast its own `patience`.
+ */
+export async function leaveToClose(
+  handles: readonly ElectionHandle[],
+  { over }: HandleOwner,
+  apply: ApplyUpdate,
+): Promise<void> {
+  const waits = handles.length > 0 && !handles.some(({ running }) => running.isCalling);
+  await apply(namesOf(handles));
+  if (waits) await new Promise<void>((resolve) => onAbort(over, resolve));
 }
 
 /** What closing needs if there is work to wait for. */

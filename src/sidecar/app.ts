@@ -10,7 +10,8 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { Hono, type HonoRequest } from "hono";
 import type { Election } from "../api/election.ts";
-import { DemocracyError, HandOverError } from "../base/errors.ts";
+import { closedError, DemocracyError, HandOverError } from "../base/errors.ts";
+import { jobHostOf } from "../host/job_host.ts";
 import { PROMETHEUS_CONTENT_TYPE } from "../metrics/prometheus.ts";
 import { isKnownHost, readHostNames } from "./host_check.ts";
 import { WATCHER_HEADER } from "./http_address.ts";
@@ -98,6 +99,8 @@ async function setEligible(
   const refusal = authorize("Cordoning", req, token);
   if (refusal !== undefined) return refusal;
   try {
+    // `update` works during a close, but an answer of `eligible: true` would say that this member can lead again.
+    if (jobHostOf(democracy)?.isLeaving()) throw closedError("update", democracy.id);
     await democracy.update({ eligible });
   } catch (error) {
     if (!(error instanceof DemocracyError)) throw error;

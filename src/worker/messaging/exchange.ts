@@ -69,10 +69,20 @@ export class Exchange {
    * the job.
    */
   sendToAll(message: EncodedMessage): void {
+    if (this.#finishing !== undefined && !isOwnMessage(message)) {
+      // A close is waiting for the queue to empty, and a steady sender would hold it up.
+      this.discard(message);
+      return this.#carrier.drop("unsent");
+    }
     this.#unsent.add(message);
     const sending = this.#sendingToAll(message);
     if (!isOwnMessage(message)) return this.#pacer.add(sending, false);
     if (this.#carrier.maySend()) { while (!sending.next().done); }
+  }
+
+  /** Frees the room of a message that will not be sent. An exiting process waits until no message takes up room. */
+  discard(message: EncodedMessage): void {
+    this.#parts.outgoing.taken(message);
   }
 
   *#sendingToAll(message: EncodedMessage): Sending {
