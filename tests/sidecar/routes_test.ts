@@ -4,6 +4,7 @@ import { assertEquals } from "@std/assert";
 import { HandOverError } from "../../src/base/errors.ts";
 import { createApp } from "../../src/sidecar/app.ts";
 import { WATCHER_HEADER } from "../../src/sidecar/http_address.ts";
+import { busyMember } from "../api/closing_member.ts";
 
 const POST = { method: "POST", headers: { authorization: "Bearer sesame" } };
 
@@ -86,4 +87,12 @@ Deno.test("a change reaches the member, and a refusal is a conflict", async () =
   Object.assign(sidecar.democracy, { error: undefined, isLeader: () => false });
   assertEquals((await ask("/resign", POST))[0], 409);
   assertEquals(sidecar.calls, [{ to: "b" }, { to: undefined }, { eligible: false }, { eligible: true }]);
+});
+
+Deno.test("a closing member can be neither cordoned nor uncordoned", async () => {
+  await using scene = await busyMember();
+  await scene.reach("work ending");
+  const ask = asking({ democracy: scene.member });
+  const answers = await Promise.all([ask("/cordon", POST), ask("/uncordon", POST)]);
+  assertEquals(answers, Array(2).fill([409, { error: "Cannot update: member-0 was closed" }]));
 });

@@ -21,6 +21,7 @@ export interface Bench {
   readonly view: LeaseView;
   readonly stamp: Stamp;
   readonly counters: Counters;
+  readonly outgoing: Backlog;
   readonly reports: LoopReport[];
   readonly sockets: { handlers: DatagramHandlers; closed: boolean }[];
   /** Waits for a report. */
@@ -60,7 +61,7 @@ export function start({ ownClock = SYSTEM_CLOCK, ...options }: BenchOptions = {}
   serve(far, options.bind ?? bind, options.clock);
   const [leases, stamp] = [new SharedLeases(), new Stamp()];
   const view = new LeaseView(leases, undefined, new LeaseClock(ownClock));
-  const counters = new Counters();
+  const [counters, outgoing] = [new Counters(), new Backlog("outgoing")];
   const { settings } = resolveOptions({
     source: "127.0.0.1:12345",
     peers: [],
@@ -76,7 +77,7 @@ export function start({ ownClock = SYSTEM_CLOCK, ...options }: BenchOptions = {}
     stamp: stamp.buffer,
     counters: counters.buffer,
     incoming: new Backlog("incoming").buffer,
-    outgoing: new Backlog("outgoing").buffer,
+    outgoing: outgoing.buffer,
     entropy: drawEntropy(),
     latch: new Latch().buffer,
     sentAt: ownClock.now(),
@@ -86,5 +87,5 @@ export function start({ ownClock = SYSTEM_CLOCK, ...options }: BenchOptions = {}
   });
   const hears = (type: LoopReport["type"]): Promise<void> =>
     until(`the loop says ${type}`, () => reports.some((report) => report.type === type));
-  return { port, view, stamp, counters, reports, sockets, hears };
+  return { port, view, stamp, counters, outgoing, reports, sockets, hears };
 }

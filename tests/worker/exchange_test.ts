@@ -71,6 +71,18 @@ Deno.test("a close drops and counts the messages that are not sent in time", asy
   assertEquals([await after(1), outgoing.bytes], [["2 unsent", "resumed"], 0]);
 });
 
+Deno.test("a message that comes while a close waits for the queue is dropped, so that it cannot prolong the wait", async () => {
+  const { socket, outgoing, send, after, finish } = scene();
+  socket.isFull = true;
+  send();
+  finish();
+  send();
+  send("@polis/democracy/jobs");
+  assertEquals(await after(), ["1 unsent", ...TO_BOTH]);
+  socket.isFull = false;
+  assertEquals([await after(1), outgoing.bytes], [[...TO_BOTH, "resumed"], 0]);
+});
+
 Deno.test("an exit sends the paced messages at once, and ends the wait of a close", async () => {
   const { exchange, socket, send, after, finish } = scene();
   socket.isFull = true;

@@ -1,6 +1,7 @@
 /** The job of docs/recipes.md that also runs at each deploy, in virtual time. */
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { ClosedError } from "../../../../mod.ts";
 import * as jobs from "../../../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../../../src/testing/mod.ts";
 import { docBlock } from "../../../doc_pages.ts";
@@ -10,10 +11,14 @@ import { withPattern } from "../project.ts";
 const RECIPE = withPattern(await docBlock("js", "// RELEASE must be new"), "1 0 * * *");
 const AsyncFunction = (async () => {}).constructor;
 
+function mainOf(recipe) {
+  const body = recipe.replaceAll(/import (.*) from .*/gu, "const $1 = imported;");
+  return new AsyncFunction("imported", "democracy", "sync", body).bind(null, { ...jobs, ClosedError, oncePerRelease });
+}
+
 /** Deploys to an empty store, again during the only firing, and then restarts the replicas. */
 async function deploy(recipe, failingRun?) {
-  const body = recipe.replaceAll(/import (.*) from .*/gu, "const $1 = jobs;");
-  const main = new AsyncFunction("jobs", "democracy", "sync", body);
+  const main = mainOf(recipe);
   await using network = memoryNetwork();
   const [witness, members, runs, warnings] = [network.witness(), [], [], []];
   const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error: (text) => warnings.push(text) };
@@ -31,7 +36,7 @@ async function deploy(recipe, failingRun?) {
     for (const replica of [1, 2]) {
       const member = network.join({ cluster: "billing", source: `10.0.${index}.${replica}:7000`, witness, logger });
       let isUp = false;
-      main({ ...jobs, oncePerRelease }, member, sync).then(() => isUp = true);
+      main(member, sync).then(() => isUp = true);
       await network.until(() => isUp);
       if (members.push(member) > 2) await members.shift().close();
     }
@@ -53,4 +58,11 @@ Deno.test("a deploy's run that fails is logged, and stops neither a replica nor 
 
 Deno.test("without the trigger, a deploy's run overlaps with the firing", async () => {
   assertEquals((await deploy(RECIPE.replace('jobAdmin(democracy).trigger("sync")', "sync()"))).mostAtOnce, 2);
+});
+
+Deno.test("a close during the wait is no error", async () => {
+  await using network = memoryNetwork();
+  const [member] = network.cluster(1, { witness: network.witness() });
+  env.RELEASE = "1";
+  assertEquals(await Promise.all([mainOf(RECIPE)(member, () => {}), member.close()]), [undefined, undefined]);
 });

@@ -1,0 +1,46 @@
+/** The start-ups of the manual that catch `ClosedError`, in virtual time. */
+
+import { assertEquals } from "@std/assert";
+import { ClosedError } from "../../../mod.ts";
+import * as jobs from "../../../src/jobs/mod.ts";
+import { memoryNetwork } from "../../../src/testing/mod.ts";
+import { docBlock } from "../../doc_pages.ts";
+
+const AsyncFunction = (async () => {}).constructor;
+const START = await docBlock("js", "// shop.mjs");
+
+/** Runs a program, and closes its member at `moment`. Resolves with what the program has done. */
+async function closedAt(text, moment) {
+  await using network = memoryNetwork();
+  const [done, witness] = [[], network.witness()];
+  const [democracy] = network.cluster(1, { cluster: "shop", witness });
+  const migrate = async () => {
+    done.push("migrates");
+    await network.sleep(3000);
+    done.push("has migrated");
+  };
+  const scope = { ClosedError, ...jobs, democracy, migrate, sendReport() {}, consume: ({ name }) => done.push(name) };
+  const body = text.replace(/^import .*|^const democracy .*/gmu, "");
+  const ending = new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope)).then(() => "ends", String);
+  await moment(network, done);
+  await democracy.close();
+  return [...done.sort(), await ending];
+}
+
+const MOMENTS = {
+  "before ready": [() => {}, []],
+  "before the migration": [(network) => network.advance(1), []],
+  "during the migration": [(network, done) => network.until(() => done.length > 0), ["has migrated", "migrates"]],
+};
+for (const [name, [moment, done]] of Object.entries(MOMENTS)) {
+  Deno.test(`the start-up of docs/shutdown.md survives a close ${name}, and only with its catch`, async () => {
+    assertEquals(await closedAt(START, moment), [...done, "ends"]);
+    const uncaught = await closedAt(START.replace("!(error instanceof ClosedError)", "true"), moment);
+    assertEquals(uncaught.at(-1).split(":")[0], "ClosedError");
+  });
+}
+
+Deno.test("the start-up of docs/shutdown.md migrates, and then starts its shards", async () => {
+  const done = await closedAt(START, (network) => network.advance(20_000));
+  assertEquals(done, ["has migrated", "migrates", "orders-0", "orders-1", "ends"]);
+});
