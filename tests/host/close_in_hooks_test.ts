@@ -55,6 +55,36 @@ Deno.test("close() in onWorkError waits for the whole close, and for the record 
   assertEquals(await stopAtFailure("onWorkError", declare), [true, "failed"]);
 });
 
+for (const closer of ["its hook", "a signal"]) {
+  Deno.test(`a runOnce that fails for good rejects only after the close that ${closer} has begun`, async () => {
+    await using network = memoryNetwork();
+    const seen = [];
+    const stop = () => member.close().then(() => seen.push("closed"));
+    const onWorkError = closer === "its hook" ? stop : undefined;
+    const [member] = network.cluster(1, { witness: network.witness(), onWorkError });
+    const work = async () => {
+      await network.sleep(500);
+      if (closer === "a signal") void stop();
+      await fail();
+    };
+    void runOnce(member, "other", () => network.sleep(5000).then(() => seen.push("the other job has ended")));
+    runOnce(member, "a", work, { retries: 0 }).catch(({ name }) => seen.push(name));
+    await network.until(() => seen.length === 3);
+    assertEquals(seen, ["the other job has ended", "closed", "JobError"]);
+  });
+}
+
+Deno.test("work that awaits a failing runOnce does not hold up the close", async () => {
+  await using network = memoryNetwork();
+  const { warnings, logger } = logged();
+  const onWorkError = () => member.close();
+  const [member] = network.cluster(1, { cluster: "shop", witness: network.witness(), logger, onWorkError });
+  let name;
+  member.lead(() => runOnce(member, "a", fail, { retries: 0 })).catch((error) => name = error.name);
+  await network.until(() => name);
+  assertEquals([name, warnings.filter((text) => text.includes("still running"))], ["JobError", []]);
+});
+
 const WORK = {
   "whileLeading": (member) => member.whileLeading(fail),
   "a named election": (member) => member.election("e").whileLeading(fail),
