@@ -20,11 +20,6 @@ function keptBy(handles: readonly ElectionHandle[]): string[] {
   return namesOf(handles.filter(({ hasWork }) => hasWork));
 }
 
-/** Whether the calling code is work that a hand-over of these handles waits for. */
-export function isCalledByWork(handles: readonly ElectionHandle[]): boolean {
-  return handles.some(({ running }) => running.isCalling);
-}
-
 /**
  * Sends an update to the loop, and resolves once it is in force. If the update makes the member ineligible, the loop
  * hands over all leads except those in `keep`.
@@ -45,10 +40,10 @@ export async function leaveToClose(
   handles: readonly ElectionHandle[],
   { over }: HandleOwner,
   apply: ApplyUpdate,
+  isCalledByWork: boolean,
 ): Promise<void> {
-  const waits = handles.length > 0 && !isCalledByWork(handles);
   await apply(namesOf(handles));
-  if (waits) await new Promise<void>((resolve) => onAbort(over, resolve));
+  if (handles.length > 0 && !isCalledByWork) await new Promise<void>((resolve) => onAbort(over, resolve));
 }
 
 /** What closing needs if there is work to wait for. */

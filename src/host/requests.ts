@@ -4,6 +4,11 @@
  * @module
  */
 
+import { turn } from "../base/turn.ts";
+
+/** For how many turns of the event loop `finish` answers further requests. A loop of requests must not hold it up. */
+const MAX_LAST_TURNS = 8;
+
 /** Open requests of one kind. */
 export class Requests<Answer> {
   readonly #pending = new Map<number, (answer: Answer) => void>();
@@ -33,5 +38,13 @@ export class Requests<Answer> {
   end(answer: Answer): void {
     for (const resolve of this.#pending.values()) resolve(answer);
     this.#pending.clear();
+  }
+
+  /** Like `end`, but also lets the callers go on from their `await`, and answers the requests that they make next. */
+  async finish(answer: Answer): Promise<void> {
+    for (let turns = 0; turns < MAX_LAST_TURNS && this.#pending.size > 0; turns++) {
+      this.end(answer);
+      await turn();
+    }
   }
 }

@@ -7,7 +7,7 @@
 import type { Clock } from "../base/clock.ts";
 import { unlessAborted } from "../base/waits.ts";
 import { nextRandom, type Random } from "../core/util/random.ts";
-import { turn } from "./turn.ts";
+import { turn } from "../base/turn.ts";
 
 /**
  * The default wall time at which a virtual clock starts, in Unix ms. It is fixed because fencing tokens derive from the

@@ -1,9 +1,10 @@
 /** Programs that call their member during its close. `close_phases_slow_test.ts` has every method in every phase. */
 
-import { assert, assertEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
-import { ClosedError } from "../../mod.ts";
+import { ClosedError, Democracy } from "../../mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { quiet, STEADY } from "../support/harness/members.ts";
 import { busyMember, SECRET } from "./closing_member.ts";
 import { logged } from "./logged.ts";
 
@@ -60,6 +61,35 @@ Deno.test("a member that closes before it is ready takes the calls too", async (
   await Promise.all([member.close(), callAll(member)]);
   for (const call of CALLS) assertThrows(() => call(member), ClosedError);
 });
+
+for (const isolation of ["worker", "none"]) {
+  const alone = () => new Democracy({ ...STEADY, isolation, source: "127.0.0.1:0", peers: [], logger: quiet });
+
+  Deno.test(`calls after awaited updates do not throw, even if the loop has ended, with isolation ${isolation}`, async () => {
+    await using member = alone();
+    await member.lead(() => {});
+    const farewells = [];
+    const farewell = async () => {
+      await member.update({ eligible: false });
+      await member.update({ metadata: { isLeaving: true } });
+      member.send("bye");
+    };
+    member.on("resigned", () => farewells.push(farewell()));
+    const closed = member.close();
+    farewells.push(farewell());
+    await closed;
+    assertEquals(await Promise.all(farewells), [undefined, undefined]);
+  });
+
+  Deno.test(`a loop of nothing but updates ends with the close, with isolation ${isolation}`, async () => {
+    await using member = alone();
+    await member.ready;
+    void member.close();
+    await assertRejects(async () => {
+      for (let weight = 0; weight < 10_000; weight++) await member.update({ weight });
+    }, ClosedError);
+  });
+}
 
 for (const [kind, hasWitness] of [["a witness", true], ["fixed voters", false]]) {
   Deno.test(`handlers and clean-up may call the member during its close, with ${kind}`, async () => {
@@ -172,10 +202,13 @@ Deno.test("work that awaits eligible: false during a close waits neither for its
   const retired = [];
   const retire = () => member.update({ eligible: false }).then(() => retired.push([...ended]));
   void member.whileLeading(({ signal }) => once(signal, "abort").then(retire));
+  void member.whileLeading(({ signal }) =>
+    new Promise((resolve) => signal.addEventListener("abort", () => retire().then(resolve)))
+  );
   const shards = member.spread(["t"], { start() {}, stop: retire });
   await network.until(() => shards.owned().length > 0);
   warnings.length = 0;
   await scene.reach("staying as a voter");
-  assertEquals([retired, warnings], [[[], []], []]);
+  assertEquals([retired, warnings], [[[], [], []], []]);
   assert(ended.has("job"));
 });

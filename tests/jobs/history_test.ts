@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { History } from "../../src/jobs/records/history.ts";
-import { turn } from "../../src/testing/turn.ts";
+import { turn } from "../../src/base/turn.ts";
 
 Deno.test("a run is written to the history once, again if it is cancelled, and again after a failed write", async () => {
   const [writes, store] = [[], { isAway: false }];

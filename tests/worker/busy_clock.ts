@@ -1,7 +1,7 @@
 /** Virtual time that also passes while code runs, as on a machine with one core. */
 
 import type { Clock } from "../../src/base/clock.ts";
-import { turn } from "../../src/testing/turn.ts";
+import { turn } from "../../src/base/turn.ts";
 import { VIRTUAL_EPOCH } from "../../src/testing/virtual_clock.ts";
 
 export class BusyClock implements Clock {

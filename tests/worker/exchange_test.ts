@@ -78,7 +78,7 @@ Deno.test("a message that comes while a close waits for the queue is dropped, so
   finish();
   send();
   send("@polis/democracy/jobs");
-  assertEquals(await after(), ["1 unsent", ...TO_BOTH]);
+  assertEquals(await after(), TO_BOTH);
   socket.isFull = false;
   assertEquals([await after(1), outgoing.bytes], [[...TO_BOTH, "resumed"], 0]);
 });

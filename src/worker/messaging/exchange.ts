@@ -69,11 +69,9 @@ export class Exchange {
    * the job.
    */
   sendToAll(message: EncodedMessage): void {
-    if (this.#finishing !== undefined && !isOwnMessage(message)) {
-      // A close is waiting for the queue to empty, and a steady sender would hold it up.
-      this.discard(message);
-      return this.#carrier.drop("unsent");
-    }
+    // A steady sender would hold up a close that waits for the queue to empty. The loss is not counted, because that
+    // would warn in an ordinary shutdown.
+    if (this.#finishing !== undefined && !isOwnMessage(message)) return this.discard(message);
     this.#unsent.add(message);
     const sending = this.#sendingToAll(message);
     if (!isOwnMessage(message)) return this.#pacer.add(sending, false);

@@ -12,7 +12,7 @@ import { RecordStore } from "../../../src/jobs/records/store.ts";
 import type { Job } from "../../../src/jobs/runs/job.ts";
 import { run } from "../../../src/jobs/runs/run.ts";
 import { takeoverAfter } from "../../../src/jobs/rules/takeover.ts";
-import { turn } from "../../../src/testing/turn.ts";
+import { turn } from "../../../src/base/turn.ts";
 import type { Tagged, Trace } from "./trace.ts";
 
 /** The model's unit of time, in ms. It exceeds the shortest lease in a record. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { turn } from "../../../src/testing/turn.ts";
+import { turn } from "../../../src/base/turn.ts";
 
 /** Follows a promise, but rejects if that waits for a timer or for I/O. */
 export function atOnce<Result>(promise: Promise<Result>): Promise<Result> {

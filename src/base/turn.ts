@@ -1,5 +1,5 @@
 /**
- * Lets the application react before a test goes on.
+ * Lets the application's promise callbacks run.
  *
  * @module
  */
