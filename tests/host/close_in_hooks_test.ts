@@ -62,11 +62,9 @@ for (const closer of ["its hook", "a signal"]) {
     const stop = () => member.close().then(() => seen.push("closed"));
     const onWorkError = closer === "its hook" ? stop : undefined;
     const [member] = network.cluster(1, { witness: network.witness(), onWorkError });
-    const work = async () => {
-      await network.sleep(500);
-      if (closer === "a signal") void stop();
-      await fail();
-    };
+    const begun = Promise.withResolvers();
+    if (closer === "a signal") void begun.promise.then(() => network.sleep(400)).then(stop);
+    const work = () => (begun.resolve(), network.sleep(500).then(fail));
     void runOnce(member, "other", () => network.sleep(5000).then(() => seen.push("the other job has ended")));
     runOnce(member, "a", work, { retries: 0 }).catch(({ name }) => seen.push(name));
     await network.until(() => seen.length === 3);
