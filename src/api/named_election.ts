@@ -130,7 +130,8 @@ export class NamedElection extends TypedEvents implements Election {
    * @param work Receives the fencing token and a signal that aborts when leadership is lost.
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
    * @returns A promise that resolves once `work` has finished, after `signal` has aborted, or a withdrawal or a close
-   *   has begun. The close is still under way then, so await `close()` before you end your store's client or the process.
+   *   has begun. The close is still under way then, so await `close()` before you end your store's client or the
+   *   process.
    * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
    * @throws {WorkerError} If the local election worker fails permanently.
    */

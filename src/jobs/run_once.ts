@@ -6,7 +6,7 @@
 
 import type { Democracy } from "../api/democracy.ts";
 import { onAbort } from "../base/abort.ts";
-import { ClosedError, describe, JobError } from "../base/errors.ts";
+import { ClosedError, describe } from "../base/errors.ts";
 import type { JobContext } from "./context.ts";
 import { Job } from "./runs/job.ts";
 import { Once } from "./runs/once.ts";
@@ -36,7 +36,7 @@ export interface RunOnceOptions extends JobOptions {
  * @param work The work. Its result is ignored.
  * @param options Where the record is kept, and how long the work may delay a close.
  * @returns A promise that resolves once the success is recorded. It rejects with a `JobError` after the last attempt,
- * or if the job cannot be recorded. During a close, that rejection waits until the close has ended.
+ * or if the job cannot be recorded.
  * @throws {TypeError | RangeError} If an argument is invalid, there is no store, or a schedule has the name.
  * @throws {ClosedError} As a rejection, if the member's close has begun, and its work and jobs end before the success.
  *
@@ -82,11 +82,7 @@ export function runOnce(
     void job.stop(undefined);
   });
   // The caller's promise gets no handler here, so that a failure that nobody awaits is still reported.
-  const result = stopped.catch(async (error) => {
-    // Programs let a JobError end the process. During a close, that would cut off the other jobs, which run again.
-    if (error instanceof JobError) await settings.host.closeEnded?.();
-    throw error;
-  });
+  const result = stopped.then();
   const status = (): JobStatus => once.status();
   declared.set(name, {
     store: settings.store,

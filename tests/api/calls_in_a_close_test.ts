@@ -65,7 +65,7 @@ Deno.test("a member that closes before it is ready takes the calls too", async (
 for (const isolation of ["worker", "none"]) {
   const alone = () => new Democracy({ ...STEADY, isolation, source: "127.0.0.1:0", peers: [], logger: quiet });
 
-  Deno.test(`calls after awaited updates do not throw, even if the loop has ended, with isolation ${isolation}`, async () => {
+  Deno.test(`a call after awaited updates does not throw at the very end, with isolation ${isolation}`, async () => {
     await using member = alone();
     await member.lead(() => {});
     const farewells = [];

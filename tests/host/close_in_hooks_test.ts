@@ -13,8 +13,8 @@ const fail = () => Promise.reject(new Error("broken"));
 const nothing = () => {};
 
 /**
- * Starts a lone member with the work that `declare` adds. Its hook `stop` closes it. Resolves with whether the close had
- * ended when that call resolved, and with the outcomes that the store held at that moment.
+ * Starts a lone member with the work that `declare` adds. Its hook `stop` closes it. Resolves with whether the close
+ * had ended when that call resolved, and with the outcomes that the store held at that moment.
  */
 async function stopAtFailure(hook, declare) {
   await using network = memoryNetwork();
@@ -55,20 +55,24 @@ Deno.test("close() in onWorkError waits for the whole close, and for the record 
   assertEquals(await stopAtFailure("onWorkError", declare), [true, "failed"]);
 });
 
-for (const closer of ["its hook", "a signal"]) {
-  Deno.test(`a runOnce that fails for good rejects only after the close that ${closer} has begun`, async () => {
+for (
+  const [closer, order] of [
+    ["its hook", ["the other job has ended", "closed", "JobError"]],
+    ["a signal", ["JobError", "the other job has ended", "closed"]],
+  ]
+) {
+  Deno.test(`a runOnce fails for good in a close that ${closer} has begun: ${order.join(", ")}`, async () => {
     await using network = memoryNetwork();
-    const seen = [];
+    const [seen, begun] = [[], Promise.withResolvers()];
     const stop = () => member.close().then(() => seen.push("closed"));
     const onWorkError = closer === "its hook" ? stop : undefined;
     const [member] = network.cluster(1, { witness: network.witness(), onWorkError });
-    const begun = Promise.withResolvers();
     if (closer === "a signal") void begun.promise.then(() => network.sleep(400)).then(stop);
     const work = () => (begun.resolve(), network.sleep(500).then(fail));
     void runOnce(member, "other", () => network.sleep(5000).then(() => seen.push("the other job has ended")));
     runOnce(member, "a", work, { retries: 0 }).catch(({ name }) => seen.push(name));
     await network.until(() => seen.length === 3);
-    assertEquals(seen, ["the other job has ended", "closed", "JobError"]);
+    assertEquals(seen, order);
   });
 }
 

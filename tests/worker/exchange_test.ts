@@ -71,7 +71,7 @@ Deno.test("a close drops and counts the messages that are not sent in time", asy
   assertEquals([await after(1), outgoing.bytes], [["2 unsent", "resumed"], 0]);
 });
 
-Deno.test("a message that comes while a close waits for the queue is dropped, so that it cannot prolong the wait", async () => {
+Deno.test("a message that comes while a close waits for the queue is dropped, and prolongs nothing", async () => {
   const { socket, outgoing, send, after, finish } = scene();
   socket.isFull = true;
   send();
