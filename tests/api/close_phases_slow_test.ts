@@ -1,8 +1,9 @@
 /** What each public method does in each phase of its member's close, and that its docstring says so. */
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, NamedElection, Spread } from "../../mod.ts";
 import { ROOT } from "../../scripts/base/process.ts";
+import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { attach } from "../../src/view/mod.ts";
 import { busyMember, PHASES } from "./closing_member.ts";
@@ -77,16 +78,24 @@ async function ends({ ended }, name, end) {
   return ended.has(name);
 }
 
+/** Whether `close` resolves only once the job and the whole close have ended. */
+async function closes({ member, ended, finishJob }, close) {
+  finishJob();
+  await close();
+  assertThrows(() => member.send("hi"), ClosedError);
+  return ended.has("job");
+}
+
 const TABLE = {
   member: {
     ...electionRows(({ member }) => member),
     source: [WORKS, ({ member }) => member.source === "127.0.0.1:1"],
     elections: [WORKS, ({ member }, leads) => (member.elections().mail?.id === member.id) === leads],
     nodes: [WORKS, ({ member }, leads) => member.nodes()[member.id].leader === leads],
-    quorum: [WORKS, ({ member }) => (member.quorum().why === null) === (member.leader() !== null)],
+    quorum: [WORKS, ({ member }) => member.quorum().voters.length === (jobHostOf(member).over.aborted ? 0 : 2)],
     stats: [WORKS, ({ member }) => member.stats().sent > 0],
     isReady: [WORKS, ({ member }, leads) => member.isReady() === leads],
-    election: [REFUSED, ({ member, election }) => member.election("mail") === election && !!member.election("new")],
+    election: [REFUSED, ({ member }) => member.election("new").name === "new"],
     spread: [REFUSED, (scene) => callsBack(scene, (start) => scene.member.spread(["t"], { start }))],
     update: [NEEDS_PEERS, (scene) =>
       callsBack(scene, (note) => {
@@ -100,11 +109,8 @@ const TABLE = {
     ],
     subscribe: [NEEDS_PEERS, (scene) => (scene.member.subscribe("more"), hears(scene, "more"))],
     unsubscribe: [LOCAL, async (scene) => (scene.member.unsubscribe("news"), !await hears(scene, "news"))],
-    close: [WORKS, (scene) => (scene.finishJob(), ends(scene, "job", scene.member.close()))],
-    "[Symbol.asyncDispose]": [
-      WORKS,
-      (scene) => (scene.finishJob(), ends(scene, "job", scene.member[Symbol.asyncDispose]())),
-    ],
+    close: [WORKS, (scene) => closes(scene, () => scene.member.close())],
+    "[Symbol.asyncDispose]": [WORKS, (scene) => closes(scene, () => scene.member[Symbol.asyncDispose]())],
   },
   election: {
     ...electionRows(({ election }) => election),
@@ -128,7 +134,11 @@ const TABLE = {
         callsBack(scene, (note) => schedule(scene.member, "new", "@every 1s", note, { store: scene.store }), 8000),
     ],
     next: [WORKS, ({ report }, leads) => (report.next() !== null) === leads],
-    stop: [WORKS, ({ report }) => report.stop().then(() => report.next() === null)],
+    stop: [WORKS, async ({ member, report, store }) => {
+      await report.stop();
+      // The name of a schedule that has not stopped would be refused.
+      return !!schedule(member, "report", "0 4 * * *", () => {}, { store });
+    }],
     jobAdmin: [WORKS, async ({ member }) => {
       await jobAdmin(member).pause("report");
       return (await jobAdmin(member).list()).some(({ isPaused }) => isPaused);
@@ -194,6 +204,12 @@ for (const [kind, rows] of Object.entries(TABLE)) {
     });
   }
 }
+
+Deno.test("election() returns an election that the member has entered, in each phase", async () => {
+  for (const phase of PHASES) {
+    assertEquals(await cellOf(({ member, election }) => member.election("mail") === election, phase), "works", phase);
+  }
+});
 
 Deno.test("the table has a row for each public method", async () => {
   const isInternal = (name) => ["constructor", "advise", "hears"].includes(name);

@@ -87,6 +87,20 @@ Deno.test("work that awaits a failing runOnce does not hold up the close", async
   assertEquals([name, warnings.filter((text) => text.includes("still running"))], ["JobError", []]);
 });
 
+Deno.test("lead() does not wait for a close that its work asks for after it has outlasted patience", async () => {
+  await using network = memoryNetwork();
+  const [member] = network.cluster(1, { witness: network.witness() });
+  const seen = [];
+  void runOnce(member, "other", () => network.sleep(10_000).then(() => seen.push("job")));
+  void member.lead(async () => {
+    void member.resign();
+    await network.sleep(3000);
+    void member.close();
+  }).then(() => seen.push("lead"));
+  await network.until(() => seen.length === 2);
+  assertEquals(seen, ["lead", "job"]);
+});
+
 const WORK = {
   "whileLeading": (member) => member.whileLeading(fail),
   "a named election": (member) => member.election("e").whileLeading(fail),
