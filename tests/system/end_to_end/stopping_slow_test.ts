@@ -269,7 +269,9 @@ for (const [runtime, command, name] of SERVERS) {
   });
 
   Deno.test(`without signals: [], 0.10.0's server is told why it cannot publish in ${runtime}`, async () => {
-    await using program = saved(name, text.replace(", signals: []", ""));
+    // The request outlasts the close that the signal has begun, because `publish` works until that has ended.
+    const slow = text.replace('await told("save");', "$& await democracy.close();");
+    await using program = saved(name, slow.replace(", signals: []", ""));
     const child = program.start(command);
     const { ending } = await interrupt(child);
     await printed(child, /^Resigned$/mu);
