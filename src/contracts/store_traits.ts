@@ -3,8 +3,8 @@
  * `Witness`.
  *
  * An application may wrap a store. All traits are kept in one enumerable property, so a spread or a Proxy of the store
- * keeps them, and a class that delegates to the store has none. `thread` and `hasOwnDeadline` hold only for the store's
- * own `read` and `swap`, so these two traits are dropped if the application replaces either method.
+ * keeps them, and a class that delegates to the store has none. `thread`, `hasOwnDeadline` and `snapshotOf` hold only
+ * for the store's own `read` and `swap`, so these traits are dropped if the application replaces either method.
  *
  * @module
  */
@@ -40,6 +40,11 @@ export interface StoreTraits {
    * members conflict even if their keys differ.
    */
   readonly writesConflict?: true;
+  /**
+   * Set if one request can read all keys. Given the store itself, it returns a read-only view. The view's first read
+   * makes that request, and its answer serves all later reads, however old it is by then.
+   */
+  readonly snapshotOf?: (store: Witness) => Witness;
   /**
    * Set if the store belongs to one application, so that no other can share its keys by using the same cluster name.
    */
@@ -94,7 +99,7 @@ const NO_TRAITS: StoreTraits = {};
 /** Adds traits to a store, keeping those that it already has, and returns the same store. */
 export function withTraits<Store extends Witness>(store: Store, added: StoreTraits): Store {
   const traits = { ...traitsOf(store), ...added };
-  const withOtherCalls = { ...traits, thread: undefined, hasOwnDeadline: undefined };
+  const withOtherCalls = { ...traits, thread: undefined, hasOwnDeadline: undefined, snapshotOf: undefined };
   const marking: Marking = { traits, withOtherCalls, read: store.read, swap: store.swap };
   return Object.assign(store, { [TRAITS]: marking, [OLD_ATTACH]: traits.attach, [OLD_FORMER_LOCK]: traits.formerLock });
 }

@@ -39,7 +39,7 @@ import { Checks } from "../base/checks.ts";
 import { withCancel } from "./records/cancel.ts";
 import { type Caller, StoreClient } from "./records/client.ts";
 import { clearHistory, readHistory } from "./records/history.ts";
-import { listJobs, readRecord } from "./listing.ts";
+import { type JobListing, listJobs, readRecord } from "./listing.ts";
 import { addName, dropName, readNames } from "./records/names.ts";
 import { MemberJobs } from "./member/member_jobs.ts";
 import { passedBy, withPause } from "./rules/pauses.ts";
@@ -79,7 +79,7 @@ import { type Declared, declaredBy, type GivenUpFiring, type JobStatus } from ".
 export function jobAdmin(source: Democracy | JobAdminOptions): JobCommands {
   const admin = new Admin(source);
   return {
-    list: () => admin.list(),
+    list: async () => (await admin.list()).jobs,
     history: (name) => admin.history(name),
     trigger: (name) => admin.trigger(name),
     // `pause` and `resume` write even if the stored state already matches. The store may have lost an opposite command
@@ -101,9 +101,12 @@ export function jobAdmin(source: Democracy | JobAdminOptions): JobCommands {
   };
 }
 
-/** Reads the latest commands to a cluster's jobs, whoever gave them. */
-export function recentCommands(source: Democracy | JobAdminOptions): Promise<LoggedCommand[]> {
-  return explained("read the commands", () => new Admin(source).log());
+/** Lists a cluster's jobs, and the latest commands to them, whoever gave them. */
+export async function listWithCommands(
+  source: Democracy | JobAdminOptions,
+): Promise<{ readonly jobs: JobStatus[]; readonly commands: readonly LoggedCommand[] }> {
+  const { jobs, log } = await new Admin(source).list();
+  return { jobs, commands: await explained("read the commands", log) };
 }
 
 /** A job, and the store that has it. A job that a member has only just declared has no record. */
@@ -137,17 +140,23 @@ class Admin {
     this.#store = store?.jobs ?? store;
   }
 
-  list(): Promise<JobStatus[]> {
+  list(): Promise<JobListing> {
     return explained("list the jobs", async () => {
       const jobs = new Map([...this.#declared()].map(([name, job]) => [name, job.status()]));
+      const listings: JobListing[] = [];
       for (const client of this.#stores()) {
-        for (const job of await listJobs(client, this.#cluster, () => this.#now(), OPERATOR)) {
+        const listing = await listJobs(client, this.#cluster, () => this.#now(), OPERATOR);
+        listings.push(listing);
+        for (const job of listing.jobs) {
           // A job's name is listed before its record is written. An empty status must not replace that of a declared
           // job.
           if (job.pattern !== null || job.last !== null || !jobs.has(job.name)) jobs.set(job.name, job);
         }
       }
-      return [...jobs.values()].sort((one, other) => one.name < other.name ? -1 : 1);
+      return {
+        jobs: [...jobs.values()].sort((one, other) => one.name < other.name ? -1 : 1),
+        log: async () => (await Promise.all(listings.map(({ log }) => log()))).flat(),
+      };
     });
   }
 
@@ -156,13 +165,6 @@ class Admin {
       const { client, record } = await this.#find(name);
       return await readHistory(client, this.#cluster, name, record?.last ?? null, OPERATOR);
     });
-  }
-
-  async log(): Promise<LoggedCommand[]> {
-    const all = await Promise.all(
-      this.#stores().map((client) => new CommandStore(client, this.#cluster).read(OPERATOR)),
-    );
-    return all.flatMap(({ log = [] }) => log);
   }
 
   cancel(name: string, meant: { readonly startedAt: number } | undefined): Promise<RunInfo> {

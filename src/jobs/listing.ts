@@ -6,7 +6,14 @@
 
 import type { Witness } from "../contracts/witness.ts";
 import { type Caller, StoreClient } from "./records/client.ts";
-import { CommandStore, type Control, pendingRetries, pendingTrigger, runIdOf } from "./records/commands.ts";
+import {
+  CommandStore,
+  type Control,
+  type LoggedCommand,
+  pendingRetries,
+  pendingTrigger,
+  runIdOf,
+} from "./records/commands.ts";
 import type { Timetable } from "./rules/calendar.ts";
 import { Firings } from "./rules/firings.ts";
 import { readNames } from "./records/names.ts";
@@ -83,27 +90,36 @@ export function scheduleStatus(
 /**
  * Reads all of a cluster's jobs without a member, sorted by name. Rejects with a JobError if a record is unreadable.
  */
-export function readJobs(witness: Witness, cluster: string, signal: AbortSignal): Promise<JobStatus[]> {
-  return listJobs(StoreClient.withoutMember(witness.jobs ?? witness), cluster, Date.now, {
-    signal,
-    skipsBackoff: true,
-  });
+export async function readJobs(witness: Witness, cluster: string, signal: AbortSignal): Promise<JobStatus[]> {
+  const client = StoreClient.withoutMember(witness.jobs ?? witness);
+  return (await listJobs(client, cluster, Date.now, { signal, skipsBackoff: true })).jobs;
+}
+
+/** The jobs of a store. */
+export interface JobListing {
+  readonly jobs: JobStatus[];
+  /** Returns the latest commands to them, the oldest first. It reads the store only if the listing has not read them. */
+  log(): Promise<readonly LoggedCommand[]>;
 }
 
 /** As `readJobs`, through a given client. `wall` returns the time in ms since the Unix epoch. */
 export async function listJobs(
-  client: StoreClient,
+  store: StoreClient,
   cluster: string,
   wall: () => number,
   caller: Caller,
-): Promise<JobStatus[]> {
-  const names = await readNames(client, cluster, caller);
-  if (names.length === 0) return [];
+): Promise<JobListing> {
+  const snapshot = store.snapshot();
+  const client = snapshot ?? store;
+  const beganAt = wall();
   const commands = new CommandStore(client, cluster);
+  const names = await readNames(client, cluster, caller);
+  if (names.length === 0) return { jobs: [], log: async () => (await commands.read(caller)).log ?? [] };
   const latest = await commands.read(caller);
   const room = roomForRetries(client.witness);
   const statusOf = async (name: string): Promise<JobStatus | undefined> => {
-    const now = wall();
+    // A record is judged at a time before it was read, so that a slow answer does not make its job overdue.
+    const now = snapshot === undefined ? wall() : beganAt;
     const record = await readRecord(client, cluster, name, caller);
     if (record?.isRemoved) return undefined;
     const control = isFinished(record) ? {} : await commands.controlOf(name, latest, caller);
@@ -119,7 +135,7 @@ export async function listJobs(
     const found = await Promise.all(names.slice(from, from + LISTING_READS).map(statusOf));
     jobs.push(...found.filter((job) => job !== undefined));
   }
-  return jobs;
+  return { jobs, log: () => Promise.resolve(latest.log ?? []) };
 }
 
 /** Reads one job's record, if it has one. */

@@ -105,7 +105,7 @@ export class Board {
         names: owing.slice(0, BOARD_LIMITS.names).map(({ name }) => name),
       },
       absent: isMember(source) ? absentVoters(source) : [],
-      ...isMember(source) && keepsFailing(source.stats().failingFor) && { isWorkFailing: true },
+      ...isMember(source) && workOf(source),
       voters: voters === undefined ? null : voters.value ?? [],
       found: found.length,
       offset: start,
@@ -115,10 +115,10 @@ export class Board {
   }
 
   async #list(): Promise<Listing> {
-    const jobs = await (await this.#load()).list();
+    const { listWithCommands } = await importAdmin();
+    const { jobs, commands } = await listWithCommands(this.#source);
     this.#notes.see(jobs.map(({ name, last }) => ({ name, runs: last === null ? [] : [last] })));
-    const { recentCommands } = await import("../jobs/admin.ts");
-    return { all: judge(jobs), commands: await recentCommands(this.#source) };
+    return { all: judge(jobs), commands };
   }
 
   /**
@@ -136,12 +136,8 @@ export class Board {
     if (action === "cancel") this.#histories.delete(name);
   }
 
-  /**
-   * Imports the code that administers jobs on first use. That code includes the parser of cron patterns, which a member
-   * should not load if nobody opens its page.
-   */
   #load(): Promise<JobOperations> {
-    return this.#admin ??= import("../jobs/admin.ts").then(({ jobAdmin }) => jobAdmin(this.#source));
+    return this.#admin ??= importAdmin().then(({ jobAdmin }) => jobAdmin(this.#source));
   }
 
   async #report({ job, state }: Judged, listError: string | null): Promise<JobReport> {
@@ -184,8 +180,26 @@ export class Board {
   }
 }
 
+/**
+ * Imports the code that administers jobs on first use. That code includes the parser of cron patterns, which a member
+ * should not load if nobody opens its page.
+ */
+function importAdmin(): Promise<typeof import("../jobs/admin.ts")> {
+  return import("../jobs/admin.ts");
+}
+
 export function isMember(source: unknown): source is Democracy {
   return jobHostOf(source) !== undefined;
+}
+
+function workOf(democracy: Democracy): Pick<Overview, "isWorkFailing" | "isBystander" | "vacant"> {
+  const host = jobHostOf(democracy)!;
+  const vacant = host.vacantElections?.() ?? [];
+  return {
+    ...keepsFailing(democracy.stats().failingFor) && { isWorkFailing: true },
+    ...host.hasOwnWork?.() === false && { isBystander: true },
+    ...vacant.length > 0 && { vacant: { count: vacant.length, names: vacant.slice(0, BOARD_LIMITS.names) } },
+  };
 }
 
 function absentVoters(democracy: Democracy): string[] {

@@ -30,7 +30,7 @@ export const BOARD_LIMITS = {
   histories: 500,
   /** The most runs that are shown for one job. */
   runs: 20,
-  /** The most jobs that the summary at the top of the page names for one kind of problem. */
+  /** The most jobs or elections that the summary at the top of the page names for one kind of problem. */
   names: 3,
   /** The most failed runs that the page's log shows. */
   failures: 20,

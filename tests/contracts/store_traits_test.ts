@@ -52,6 +52,7 @@ for (const [name, wrap, keepsCalls, keepsOthers, keepsLease] of WRAPPINGS) {
     assertEquals(namesOf(wrap(byUrl())), expected(["hasOwnDeadline", "thread"], ["attach"]));
     assertEquals(namesOf(wrap(byUrl({ proofs: false }))), expected(["hasOwnDeadline", "thread"], ["attach"]));
     assertEquals(namesOf(wrap(inPod())), expected(["thread"], ["formerLock"]));
-    assertEquals(namesOf(wrap(inPod().jobs)), keepsLease ? OF_THE_LEASE : []);
+    const ofLease = [...OF_THE_LEASE, ...keepsCalls ? ["snapshotOf"] : []].sort();
+    assertEquals(namesOf(wrap(inPod().jobs)), keepsLease ? ofLease : []);
   });
 }

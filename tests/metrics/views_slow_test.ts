@@ -40,8 +40,9 @@ async function topLineOf(member) {
   const story = await storyFrom(await handler(new Request("http://app.example/?part=changes")));
   handler.close();
   const trace = traceOf(story);
-  return verdictOf({ overview, isLost: false, scene: trace.sceneAt(story.now), isWitnessAway: trace.witness.isAway })
-    .title;
+  const scene = trace.sceneAt(story.now);
+  const { title } = verdictOf({ overview, isLost: false, scene, isWitnessAway: trace.witness.isAway });
+  return title.replace(`${member.leader()?.id} leads`, "worker leads");
 }
 
 function statusOf(democracy) {
@@ -71,6 +72,12 @@ const failsOnce = () => {
   return ({ at }) => at.getTime() === (first ??= at.getTime()) && refuse();
 };
 
+/** Adds a member that has no work and never leads. */
+const besideWebProcess = (seconds) => (service) => {
+  service.start(1, { ...OPTIONS, eligible: false });
+  return service.run(seconds);
+};
+
 /**
  * `declare` runs on each of three members. `play` follows once they have settled, and may call `look` in between. A
  * cell holds all that its view has said, on any member. A missing cell means that the view reports no problem.
@@ -94,12 +101,36 @@ const TABLE = {
     page: "All is well",
   },
 
-  // metrics.md: NoLeader watches only the default election. web-page.md says so of the top line.
+  // metrics.md: NoLeader watches only the default election.
   "while shards wait for members to gather": {
     declare: (member) => member.spread(SHARDS, { start() {} }, { gather: 300_000 }),
     play: (service) => service.run(120),
-    page: "All is well",
+    page: "3 elections without a leader",
     status: "without a leader: 3",
+  },
+
+  // metrics.md: work counts as failing only after two minutes.
+  "in the first minutes in which no shard runs": {
+    declare: (member) => member.spread(SHARDS, { start: refuse }),
+    play: (service) => service.run(30),
+    page: "3 elections without a leader",
+    status: "without a leader: 3",
+  },
+
+  "with a healthy web process": {
+    declare: declareHealthy,
+    play: besideWebProcess(60),
+    page: "All is well | worker leads",
+  },
+
+  // web-page.md: a member knows only of its own failing work.
+  "with a web process while no shard runs": {
+    declare: (member) => member.spread(SHARDS, { start: refuse }),
+    play: besideWebProcess(300),
+    page: "Work keeps failing | worker leads",
+    status: "without a leader: 3, WORK KEEPS FAILING | ",
+    metrics: "work failing",
+    alerts: ["WorkFailing"],
   },
 
   "without a leader": {

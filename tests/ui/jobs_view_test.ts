@@ -250,6 +250,7 @@ Deno.test("the verdict names every problem, and explains those that need it", ()
   const rows = [
     [{ error: "refused" }, "The store cannot be read", "refused"],
     [{ absent: ["b"] }, "1 voter is away", "Not voting: b"],
+    [{ absent: ["b"], vacant: { count: 1, names: ["x"] } }, "1 voter is away", "Not voting: b", "Without a leader: x"],
     [{ isWorkFailing: true }, "Work keeps failing", "The work of an election or a shard has failed for minutes"],
     [{ undone: { firings: 1, count: 1, names: ["x"] } }, "1 firing is undone", "Given up: x"],
   ];
@@ -261,9 +262,13 @@ Deno.test("the verdict names every problem, and explains those that need it", ()
 
 Deno.test("the verdict is good only if the server has answered, and something is known to be well", () => {
   const scene = { members: [memberOf("a")], leaders: [memberOf("a")] };
+  const vacant = { count: 2, names: ["x"] };
   const dated = `all jobs were well at ${formatTime(NOON, "wall")}`;
   const rows = [
     [{}, { scene }, "good|All is well|0|1 member · led by a"],
+    [{ isBystander: true }, { scene }, "plain|a leads|1|1 member · led by a"],
+    [{ isBystander: true, vacant }, { scene }, "plain|2 elections without a leader|2|1 member · led by a"],
+    [{ vacant }, { isSilent: true }, "plain|Who leads is unknown|0|No news of the members"],
     [{}, { scene, overview: undefined }, "plain|Looking…|0|1 member · led by a"],
     [{}, { scene, isLost: true }, "bad|The server does not answer|1|"],
     [{}, { isSilent: true }, "plain|Who leads is unknown|0|No news of the members"],

@@ -110,6 +110,15 @@ export class StoreClient {
     return traitsOf(this.witness);
   }
 
+  /**
+   * Returns a client that only reads, and answers all reads from one request, if the store can do that. Use it for one
+   * listing, and never to prepare a write.
+   */
+  snapshot(): StoreClient | undefined {
+    const view = this.traits.snapshotOf?.(this.witness);
+    return view && new StoreClient(this.#host, view);
+  }
+
   /** Creates the `StoreHealth` of a new job, which the job passes with each of its calls. */
   healthFor(job: HealthListener & { readonly host: JobHost }): StoreHealth {
     this.#waiting ??= new WaitingJobs(job.host);

@@ -102,6 +102,13 @@ export interface Overview {
   readonly absent: readonly string[];
   /** Set if the work of an election or a shard keeps failing on that member. See {@linkcode keepsFailing}. */
   readonly isWorkFailing?: true;
+  /** Set if that member runs no work itself. It then cannot know whether the work of others fails. */
+  readonly isBystander?: true;
+  /**
+   * Set if named elections or shards of that member have had no leader for longer than a failover takes: how many, and
+   * the names of the first few.
+   */
+  readonly vacant?: { readonly count: number; readonly names: readonly string[] };
   /**
    * The addresses of the voters in the witness's record, if the server only reads the store. Null if it has a member.
    */

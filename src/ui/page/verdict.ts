@@ -46,7 +46,7 @@ function amount(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** Lists the first few of `count` jobs. */
+/** Lists the first few of `count` jobs or elections. */
 function namesOf({ count, names }: { readonly count: number; readonly names: readonly string[] }): string {
   return `${names.join(", ")}${count > names.length ? ` and ${count - names.length} more` : ""}`;
 }
@@ -86,6 +86,23 @@ function overviewProblems({ error, faults, undone, absent, isWorkFailing }: Over
   return problems;
 }
 
+/** Returns the verdict of a member that has found no problem. */
+function memberVerdict({ vacant, isBystander }: Overview, scene: Findings["scene"]): Omit<Verdict, "summary"> {
+  if (vacant !== undefined) {
+    // The tone is neutral, because the candidates may be cordoned or gathering on purpose.
+    const details = [vacantLine(vacant), "Their work may be failing, or their members may be cordoned or gathering."];
+    return { tone: "plain", title: `${amount(vacant.count, "election")} without a leader`, details };
+  }
+  if (!isBystander) return { tone: "good", title: "All is well", details: [] };
+  const leader = scene?.leaders[0]?.track.id;
+  const details = ["This member runs no work itself, so it cannot tell whether elections or shards fail on others."];
+  return { tone: "plain", title: leader === undefined ? "Who leads is unknown" : `${leader} leads`, details };
+}
+
+function vacantLine(vacant: NonNullable<Overview["vacant"]>): string {
+  return `Without a leader: ${namesOf(vacant)}`;
+}
+
 function summaryOf({ scene, overview, isSilent }: Findings): string {
   const parts = isSilent ? ["No news of the members"] : [];
   if (scene !== undefined) {
@@ -112,7 +129,9 @@ export function verdictOf(findings: Findings): Verdict {
   const problems = [...clusterProblems(findings), ...overview === undefined ? [] : overviewProblems(overview)];
   if (problems.length > 0) {
     const title = problems.map(({ brief }) => brief).join(", ").replace(/^./u, (letter) => letter.toUpperCase());
-    return { tone: "bad", title, details: problems.flatMap(({ detail }) => detail ?? []), summary };
+    const details = problems.flatMap(({ detail }) => detail ?? []);
+    if (overview?.vacant !== undefined) details.push(vacantLine(overview.vacant));
+    return { tone: "bad", title, details, summary };
   }
   if (isSilent) {
     // The report is dated, because the next request may be waiting for a blocked server.
@@ -120,7 +139,7 @@ export function verdictOf(findings: Findings): Verdict {
     return { tone: "plain", title: "Who leads is unknown", details: [], summary: summary + jobs };
   }
   if (overview === undefined) return { tone: "plain", title: "Looking…", details: [], summary };
-  if (overview.voters === null) return { tone: "good", title: "All is well", details: [], summary };
+  if (overview.voters === null) return { ...memberVerdict(overview, findings.scene), summary };
   if (overview.total > 0) return { tone: "good", title: "All jobs are well", details: [], summary };
   const details = overview.voters.length > 0
     ? []

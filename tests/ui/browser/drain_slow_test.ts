@@ -26,7 +26,7 @@ browserTest("the page moves to the next replica, after a 503 and after a refused
     const shows = async (member) => {
       await member.elect();
       await page.locator("#detail", { hasText: `as ${member.id} sees it` }).waitFor();
-      await page.locator("#verdict-title", { hasText: "All is well" }).waitFor();
+      await page.locator("#verdict-title", { hasText: `${member.id} leads` }).waitFor();
     };
     const isStream = (message) => message.url().includes("part=changes");
     await shows(first);
