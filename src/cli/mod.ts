@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * The command-line interface: `democracy join`, `exec`, `sidecar`, `status`, `jobs`, `cordon`, `uncordon`, `manifests`
- * and `ui`.
+ * The command-line interface: `democracy join`, `exec`, `sidecar`, `members`, `status`, `jobs`, `cordon`,
+ * `uncordon`, `manifests` and `ui`.
  *
  * The npm package installs it as the program `democracy`. In Deno, run this module with `deno run -A`. Importing the
  * library does not load it.

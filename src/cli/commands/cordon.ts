@@ -5,7 +5,8 @@
  */
 
 import type { Values } from "../settings/settings.ts";
-import { askSidecar, UNAVAILABLE } from "../http/sidecar_client.ts";
+import { UNAVAILABLE } from "../exit_codes.ts";
+import { askSidecar } from "../http/sidecar_client.ts";
 import { complain, say } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
 

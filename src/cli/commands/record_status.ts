@@ -14,10 +14,10 @@ import { sidecarJobOf } from "../../sidecar/jobs.ts";
 import { parseRecord } from "../../wire/record_text.ts";
 import { jobLines } from "../job_lines.ts";
 import type { Environment, Values } from "../settings/settings.ts";
-import { UNAVAILABLE } from "../http/sidecar_client.ts";
+import { UNAVAILABLE, UNREADABLE } from "../exit_codes.ts";
 import { complain, say } from "../terminal.ts";
 import { nearbyPids } from "../witness/nearby_pids.ts";
-import { openOutside, UNREADABLE } from "../witness/outside_store.ts";
+import { openOutside } from "../witness/outside_store.ts";
 
 /** The exit code when no voters are recorded, unless the store holds only jobs. */
 const VOTERLESS = 3;
@@ -122,5 +122,6 @@ function linesOf({ cluster, version, notice, voters, outgoing }: Shown): string[
     ...voters.map(line("voter")),
     ...outgoing.map(line("outgoing")),
     ...notice ? ["notice: most voters are silent, and are replaced after one outage unless they return"] : [],
+    'the record does not say whether they run, or who leads; "democracy members" asks them',
   ];
 }

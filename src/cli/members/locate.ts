@@ -1,0 +1,178 @@
+/**
+ * Finds out from the members' own settings where they are, and what a visitor needs to be heard by them.
+ *
+ * @module
+ */
+
+import { type Address, formatAddress, isWildcard, parseAddress } from "../../base/address.ts";
+import { SYSTEM_CLOCK } from "../../base/clock.ts";
+import { WitnessError } from "../../base/errors.ts";
+import { UNTOLD_SIZE } from "../../base/limits.ts";
+import type { Logger } from "../../base/logger.ts";
+import { endsWithin } from "../../base/waits.ts";
+import { readVotersText } from "../../contracts/store_calls.ts";
+import type { Witness } from "../../contracts/witness.ts";
+import type { RecordedVoter, WitnessRecord } from "../../core/message/record.ts";
+import { chooseSource } from "../../discovery/choose_source.ts";
+import type { Discovery, DiscoveryUpdate } from "../../discovery/discovery.ts";
+import { StaticPeers } from "../../discovery/static_peers.ts";
+import { readSeal } from "../../options/fields.ts";
+import { canBind, routeFrom } from "../../transport/routes.ts";
+import { parseRecord, type Stored } from "../../wire/record_text.ts";
+import type { Secrets } from "../../wire/wire.ts";
+import { readSecrets } from "../settings/secrets.ts";
+import type { Environment, Values } from "../settings/settings.ts";
+import { complain, complainOf } from "../terminal.ts";
+import { UsageError } from "../usage_error.ts";
+import { openOutside } from "../witness/outside_store.ts";
+import type { Question } from "./survey.ts";
+
+/** How long discovery may take, in ms. If there is a discovery, the witness gets no longer either. */
+const LOOK_UP_TIME = 3000;
+const LOOPBACK = /^(?:127\.|\[::1\])/u;
+
+const logger: Logger = {
+  debug() {},
+  info() {},
+  warn: (message, cause) => cause instanceof Error ? complainOf(cause, message) : complain(message),
+  // A discovery's errors are about a member's own options, such as its cluster size.
+  error() {},
+};
+
+/** What the witness has answered. */
+export type Reading =
+  | { readonly state: "read"; readonly record: WitnessRecord }
+  | { readonly state: "no-witness" | "no-record" | "damaged" | "failed" };
+
+/** Where the members are. */
+export interface Location extends Omit<Question, "wantsAll" | "wait"> {
+  readonly reading: Reading;
+  /** Whether a list or a discovery has named all members. A record names only the voters. */
+  readonly isListed: boolean;
+}
+
+/** Returns the voters that have not ended. */
+export function votersIn({ sets, ended }: WitnessRecord): RecordedVoter[] {
+  return sets.flatMap(({ voters }) => voters).filter(({ boot }) => !ended.includes(boot));
+}
+
+/** Whether an `ip:port` can be reached only on its own machine. */
+export function isLoopback(address: string): boolean {
+  return LOOPBACK.test(address);
+}
+
+/**
+ * Reads the witness's record and the list of peers, and prints what fails. Throws a UsageError, TypeError or RangeError
+ * if a setting is missing or wrong.
+ */
+export async function locate(values: Values, environment: Environment): Promise<Location> {
+  if (!values.witness && (values.peers ?? values.service) === undefined) {
+    throw new UsageError("Cannot find the members: give their --witness or their --peers, or run this in their pod");
+  }
+  if (values.witness === undefined && values.peers !== undefined) throw witnessUnknown();
+  const { secrets } = readSeal(readSecrets(values, environment));
+  const { cluster, witness, options, close } = await openOutside(values, environment);
+  try {
+    const own = parseAddress(options.source ?? values.source ?? chooseSource(() => {}), {
+      label: "source",
+      portZero: true,
+    });
+    const hasPeers = options.peers !== undefined;
+    const hasWitness = Boolean(values.witness);
+    const [listed, { reading, key }] = await Promise.all([
+      hasPeers ? listPeers(options.peers, own) : undefined,
+      hasWitness
+        ? readRecord(witness, cluster, hasPeers)
+        : { reading: { state: "no-witness" } as const, key: undefined },
+    ]);
+    // A size in a pod's variables or on its Service is the members' own setting for fixed voters.
+    const size = listed?.clusterSize ?? options.clusterSize;
+    if (values.witness === undefined && (size === undefined || size === UNTOLD_SIZE)) throw witnessUnknown();
+    const voters = reading.state === "read" ? votersIn(reading.record).map(({ address }) => address) : [];
+    // Without the API server, the member in this pod can still list the others.
+    const ownPod = values.service === undefined ? [] : [formatAddress(own)];
+    const peers = listed?.peers.filter((peer) => listed.jobPods?.includes(peer) !== true) ?? ownPod;
+    const addresses = [...new Set([...peers, ...voters])];
+    return {
+      cluster,
+      hasWitness,
+      // Only members without `peers` use the record's key. See `src/worker/keyring.ts`.
+      secrets: hasPeers ? secrets : withKey(secrets, key),
+      source: await sourceFor(addresses, own),
+      addresses,
+      reading,
+      isListed: listed !== undefined && listed.unresolved === undefined,
+    };
+  } finally {
+    await close();
+  }
+}
+
+/**
+ * Members with a witness take a ping that shows none for a possible rival, and replace no lost voters while they hear
+ * it. So that there is no witness is never a guess.
+ */
+function witnessUnknown(): UsageError {
+  return new UsageError(
+    "Cannot tell whether the members have a witness: name it with --witness, or add --witness false for fixed voters",
+  );
+}
+
+function withKey(secrets: Secrets, key: string | undefined): Secrets {
+  if (key === undefined) return secrets;
+  return secrets.length === 0 ? [key] : secrets.map((secret) => secret ?? key);
+}
+
+/** Returns the first update in which every name is resolved, or else the last that has come in time. */
+async function listPeers(peers: unknown, own: Address): Promise<DiscoveryUpdate | undefined> {
+  const discovery = Array.isArray(peers) ? new StaticPeers(peers) : peers as Discovery;
+  // A discovery takes the IP family from the source, and replaces an entry that it takes for the same member by it.
+  const source = formatAddress({ ...own, port: 1 });
+  const limit = new AbortController();
+  const cancel = SYSTEM_CLOCK.after(LOOK_UP_TIME, () => limit.abort());
+  let latest: DiscoveryUpdate | undefined;
+  try {
+    for await (latest of discovery.watch({ source, logger, signal: limit.signal })) {
+      if (latest.unresolved === undefined) break;
+    }
+    if (latest === undefined) complain(`Cannot list the peers: no answer within ${LOOK_UP_TIME} ms`);
+  } catch (error) {
+    complainOf(error, "Cannot list the peers");
+  } finally {
+    cancel();
+    limit.abort();
+  }
+  return latest;
+}
+
+async function readRecord(
+  witness: Witness,
+  cluster: string,
+  hasPeers: boolean,
+): Promise<{ readonly reading: Reading } & Partial<Pick<Stored, "key">>> {
+  try {
+    const call = readVotersText(witness, cluster);
+    if (hasPeers && !await endsWithin(call, LOOK_UP_TIME, SYSTEM_CLOCK)) {
+      throw new Error(`no answer within ${LOOK_UP_TIME} ms`);
+    }
+    const text = await call;
+    if (text === undefined) return { reading: { state: "no-record" } };
+    const { record, key } = parseRecord(text, cluster);
+    return { reading: { state: "read", record }, key };
+  } catch (error) {
+    complain(`Cannot read the witness: ${Object(error).message}`);
+    return { reading: { state: error instanceof WitnessError ? "damaged" : "failed" } };
+  }
+}
+
+/** Returns the address of this machine at which the members can answer, with any free port. */
+async function sourceFor(addresses: readonly string[], own: Address): Promise<string> {
+  const first = addresses.find((address) => !isLoopback(address)) ?? addresses[0];
+  if (first === undefined) return "127.0.0.1:0";
+  const target = parseAddress(first, { label: "peers" });
+  const host = await routeFrom(target);
+  if (host !== undefined) return formatAddress({ ...target, host, port: 0 });
+  // A shared configuration file may have the `source` of another machine.
+  const isUsable = own.kind === target.kind && !isWildcard(own) && await canBind(own);
+  return formatAddress({ ...isUsable ? own : parseAddress(chooseSource(() => {}), { label: "source" }), port: 0 });
+}

@@ -1,0 +1,133 @@
+/** What `democracy members` finds out, and what the members notice of it, in virtual time. */
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { adviceOn, answerLines } from "../../../src/cli/members/answer_lines.ts";
+import { ADMISSION_MINOR } from "../../../src/wire/admission.ts";
+import { MINOR_AT } from "../../../src/wire/header.ts";
+import { addressOf, comparable, isVisit, KINDS, SECRET, Stage } from "./stage.ts";
+
+const FIXED = KINDS["fixed voters and a secret"];
+const statesOf = ({ members }) => members.map(({ state }) => state);
+const adviceOf = ({ location, findings }) => adviceOn(location, findings).join("\n");
+
+for (const [name, kind] of Object.entries(KINDS)) {
+  Deno.test(`with ${name}, it tells what the members believe, and they notice only --all`, async () => {
+    await using stage = await Stage.start(kind);
+    const [belief, writes] = [stage.belief(), stage.witness?.writes];
+    const plain = await stage.ask();
+    assertEquals([plain.leader, plain.elections, plain.isComplete], [belief.leader, null, kind.hasPeers === true]);
+    assertEquals(plain.members, belief.members.map((member) => ({ ...member, elections: null, shards: null })));
+    await stage.advance(1500);
+    assertEquals(stage.seen, []);
+
+    const all = await stage.ask({ wantsAll: true });
+    assertEquals([comparable(all), all.isComplete], [belief, true]);
+    assert(plain.ms < 10 && all.ms < 10, "it waits for nothing once it has all answers");
+    await stage.advance(1500);
+    assert(stage.seen.length > 0);
+    assertEquals(stage.seen.filter((each) => !isVisit(each)), []);
+    assertEquals([stage.belief(), stage.witness?.writes], [belief, writes]);
+  });
+}
+
+Deno.test("it passes admission without a proof, by a minor version from before admission", async () => {
+  await using stage = await Stage.start(KINDS["a witness"]);
+  const minors = new Set();
+  const send = (pass, bytes) => minors.add(bytes[MINOR_AT]) && pass();
+  assertEquals(comparable(await stage.ask({ wantsAll: true, send })), stage.belief());
+  assertEquals([...minors].map((minor) => minor < ADMISSION_MINOR), [true]);
+});
+
+Deno.test("a leader that the record does not name is found through a voter", async () => {
+  await using stage = await Stage.start({ ...KINDS["a witness"], size: 4 });
+  const outsider = stage.members.find((member) => !member.nodes()[member.id].voter);
+  void stage.leader.resign({ to: outsider.id });
+  await stage.advance(2000);
+  stage.seen = [];
+  const { leader, members, ms } = await stage.ask();
+  assertEquals([leader, members.length], [{ id: outsider.id, source: outsider.source, token: outsider.token }, 4]);
+  assert(ms < 20);
+  assertEquals(stage.seen.filter(({ about }) => about.startsWith("democracy-members-")).map(({ what }) => what), [
+    "added",
+    "removed",
+  ]);
+});
+
+Deno.test("a silent leader is not named on its peers' word, and costs one wait", async () => {
+  await using stage = await Stage.start({ ...FIXED, calmAfter: 12_000 }, { timeout: 5000 });
+  const { leader } = stage;
+  stage.cutOff(leader);
+  const answer = await stage.ask({ wantsAll: true });
+  assert(stage.members.every((member) => member.leader().id === leader.id));
+  assertEquals([answer.leader, answer.ms], [null, 1000]);
+  assertEquals(answer.members.find(({ id }) => id === leader.id).state, "silent");
+  assertMatch(answerLines(answer).join("\n"), /^no member that answers leads\n[^]*: [1-9], unless a member that has/u);
+});
+
+Deno.test("a question during a failover waits for the successor", async () => {
+  await using stage = await Stage.start(FIXED);
+  const former = stage.leader;
+  stage.cutOff(former);
+  await stage.advance(700);
+  assertEquals(stage.members.filter((member) => member !== former && member.isLeader()), []);
+  assertEquals((await stage.ask()).leader.id, stage.leader.id);
+});
+
+Deno.test("the leader's late greeting is waited for before anybody is visited", async () => {
+  await using stage = await Stage.start(FIXED);
+  let sent = 0;
+  const lost = stage.members.indexOf(stage.leader);
+  const { leader } = await stage.ask({ send: (pass) => sent++ === lost || pass() });
+  assertEquals([leader.id, stage.seen], [stage.leader.id, []]);
+});
+
+Deno.test("round trips of 300 ms need one visit to each member", async () => {
+  await using stage = await Stage.start({ ...FIXED, calmAfter: 20_000 }, { timeout: 3000, interval: 500 });
+  stage.network.delay = [150, 150];
+  assertEquals(comparable(await stage.ask({ wantsAll: true })), stage.belief());
+  await stage.advance(1000);
+  assertEquals(stage.seen.filter(({ what, about }) => what === "added" && about.startsWith("democracy-")).length, 3);
+});
+
+Deno.test("a member is listed once, under the address that it advertises", async () => {
+  await using stage = await Stage.start(FIXED);
+  const alias = "10.9.9.9:12345";
+  const relay = stage.network.bind(alias, { onDatagram: (bytes) => relay.send(bytes, addressOf(0)) });
+  for (const addresses of [[alias, ...stage.peers], [alias, ...stage.peers.slice(1)]]) {
+    assertEquals(comparable(await stage.ask({ wantsAll: true, addresses })), stage.belief());
+  }
+});
+
+Deno.test("silence and wrong settings each get their likely cause", async () => {
+  await using stage = await Stage.start(FIXED);
+  const rows = [
+    [{ secrets: ["another secret"] }, /a different "secret"/u],
+    [{ secrets: [] }, /it has a "secret"/u],
+    [{ cluster: "shop" }, /its "cluster" is "app", not "shop"/u],
+  ];
+  for (const [given, reason] of rows) {
+    const answer = await stage.ask(given);
+    assertEquals([answer.leader, statesOf(answer)], [null, Array(3).fill("refuses")]);
+    assertMatch(answerLines(answer).at(-1), reason);
+    assertMatch(adviceOf(answer), /refuse the question/u);
+  }
+  assertMatch(adviceOf(await stage.ask({ hasWitness: true, wantsAll: true })), /ask with --witness false/u);
+  stage.cutOff(...stage.members);
+  const silent = await stage.ask();
+  assertEquals([statesOf(silent), silent.ms], [Array(3).fill("silent"), 1000]);
+  assertMatch(adviceOf(silent), /^No member answers: none runs, or UDP .* 10\.0\.1\.1, .* or they have a witness$/u);
+});
+
+Deno.test("a member that answers with a newer secret is not taken for silent", async () => {
+  await using stage = await Stage.start({ ...FIXED, secret: ["the newer secret", SECRET] });
+  assertEquals(statesOf(await stage.ask({ secrets: [SECRET] })), Array(3).fill("refuses"));
+});
+
+Deno.test("minted tokens are not printed, because a member tells only its term", async () => {
+  const fencing = { mint: ({ term }) => Promise.resolve(2 * term) };
+  await using stage = await Stage.start(FIXED, { fencing });
+  const answer = await stage.ask({ wantsAll: true, isMinted: true });
+  assertEquals(answer.leader, { id: stage.leader.id, source: stage.leader.source, token: null });
+  assertEquals(new Set(answer.elections.map(({ leader }) => leader.token)), new Set([null]));
+  assertEquals(answerLines(answer).filter((line) => line.includes("token")), []);
+});
