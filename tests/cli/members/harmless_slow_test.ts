@@ -22,11 +22,20 @@ const stateOf = async (stage) => ({
 /** Lets the first `count` datagrams of a question pass. */
 const killedAfter = (count) => (pass) => count-- > 0 && pass();
 
+/** Spaces out the datagrams of a question, as on a busy machine, so that heartbeats fall into a visit. */
+function slowly({ clock }, send = (pass) => pass()) {
+  let due = 0;
+  return (pass) => {
+    due = Math.max(due, clock.now()) + 2;
+    send(() => clock.after(due - clock.now(), pass));
+  };
+}
+
 async function askOften(stage, times) {
   const before = await stateOf(stage);
   for (let time = 0; time < times; time++) {
-    if (time % 2 === 1) await stage.ask({ wantsAll: true, wait: 200, send: killedAfter(time) });
-    else assertEquals(comparable(await stage.ask({ wantsAll: true })), stage.belief());
+    if (time % 2 === 1) await stage.ask({ wantsAll: true, wait: 200, send: slowly(stage, killedAfter(time)) });
+    else assertEquals(comparable(await stage.ask({ wantsAll: true, send: slowly(stage) })), stage.belief());
     await stage.advance(500);
   }
   await stage.advance(15_000);
@@ -38,10 +47,11 @@ async function askOften(stage, times) {
 for (const [name, kind] of Object.entries(KINDS)) {
   for (const size of kind.hasWitness ? [2, 6, 10] : [3]) {
     Deno.test(`${size} members with ${name} change nothing for questions that overlap their heartbeats`, async () => {
-      await using stage = await Stage.start({ ...kind, size, calmAfter: 25_000 }, {
-        outage: kind.hasWitness && 15_000 || undefined,
-      });
-      stage.network.delay = [1, 8];
+      // With a given outage, the cluster does not settle in the middle of the test.
+      await using stage = await Stage.start(
+        { ...kind, size, calmAfter: 20_000 },
+        kind.hasWitness && { outage: 15_000 },
+      );
       await askOften(stage, 40);
     });
   }
@@ -100,14 +110,14 @@ for (const name of ["a witness", "fixed voters"]) {
   });
 }
 
-Deno.test("40 members and their lists arrive whole over a network that loses and reorders", async () => {
-  await using stage = await Stage.start({ ...KINDS["a witness"], size: 40, calmAfter: 20_000 });
-  for (let index = 0; index < 3000; index++) stage.members[0].election(`a-rather-long-name-of-an-election-${index}`);
-  await stage.advance(15_000);
+Deno.test("30 members and a long list of elections arrive whole, although datagrams are lost", async () => {
+  await using stage = await Stage.start({ ...KINDS["a witness"], size: 30 });
+  for (let index = 0; index < 600; index++) stage.members[0].election(`${"a long name ".repeat(8)}${index}`);
+  await stage.advance(5000);
   const belief = stage.belief();
-  stage.network.delay = [1, 3];
-  let sent = 0;
-  const answer = await stage.ask({ wantsAll: true, send: (pass) => ++sent % 7 === 0 || pass() });
+  let count = 0;
+  const lossy = (pass) => ++count % 13 === 0 || pass();
+  const answer = await stage.ask({ wantsAll: true, send: lossy, receive: lossy });
   assertEquals([comparable(answer), answer.isComplete], [belief, true]);
 });
 

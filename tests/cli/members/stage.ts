@@ -11,6 +11,7 @@ import { today } from "../../protocol/virtual_cluster.ts";
 
 export const SECRET = "the secret of the members";
 export const SHARDS = Array.from({ length: 12 }, (_, index) => `shard-${index}`);
+const PASS = (pass) => pass();
 export const addressOf = (index) => `10.0.0.${index + 1}:12345`;
 
 /** The ways to form a cluster: whether it has a witness, a list of peers and a secret. */
@@ -86,8 +87,8 @@ export class Stage {
     this.network.sides = new Map(members.map(({ source }, side) => [source, side]));
   }
 
-  /** Resolves with the answer, and the virtual `ms` that it took. `send` may drop the command's datagrams. */
-  async ask({ wantsAll = false, isMinted = false, wait = 1000, send = (pass) => pass(), ...given } = {}) {
+  /** Resolves with the answer, and the virtual `ms` that it took. `send` and `receive` may drop the command's datagrams. */
+  async ask({ wantsAll = false, isMinted = false, wait = 1000, send = PASS, receive = PASS, ...given } = {}) {
     const text = await this.witness?.read("app");
     const { record, key } = text === undefined ? {} : parseRecord(text, "app");
     const location = {
@@ -100,8 +101,8 @@ export class Stage {
       isListed: this.peers !== undefined,
       ...given,
     };
-    const bind = (source, handlers) => {
-      const socket = this.network.bind(source, handlers);
+    const bind = (source, { onDatagram }) => {
+      const socket = this.network.bind(source, { onDatagram: (bytes, from) => receive(() => onDatagram(bytes, from)) });
       return Promise.resolve({ ...socket, send: (bytes, to) => send(() => socket.send(bytes, to), bytes) });
     };
     const began = this.clock.now();
