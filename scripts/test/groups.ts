@@ -14,6 +14,7 @@ export const PLACES = {
   /** They only compute: they open no port and wait for no real timer. So they can run at a low priority. */
   background: [
     "tests/api/unfit_members_slow_test.ts",
+    "tests/cli/members/harmless_slow_test.ts",
     "tests/core",
     "tests/protocol/events/table_slow_test.ts",
     "tests/jobs/admin_slow_test.ts",

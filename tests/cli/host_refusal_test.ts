@@ -34,7 +34,7 @@ Deno.test("a refused name is reported with --http-hosts", async () => {
       assertEquals(code, 69);
       assertStringIncludes(text, `refuses the host name "${NAME}"`);
       assertStringIncludes(text, "--http-hosts");
-      assert(!text.includes("start one"), text);
+      assert(!text.includes("No member answers"), text);
     }
   });
 });
@@ -46,6 +46,13 @@ Deno.test("an allowed name works, and the 403 for a missing token keeps its own 
     assertEquals(code, 1);
     assertStringIncludes(text, "Cordoning is off");
   });
+});
+
+Deno.test("an application's own server is no sidecar, and no sidecar is advised that could take its lead", async () => {
+  const { address, close } = await listen(() => new Response("<!doctype html>"), { host: "127.0.0.1", port: 0 });
+  const { code, text } = await ask("status", address).finally(close);
+  assertEquals([code, text.match(/"democracy \w+"/gu)], [69, ['"democracy members"']]);
+  assertStringIncludes(text, "it is not a democracy sidecar");
 });
 
 Deno.test("a proxy's 403 is not blamed on the name", async () => {

@@ -48,7 +48,11 @@ Deno.test("the exit code and the text tell what the store holds", async () => {
   const rows = [
     [{}, 3, /^no record/u],
     [{ voters: textOf(BLANK) }, 3, /is blank/u],
-    [{ voters: textOf(FULL) }, 0, /^version 7 .*\n +voter .*2\n +voter .*3\n +outgoing .*1 +ended\nnotice/u],
+    [
+      { voters: textOf(FULL) },
+      0,
+      /^version 7 .*\n +voter .*2\n +voter .*3\n +outgoing .*1 +ended\nnotice.*\n.*members/u,
+    ],
     [{ voters: textOf(FULL).slice(0, -2) }, 65, /^$/u],
     [{ job }, 0, /^(?!no record)./u],
     [{ voters: textOf(BLANK), job }, 3, /is blank/u],

@@ -156,6 +156,10 @@ async function inChosenTable(server: Server): Promise<void> {
   await commands.until("it leads", () => eventOf(member, "elected"));
   assertEquals((await commands.run("status", ...flags)).code, 0, commands.output);
   assertEquals((await commands.run("status", "--witness", url)).code, 3, commands.output);
+  await psql(url, "CREATE ROLE reader LOGIN PASSWORD 'reads' IN ROLE pg_read_all_data");
+  await psql(url, "ALTER ROLE reader SET default_transaction_read_only = on");
+  const reader = url.replace(/\/\/.*@/u, "//reader:reads@");
+  assertEquals((await commands.run("members", ...flags.with(1, reader), "--wait", "30s")).code, 0, commands.output);
   await member.kill();
   await psql(url, "TABLE shop.leaders");
   await using witness = await open("pg@^8", url);

@@ -22,6 +22,7 @@ export async function walkThrough(app: Application): Promise<void> {
   const { token } = await app.leader();
   const output = await app.shell(await docBlock("sh", "kubectl logs"));
   assertMatch(output, /^\[pod\/app-[-\w]+\/app\] /mu, `the logs should name their pods:\n${output}`);
+  assertMatch(output, /^app-[-\w]+ at \S+ leads, token \d+$/mu, `members should name the leader:\n${output}`);
   assertStringIncludes(output, '"democracy-witness":1', "the Lease should show the record");
   await app.settled();
   await app.leader(token);

@@ -1,0 +1,143 @@
+/** The settings, texts and exit codes of `democracy members`, in this process. */
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { existsSync } from "node:fs";
+import { Democracy } from "../../../mod.ts";
+import { SYSTEM_CLOCK } from "../../../src/base/clock.ts";
+import { answerLines } from "../../../src/cli/members/answer_lines.ts";
+import { run } from "../../../src/cli/program.ts";
+import { MemoryWitness } from "../../../src/testing/memory_witness.ts";
+import { say } from "../../../src/cli/terminal.ts";
+import { formatRecord } from "../../../src/wire/record_text.ts";
+import { local } from "../../../src/witness/local.ts";
+import { temporaryFolder } from "../../repository_copy.ts";
+import { freeAddresses } from "../../support/harness/addresses.ts";
+import { quiet, STEADY } from "../../support/harness/members.ts";
+import { until } from "../../support/harness/waiting.ts";
+import { printedBy } from "../printed.ts";
+
+const SECRET = "the secret of the members";
+const ALONE = { ...STEADY, source: "127.0.0.1:0", isolation: "none", logger: quiet, broadcast: false };
+/** A question that is answered ends at once, however long it may wait. */
+const PATIENT = ["--wait", "1m"];
+
+const ask = (args, environment = {}) => printedBy(() => run(["members", ...args], environment));
+const storeIn = (directory) => ["--witness", "local:shop", "--witness-directory", directory];
+
+Deno.test("settings that leave the members or their witness open are refused", async () => {
+  const rows = [
+    [[], /give their --witness or their --peers/u],
+    [["--witness", "false"], /give their --witness or their --peers/u],
+    [["--peers", "127.0.0.1:9"], /Cannot tell whether the members have a witness/u],
+    [["--witness", "redis://127.0.0.1:9", "--wait", "0"], /--wait must be from 200 to 60000 ms, got 0/u],
+    [["--peers", "127.0.0.1", "--witness", "false"], /peers/u],
+  ];
+  for (const [args, message] of rows) {
+    const { code, stdout, stderr } = await ask(args);
+    assertEquals([code, stdout], [2, ""], stderr);
+    assertMatch(stderr, message);
+  }
+});
+
+Deno.test("a record that leads to no member gets its cause, and a missing one is not created", async () => {
+  const [address] = await freeAddresses(1);
+  const voter = { address, boot: "1".repeat(16), place: "" };
+  const set = { number: 1, timeout: 1000, outage: 15_000, voters: [voter] };
+  const record = {
+    lineage: "a".repeat(16),
+    version: 1,
+    notice: false,
+    floor: 0,
+    outage: 15_000,
+    sets: [set],
+    ended: [],
+  };
+  const textOf = (changes) => formatRecord({ record: { ...record, ...changes }, key: "5ec7".repeat(16) });
+  const rows = [
+    [undefined, 69, /no record for the cluster "shop": .* another cluster name/u],
+    [textOf({}).slice(0, -2), 65, /is damaged/u],
+    [textOf({ sets: [], notice: true }), 69, /has no voters yet/u],
+    [textOf({ ended: [voter.boot] }), 69, /Every recorded voter has ended/u],
+    [textOf({}), 69, /^democracy: No member answers: none runs, or they run on another machine[^,]*$/u],
+    [textOf({ notice: true }), 69, /replaces them after one outage/u],
+  ];
+  for (const [text, expected, message] of rows) {
+    using folder = temporaryFolder();
+    const directory = `${folder.cwd}/store`;
+    if (text !== undefined) {
+      await local("shop", { directory }).witness.swap("shop", undefined, text, new AbortController().signal);
+    }
+    const { code, stdout, stderr } = await ask([...storeIn(directory), "--json", "--wait", "200ms"]);
+    assertEquals([code, JSON.parse(stdout).leader, existsSync(directory)], [expected, null, text !== undefined]);
+    assertMatch(stderr, message);
+    assert(!(stdout + stderr).includes("5ec7"));
+  }
+});
+
+Deno.test("the text names the leader, the members and the elections", async () => {
+  using folder = temporaryFolder();
+  const directory = `${folder.cwd}/store`;
+  await using member = new Democracy({ ...ALONE, ...local("shop", { directory }), id: "m0" });
+  const named = member.election("invoices");
+  const shards = member.spread(["s"], { start() {}, stop() {} });
+  await until("it leads everything", () => member.isLeader() && named.isLeader() && shards.owned().length > 0);
+  const { source, token } = member;
+  const address = "ADDRESS".padEnd(source.length);
+  assertEquals(await ask([...storeIn(directory), ...PATIENT]), {
+    code: 0,
+    stderr: "",
+    stdout: [
+      `m0 at ${source} leads, token ${token}`,
+      `   ID  ${address}  VOTES  STATE`,
+      `*  m0  ${source}  yes    alive`,
+      "members that do not vote may be missing; --all lists them\n",
+    ].join("\n"),
+  });
+  assertEquals((await ask([...storeIn(directory), ...PATIENT, "--all"])).stdout.split("\n").slice(1), [
+    `   ID  ${address}  VOTES  ELECTIONS  SHARDS  STATE`,
+    `*  m0  ${source}  yes    1          1       alive`,
+    "named elections: 1, shards: 1, without a leader: 0",
+    `  invoices  m0, token ${named.token}`,
+    `  s         m0, token ${member.elections().s.token}`,
+    "",
+  ]);
+  for (const variables of [{ DEMOCRACY_MINTED: "true" }, { DEMOCRACY_LEASE: "app" }]) {
+    assertMatch((await ask([...storeIn(directory), ...PATIENT], variables)).stdout, /^m0 at \S+ leads\n/u);
+  }
+});
+
+Deno.test("ids and names stay text", async () => {
+  const leader = { id: "a\n\x1b[2J", source: "10.0.0.7:12345", token: 1 };
+  const members = [{ ...leader, state: "alive", reason: null, voter: true, eligible: true, elections: 1, shards: 0 }];
+  const elections = [{ name: "b\n\u202e", isShard: false, leader }];
+  const { stdout } = await printedBy(() => say(...answerLines({ leader, members, isComplete: true, elections })));
+  assertMatch(stdout, /^(?:[ -~]+\n){5}$/u);
+});
+
+Deno.test("fixed voters are found by name, with a secret from a file, and exit with 3 without a leader", async () => {
+  using folder = temporaryFolder();
+  const [source] = await freeAddresses(1);
+  await using member = new Democracy({ ...ALONE, source, peers: [source], secret: SECRET, eligible: false });
+  await member.ready;
+  Deno.writeTextFileSync(`${folder.cwd}/secret`, `${SECRET}\n`);
+  const peers = source.replace("127.0.0.1", "localhost");
+  const variables = { DEMOCRACY_SECRET_FILE: `${folder.cwd}/secret`, DEMOCRACY_WITNESS: "false" };
+  const vacant = await ask(["--peers", peers], variables);
+  assertEquals([vacant.code, vacant.stderr], [3, ""]);
+  assertMatch(vacant.stdout, /^no member that answers leads\n.*\n.* yes +alive, not eligible\n$/u);
+  await member.update({ eligible: true });
+  assertEquals((await ask(["--peers", peers, ...PATIENT], variables)).code, 0);
+  const refused = await ask(["--peers", peers, "--witness", "false", ...PATIENT]);
+  assertEquals(refused.code, 69);
+  assertMatch(refused.stdout, /refuses: it has a "secret"/u);
+});
+
+Deno.test("members on a store of their own are reached through --peers and an empty stand-in", async () => {
+  using folder = temporaryFolder();
+  const witness = new MemoryWitness(SYSTEM_CLOCK);
+  await using member = new Democracy({ ...ALONE, timeout: 1000, cluster: "shop", witness, secret: SECRET });
+  await until("it leads", () => member.isLeader());
+  const args = [...storeIn(`${folder.cwd}/store`), "--peers", member.source, "--json", ...PATIENT];
+  const { leader, members: [{ voter }] } = JSON.parse((await ask(args, { DEMOCRACY_SECRET: SECRET })).stdout);
+  assertEquals([leader.id, voter], [member.id, null]);
+});
