@@ -112,7 +112,7 @@ for (const name of ["a witness", "fixed voters"]) {
 
 Deno.test("30 members and a long list of elections arrive whole, although datagrams are lost", async () => {
   await using stage = await Stage.start({ ...KINDS["a witness"], size: 30 });
-  for (let index = 0; index < 600; index++) stage.members[0].election(`${"a long name ".repeat(8)}${index}`);
+  for (let index = 0; index < 900; index++) stage.members[0].election(`${"a long name ".repeat(5)}${index}`);
   await stage.advance(5000);
   const belief = stage.belief();
   let count = 0;
