@@ -71,6 +71,17 @@ for (const [name, kind] of SEALED) {
   });
 }
 
+Deno.test("six members get no more voters because of visitors that are killed before their leave", async () => {
+  await using stage = await Stage.start({ ...KINDS["a witness"], size: 6, calmAfter: 20_000 }, { outage: 15_000 });
+  const before = await stateOf(stage);
+  for (const { source } of [...stage.members, ...stage.members]) {
+    await stage.ask({ wantsAll: true, addresses: [source], wait: 200, send: killedAfter(3) });
+    await stage.advance(300);
+  }
+  await stage.advance(5000);
+  assertEquals(await stateOf(stage), before);
+});
+
 Deno.test("a cluster settles at the same time whether it is asked or not", async () => {
   const settlesAt = async (isAsked) => {
     await using stage = await Stage.start({ ...KINDS["a witness"], size: 2 });
