@@ -192,11 +192,12 @@ export function isMember(source: unknown): source is Democracy {
   return jobHostOf(source) !== undefined;
 }
 
-function workOf(democracy: Democracy): Pick<Overview, "isWorkFailing" | "isBystander" | "vacant"> {
+function workOf(democracy: Democracy): Pick<Overview, "isWorkFailing" | "hasWorkFailed" | "isBystander" | "vacant"> {
   const host = jobHostOf(democracy)!;
   const vacant = host.vacantElections?.() ?? [];
+  const { failingFor = 0 } = democracy.stats();
   return {
-    ...keepsFailing(democracy.stats().failingFor) && { isWorkFailing: true },
+    ...failingFor > 0 && (keepsFailing(failingFor) ? { isWorkFailing: true } : { hasWorkFailed: true }),
     ...host.hasOwnWork?.() === false && { isBystander: true },
     ...vacant.length > 0 && { vacant: { count: vacant.length, names: vacant.slice(0, BOARD_LIMITS.names) } },
   };

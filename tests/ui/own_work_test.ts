@@ -47,7 +47,19 @@ Deno.test("shards that fail everywhere are counted through their retries, until 
   assertEquals((await new Board(members[0]).overview("", 0)).vacant, { count: 6, names: ["a", "b", "c"] });
   isBroken = false;
   await network.advance(30_000);
+  assertEquals(await watch(members, 1), ["plain: Work has failed repeatedly"]);
+  await network.advance(60_000);
   assertEquals(await watch(members, 1), ["good: All is well"]);
+});
+
+Deno.test("shards that take a while to fail are not well, although they have a leader", async () => {
+  await using cluster = clusterOf(1);
+  const { network, members, watch } = cluster;
+  members[0].spread(SHARDS, { start: () => network.sleep(10_000).then(() => Promise.reject(new Error("no"))) });
+  await network.advance(30_000);
+  assertEquals((await watch(members, 15)).filter((line) => !line.includes("without")), [
+    "plain: Work has failed repeatedly",
+  ]);
 });
 
 Deno.test("a slow hand-over and a crash leave the top line alone", async () => {

@@ -42,7 +42,7 @@ export interface Answer {
   readonly cluster: string;
   readonly leader: Leader | null;
   readonly members: readonly MemberRow[];
-  /** Whether `members` has those that do not vote too. */
+  /** Whether `members` has all members, and not only the voters or those that were asked. */
   readonly isComplete: boolean;
   /** Null without `--all`. */
   readonly elections: readonly ElectionRow[] | null;
@@ -72,7 +72,9 @@ export function answerOf(location: Location, findings: Findings, { wantsAll, isM
       : { id: lead.word.status.id, source: lead.word.status.address, token: isMinted ? null : lead.term };
   const elections = [...namedLeads(words)].sort(([one], [other]) => byName(one, other))
     .map(([name, { isShard, lead }]) => ({ name, isShard, leader: leaderOf(lead) }));
-  const isVoter = voterTest(location, words);
+  const fixed = words.find(({ voters }) => voters?.isMany === false)?.voters?.hashes;
+  const asked = new Set(found.map(([source]) => hashOf(source)));
+  const isVoter = voterTest(location, fixed);
   const members = found.map(([source, { id, word, refusal }]): MemberRow => {
     const count = (isShard: boolean): number | null =>
       wantsAll && word?.elections.isComplete
@@ -90,13 +92,12 @@ export function answerOf(location: Location, findings: Findings, { wantsAll, isM
       shards: count(true),
     };
   });
-  const leads = words.filter(({ status }) => isLeading(status))
-    .map((word) => ({ word, term: word.status.leading!.term }));
+  const leads = words.filter(isLeading).map((word) => ({ word, term: word.status.leading!.term }));
   return {
     cluster: location.cluster,
     leader: leaderOf(leads.reduce<Lead | undefined>(later, undefined)),
     members,
-    isComplete: location.isListed || findings.hasAllPeers,
+    isComplete: findings.hasAllPeers || (location.isListed && fixed?.every((hash) => asked.has(hash)) !== false),
     elections: wantsAll ? elections : null,
   };
 }
@@ -119,14 +120,16 @@ function namedLeads(words: readonly Word[]): Map<string, { isShard: boolean; lea
   return named;
 }
 
-/** Returns a function that tells whether the member at an address votes, or null if nothing says so. */
+/**
+ * Returns a function that tells whether the member at an address votes, or null if nothing says so. `fixed` has the
+ * hashes of the fixed voters' addresses, if a member has told them.
+ */
 function voterTest(
   { reading }: Location,
-  words: readonly Word[],
+  fixed: readonly number[] | undefined,
 ): (source: string, word: Finding["word"]) => boolean | null {
   // With a witness a voter is a process, so a member that has restarted at a voter's address is none.
   const recorded = reading.state === "read" ? votersIn(reading.record) : undefined;
-  const fixed = words.find(({ voters }) => voters?.isMany === false)?.voters?.hashes;
   return (source, word) => {
     if (word?.hasWitness !== false && recorded !== undefined) {
       return recorded.some(({ address, boot }) => word === undefined ? address === source : boot === word.boot);

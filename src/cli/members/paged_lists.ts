@@ -54,28 +54,29 @@ export class PeerPages {
 /** The named elections that one member stands in and leads. */
 export class ElectionPages {
   readonly entries: Map<ElectionName, ListEntry> = new Map();
+  /** The version that has arrived. */
+  known = 0;
   readonly #wanted: number;
-  #known = 0;
 
-  /** `wanted` is the version of the list in the member's greeting. Later changes are not waited for. */
+  /** `wanted` is the version of the list in the member's first greeting. */
   constructor(wanted: number) {
     this.#wanted = wanted;
   }
 
   get isComplete(): boolean {
-    return this.#known >= this.#wanted;
+    return this.known >= this.#wanted;
   }
 
   /** Returns the request for what is missing. */
   request(): ListRequest {
-    return { kind: "list-request", known: this.#known };
+    return { kind: "list-request", known: this.known };
   }
 
   /** Takes a page, and returns whether it was the next. */
   take({ since, through, entries }: ElectionList): boolean {
-    if (since > this.#known || through <= this.#known) return false;
+    if (since > this.known || through <= this.known) return false;
     if (since === 0) this.entries.clear();
-    this.#known = through;
+    this.known = through;
     for (const entry of entries) {
       const { election, stands, term, isShard } = entry;
       this.entries.delete(election);

@@ -102,7 +102,9 @@ export interface Overview {
   readonly absent: readonly string[];
   /** Set if the work of an election or a shard keeps failing on that member. See {@linkcode keepsFailing}. */
   readonly isWorkFailing?: true;
-  /** Set if that member runs no work itself. It then cannot know whether the work of others fails. */
+  /** Set if such work has failed more than once in a row there, but not yet for that long. */
+  readonly hasWorkFailed?: true;
+  /** Set if that member has been given no work to watch. It then cannot know whether the work of others fails. */
   readonly isBystander?: true;
   /**
    * Set if named elections or shards of that member have had no leader for longer than a failover takes: how many, and

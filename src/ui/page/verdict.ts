@@ -87,15 +87,20 @@ function overviewProblems({ error, faults, undone, absent, isWorkFailing }: Over
 }
 
 /** Returns the verdict of a member that has found no problem. */
-function memberVerdict({ vacant, isBystander }: Overview, scene: Findings["scene"]): Omit<Verdict, "summary"> {
+function memberVerdict(overview: Overview, scene: Findings["scene"]): Omit<Verdict, "summary"> {
+  const { vacant, hasWorkFailed, isBystander } = overview;
   if (vacant !== undefined) {
     // The tone is neutral, because the candidates may be cordoned or gathering on purpose.
     const details = [vacantLine(vacant), "Their work may be failing, or their members may be cordoned or gathering."];
     return { tone: "plain", title: `${amount(vacant.count, "election")} without a leader`, details };
   }
+  // Work that takes a while to fail nearly always has a leader.
+  if (hasWorkFailed) {
+    return { tone: "plain", title: "Work has failed repeatedly", details: ["This member's log has the error."] };
+  }
   if (!isBystander) return { tone: "good", title: "All is well", details: [] };
   const leader = scene?.leaders[0]?.track.id;
-  const details = ["This member runs no work itself, so it cannot tell whether elections or shards fail on others."];
+  const details = ["This member cannot tell whether work, elections or shards fail on other members."];
   return { tone: "plain", title: leader === undefined ? "Who leads is unknown" : `${leader} leads`, details };
 }
 

@@ -56,9 +56,9 @@ Deno.test("a record that leads to no member gets its cause, and a missing one is
   const rows = [
     [undefined, 69, /no record for the cluster "shop": .* another cluster name/u],
     [textOf({}).slice(0, -2), 65, /is damaged/u],
-    [textOf({ sets: [], notice: true }), 69, /has no voters yet/u],
+    [textOf({ sets: [], notice: true }), 69, /^.*has no voters yet.*\n$/u],
     [textOf({ ended: [voter.boot] }), 69, /Every recorded voter has ended/u],
-    [textOf({}), 69, /^democracy: No member answers: none runs, or they run on another machine[^,]*$/u],
+    [textOf({}), 69, /^democracy: No member answers.*\n.*restarted.*\n.*another machine.*\n$/u],
     [textOf({ notice: true }), 69, /replaces them after one outage/u],
   ];
   for (const [text, expected, message] of rows) {
@@ -90,7 +90,7 @@ Deno.test("the text names the leader, the members and the elections", async () =
       `m0 at ${source} leads, token ${token}`,
       `   ID  ${address}  VOTES  STATE`,
       `*  m0  ${source}  yes    alive`,
-      "members that do not vote may be missing; --all lists them\n",
+      "further members may be missing; --all lists them\n",
     ].join("\n"),
   });
   assertEquals((await ask([...storeIn(directory), ...PATIENT, "--all"])).stdout.split("\n").slice(1), [

@@ -73,6 +73,31 @@ Deno.test("a question during a failover waits for the successor", async () => {
   assertEquals((await stage.ask()).leader.id, stage.leader.id);
 });
 
+Deno.test("after a long wait for a silent member, the answer is still the present one", async () => {
+  await using stage = await Stage.start({ ...FIXED, size: 5 });
+  const [former, dead] = [stage.leader, stage.members.find((member) => !member.isLeader())];
+  stage.cutOff(dead);
+  stage.clock.after(100, () => stage.cutOff(dead, former));
+  const answer = await stage.ask({ wantsAll: true, wait: 8000 });
+  const { leader, elections } = stage.belief();
+  assertEquals([answer.leader, comparable(answer).elections, answer.ms], [leader, elections, 8000]);
+  assertEquals(answer.members.find(({ id }) => id === former.id).state, "silent");
+});
+
+Deno.test("a list of peers that lacks a fixed voter does not pass for complete", async () => {
+  await using stage = await Stage.start(FIXED);
+  assertEquals((await stage.ask({ addresses: [stage.leader.source] })).isComplete, false);
+});
+
+Deno.test('with quorum "none", a second leader is reported', async () => {
+  await using stage = await Stage.start(FIXED, { quorum: "none" });
+  stage.cutOff(...stage.members);
+  await stage.advance(5000);
+  // The members hear the question before they hear each other again.
+  stage.cutOff();
+  assertMatch(adviceOf(await stage.ask()), /^Several members lead, .*: m0, m1, m2$/u);
+});
+
 Deno.test("the leader's late greeting is waited for before anybody is visited", async () => {
   await using stage = await Stage.start(FIXED);
   let sent = 0;
@@ -115,7 +140,7 @@ Deno.test("silence and wrong settings each get their likely cause", async () => 
   stage.cutOff(...stage.members);
   const silent = await stage.ask();
   assertEquals([statesOf(silent), silent.ms], [Array(3).fill("silent"), 1000]);
-  assertMatch(adviceOf(silent), /^No member answers: none runs, or UDP .* 10\.0\.1\.1, .* or they have a witness$/u);
+  assertMatch(adviceOf(silent), /^No member answers.*\n- None runs\n- UDP .* 10\.0\.1\.1, .*\n- They have a witness$/u);
 });
 
 Deno.test("a member that answers with a newer secret is not taken for silent", async () => {

@@ -84,7 +84,7 @@ await Promise.all(voters.map((member) => member.close()));
 const minting = await deploy("minting", 2, { witness: true, lease: "app" });
 const empty = await minting.ask();
 assertEquals(empty.code, 69);
-assertMatch(empty.stderr, /^democracy: The witness has no record .*\ndemocracy: No member answers.*\n$/u);
+assertMatch(empty.stderr, /^democracy: The witness has no record .*\ndemocracy: No member answers/u);
 const members = minting.start();
 const recorded = await assertNames(minting, members, { isMinted: true });
 assertEquals([recorded.members.map(({ id }) => id), recorded.stderr], [["app-0", "app-1", "app-2"], ""]);
