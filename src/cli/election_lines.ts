@@ -24,6 +24,7 @@ export function electionLines(
 ): string[] {
   const vacant = elections.filter(({ leader }) => leader === null);
   const listed = [...vacant, ...elections.filter(({ leader }) => leader !== null)].slice(0, MAX_LISTED);
+  if (listed.length === 0) return [];
   const more = elections.length - listed.length;
   return [
     ...aligned(listed.map(({ name, leader }) => ["", name, leader ? leader.id + tokenSuffix(leader) : "no leader"])),

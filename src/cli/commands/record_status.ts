@@ -21,6 +21,7 @@ import { openOutside } from "../witness/outside_store.ts";
 
 /** The exit code when no voters are recorded, unless the store holds only jobs. */
 const VOTERLESS = 3;
+const ASK_MEMBERS = 'the record does not say whether they run, or who leads; "democracy members" asks them';
 
 /** A voter as it is shown. */
 interface ShownVoter {
@@ -122,6 +123,6 @@ function linesOf({ cluster, version, notice, voters, outgoing }: Shown): string[
     ...voters.map(line("voter")),
     ...outgoing.map(line("outgoing")),
     ...notice ? ["notice: most voters are silent, and are replaced after one outage unless they return"] : [],
-    'the record does not say whether they run, or who leads; "democracy members" asks them',
+    ...voters.every(({ ended }) => ended) ? [] : [ASK_MEMBERS],
   ];
 }

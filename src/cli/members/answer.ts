@@ -5,7 +5,7 @@
  */
 
 import { hashOf } from "../../core/util/hash.ts";
-import { type Location, votersIn } from "./locate.ts";
+import { type Location, type Reading, votersIn } from "./locate.ts";
 import { type Finding, type Findings, isLeading, type Refusal, type Word } from "./survey.ts";
 
 /** A member that says that it leads. */
@@ -40,6 +40,8 @@ export interface ElectionRow {
 /** The whole answer. */
 export interface Answer {
   readonly cluster: string;
+  /** What has come of reading the witness's record. Null without a witness. */
+  readonly record: Exclude<Reading["state"], "no-witness"> | null;
   readonly leader: Leader | null;
   readonly members: readonly MemberRow[];
   /** Whether `members` has all members, and not only the voters or those that were asked. */
@@ -95,6 +97,7 @@ export function answerOf(location: Location, findings: Findings, { wantsAll, isM
   const leads = words.filter(isLeading).map((word) => ({ word, term: word.status.leading!.term }));
   return {
     cluster: location.cluster,
+    record: location.reading.state === "no-witness" ? null : location.reading.state,
     leader: leaderOf(leads.reduce<Lead | undefined>(later, undefined)),
     members,
     isComplete: findings.hasAllPeers || (location.isListed && fixed?.every((hash) => asked.has(hash)) !== false),

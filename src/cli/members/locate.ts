@@ -6,7 +6,6 @@
 
 import { type Address, formatAddress, isWildcard, parseAddress } from "../../base/address.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
-import { WitnessError } from "../../base/errors.ts";
 import { UNTOLD_SIZE } from "../../base/limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { endsWithin } from "../../base/waits.ts";
@@ -42,7 +41,7 @@ const logger: Logger = {
 /** What the witness has answered. */
 export type Reading =
   | { readonly state: "read"; readonly record: WitnessRecord }
-  | { readonly state: "no-witness" | "no-record" | "damaged" | "failed" };
+  | { readonly state: "no-witness" | "missing" | "damaged" | "unavailable" };
 
 /** Where the members are. */
 export interface Location extends Omit<Question, "wantsAll" | "wait"> {
@@ -114,7 +113,8 @@ export async function locate(values: Values, environment: Environment): Promise<
  */
 function witnessUnknown(): UsageError {
   return new UsageError(
-    "Cannot tell whether the members have a witness: name it with --witness, or add --witness false for fixed voters",
+    "Cannot tell whether the members have a witness: name it with --witness. Only if they have none, as with fixed " +
+      "voters, add --witness false",
   );
 }
 
@@ -150,18 +150,19 @@ async function readRecord(
   cluster: string,
   hasPeers: boolean,
 ): Promise<{ readonly reading: Reading } & Partial<Pick<Stored, "key">>> {
+  let text: string | undefined;
   try {
     const call = readVotersText(witness, cluster);
     if (hasPeers && !await endsWithin(call, LOOK_UP_TIME, SYSTEM_CLOCK)) {
       throw new Error(`no answer within ${LOOK_UP_TIME} ms`);
     }
-    const text = await call;
-    if (text === undefined) return { reading: { state: "no-record" } };
+    text = await call;
+    if (text === undefined) return { reading: { state: "missing" } };
     const { record, key } = parseRecord(text, cluster);
     return { reading: { state: "read", record }, key };
   } catch (error) {
     complain(`Cannot read the witness: ${Object(error).message}`);
-    return { reading: { state: error instanceof WitnessError ? "damaged" : "failed" } };
+    return { reading: { state: text === undefined ? "unavailable" : "damaged" } };
   }
 }
 

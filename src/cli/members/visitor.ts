@@ -11,6 +11,7 @@
  * @module
  */
 
+import { visitorId } from "../../base/visitor_id.ts";
 import { newAck, newPing, newRecordStatus, newStatus } from "../../core/message/blank.ts";
 import {
   type Boot,
@@ -26,9 +27,6 @@ import {
 import type { RecordStatus } from "../../core/message/record.ts";
 import { randomBoot } from "../../ipc/random_boot.ts";
 import { createWire, type Opened, type Secrets, type Wire } from "../../wire/wire.ts";
-
-/** The beginning of a visitor's id. */
-export const VISITOR_PREFIX = "democracy-members-";
 
 /** What a visitor must have in common with the members. */
 export interface ClusterAccess {
@@ -58,8 +56,7 @@ export class Visitor {
     // A wire that is not told of the witness writes a minor version from before admission. Members let such a process
     // in without the proof that needs a write to the store (see `src/worker/inbox.ts`).
     this.#wire = createWire({ cluster, boot: this.#boot, secrets });
-    const id = VISITOR_PREFIX + this.#boot.slice(0, 6);
-    this.#status = { ...newStatus(), id, address, incarnation, beat: 1, idle: true };
+    this.#status = { ...newStatus(), id: visitorId(this.#boot), address, incarnation, beat: 1, idle: true };
     // Members choose no voter that is leaving, and do not count it when they choose the outage.
     this.#witness = hasWitness ? { ...newRecordStatus(), isLeaving: true } : undefined;
   }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isVisitorId } from "../../base/visitor_id.ts";
 import type { Mismatch } from "../../core/effect.ts";
 import type { Notice } from "../../wire/notice.ts";
 import { DROP_TEXTS, OTHER_KEY } from "./drop_texts.ts";
@@ -47,6 +48,10 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
         "add or remove one voter at a time";
     case "witness":
     case "no-witness":
+      if (isVisitorId(member.id)) {
+        return `${other} is the command "democracy members" with a wrong --witness: give it this member's own, or ` +
+          "false if this member has none";
+      }
       return `${other} has ${
         what === "witness" ? 'a "witness" and this member has none' : 'no "witness" and this member has one'
       }, ` +

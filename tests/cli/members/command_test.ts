@@ -56,10 +56,10 @@ Deno.test("a record that leads to no member gets its cause, and a missing one is
   const rows = [
     [undefined, 69, /no record for the cluster "shop": .* another cluster name/u],
     [textOf({}).slice(0, -2), 65, /is damaged/u],
-    [textOf({ sets: [], notice: true }), 69, /^.*has no voters yet.*\n$/u],
+    [textOf({ sets: [], notice: true }), 69, /^.*is new, or was lost.*\n$/u],
     [textOf({ ended: [voter.boot] }), 69, /Every recorded voter has ended/u],
-    [textOf({}), 69, /^democracy: No member answers.*\n.*restarted.*\n.*another machine.*\n$/u],
-    [textOf({ notice: true }), 69, /replaces them after one outage/u],
+    [textOf({}), 69, /^democracy: No member answers.*\n.*paused\n.*restarted.*\n.*another machine.*\n$/u],
+    [textOf({ notice: true }), 69, /it replaces them after the wait/u],
   ];
   for (const [text, expected, message] of rows) {
     using folder = temporaryFolder();
@@ -72,6 +72,13 @@ Deno.test("a record that leads to no member gets its cause, and a missing one is
     assertMatch(stderr, message);
     assert(!(stdout + stderr).includes("5ec7"));
   }
+});
+
+Deno.test("a store that cannot be read is told from a damaged record", async () => {
+  using folder = temporaryFolder();
+  Deno.writeTextFileSync(`${folder.cwd}/file`, "");
+  const { code, stdout, stderr } = await ask([...storeIn(`${folder.cwd}/file`), "--json"]);
+  assertEquals([code, JSON.parse(stdout).record], [69, "unavailable"], stderr);
 });
 
 Deno.test("the text names the leader, the members and the elections", async () => {
@@ -123,7 +130,8 @@ Deno.test("fixed voters are found by name, with a secret from a file, and exit w
   const peers = source.replace("127.0.0.1", "localhost");
   const variables = { DEMOCRACY_SECRET_FILE: `${folder.cwd}/secret`, DEMOCRACY_WITNESS: "false" };
   const vacant = await ask(["--peers", peers], variables);
-  assertEquals([vacant.code, vacant.stderr], [3, ""]);
+  assertEquals(vacant.code, 3);
+  assertMatch(vacant.stderr, /^democracy: No member that answers is eligible\./u);
   assertMatch(vacant.stdout, /^no member that answers leads\n.*\n.* yes +alive, not eligible\n$/u);
   await member.update({ eligible: true });
   assertEquals((await ask(["--peers", peers, ...PATIENT], variables)).code, 0);

@@ -1,14 +1,17 @@
 /** What `democracy members` finds out, and what the members notice of it, in virtual time. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { adviceOn, answerLines } from "../../../src/cli/members/answer_lines.ts";
+import { adviceOn } from "../../../src/cli/members/advice.ts";
+import { answerLines } from "../../../src/cli/members/answer_lines.ts";
+import { page } from "../../../src/ui/mod.ts";
 import { ADMISSION_MINOR } from "../../../src/wire/admission.ts";
 import { MINOR_AT } from "../../../src/wire/header.ts";
+import { storyFrom } from "../../ui/stories.ts";
 import { addressOf, comparable, isVisit, KINDS, SECRET, Stage } from "./stage.ts";
 
 const FIXED = KINDS["fixed voters and a secret"];
 const statesOf = ({ members }) => members.map(({ state }) => state);
-const adviceOf = ({ location, findings }) => adviceOn(location, findings).join("\n");
+const adviceOf = (answer) => adviceOn(answer.location, answer.findings, answer).join("\n");
 
 for (const [name, kind] of Object.entries(KINDS)) {
   Deno.test(`with ${name}, it tells what the members believe, and they notice only --all`, async () => {
@@ -29,6 +32,16 @@ for (const [name, kind] of Object.entries(KINDS)) {
     assertEquals([stage.belief(), stage.witness?.writes], [belief, writes]);
   });
 }
+
+Deno.test("a member's web page shows no visitor", async () => {
+  await using stage = await Stage.start(FIXED);
+  const handler = page(stage.leader);
+  await stage.ask({ wantsAll: true });
+  await stage.advance(100);
+  const story = JSON.stringify(await storyFrom(await handler(new Request("http://app.example/?part=changes"))));
+  assert(stage.seen.some(isVisit));
+  assertEquals([story.includes('"m2"'), story.includes("democracy-members")], [true, false]);
+});
 
 Deno.test("it passes admission without a proof, by a minor version from before admission", async () => {
   await using stage = await Stage.start(KINDS["a witness"]);
@@ -61,6 +74,7 @@ Deno.test("a silent leader is not named on its peers' word, and costs one wait",
   assert(stage.members.every((member) => member.leader().id === leader.id));
   assertEquals([answer.leader, answer.ms], [null, 1000]);
   assertEquals(answer.members.find(({ id }) => id === leader.id).state, "silent");
+  assertMatch(adviceOf(answer), /^Voters that answer: 2 of 3\. The members' logs/u);
   assertMatch(answerLines(answer).join("\n"), /^no member that answers leads\n[^]*: [1-9], unless a member that has/u);
 });
 
@@ -134,13 +148,18 @@ Deno.test("silence and wrong settings each get their likely cause", async () => 
     const answer = await stage.ask(given);
     assertEquals([answer.leader, statesOf(answer)], [null, Array(3).fill("refuses")]);
     assertMatch(answerLines(answer).at(-1), reason);
-    assertMatch(adviceOf(answer), /refuse the question/u);
+    assertMatch(adviceOf(answer), /^Give this command the members' own/u);
   }
+  stage.seen = [];
   assertMatch(adviceOf(await stage.ask({ hasWitness: true, wantsAll: true })), /ask with --witness false/u);
+  assertMatch(stage.seen[0].about, /is the command "democracy members" with a wrong --witness/u);
   stage.cutOff(...stage.members);
   const silent = await stage.ask();
   assertEquals([statesOf(silent), silent.ms], [Array(3).fill("silent"), 1000]);
-  assertMatch(adviceOf(silent), /^No member answers.*\n- None runs\n- UDP .* 10\.0\.1\.1, .*\n- They have a witness$/u);
+  assertMatch(
+    adviceOf(silent),
+    /^No member answers.*\n- None runs.*\n- UDP .* 10\.0\.1\.1, .*\n- They have a witness$/u,
+  );
 });
 
 Deno.test("a member that answers with a newer secret is not taken for silent", async () => {

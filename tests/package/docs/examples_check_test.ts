@@ -132,6 +132,7 @@ const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
   join: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
   sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
   manifests: MANIFEST_SETTINGS,
+  members: cli.MEMBERS_SETTINGS,
   status: cli.STATUS_SETTINGS,
   ui: cli.UI_SETTINGS,
   jobs: JOBS_SETTINGS,

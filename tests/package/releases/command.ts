@@ -122,6 +122,11 @@ async function sidecarFacts(project: Project, help: Help): Promise<string[]> {
   }
   const status = await runIn(project, [COMMAND, "status", http, "--json"]);
   facts.push(`status exits with ${status.code}`, ...jsonFacts("status --json ", JSON.parse(status.stdout)));
+  if (help.has("members")) {
+    const flags = ["--config", config, "--secret", env.DEMOCRACY_SECRET, "--witness=false", "--wait=30s", "--json"];
+    const { code, stdout } = await runIn(project, [COMMAND, "members", ...flags]);
+    facts.push(`members exits with ${code}`, ...jsonFacts("members --json ", JSON.parse(stdout)));
+  }
   facts.push(await exitFact(project, "a taken port", ["join", "--source", source, "--peers", other]));
   facts.push(...await routeFacts(http, "POST", "/resign", "wrong"), ...await routeFacts(otherHttp, "HEAD", "/leader"));
   for (const [method, path] of routes) facts.push(...await routeFacts(http, method, path));
