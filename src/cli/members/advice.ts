@@ -56,16 +56,22 @@ function whyVacant({ members }: Answer): string[] {
   return [[...causes, "The members' logs and web pages say why nobody leads"].join(". ")];
 }
 
-function whyUnheard({ addresses, source, hasWitness, isListed }: Location, { members, record }: Answer): string[] {
-  if (members.length === 0) return isListed ? ["No member is listed: none runs, or they have another Service"] : [];
-  if (members.some(({ state }) => state === "refuses")) {
-    const key = record === "unavailable" || record === "damaged"
-      ? ". Members without a secret and without peers take their key from the record, so they cannot be asked now"
-      : "";
-    return [
-      `Give this command the members' own cluster name, secret and witness, and --peers only if they have peers${key}`,
-    ];
+function whyUnheard(location: Location, { members, record }: Answer): string[] {
+  if (members.length === 0) {
+    return location.isListed ? ["No member is listed: none runs, or they have another Service"] : [];
   }
+  const states = new Set(members.map(({ state }) => state));
+  return [...states.has("refuses") ? [whyRefused(record)] : [], ...states.has("silent") ? [whySilent(location)] : []];
+}
+
+function whyRefused(record: Answer["record"]): string {
+  const key = record === "unavailable" || record === "damaged"
+    ? ". Members without a secret and without peers take their key from the record, so they cannot be asked now"
+    : "";
+  return `Give this command the members' own cluster name, secret and witness, and --peers only if they have peers${key}`;
+}
+
+function whySilent({ addresses, source, hasWitness, isListed }: Location): string {
   const causes = [
     "None runs, or all are paused",
     ...isListed ? [] : ["They have restarted at other addresses, and are not voters yet"],
@@ -74,5 +80,5 @@ function whyUnheard({ addresses, source, hasWitness, isListed }: Location, { mem
       : `UDP does not pass between them and ${source.slice(0, source.lastIndexOf(":"))}, as behind a firewall or NAT`,
     ...hasWitness ? [] : ["They have a witness"],
   ];
-  return [["No member answers. The likely causes:", ...causes].join("\n- ")];
+  return ["No member answers. The likely causes:", ...causes].join("\n- ");
 }

@@ -25,7 +25,7 @@ export function answerLines(answer: Answer): string[] {
   ]);
   const heading = ["", "ID", "ADDRESS", "VOTES", ...elections === null ? [] : ["ELECTIONS", "SHARDS"], "STATE"];
   const missing = `further members may be missing${elections === null ? "; --all lists them" : ""}`;
-  const isRefused = members.some(({ state }) => state === "refuses");
+  const isRefused = members.every(({ state }) => state === "refuses");
   const vacancy = isHeard ? "no member that answers leads" : isRefused ? "the members refuse" : "no member answers";
   return [
     leader === null ? vacancy : `${leader.id} at ${leader.source} leads${tokenSuffix(leader)}`,
@@ -45,11 +45,9 @@ function namedLines({ members, elections }: Answer): string[] {
   const shards = elections.filter(({ isShard }) => isShard);
   const named = elections.filter(({ isShard }) => !isShard);
   const vacant = elections.filter(({ leader }) => leader === null).length;
-  const isUnsure = vacant > 0 && members.some((member) => member.elections === null);
+  const doubt = members.some((member) => member.elections === null) ? ", as far as the members have answered" : "";
   return [
-    `named elections: ${named.length}, shards: ${shards.length}, without a leader: ${vacant}${
-      isUnsure ? ", unless a member that has not answered leads them" : ""
-    }`,
+    `named elections: ${named.length}, shards: ${shards.length}, without a leader: ${vacant}${doubt}`,
     ...electionLines([...named, ...shards]),
   ];
 }

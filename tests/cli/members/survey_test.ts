@@ -75,7 +75,10 @@ Deno.test("a silent leader is not named on its peers' word, and costs one wait",
   assertEquals([answer.leader, answer.ms], [null, 1000]);
   assertEquals(answer.members.find(({ id }) => id === leader.id).state, "silent");
   assertMatch(adviceOf(answer), /^Voters that answer: 2 of 3\. The members' logs/u);
-  assertMatch(answerLines(answer).join("\n"), /^no member that answers leads\n[^]*: [1-9], unless a member that has/u);
+  assertMatch(
+    answerLines(answer).join("\n"),
+    /^no member that answers leads\n[^]*: [1-9], as far as the members have/u,
+  );
 });
 
 Deno.test("a question during a failover waits for the successor", async () => {
@@ -96,6 +99,14 @@ Deno.test("after a long wait for a silent member, the answer is still the presen
   const { leader, elections } = stage.belief();
   assertEquals([answer.leader, comparable(answer).elections, answer.ms], [leader, elections, 8000]);
   assertEquals(answer.members.find(({ id }) => id === former.id).state, "silent");
+});
+
+Deno.test("the last answer ends the question, even if a list has changed meanwhile", async () => {
+  await using stage = await Stage.start({ ...FIXED, calmAfter: 12_000 }, { timeout: 5000 });
+  stage.cutOff(stage.members.find((member) => !member.isLeader()));
+  stage.clock.after(100, () => stage.leader.election("later"));
+  stage.clock.after(700, () => stage.cutOff());
+  assertEquals(statesOf(await stage.ask({ wantsAll: true, wait: 10_000 })), Array(3).fill("alive"));
 });
 
 Deno.test("a list of peers that lacks a fixed voter does not pass for complete", async () => {
@@ -128,6 +139,16 @@ Deno.test("round trips of 300 ms need one visit to each member", async () => {
   assertEquals(stage.seen.filter(({ what, about }) => what === "added" && about.startsWith("democracy-")).length, 3);
 });
 
+Deno.test("a plain question visits nobody, however late the first greeting comes", async () => {
+  await using stage = await Stage.start({ ...FIXED, calmAfter: 20_000 }, { timeout: 5000, interval: 500 });
+  const addresses = [...stage.peers.filter((peer) => peer !== stage.leader.source), stage.leader.source];
+  await stage.ask({ addresses, wait: 200 });
+  stage.network.delay = [250, 250];
+  await stage.ask({ addresses });
+  await stage.advance(1000);
+  assertEquals(stage.seen, []);
+});
+
 Deno.test("a member is listed once, under the address that it advertises", async () => {
   await using stage = await Stage.start(FIXED);
   const alias = "10.9.9.9:12345";
@@ -153,6 +174,8 @@ Deno.test("silence and wrong settings each get their likely cause", async () => 
   stage.seen = [];
   assertMatch(adviceOf(await stage.ask({ hasWitness: true, wantsAll: true })), /ask with --witness false/u);
   assertMatch(stage.seen[0].about, /is the command "democracy members" with a wrong --witness/u);
+  stage.cutOff(...stage.members.slice(1));
+  assertMatch(adviceOf(await stage.ask({ cluster: "shop" })), /^Give this command .*\nNo member answers/u);
   stage.cutOff(...stage.members);
   const silent = await stage.ask();
   assertEquals([statesOf(silent), silent.ms], [Array(3).fill("silent"), 1000]);
