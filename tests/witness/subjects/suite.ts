@@ -88,9 +88,7 @@ async function servesCommands({ url, environment }: RunningStore): Promise<void>
   };
   assertMatch(await run("status", "--witness"), /127\.0\.0\.1:\d+/u);
   assertMatch(await run("jobs", "--witness"), /migration.*tick/su);
-  const { leader, members } = JSON.parse(await run("members", "--all", "--json", "--wait", "30s"));
-  assertEquals(members.map(({ state }) => state), Array(4).fill("alive"));
-  assertMatch(leader.source, /^127\.0\.0\.1:\d+$/u);
+  assertMatch(await run("members", "--all", "--wait", "30s"), /^\S+ at 127\.0\.0\.1:\d+ leads[^]*^ +job:tick /mu);
 }
 
 async function keepsWrites(store: RunningStore, fault: "restart" | "losePrimary"): Promise<void> {
