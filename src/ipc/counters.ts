@@ -163,8 +163,9 @@ export class Counters {
   /** Counts a drop and records its `source`, if known. */
   dropped(reason: DropReason, times = 1, source?: string): void {
     const index = INDEX.get(reason) ?? FIRST_REASON;
-    this.#add(index, times);
+    // `read` takes the count first, so a reader on another thread that sees the drop also finds its source.
     if (source !== undefined) this.#sources.set(index - FIRST_REASON, source);
+    this.#add(index, times);
   }
 
   setFailingFor(ms: number): void {

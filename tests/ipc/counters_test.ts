@@ -37,6 +37,16 @@ Deno.test("ignored input is recorded with its last source address", () => {
   assertEquals(counters.read().dropped["bad-seal"], 2);
 });
 
+Deno.test("a reader sees no drop before its source", () => {
+  const counters = new Counters();
+  const seen = [];
+  // The text is read while it is being stored, which is when another thread may run.
+  const source = { length: 1, charCodeAt: () => (seen.push(counters.read().dropped.malformed), 65) };
+  new Counters(counters.buffer).dropped("malformed", 1, source);
+  const { dropped, droppedFrom } = counters.read();
+  assertEquals([seen, dropped.malformed, droppedFrom], [[0], 1, { malformed: "A" }]);
+});
+
 Deno.test("a snapshot does not change", () => {
   const counters = new Counters();
   const before = counters.read();
