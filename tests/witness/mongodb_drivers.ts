@@ -24,7 +24,9 @@ export async function checkDrivers(t: Deno.TestContext, set: ReplicaSet, version
       const driver = await import(`npm:mongodb@${version}`);
       // With `raw`, version 6.0 cannot connect at all.
       const options = { raw: version !== "6.0.0", promoteValues: version === "6.0.0" };
-      const client = new driver.MongoClient(`${set.url}&w=0&readPreference=secondary`, options);
+      // No server has this tag, and the witness needs only the primary.
+      const reads = "readPreference=secondary&readPreferenceTags=nodeType:ANALYTICS&maxStalenessSeconds=120";
+      const client = new driver.MongoClient(`${set.url}&w=0&${reads}`, options);
       await using _closing = { [Symbol.asyncDispose]: () => client.close() };
       const witness = mongoWitness(client);
       await checkWitness(mongoWitness(set.url, { driver }), { second: witness });
@@ -33,6 +35,8 @@ export async function checkDrivers(t: Deno.TestContext, set: ReplicaSet, version
       await failOnce(primary, "update", { closeConnection: true });
       await assertRejects(() => witness.swap(version, "a", "b", NEVER));
       assertEquals(await eventually(() => witness.read(version, NEVER)), "a", "the write is not retried");
+      const { mode, tags } = client.readPreference;
+      assertEquals([mode, tags], ["secondary", [{ nodeType: "ANALYTICS" }]]);
     });
   }
 }

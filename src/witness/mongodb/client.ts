@@ -64,7 +64,9 @@ export function mongodbCopies(given: MongodbClient | MongodbDatabase, name?: str
       const copy = new MongoClient("mongodb://placeholder.invalid");
       const from = optionsOf(client)!;
       const to = optionsOf(copy)!;
-      for (const key of Reflect.ownKeys(from)) Reflect.set(to, key, Reflect.get(from, key));
+      // The copy keeps its default read preference, the primary, because `connect()` waits for a server that matches it.
+      const keys = Reflect.ownKeys(from).filter((key) => key !== "readPreference");
+      for (const key of keys) Reflect.set(to, key, Reflect.get(from, key));
       const pool = { maxPoolSize: 1, minPoolSize: 0, timeoutMS: undefined };
       Object.assign(to, mongodbLimits(connectingTime), pool, { hosts: [...from.hosts] });
       return copy;
