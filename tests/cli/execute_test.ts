@@ -1,4 +1,5 @@
 import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../support/harness/waiting.ts";
 import { LOST } from "../../src/cli/exec/execute.ts";
@@ -26,6 +27,39 @@ for (const [name, [cause, code]] of Object.entries(CAUSES)) {
     cause(trial);
     await trial.finishesWith(code, "on TERM");
     assertEquals(trial.told.filter((line) => line.includes("shutdown short")), []);
+  });
+}
+
+/** Lets the command clean up after `first` has stopped it and the lease has changed to `remaining`. */
+const andThen = (first, remaining) => async (trial) => {
+  first(trial);
+  await trial.logs("on TERM");
+  trial.remaining = remaining;
+  await sleep(100);
+  await trial.finishesWith(LOST, "on TERM");
+};
+
+/** Whether the lease was renewed too late, how the lead is lost, and the grace period. */
+const LOSSES = {
+  "a lease that runs low and recovers": [true, andThen((trial) => trial.remaining = ENDLESS / 2, 2 * ENDLESS)],
+  "a lease that runs low with no grace period": [true, (trial) => trial.remaining = 9, 0],
+  "a lease that expires": [true, (trial) => trial.lose("lease-expired")],
+  "a failed check, though the lease then runs low": [false, andThen((trial) => trial.checked.drain(), ENDLESS / 2)],
+  "a hand-over": [false, andThen((trial) => trial.lose("requested"), 0)],
+  "a member with a higher weight": [false, (trial) => trial.lose("outweighed")],
+  "a suspend": [false, (trial) => trial.lose("suspended")],
+};
+
+for (const [name, [isLate, cause, grace]] of Object.entries(LOSSES)) {
+  test(`after ${name}, the log ${isLate ? "names" : "does not name"} --timeout`, async () => {
+    await using trial = new Trial(CLEANS_UP, grace);
+    await trial.logs("on");
+    await cause(trial);
+    await until("exec ends", () => trial.code === LOST, MAX_WAIT);
+    assertMatch(
+      trial.told.at(-1),
+      isLate ? /^Lost the lead .* not renewed.*--timeout$/u : /^Lost the lead \(token 1\)$/u,
+    );
   });
 }
 

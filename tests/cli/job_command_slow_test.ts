@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { JobCommand } from "../../src/cli/exec/job_command.ts";
 import { StoppedRun } from "../../src/jobs/context.ts";
 import { temporaryFolder } from "../repository_copy.ts";
@@ -64,6 +64,32 @@ for (const [name, sender, traps, expected] of ROWS) {
         writeFileSync(`${folder.cwd}/go`, "");
       }
       assertEquals(await run, expected);
+    },
+  );
+}
+
+for (const isLate of [true, false]) {
+  const cause = isLate ? "a late renewal" : "the death of the guard";
+  Deno.test(
+    skipIf(LACKS.linux, `a run that ${cause} stops ${isLate ? "names" : "does not name"} --timeout`),
+    async () => {
+      using folder = temporaryFolder();
+      let left = 2 * ENDLESS;
+      const told = [];
+      const command = new JobCommand({
+        command: ["sh", "-c", `cd "$0"; exec 2>&-; ${SHOWS_GUARD}; ${UNTIL_ALLOWED}`, folder.cwd],
+        environment: process.env,
+        timing: { grace: ENDLESS, margin: 10, period: 20 },
+        leave: () => [],
+        tell: (line) => told.push(line),
+      }, ENDLESS);
+      const remaining = () => command.guarded === undefined ? 2 * ENDLESS : left;
+      const run = command.run({ token: 1, attempt: 1, signal: new AbortController().signal, remaining });
+      const { guard } = await familyIn(folder.cwd);
+      if (isLate) left = ENDLESS / 2;
+      else process.kill(guard, "SIGKILL");
+      await assertRejects(() => run, StoppedRun);
+      assertEquals(told.at(-1).includes("--timeout"), isLate);
     },
   );
 }

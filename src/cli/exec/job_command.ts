@@ -13,7 +13,7 @@ import type { Execution } from "./execute.ts";
 import { GuardedCommand, type Outcome } from "./guarded_command.ts";
 import { exitCodeOf } from "./signals.ts";
 import { whyUnstarted } from "./start_failure.ts";
-import { isCutShort, renewalsOf, supervise } from "./supervise.ts";
+import { hasLeaseRunLow, isCutShort, LEASE_RAN_LOW, renewalsOf, supervise } from "./supervise.ts";
 import { sweepTimeOf } from "./timing.ts";
 
 /**
@@ -27,9 +27,9 @@ export type JobCommandOptions = Pick<Execution, "command" | "environment" | "tim
 
 /**
  * How a run ended. `wasSwept` means that a sender such as systemd has signalled every process of the service, and so
- * the command.
+ * the command. `ranLow` means that the lease was not renewed in time.
  */
-type Ending = Outcome & { readonly wasSwept?: boolean };
+type Ending = Outcome & { readonly wasSwept?: boolean; readonly ranLow?: boolean };
 
 /**
  * Formats the time at which a run was due, for DEMOCRACY_DUE_AT and the log. It has whole seconds, because some date
@@ -82,7 +82,7 @@ export class JobCommand {
         throw new StoppedRun(why);
       }
       if (isCutShort(signal)) throw signal.reason;
-      if (outcome.kind === "lost") throw new StoppedRun(await this.#tellOfStop(context));
+      if (outcome.kind === "lost") throw new StoppedRun(await this.#tellOfStop(context, outcome));
       if (this.closedBy !== undefined && isCutOff(outcome, this.closedBy)) {
         const why = `The command was cut off, because it got ${this.closedBy} too`;
         tell(`${why}. To let a run finish, signal only exec, as systemd does with KillMode=mixed`);
@@ -110,7 +110,7 @@ export class JobCommand {
     const guarded = this.guarded = new GuardedCommand(assignment, variables, renewals);
     const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;
-    return { ...outcome, wasSwept: guarded.wasSwept };
+    return { ...outcome, wasSwept: guarded.wasSwept, ranLow: hasLeaseRunLow(guarded, signal, remaining(), timing) };
   }
 
   /**
@@ -118,12 +118,14 @@ export class JobCommand {
    * been renewed. Otherwise the next attempt would begin with too little lease, and its guard would stop it at once
    * too.
    */
-  async #tellOfStop({ signal, remaining }: JobContext): Promise<string> {
+  async #tellOfStop({ signal, remaining }: JobContext, { ranLow }: Ending): Promise<string> {
     const { timing: { grace, margin, period }, tell } = this.#options;
     const isShort = (): boolean => !signal.aborted && remaining() > 0 && remaining() <= grace + margin;
     while (!this.#isStopped && isShort()) await sleep(period, signal);
     const why = this.#isStopped
       ? "Stopped the command at a second signal"
+      : ranLow
+      ? `Stopped the command, because ${LEASE_RAN_LOW}`
       : signal.aborted || remaining() <= 0
       ? "Stopped the command, because its lease or --patience has run out"
       : "Stopped the command, because its lease nearly ran out or its guard died";

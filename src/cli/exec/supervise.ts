@@ -57,6 +57,22 @@ export function isCutShort({ aborted, reason }: AbortSignal): boolean {
   return aborted && (Object(reason).name === "TimeoutError" || reason instanceof CancelledRun);
 }
 
+/** The cause to tell the user if {@linkcode hasLeaseRunLow}. */
+export const LEASE_RAN_LOW =
+  "the lease was not renewed in time. If the network is slow or machines pause, raise --timeout";
+
+/** Whether a command that was stopped owes that to a late renewal of the lease. `remaining` is in ms. */
+export function hasLeaseRunLow(
+  guarded: GuardedCommand,
+  signal: AbortSignal,
+  remaining: number,
+  { margin }: Timing,
+): boolean {
+  if (guarded.isStoppedByGuard || resignReasonOf(signal) === "lease-expired") return true;
+  // Without time for a grace period, the guard kills the command and itself, and sends no report.
+  return !signal.aborted && remaining > 0 && remaining <= margin;
+}
+
 /** One run of a command under a lease. */
 interface Supervised {
   readonly signal: AbortSignal;
