@@ -93,6 +93,16 @@ Deno.test("secrets are suspected only if a voter has never answered", () => {
   assertMatch(why(null), /\. Check that they are running, have the same "cluster" and "secret"/);
 });
 
+Deno.test("a late network is named if the voters or this member are on loopback, and only then", () => {
+  const namesIt = (source, voter) => {
+    const others = { source, witness: { error: null }, wait: { reason: "unreachable", addresses: [voter] } };
+    return reasonOf(report([], others), NOW).includes("before its network, restart it");
+  };
+  const [late, early] = ["127.0.0.1:12345", "10.0.0.7:12345"];
+  assertEquals([namesIt(late, late), namesIt(late, early), namesIt(early, late)], [true, true, true]);
+  assertEquals(namesIt(early, "10.0.0.8:12345"), false);
+});
+
 Deno.test("only voters that are all on loopback are said to be in another network", () => {
   const witness = { error: null, waitsUntil: null };
   const texts = (addresses) => [

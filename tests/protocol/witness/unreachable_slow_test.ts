@@ -67,6 +67,16 @@ Deno.test("an instance that cannot reach the leader says so once, is ready, and 
   assertEquals([other.leader().id, other.quorum().witness.waitsFor, await scene.sizes()], [leader.id, null, [2]]);
 });
 
+Deno.test("an instance on loopback names its late network as the cause, and not a closed port", async () => {
+  await using scene = await apart(1, 1);
+  scene.start({ source: "127.0.0.1:12345" });
+  await scene.run(30_000);
+  assertMatch(
+    scene.warnings.at(-1),
+    /This member is on loopback, at 127\.0\.0\.1:12345\. .* before its network, restart/u,
+  );
+});
+
 Deno.test("when the leader that it could not reach dies, an instance says how long it waits", async () => {
   await using scene = await apart(2, 1);
   const [other] = scene.followers();
