@@ -10,7 +10,7 @@ import { CPU_LIMIT } from "./bench/cpu_limit/cpu_limit.ts";
 import { type Effort, effortOf } from "./bench/effort.ts";
 import { ELECTIONS, MANY_LEADS } from "./bench/cost/elections.ts";
 import { COLD_START, CRASH, FALSE_FAILOVERS, FAST_CRASH, HAND_OVER } from "./bench/latency/failover.ts";
-import { FENCE } from "./bench/latency/fence.ts";
+import { FENCE, FENCED_WORKERS } from "./bench/latency/fence.ts";
 import { cells, COLUMNS, type Figure, type Section, unjudged } from "./bench/figure.ts";
 import { benchFootprint } from "./bench/cost/footprint.ts";
 import { benchKubernetes } from "./bench/kubernetes/kubernetes.ts";
@@ -31,7 +31,8 @@ import { Arguments, readWanted } from "./base/wanted.ts";
 const ON_REQUEST = [FAST_CRASH, FALSE_FAILOVERS, CPU_LIMIT, STORE_RETURN, ...REQUESTS];
 
 const SECTIONS: readonly Section[] = [
-  ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS, FENCE],
+  ...[CALL, START, LONE, COLD_START, HAND_OVER, CRASH, STATE, STEADY, WITNESS, ELECTIONS, MANY_LEADS],
+  ...[FENCE, FENCED_WORKERS],
   ...ON_REQUEST,
 ];
 

@@ -1,28 +1,43 @@
 /**
- * What `fence` and `save` add to a transaction.
+ * What `fence` and `save` add to a transaction, and how many fenced transactions commit in a second.
  *
  * @module
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { fence } from "../../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 import { missingServer, startPostgres } from "../../../tests/support/harness/servers.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
 import { UnavailableError } from "../unavailable.ts";
 
+const WORKERS = 20;
+/** The ms that a worker spends inside each transaction. */
+const WORK = 10;
+
+interface Client {
+  query(sql: string, values?: unknown[]): Promise<unknown>;
+}
+
+/** Starts Postgres, and returns `count` connections to it. `stack` closes them all. */
+async function connect(stack: AsyncDisposableStack, count: number): Promise<Client[]> {
+  const lack = await missingServer("postgres");
+  if (lack !== undefined) throw new UnavailableError(lack);
+  // deno-lint-ignore no-import-prefix -- Only this benchmark loads the driver.
+  const { default: pg } = await import("npm:pg@^8");
+  const { url } = stack.use(await startPostgres());
+  const clients = Array.from({ length: count }, () => stack.adopt(new pg.Client(url), (client) => client.end()));
+  await Promise.all(clients.map((client) => client.connect()));
+  return clients;
+}
+
 /** Times the same transaction bare, fenced, and fenced with progress. */
 export const FENCE: Section = {
   name: "fence",
   about: "one connection of pg updates one row in each transaction; Postgres syncs every commit",
   async *run(effort): AsyncGenerator<Figure> {
-    const lack = await missingServer("postgres");
-    if (lack !== undefined) throw new UnavailableError(lack);
-    // deno-lint-ignore no-import-prefix -- Only this benchmark loads the driver.
-    const { default: pg } = await import("npm:pg@^8");
-    await using server = await startPostgres();
-    const tx = new pg.Client(server.url);
-    await tx.connect();
-    await using _ended = { [Symbol.asyncDispose]: (): Promise<void> => tx.end() };
+    await using stack = new AsyncDisposableStack();
+    const [tx] = await connect(stack, 1) as [Client];
     await tx.query("CREATE TABLE accounts AS SELECT 0 AS balance");
     await using democracy = new FakeDemocracy();
     await democracy.elect();
@@ -45,5 +60,46 @@ export const FENCE: Section = {
       }
     }
     for (const { what, values } of kinds) yield bounded({ what, unit: "ms", values }, {});
+  },
+};
+
+/** Counts the commits of concurrent workers without a fence, under one lead, and under a lead each. */
+export const FENCED_WORKERS: Section = {
+  name: "fenced-workers",
+  about: `${WORKERS} connections of pg each insert a row and wait ${WORK} ms in a transaction, again and again`,
+  async *run(effort): AsyncGenerator<Figure> {
+    await using stack = new AsyncDisposableStack();
+    const clients = await connect(stack, WORKERS);
+    await clients[0]!.query("CREATE TABLE orders (worker integer)");
+    await using democracy = new FakeDemocracy();
+    const leads = await Promise.all(clients.map(async (_, worker) => {
+      const election = democracy.election(`worker-${worker}`);
+      await democracy.elect({ election: election.name });
+      return await election.lead((context) => context);
+    }));
+    const kinds = Object.entries<(tx: Client, worker: number) => unknown>({
+      "bare": () => {},
+      "fenced, in one election": (tx) => fence(tx, leads[0]!),
+      "fenced, in an election each": (tx, worker) => fence(tx, leads[worker]!),
+    }).map(([what, guard]) => ({ what, guard, values: [] as number[] }));
+
+    for (let round = -1; round < effort.samples(10, 3); round++) {
+      for (const { guard, values } of kinds) {
+        const begun = performance.now();
+        let commits = 0;
+        await Promise.all(clients.map(async (tx, worker) => {
+          while (performance.now() < begun + effort.ms(2000)) {
+            await tx.query("BEGIN");
+            await guard(tx, worker);
+            await tx.query("INSERT INTO orders VALUES ($1)", [worker]);
+            await sleep(WORK);
+            await tx.query("COMMIT");
+            commits++;
+          }
+        }));
+        if (round >= 0) values.push(1000 * commits / (performance.now() - begun));
+      }
+    }
+    for (const { what, values } of kinds) yield bounded({ what, unit: "commits/s", values }, {});
   },
 };
