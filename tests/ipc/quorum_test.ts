@@ -96,7 +96,7 @@ Deno.test("secrets are suspected only if a voter has never answered", () => {
 Deno.test("a late network is named if the voters or this member are on loopback, and only then", () => {
   const namesIt = (source, voter) => {
     const others = { source, witness: { error: null }, wait: { reason: "unreachable", addresses: [voter] } };
-    return reasonOf(report([], others), NOW).includes("before its network, restart it");
+    return reasonOf(report([], others), NOW).includes("before its network");
   };
   const [late, early] = ["127.0.0.1:12345", "10.0.0.7:12345"];
   assertEquals([namesIt(late, late), namesIt(late, early), namesIt(early, late)], [true, true, true]);

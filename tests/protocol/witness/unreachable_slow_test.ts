@@ -73,7 +73,7 @@ Deno.test("an instance on loopback names its late network as the cause, and not 
   await scene.run(30_000);
   assertMatch(
     scene.warnings.at(-1),
-    /This member is on loopback, at 127\.0\.0\.1:12345\. .* before its network, restart/u,
+    /This member is on loopback, at 127\.0\.0\.1:12345\. Restart it if .* before its network/u,
   );
 });
 
