@@ -17,7 +17,7 @@ export interface JobStatus {
   readonly pattern: string | null;
   /** The pattern's time zone, or `null` for `runOnce`. */
   readonly timezone: string | null;
-  /** Its next firing, or `null` if there is none or the job is paused. */
+  /** Its next firing by the pattern, without `jitter`, or `null` if there is none or the job is paused. */
   readonly next: number | null;
   /**
    * The oldest firing that should have begun and has not, or `null`. With `catchUp: "none"`, a skipped firing stays
