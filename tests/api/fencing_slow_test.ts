@@ -4,6 +4,7 @@ import type { MintRequest } from "../../src/contracts/fencing.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { MintGate } from "../../src/worker/mint_gate.ts";
+import { logged } from "../support/harness/logged.ts";
 import { STEADY } from "../support/harness/members.ts";
 
 const options = {
@@ -72,13 +73,7 @@ Deno.test("a leader that cannot get a token yields, and retries", async () => {
       return Promise.resolve(term);
     },
   };
-  const warnings: string[] = [];
-  const logger = {
-    debug: () => {},
-    info: () => {},
-    warn: (message: string) => void warnings.push(message),
-    error: () => {},
-  };
+  const { warnings, logger } = logged(["warn"]);
   await using network = memoryNetwork();
   const democracy = network.cluster(1, { fencing, logger })[0]!;
   await Promise.all([democracy.lead(({ token }) => assertGreater(token, 0)), network.advance(20_000)]);

@@ -5,8 +5,8 @@ import { assertEquals, assertLess, assertMatch, assertRejects } from "@std/asser
 import { PrometheusText } from "../../src/metrics/prometheus.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { Child } from "../support/harness/child.ts";
+import { logged } from "../support/harness/logged.ts";
 import { NPM_IMPORTS } from "../../scripts/base/process.ts";
-import { logged } from "./logged.ts";
 
 /** Three members, of which the first has led for a while. Disposal fails on a warning that is left. */
 async function trio(beforeLead?) {

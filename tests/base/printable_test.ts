@@ -7,6 +7,7 @@ import { logTo } from "../../src/base/log/journal.ts";
 import type { Logger } from "../../src/base/logger.ts";
 import { type Options, resolveOptions } from "../../src/options/options.ts";
 import { escapeUnprintable, isPrintable } from "../../src/base/printable.ts";
+import { collecting } from "../support/harness/logged.ts";
 import { quiet } from "../support/harness/members.ts";
 
 const PRINTABLE = ["", "m1", "größte Müllabfuhr", "日本 語", "🗑️", "a\u0301", "{}<>&\"'\\"];
@@ -93,7 +94,7 @@ Deno.test("log messages are escaped; details are left to the logger", () => {
 
 Deno.test("a line break in a logged text or error becomes a space, and no other character can start a line", () => {
   const printed: string[] = [];
-  const log = logTo({ debug() {}, info() {}, warn: (text) => printed.push(text), error() {} });
+  const log = logTo(collecting(printed, ["warn"]));
   log("warn", "witness-failed", "Refused:\r\n\n\t  no table\rx\v\f\u0085\u2028y\n");
   log("warn", "witness-failed", "Refused", { err: new Error("no table\nHINT: create it\n") });
   assertEquals(printed, [

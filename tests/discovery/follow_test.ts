@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { atOnce } from "../support/harness/at_once.ts";
+import { collecting } from "../support/harness/logged.ts";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { followDiscovery, type Voters } from "../../src/discovery/follow.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
@@ -15,11 +16,10 @@ interface Outcome {
 async function follow(discovery: Discovery, until: (voters: Voters) => boolean = () => false): Promise<Outcome> {
   const controller = new AbortController();
   const outcome: Outcome = { voters: [], errors: [], stale: [] };
-  const ignore = (): void => {};
   await followDiscovery(discovery, {
     signal: controller.signal,
     source: "10.0.0.7:1",
-    logger: { debug: ignore, info: ignore, warn: ignore, error: (message) => outcome.errors.push(message) },
+    logger: collecting(outcome.errors, ["error"]),
     clusterSize: 3,
     retry: 1,
     onStale: (isStale) => outcome.stale.push(isStale),

@@ -3,7 +3,7 @@ import { Following } from "../../src/discovery/following.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { collecting } from "../support/harness/logged.ts";
 
 const [A, B, C] = [1, 2, 3].map((host) => `10.0.0.${host}:7`);
 const countIn = (lines) =>
@@ -29,7 +29,7 @@ Deno.test("a list of two voters gets a warning, and a cluster that can fail over
   for (const [expected, optionsOn] of cases) {
     await using network = memoryNetwork();
     const lines = [];
-    network.join({ source: A, ...optionsOn(network), logger: { ...quiet, warn: (line) => lines.push(line) } });
+    network.join({ source: A, ...optionsOn(network), logger: collecting(lines, ["warn"]) });
     await network.advance(100);
     assertEquals(countIn(lines), expected, String(optionsOn));
   }
@@ -43,7 +43,7 @@ Deno.test("host names are counted once they have resolved, and a new address doe
     const { promise, resolve: finish } = Promise.withResolvers();
     let resolved = 0;
     const following = new Following(new StaticPeers(peers, { resolve, refresh: 1 }), {
-      logger: { ...quiet, warn: (line) => lines.push(line) },
+      logger: collecting(lines, ["warn"]),
       settings: resolveOptions({ source: A, peers }).settings,
       onVoters: ({ unresolved }) => unresolved === undefined && ++resolved === peers.length && finish(),
     });

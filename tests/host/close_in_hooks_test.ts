@@ -6,7 +6,7 @@ import { EventEmitter, once } from "node:events";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { logged } from "../api/logged.ts";
+import { logged } from "../support/harness/logged.ts";
 
 const EVERY_10_S = "*/10 * * * * *";
 const fail = () => Promise.reject(new Error("broken"));

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { logged } from "../support/harness/logged.ts";
 
 const ignore = () => {};
 const aborted = ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve));
@@ -9,8 +10,7 @@ const fail = () => Promise.reject(new Error("The connection was reset"));
 
 /** The first member calls `lead(work)` once and loses the lead. It wins again, because its successor closes. */
 async function winAgain(network, work, { options, third: prepare = ignore } = {}) {
-  const warnings = [];
-  const logger = { debug: ignore, info: ignore, warn: (text) => warnings.push(text), error: ignore };
+  const { warnings, logger } = logged(["warn"]);
   const [first, second, third] = network.cluster(3, { logger, ...options });
   await network.until(() => first.isLeader());
   await network.advance(2000);

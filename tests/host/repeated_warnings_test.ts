@@ -6,10 +6,10 @@ import { Waiter } from "../../src/fence/waiter.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { logged } from "../support/harness/logged.ts";
 
 function loggedMember(network) {
-  const warnings = [];
-  const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error() {} };
+  const { warnings, logger } = logged(["warn"]);
   const [member] = network.cluster(1, () => ({ logger, cluster: "billing" }));
   return { member, warnings };
 }

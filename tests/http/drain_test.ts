@@ -5,7 +5,8 @@ import { EventEmitter } from "node:events";
 import { drain, leadOf, onLeader } from "../../src/http/mod.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-import { leaders, quiet } from "../support/harness/members.ts";
+import { collecting } from "../support/harness/logged.ts";
+import { leaders } from "../support/harness/members.ts";
 
 /** Returns members that have elected, the leader first. */
 async function elected(network, count, options, prepare = () => {}) {
@@ -154,7 +155,7 @@ Deno.test("a fake skips the delay, and a second call returns the same promise", 
 
 Deno.test("a member that has closed first gets a warning, as do connections that outlast the time limit", async () => {
   const [warnings, stops] = [[], []];
-  const fake = new FakeDemocracy({ logger: { ...quiet, warn: (text) => warnings.push(text) } });
+  const fake = new FakeDemocracy({ logger: collecting(warnings, ["warn"]) });
   await fake.close();
   const hanging = { pendingRequests: 1, stop: (isForced) => new Promise(() => stops.push(isForced)) };
   await drain(fake, hanging, { timeLimit: 10 });

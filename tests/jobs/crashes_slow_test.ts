@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { collecting } from "../support/harness/logged.ts";
 
 const DECLARATIONS = {
   runOnce: (member, work) => runOnce(member, "export", work).catch(() => {}),
@@ -12,7 +13,7 @@ for (const [kind, declare] of Object.entries(DECLARATIONS)) {
     Deno.test(`${kind} that kills its member after ${lasts} ms is taken over at once, and then after 30 s`, async () => {
       await using network = memoryNetwork();
       const [witness, runs, warnings, waits] = [network.witness(), [], [], []];
-      const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error() {} };
+      const logger = collecting(warnings, ["warn"]);
       const members = network.cluster(5, { cluster: "shop", witness, logger });
       await network.advance(20_000);
       for (const member of members) declare(member, ({ attempt }) => new Promise(() => runs.push({ member, attempt })));

@@ -1,8 +1,8 @@
 /** A job of 20 s whose runner is paused for 2 s in every 6 s, in virtual time. */
 
 import { sleep } from "../../src/base/waits.ts";
-import { collecting } from "../protocol/promises/kinds.ts";
 import { clusterOf } from "../protocol/virtual_cluster.ts";
+import { collecting } from "../support/harness/logged.ts";
 
 export const DECLARE = {
   runOnce: ({ runOnce }, member, work, options) => runOnce(member, "a", work, options).catch(() => {}),

@@ -8,6 +8,7 @@ import { lastFiring, withFiring } from "../../src/jobs/records/firing.ts";
 import { formatNames, parseNames } from "../../src/jobs/records/names.ts";
 import { formatJob, parseJob, recordedError } from "../../src/jobs/records/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { collecting } from "../support/harness/logged.ts";
 import FORMAT_1 from "./job_records_1.json" with { type: "json" };
 
 const never = () => assert(false, "the work should not run");
@@ -54,9 +55,7 @@ Deno.test("a record that cannot be read, or is of the other kind, is left as it 
   for (const [kind, other] of [["once", [scheduled, /a schedule has/]], ["schedule", [done, /runOnce has/]]]) {
     for (const [text, reason] of [...flaws, other]) {
       const said = [];
-      await using fake = new FakeDemocracy({
-        logger: { debug() {}, info() {}, warn: (line) => said.push(line), error() {} },
-      });
+      await using fake = new FakeDemocracy({ logger: collecting(said, ["warn"]) });
       const store = storeWith({ "democracy/jobs/a": text });
       if (kind === "once") {
         said.push((await assertRejects(() => runOnce(fake, "a", never, { store }), JobError)).message);

@@ -9,6 +9,7 @@ import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mo
 import { lastFiring } from "../../src/jobs/records/firing.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { fleet } from "../protocol/witness/fleet.ts";
+import { collecting } from "../support/harness/logged.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
@@ -16,7 +17,7 @@ const MINUTE = 60 * SECOND;
 /** A job of each minute, whose runs are noted as "MINUTE#ATTEMPT", with a "t" if the fence is told of a trigger. */
 function minutely(options, fails = () => true) {
   const [warnings, runs] = [[], []];
-  const logger = { debug() {}, info() {}, warn: (line) => warnings.push(line), error() {} };
+  const logger = collecting(warnings, ["warn"]);
   const fake = new FakeDemocracy({ now: 0, logger });
   const work = (run) => {
     const name = `${holderOf(run).firing.isTriggered ? "t" : ""}${run.at / MINUTE}#${run.attempt}`;

@@ -2,6 +2,7 @@ import { assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
 import { kubernetes, kubernetesStore } from "../../src/kubernetes/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { logged } from "../support/harness/logged.ts";
 import { watched } from "./scene.ts";
 
 const ALONE = { source: "10.0.0.1:7000", peers: [] };
@@ -14,15 +15,10 @@ const DECLARE = {
   schedule: (member, name, options) => schedule(member, name, "0 3 * * *", () => {}, options),
 };
 
-function listener() {
-  const warnings = [];
-  return { warnings, logger: { debug() {}, info() {}, warn: (text) => warnings.push(text), error() {} } };
-}
-
 for (const [kind, declare] of Object.entries(DECLARE)) {
   Deno.test(`${kind} warns once on each member without a cluster, with the cause and the remedy`, async () => {
     await using network = memoryNetwork();
-    const [store, logs] = [network.witness(), [listener(), listener(), listener()]];
+    const [store, logs] = [network.witness(), [1, 2, 3].map(() => logged(["warn"]))];
     for (const member of network.cluster(3, (index) => ({ logger: logs[index].logger }))) {
       for (const name of ["a", "b"]) declare(member, name, { store });
     }
@@ -32,7 +28,7 @@ for (const [kind, declare] of Object.entries(DECLARE)) {
   });
 
   Deno.test(`${kind} does not warn on a fake, with its store or another`, async () => {
-    const { warnings, logger } = listener();
+    const { warnings, logger } = logged(["warn"]);
     await using fake = new FakeDemocracy({ logger });
     declare(fake, "a");
     declare(fake, "b", { store: memoryNetwork().witness() });
@@ -51,7 +47,7 @@ const SETUPS = [
 for (const [name, count, setUp] of SETUPS) {
   Deno.test(`a member with ${name} ${count === 0 ? "does not warn" : "warns"} of shared jobs`, async () => {
     await using network = memoryNetwork();
-    const { warnings, logger } = listener();
+    const { warnings, logger } = logged(["warn"]);
     const [own, options] = setUp(network.witness());
     const member = network.join({ ...ALONE, ...own, logger });
     // The warning comes with the declaration, so the store need never be asked.
@@ -63,7 +59,7 @@ for (const [name, count, setUp] of SETUPS) {
 
 Deno.test("a declaration that is refused does not warn", async () => {
   await using network = memoryNetwork();
-  const { warnings, logger } = listener();
+  const { warnings, logger } = logged(["warn"]);
   const member = network.join({ ...ALONE, logger });
   assertThrows(
     () => DECLARE.schedule(member, "a", { store: network.witness(), catchUp: "some" }),
@@ -77,7 +73,7 @@ Deno.test("the default name, if set, keeps the records without a warning, and an
   await using network = memoryNetwork();
   const [store, seen] = [network.witness(), []];
   for (const cluster of [undefined, "democracy", "billing"]) {
-    const { warnings, logger } = listener();
+    const { warnings, logger } = logged(["warn"]);
     const [member] = network.cluster(1, { cluster, logger });
     let runs = 0;
     const call = watched(runOnce(member, "migration", () => runs++, { store }));

@@ -9,6 +9,7 @@ import { kubernetes, kubernetesLease } from "../../src/kubernetes/mod.ts";
 import { withFormerLock } from "../../src/options/former_lock.ts";
 import { resolveOptions } from "../../src/options/options.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { collecting } from "../support/harness/logged.ts";
 import { inPod, POD, WITH_LOCK } from "./locked_pod.ts";
 
 Deno.test("a former lock is read as people and kubectl write it", () => {
@@ -72,7 +73,7 @@ Deno.test("a member whose former lock is its Service's Endpoints logs one error,
   const errorsOf = async (formerLock) => {
     await using network = memoryNetwork();
     const errors = [];
-    const logger = { debug() {}, info() {}, warn() {}, error: (text) => errors.push(text) };
+    const logger = collecting(errors, ["error"]);
     const { witness } = withFormerLock({ witness: network.witness() }, traitsOf(inPod(formerLock).witness).formerLock);
     const member = network.join({ cluster: "shop", source: "10.0.0.1:7000", witness, logger });
     await network.until(() => member.isLeader(), { within: 60_000 });

@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertLess, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
 import { Democracy } from "../../mod.ts";
-import { QUICK, quiet } from "../support/harness/members.ts";
+import { collecting } from "../support/harness/logged.ts";
+import { QUICK } from "../support/harness/members.ts";
 import { until } from "../support/harness/waiting.ts";
 import { JobError, PermissionError, WitnessError } from "../../src/base/errors.ts";
 import { LIMITS } from "../../src/base/limits.ts";
@@ -65,7 +66,7 @@ Deno.test("with a Role that lacks the jobs' Lease, a member leads, and its job w
     broadcast: false,
     signals: [],
     witness: witnessAt(api),
-    logger: { ...quiet, warn: (text: string) => void warnings.push(text) },
+    logger: collecting(warnings, ["warn"]),
   });
   let runs = 0;
   const done = runOnce(member, "migrate", () => runs++);

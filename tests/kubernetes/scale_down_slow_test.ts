@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { Democracy, type Discovery } from "../../mod.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
+import { collecting } from "../support/harness/logged.ts";
 import { until } from "../support/harness/waiting.ts";
 import { dnsPeers } from "../../src/discovery/dns_peers.ts";
 import { endpointsPeers, kubernetesPeers } from "../../src/kubernetes/mod.ts";
@@ -43,7 +44,7 @@ Deno.test(
             clusterSize: 3,
             ...QUICK,
             isolation: "none",
-            logger: index === 0 ? { ...quiet, warn: (text: string) => void warnings.push(text) } : quiet,
+            logger: index === 0 ? collecting(warnings, ["warn"]) : quiet,
           })
         ) as [Democracy, ...Democracy[]];
         try {

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { kubernetes } from "../../src/kubernetes/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { collecting } from "../support/harness/logged.ts";
 
 Deno.test("pods without a size are told so, and are shown no count of voters until they get one", async () => {
   await using network = memoryNetwork();
@@ -16,7 +16,7 @@ Deno.test("pods without a size are told so, and are shown no count of voters unt
     },
   };
   const lines = [];
-  const logger = { ...quiet, warn: (line) => lines.push(line), error: (line) => lines.push(line) };
+  const logger = collecting(lines);
   const [pod] = addresses.map((source) => network.join({ source, peers, clusterSize, logger }));
   await network.advance(40_000);
   const { needed, reachable, why } = pod.quorum();

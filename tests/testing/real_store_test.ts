@@ -3,7 +3,7 @@ import { isRealStore } from "../../src/contracts/store_traits.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { local, postgres } from "../../src/witness/mod.ts";
-import { collecting } from "../protocol/promises/kinds.ts";
+import { collecting } from "../support/harness/logged.ts";
 
 const HOUR = 3_600_000;
 

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { drain } from "../../src/http/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { page } from "../../src/ui/mod.ts";
-import { quiet } from "../support/harness/members.ts";
+import { collecting } from "../support/harness/logged.ts";
 
 const SERVERS = {
   "Node middleware": async (handler) => {
@@ -23,7 +23,7 @@ const SERVERS = {
 for (const [name, serve] of Object.entries(SERVERS)) {
   Deno.test(`as ${name}, the page does not let a viewer hold a drain`, async () => {
     const warnings = [];
-    await using fake = new FakeDemocracy({ logger: { ...quiet, warn: (text) => warnings.push(text) } });
+    await using fake = new FakeDemocracy({ logger: collecting(warnings, ["warn"]) });
     const { server, port } = await serve(page(fake));
     const stream = (await fetch(`http://127.0.0.1:${port}/?part=changes`)).text();
     await drain(fake, server, { timeLimit: 30_000 });

@@ -5,6 +5,7 @@ import { jobHostOf } from "../../src/host/job_host.ts";
 import { schedule } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { LockedError } from "../../src/witness/connection/link.ts";
+import { collecting } from "../support/harness/logged.ts";
 import { quiet } from "../support/harness/members.ts";
 import { hang, refuse, Scene, shed } from "./pool_scene.ts";
 
@@ -49,7 +50,7 @@ for (const [name, [connect, serve, perMinute]] of Object.entries(FAULTS)) {
 Deno.test("pool: a wrapped store that keeps only jobs logs a refusal as an error, and closes with its member", async () => {
   const network = memoryNetwork();
   const [scene, errors] = [sceneIn(network), []];
-  const logger = { debug() {}, info() {}, warn() {}, error: (text) => errors.push(text) };
+  const logger = collecting(errors, ["error"]);
   const [member] = network.cluster(1, { cluster: "shop", logger });
   scene.connect = refuse("WRONGPASS");
   const store = { read: scene.store.read, swap: scene.store.swap };

@@ -9,7 +9,8 @@ import { Democracy } from "../../mod.ts";
 import * as jobs from "../../src/jobs/mod.ts";
 import { Registry } from "../protocol/witness/fleet.ts";
 import { freeAddresses } from "../support/harness/addresses.ts";
-import { leaders, QUICK, quiet } from "../support/harness/members.ts";
+import { collecting } from "../support/harness/logged.ts";
+import { leaders, QUICK } from "../support/harness/members.ts";
 import { until } from "../support/harness/waiting.ts";
 
 const OPTIONS = { timeout: QUICK.timeout, outage: 3 * QUICK.timeout, isolation: "none", signals: [], broadcast: false };
@@ -33,8 +34,7 @@ export class Service implements AsyncDisposable {
 
   /** With a `secret`, the replicas also get `peers`, which lists them as a Kubernetes Service does. */
   constructor(secret?: string) {
-    const note = (text: string) => void this.warnings.push(text);
-    const logger = { ...quiet, warn: note, error: note };
+    const logger = collecting(this.warnings);
     this.#options = { ...OPTIONS, cluster: "billing", logger, ...secret && { secret, peers: this.#registry } };
   }
 

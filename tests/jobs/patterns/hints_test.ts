@@ -1,10 +1,10 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
+import { logged } from "../../support/harness/logged.ts";
 
 async function warningsOf(pattern, timezone = "UTC") {
-  const warnings = [];
-  const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error() {} };
+  const { warnings, logger } = logged(["warn"]);
   await using member = new FakeDemocracy({ logger });
   schedule(member, "report", pattern, () => {}, { timezone });
   await member.advance(1000);

@@ -3,10 +3,10 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { RELEASES } from "../../../scripts/release/releases.ts";
 import { createWire } from "../../../src/wire/wire.ts";
-import { collecting } from "../../protocol/promises/kinds.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
 import { clusterOf, MODULES, today } from "../../protocol/virtual_cluster.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 const why = await whyNoHistory();
 

@@ -3,7 +3,8 @@
 import { assert, assertEquals, assertGreaterOrEqual, assertLess, assertMatch, assertRejects } from "@std/assert";
 import { ClosedError, HandOverError } from "../../../mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
-import { aborted, collecting, INTERVAL, KINDS, serve, TIMEOUT, working } from "./kinds.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { aborted, INTERVAL, KINDS, serve, TIMEOUT, working } from "./kinds.ts";
 
 /** A few round trips of the network in memory, in ms. */
 const AT_ONCE = 20;

@@ -1,6 +1,7 @@
 /** The three kinds of election behind one interface, so that each test holds for all of them. */
 
 import { memoryNetwork } from "../../../src/testing/mod.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 export const TIMEOUT = 1000;
 export const INTERVAL = 200;
@@ -8,10 +9,6 @@ export const KINDS = ["default", "named", "shard"];
 
 export function aborted(signal) {
   return new Promise((resolve) => signal.aborted ? resolve() : signal.addEventListener("abort", resolve));
-}
-
-export function collecting(warnings) {
-  return { debug() {}, info() {}, warn: (text) => warnings.push(text), error: (text) => warnings.push(text) };
 }
 
 /** Runs `work` in an election of that kind. A shard has no `election`. */

@@ -2,7 +2,8 @@
 
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch } from "@std/assert";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { aborted, collecting, serve, TIMEOUT } from "./kinds.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { aborted, serve, TIMEOUT } from "./kinds.ts";
 
 const SHAPES = {
   "with every member": (list) => ({ peers: list }),

@@ -2,7 +2,8 @@
 
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
-import { aborted, collecting, TIMEOUT } from "./kinds.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { aborted, TIMEOUT } from "./kinds.ts";
 
 function enter(member, count) {
   return Array.from({ length: count }, (_, index) => member.election(`${index}`.padStart(60, "e")));

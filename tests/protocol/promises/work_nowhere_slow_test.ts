@@ -4,7 +4,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { LeaderChanges } from "../../../src/metrics/leader_changes.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
 import { MemberPage } from "../../../src/ui/member_page.ts";
-import { aborted, collecting, TIMEOUT } from "./kinds.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { aborted, TIMEOUT } from "./kinds.ts";
 
 const untilAborted = ({ signal }) => aborted(signal);
 const hang = () => new Promise(() => {});

@@ -3,7 +3,8 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
 import { docBlock } from "../../doc_pages.ts";
-import { aborted, collecting, KINDS, serve, TIMEOUT } from "./kinds.ts";
+import { collecting } from "../../support/harness/logged.ts";
+import { aborted, KINDS, serve, TIMEOUT } from "./kinds.ts";
 
 const scopeOf = (kind) => ({ election: kind === "default" ? undefined : "job" });
 const fakeWith = (warnings) => new FakeDemocracy({ logger: collecting(warnings) });

@@ -1,6 +1,7 @@
 /** A member whose store is a copy of another cluster's, as staging on a dump of production. */
 
 import { assert, assertEquals, assertGreater, assertLess, assertMatch, assertNotEquals } from "@std/assert";
+import { logged } from "../../support/harness/logged.ts";
 import { CLUSTER, fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const OUTAGE = 6 * TIMEOUT;
@@ -18,9 +19,7 @@ async function copyOf(scene) {
 
 /** Starts a member outside the fleet, which may therefore lead beside it. */
 function stage(scene, witness, options) {
-  const warnings = [];
-  const note = (text) => warnings.push(text);
-  const logger = { debug() {}, info() {}, warn: note, error: note };
+  const { warnings, logger } = logged();
   const own = { cluster: CLUSTER, source: "10.9.0.1:7000", outage: OUTAGE, weight: 9, witness, logger, ...options };
   return Object.assign(scene.network.join(own), { warnings });
 }

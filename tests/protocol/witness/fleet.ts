@@ -2,6 +2,7 @@
 
 import { assert, assertGreater } from "@std/assert";
 import { memoryNetwork } from "../../../src/testing/mod.ts";
+import { collecting } from "../../support/harness/logged.ts";
 
 export const TIMEOUT = 1000;
 export const CLUSTER = "billing";
@@ -47,8 +48,7 @@ class Fleet {
     this.network = memoryNetwork({ seed, loss, delay: [1, 3] });
     this.witness = this.network.witness();
     this.witness.set({ delay: DELAY });
-    const note = (text) => this.warnings.push(text);
-    const logger = { debug() {}, info() {}, warn: note, error: note };
+    const logger = collecting(this.warnings);
     this.#options = {
       cluster: CLUSTER,
       witness: this.witness,

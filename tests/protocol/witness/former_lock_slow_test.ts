@@ -8,6 +8,7 @@ import {
   assertStringIncludes,
 } from "@std/assert";
 import { runOnce, schedule } from "../../../src/jobs/mod.ts";
+import { collecting } from "../../support/harness/logged.ts";
 import { moving } from "./old_pods.ts";
 
 const { signal } = new AbortController();
@@ -178,8 +179,7 @@ Deno.test("a member that may not lead is ready, and leaves a free lock to the ol
   await using scene = moving();
   scene.old().release();
   const lines = [];
-  const note = (text) => lines.push(text);
-  const member = scene.join({ eligible: false, logger: { debug() {}, info: note, warn: note, error: note } });
+  const member = scene.join({ eligible: false, logger: collecting(lines, ["info", "warn", "error"]) });
   await scene.run(30_000);
   assertEquals([member.isReady(), scene.server.record.holderIdentity], [true, ""]);
   void member.update({ eligible: true });

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { runOnce } from "../../../src/jobs/mod.ts";
+import { logged } from "../../support/harness/logged.ts";
 import { fleet, settled, TIMEOUT } from "./fleet.ts";
 
 const OUTAGE = 15 * TIMEOUT;
@@ -16,9 +17,7 @@ for (const [when, sinceLoss] of [["while one still leads", 0], ["after the lead 
         scene.witness.set({ away: true });
         await scene.run(sinceLoss);
         scene.registry.set("10.0.9.1:7000", listed === "a silent member too");
-        const warnings = [];
-        const note = (text) => warnings.push(text);
-        const logger = { debug() {}, info() {}, warn: note, error: note };
+        const { warnings, logger } = logged();
         const fresh = scene.start({ witness: scene.network.witness(), logger });
         let runs = 0;
         runOnce(fresh, "migration", () => runs++).catch(() => {});

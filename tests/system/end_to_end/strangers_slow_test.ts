@@ -7,6 +7,7 @@ import type { Claim, Message, Request, Rumor } from "../../../src/core/message/m
 import { fragment } from "../../../src/wire/fragments.ts";
 import { encodeValue } from "../../../src/wire/value.ts";
 import { Attacker } from "./attacker.ts";
+import { logged } from "../../support/harness/logged.ts";
 import { agreed, QUICK, quiet, withCluster } from "../../support/harness/members.ts";
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { sleep, until } from "../../support/harness/waiting.ts";
@@ -126,9 +127,8 @@ Deno.test("off-path spoofing of the leader changes nothing", async () => {
 });
 
 Deno.test("a leader refutes a departure forged with the secret, and reports it", async () => {
-  const warnings: string[] = [];
   const secret = "only the members know it";
-  const logger = { ...quiet, warn: (text: string) => void warnings.push(text) };
+  const { warnings, logger } = logged(["warn"]);
   await withCluster({ ...SLOW, secret, logger }, async (members) => {
     const leader = await agreed(members);
     const events: string[] = [];

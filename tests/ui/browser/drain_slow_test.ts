@@ -6,12 +6,11 @@ import { createServer } from "node:http";
 import { drain } from "../../../src/http/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 import { page as pageOf } from "../../../src/ui/mod.ts";
-import { quiet } from "../../support/harness/members.ts";
+import { logged } from "../../support/harness/logged.ts";
 import { browserTest, openPage } from "./chromium.ts";
 
 browserTest("the page moves to the next replica, after a 503 and after a refused connection", async (browser) => {
-  const warnings = [];
-  const logger = { ...quiet, warn: (text) => warnings.push(text) };
+  const { warnings, logger } = logged(["warn"]);
   await using first = new FakeDemocracy({ id: "first", logger });
   await using second = new FakeDemocracy({ id: "second", logger });
   await using third = new FakeDemocracy({ id: "third", logger });

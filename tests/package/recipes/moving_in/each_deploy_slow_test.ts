@@ -7,6 +7,7 @@ import { memoryNetwork } from "../../../../src/testing/mod.ts";
 import { docBlock } from "../../../doc_pages.ts";
 import { env, oncePerRelease } from "../once_per_release.ts";
 import { withPattern } from "../project.ts";
+import { collecting } from "../../../support/harness/logged.ts";
 
 const RECIPE = withPattern(await docBlock("js", "// RELEASE must be new"), "1 0 * * *");
 const AsyncFunction = (async () => {}).constructor;
@@ -21,7 +22,7 @@ async function deploy(recipe, failingRun?) {
   const main = mainOf(recipe);
   await using network = memoryNetwork();
   const [witness, members, runs, warnings] = [network.witness(), [], [], []];
-  const logger = { debug() {}, info() {}, warn: (text) => warnings.push(text), error: (text) => warnings.push(text) };
+  const logger = collecting(warnings);
   let [begun, working, mostAtOnce] = [0, 0, 0];
   const sync = async () => {
     begun++;
