@@ -3,6 +3,7 @@ import { getEventListeners } from "node:events";
 import type { Discovery, DiscoveryContext, DiscoveryUpdate } from "../../src/discovery/discovery.ts";
 import { StaticPeers } from "../../src/discovery/static_peers.ts";
 import { WithVoters } from "../../src/discovery/with_voters.ts";
+import { quiet } from "../support/harness/members.ts";
 
 /** A discovery scripted by the test. */
 class Script implements Discovery {
@@ -42,9 +43,7 @@ interface Stage {
 
 function stage(): Stage {
   const [peers, voters, controller] = [new Script(), new Script(), new AbortController()];
-  const ignore = (): void => {};
-  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
-  const updates = new WithVoters(peers, voters, 3).watch({ signal: controller.signal, source: "a:1", logger });
+  const updates = new WithVoters(peers, voters, 3).watch({ signal: controller.signal, source: "a:1", logger: quiet });
   return { peers, voters, updates, controller };
 }
 
@@ -93,10 +92,8 @@ Deno.test("the result is stale while either source is stale", async () => {
       yield { peers: ["a"] };
     },
   };
-  const ignore = (): void => {};
-  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
   const { signal } = new AbortController();
-  const context = { signal, source: "a:1", logger, onStale: (isStale: boolean) => void told.push(isStale) };
+  const context = { signal, source: "a:1", logger: quiet, onStale: (isStale: boolean) => void told.push(isStale) };
   for await (const _ of new WithVoters(silent, silent, 1).watch(context));
   const [peers, voters] = contexts;
   peers?.onStale?.(true);
@@ -153,11 +150,9 @@ Deno.test("an unresolved voter name is omitted but still counted", async () => {
   const resolve = (host: string): Promise<string[]> =>
     found.has(host) ? Promise.resolve([found.get(host)!]) : Promise.reject(new Error("no such host"));
   const voters = new StaticPeers(["app-0:1", "app-1:1"], { resolve, retry: 1, refresh: 2 });
-  const ignore = (): void => {};
-  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
   const source = "10.0.0.9:1";
   const updates = new WithVoters(new StaticPeers([source]), voters, 2)
-    .watch({ signal: controller.signal, source, logger });
+    .watch({ signal: controller.signal, source, logger: quiet });
   const seen: string[] = [];
   for await (const update of updates) {
     seen.push(`${update.voters} of ${update.clusterSize}`);

@@ -4,6 +4,7 @@ import { assert, assertEquals, assertStrictEquals, assertThrows } from "@std/ass
 import { once } from "node:events";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { quiet } from "../support/harness/members.ts";
 
 const nothing = () => {};
 const EVERY_10_S = "*/10 * * * * *";
@@ -126,8 +127,7 @@ Deno.test("a cancel, a hand-over, a close and a failed lead() are not reported",
 
 Deno.test("a fake reports too, and a hook that is no function is refused", async () => {
   const reported = [];
-  const logger = { debug: nothing, info: nothing, warn: nothing, error: nothing };
-  await using fake = new FakeDemocracy({ logger, onWorkError: (...values) => reported.push(values) });
+  await using fake = new FakeDemocracy({ logger: quiet, onWorkError: (...values) => reported.push(values) });
   schedule(fake, "a", "* * * * *", () => Promise.reject("text"));
   await fake.advance(61_000);
   assertEquals(reported, [["text", { job: "a", at: new Date("2100-01-01T00:01Z"), attempt: 1 }]]);

@@ -6,12 +6,12 @@ import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mo
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { quiet } from "../support/harness/members.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "./scene.ts";
 
 const EPOCH = Date.UTC(2100, 0);
 const NEVER_SOON = "0 12 * * *";
 const EVERY_5_S = "*/5 * * * * *";
-const quiet = { debug() {}, info() {}, warn() {}, error() {} };
 
 async function scheduled(pattern, { size = 3, ms = 0, ...options } = {}) {
   const scene = await cluster(size, { interval: 300 });

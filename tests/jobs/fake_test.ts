@@ -3,12 +3,13 @@ import { setImmediate } from "node:timers/promises";
 import { ClosedError } from "../../mod.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { quiet } from "../support/harness/members.ts";
 import { refusal, SECOND, watched } from "./scene.ts";
 
 const DAY = 86_400_000;
 
 Deno.test("a fake runs a job once, and makes three attempts, in no time", async () => {
-  await using fake = new FakeDemocracy({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  await using fake = new FakeDemocracy({ logger: quiet });
   const attempts = [];
   for (let call = 0; call < 2; call++) await runOnce(fake, "good", ({ attempt }) => attempts.push(attempt));
   const bad = ({ attempt }) => Promise.reject(new Error(String(attempts.push(attempt))));
@@ -87,7 +88,7 @@ Deno.test("a start or a span that is no time is refused", async () => {
 
 /** A fake whose job "a" has failed once, and was then paused from outside. */
 async function pausedFake() {
-  const fake = new FakeDemocracy({ cluster: "billing", logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  const fake = new FakeDemocracy({ cluster: "billing", logger: quiet });
   const texts = new Map();
   const store = {
     read: (key) => Promise.resolve(texts.get(key)),
@@ -120,7 +121,7 @@ Deno.test("a fake's call sees a resume from outside in the middle of an advance"
 });
 
 Deno.test("a cancel ends a call of runOnce without another attempt, and the next call starts afresh", async () => {
-  await using fake = new FakeDemocracy({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  await using fake = new FakeDemocracy({ logger: quiet });
   let runs = 0;
   const began = Promise.withResolvers();
   const work = ({ signal }) => {
@@ -137,7 +138,7 @@ Deno.test("a cancel ends a call of runOnce without another attempt, and the next
 });
 
 Deno.test("a retry runs the firing that was given up once more, with its own time", async () => {
-  await using fake = new FakeDemocracy({ now: 0, logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  await using fake = new FakeDemocracy({ now: 0, logger: quiet });
   const times = [];
   schedule(fake, "a", "10 0 0 * * *", ({ at }) => times.push(+at) === 1 && refusal(), { retries: 0 });
   await fake.advance(60 * SECOND);

@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { runOnce } from "../../src/jobs/mod.ts";
+import { quiet } from "../support/harness/members.ts";
 import { cluster, SECOND, watched } from "./scene.ts";
 
 const nothing = () => {};
@@ -8,7 +9,7 @@ const nothing = () => {};
 async function afterJobs(count) {
   const lines = [];
   const info = (text, fields) => fields.event === "jobs-skipped" && lines.push({ text, ...fields });
-  const scene = await cluster(2, { logger: { debug: nothing, info, warn: nothing, error: nothing } });
+  const scene = await cluster(2, { logger: { ...quiet, info } });
   const names = Array.from({ length: count }, (_, index) => `m${index + 1}`);
   const finish = async (promise) => {
     const call = watched(promise);

@@ -10,12 +10,11 @@ import { freeAddresses } from "../support/harness/addresses.ts";
 import { until } from "../support/harness/waiting.ts";
 import { FakeApiServer, statusOf } from "./fake/api_server.ts";
 import { SERVICE, SLICE, SteppedRoute } from "./stepped_route.ts";
-import { QUICK, STEADY } from "../support/harness/members.ts";
+import { QUICK, quiet, STEADY } from "../support/harness/members.ts";
 
 const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };
 const OTHER = { name: "app-1", ip: "10.0.0.8" };
 const HTTP = { name: "http", protocol: "TCP", port: 80, targetPort: 8080 };
-const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
 
 function putService(api: FakeApiServer, spec = {}) {
   return api.put(SERVICE, { metadata: { name: "leader" }, spec: { ports: [HTTP], ipFamilies: ["IPv4"], ...spec } });
@@ -196,7 +195,7 @@ async function memberAt(api: FakeApiServer, variables: Record<string, string>, o
   const { server, serviceAccount } = api.options;
   const environment = { ...POD, DEMOCRACY_LEADER_SERVICE: "leader", ...variables };
   const pod = kubernetes({ server, serviceAccount, environment });
-  return new Democracy({ ...pod, ...QUICK, source, peers: [], isolation: "none", logger: SILENT, ...options });
+  return new Democracy({ ...pod, ...QUICK, source, peers: [], isolation: "none", logger: quiet, ...options });
 }
 
 Deno.test("the Service follows the lead among fixed voters", async () => {
@@ -219,7 +218,7 @@ Deno.test("the last member leaves the slice as it closes, but waits for no answe
   // After a failure, the log shows when the member has the answer to its write.
   let [failures, isRouted] = [1, false];
   api.fault = ({ path }) => path === SERVICE && failures-- > 0 ? { status: 500 } : undefined;
-  const logger = { ...SILENT, info: (_, { event }) => isRouted ||= event === "leader-service-recovered" };
+  const logger = { ...quiet, info: (_, { event }) => isRouted ||= event === "leader-service-recovered" };
   await using member = await memberAt(api, { DEMOCRACY_WITNESS: "kubernetes" }, { logger, patience: 10_000 });
   const token = await member.lead(({ token }) => token);
   await api.until(() => isRouted);

@@ -5,8 +5,8 @@ import { NodeTracerProvider } from "npm:@opentelemetry/sdk-trace-node@^2";
 import { callOptionsOf } from "../../src/contracts/store_calls.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { quiet } from "../support/harness/members.ts";
 
-const logger = { debug() {}, info() {}, warn() {}, error() {} };
 const mark = (name: string): void => trace.getTracer("app").startSpan(name).end();
 
 function startSdk(processor = {}) {
@@ -18,7 +18,7 @@ function startSdk(processor = {}) {
 
 Deno.test("each run is a root span around its work, and other asynchronous values stay", async () => {
   using sdk = startSdk();
-  await using fake = new FakeDemocracy({ logger });
+  await using fake = new FakeDemocracy({ logger: quiet });
   const tenant = new AsyncLocalStorage<string>();
   const work = async ({ attempt }) => {
     mark(await Promise.resolve(tenant.getStore()!));
@@ -61,7 +61,7 @@ Deno.test("a store makes no spans, unlike listeners, the logger and whatever out
     cluster: "shop",
     source: "10.0.0.1:7000",
     witness: { read: call("read"), swap: call("swap") },
-    logger: { ...logger, warn: (text) => String(text).includes("advice") && mark("logger") },
+    logger: { ...quiet, warn: (text) => String(text).includes("advice") && mark("logger") },
   });
   member.on("elected", () => mark("listener"));
   await Promise.all([runOnce(member, "seed", () => {}), network.advance(30_000)]);
@@ -71,7 +71,7 @@ Deno.test("a store makes no spans, unlike listeners, the logger and whatever out
 Deno.test("a span processor that throws changes no outcome", async () => {
   for (const hook of ["onStart", "onEnd"]) {
     using _sdk = startSdk({ [hook]: () => assert(false) });
-    await using fake = new FakeDemocracy({ logger });
+    await using fake = new FakeDemocracy({ logger: quiet });
     await runOnce(fake, "good", () => {});
     await assertRejects(() => runOnce(fake, "bad", () => Promise.reject("no disk")), Error, "no disk");
   }
@@ -89,7 +89,7 @@ Deno.test("a run that is lost exports its span, although its work never returns"
 
 Deno.test("the span of a cancelled run is no error", async () => {
   using sdk = startSdk();
-  await using fake = new FakeDemocracy({ logger });
+  await using fake = new FakeDemocracy({ logger: quiet });
   schedule(fake, "report", "* * * * *", () => jobAdmin(fake).cancel("report"));
   await fake.advance(61_000);
   const [{ status, events, attributes }] = sdk.spans;

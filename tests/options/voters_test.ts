@@ -3,6 +3,7 @@ import type { Discovery, DiscoveryUpdate } from "../../src/discovery/discovery.t
 import { type Options, resolveOptions } from "../../src/options/options.ts";
 import { ALL_VOTE, CHOSEN_QUORUM, CHOSEN_VOTERS, chosenVoters } from "../../src/options/chosen_voters.ts";
 import { quorumOf } from "../../src/core/voters/voter_set.ts";
+import { quiet } from "../support/harness/members.ts";
 
 const SOURCE = "10.0.0.7:12345";
 
@@ -20,11 +21,9 @@ async function electorate(
   changes: Record<string, unknown>,
 ): Promise<DiscoveryUpdate & { readonly settings: { clusterSize: number; quorum: unknown } }> {
   const { discovery, settings: { clusterSize, quorum, advertise } } = resolve(changes);
-  const ignore = (): void => {};
-  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
   const controller = new AbortController();
   try {
-    for await (const update of discovery.watch({ signal: controller.signal, source: advertise, logger })) {
+    for await (const update of discovery.watch({ signal: controller.signal, source: advertise, logger: quiet })) {
       return { ...update, settings: { clusterSize, quorum } };
     }
   } finally {

@@ -2,11 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assertEquals, assertRejects } from "@std/assert";
 import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
-
-const logger = { debug() {}, info() {}, warn() {}, error() {} };
+import { quiet } from "../support/harness/members.ts";
 
 Deno.test("with awaitJobs, real I/O takes no virtual time, also in work that fails", async () => {
-  await using fake = new FakeDemocracy({ logger });
+  await using fake = new FakeDemocracy({ logger: quiet });
   await using network = memoryNetwork();
   const real = network.join({ cluster: "shop", source: "10.0.0.1:7000", witness: network.witness() });
   for (const [member, time] of [[fake, fake], [real, network]] as const) {
@@ -25,7 +24,7 @@ Deno.test("with awaitJobs, real I/O takes no virtual time, also in work that fai
 });
 
 Deno.test("awaitJobs does not wait for work whose signal has aborted", async () => {
-  const fake = new FakeDemocracy({ logger, patience: 0 });
+  const fake = new FakeDemocracy({ logger: quiet, patience: 0 });
   const begun = Promise.withResolvers<void>();
   schedule(fake, "stuck", "* * * * *", () => new Promise(() => begun.resolve()));
   await Promise.all([fake.advance(120_000, { awaitJobs: true }), begun.promise.then(() => fake.close())]);

@@ -28,8 +28,7 @@ for (const [name, [connect, serve, perMinute]] of Object.entries(FAULTS)) {
     for (const away of [60_000, 61_700, 63_400, 65_100, 66_800, 68_500, 600_000]) {
       const network = memoryNetwork();
       const scene = sceneIn(network);
-      const logger = { debug() {}, info() {}, warn() {}, error() {} };
-      const [member] = network.cluster(1, { cluster: "shop", witness: scene.store, logger });
+      const [member] = network.cluster(1, { cluster: "shop", witness: scene.store, logger: quiet });
       schedule(member, "tick", "* * * * * *", () => {});
       await network.advance(5000);
       // A connection that has met the fault never recovers.

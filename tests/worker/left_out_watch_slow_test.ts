@@ -3,6 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Democracy, DiscoveryContext, DiscoveryUpdate, Options, Witness } from "../../mod.ts";
 import { type MemoryNetwork, memoryNetwork } from "../../src/testing/mod.ts";
+import { quiet } from "../support/harness/members.ts";
 
 type Watch = (context: DiscoveryContext) => AsyncIterable<DiscoveryUpdate>;
 
@@ -64,8 +65,7 @@ class Scene {
       read: (...args) => reach().then(() => this.#store.read(...args)),
       swap: (...args) => reach().then(() => this.#store.swap(...args)),
     };
-    const logger = { debug(): void {}, info(): void {}, warn(): void {}, error(): void {} };
-    const all = { cluster: "shop", source: addressOf(host), witness, peers: { watch }, logger, ...options };
+    const all = { cluster: "shop", source: addressOf(host), witness, peers: { watch }, logger: quiet, ...options };
     return this.network.join(all as Options);
   }
 

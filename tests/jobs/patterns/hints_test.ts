@@ -2,6 +2,7 @@ import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 import { logged } from "../../support/harness/logged.ts";
+import { quiet } from "../../support/harness/members.ts";
 
 async function warningsOf(pattern, timezone = "UTC") {
   const { warnings, logger } = logged(["warn"]);
@@ -32,7 +33,7 @@ Deno.test("a line with another meaning gets one warning, with a line for each me
 
 async function firstDaysOf(pattern) {
   const days = [];
-  await using member = new FakeDemocracy({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  await using member = new FakeDemocracy({ logger: quiet });
   schedule(member, "report", pattern, ({ at }) => days.push(at.getUTCDate()));
   await member.advance(12 * 86_400_000);
   return days;

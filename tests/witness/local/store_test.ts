@@ -8,11 +8,11 @@ import { checkWitness } from "../../../src/testing/mod.ts";
 import { local, type LocalOptions } from "../../../src/witness/local.ts";
 import { Folder } from "../../../src/witness/proofs/folder.ts";
 import { inDirectory } from "./directory.ts";
+import { quiet } from "../../support/harness/members.ts";
 import { LACKS } from "../../support/harness/system.ts";
 import { skipIf } from "../../tools.ts";
 
 const { signal } = new AbortController();
-const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
 /** Another user may be unable to enter `TMPDIR`. */
 const SHARED_TEMP = "/tmp";
 
@@ -22,7 +22,7 @@ function namesUnder(path: string): string[] {
 
 async function assertRefused(directory: string, why: string): Promise<void> {
   const options = local("test", { directory });
-  await using democracy = new Democracy({ ...options, logger: SILENT });
+  await using democracy = new Democracy({ ...options, logger: quiet });
   await assertRejects(() => democracy.ready, WitnessError, why);
   await assertRejects(() => options.witness.read("test", signal), WitnessError, why);
   await assertRejects(() => options.witness.swap("test", undefined, "text", signal), WitnessError, why);
@@ -60,7 +60,7 @@ Deno.test(
 Deno.test(
   skipIf(LACKS.unixFiles, "one result serves several members, and their files are private"),
   inDirectory(async (home) => {
-    const options = { ...local("test", { directory: `${home}/a/b` }), signals: [], logger: SILENT };
+    const options = { ...local("test", { directory: `${home}/a/b` }), signals: [], logger: quiet };
     await using one = new Democracy(options);
     await one.lead(() => {});
     await using other = new Democracy({ ...options, cluster: "other" });
