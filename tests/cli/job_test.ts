@@ -8,6 +8,7 @@ import { JobCommand } from "../../src/cli/exec/job_command.ts";
 import { commandFailure, guardExit, guardFailure } from "../../src/cli/exec/start_failure.ts";
 import { StoppedRun } from "../../src/jobs/context.ts";
 import { FakeDemocracy } from "../../src/testing/fake_democracy.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { quiet } from "../support/harness/members.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
@@ -60,11 +61,7 @@ Deno.test("after a stop, or without its lease, a run is lost and starts nothing"
 /** A fake member on which `execute` runs the job "a". `run` stands in for the command. */
 function stage(run) {
   const democracy = new FakeDemocracy({ logger: quiet });
-  const texts = new Map();
-  const store = {
-    read: (key) => Promise.resolve(texts.get(key)),
-    swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && !!texts.set(key, next)),
-  };
+  const store = mapStore();
   const [signals, told, original] = [{}, [], JobCommand.prototype.run];
   JobCommand.prototype.run = run;
   return {

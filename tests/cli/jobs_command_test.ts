@@ -14,6 +14,7 @@ import { memoryNetwork } from "../../src/testing/mod.ts";
 import { local } from "../../src/witness/local.ts";
 import { commandsLike } from "../doc_pages.ts";
 import { temporaryFolder } from "../repository_copy.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { quiet } from "../support/harness/members.ts";
 
 const AT = Date.parse("2020-01-01T03:00:00Z");
@@ -234,11 +235,7 @@ Deno.test("jobs cancel names its run, and with --started refuses any other", asy
 
 /** Records a "report" that fails at each minute up to the fourth, and when it is triggered 250 ms after the first. */
 async function failing(directory: string, options = {}) {
-  const texts = {};
-  const store = {
-    read: (key) => Promise.resolve(texts[key]),
-    swap: (key, expected, next) => Promise.resolve(texts[key] === expected && Boolean(texts[key] = next)),
-  };
+  const store = mapStore();
   await using network = memoryNetwork();
   const member = network.join({ cluster: "billing", source: "127.0.0.1:7000", peers: [], logger: quiet });
   const job = schedule(member, "report", "* * * * *", () => Promise.reject(new Error("no")), { store, ...options });
@@ -246,7 +243,7 @@ async function failing(directory: string, options = {}) {
   await network.advance(60_250);
   await jobAdmin(member).trigger("report");
   await network.advance(181_000);
-  return { hour, jobs: await recorded(directory, texts) };
+  return { hour, jobs: await recorded(directory, Object.fromEntries(store.texts)) };
 }
 
 Deno.test("jobs retry says which firing it takes, and refuses a time that could be misread", async () => {

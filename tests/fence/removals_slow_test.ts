@@ -4,6 +4,7 @@ import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { jobAdmin, JobError, runOnce } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { loggerTo, memoryLease } from "../kubernetes/memory_lease.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { startPostgres } from "../support/harness/servers.ts";
 import { serverTest } from "../witness/support.ts";
 import { listening, openDatabase } from "./support.ts";
@@ -14,16 +15,11 @@ const SCENES = {
     const found = [];
     const run = (next, options?) =>
       runOnce(democracy, "import", async (run) => found.push(await db.commit(run, next)), options);
-    const emptyStore = () => {
-      const texts = new Map();
-      const read = (key) => Promise.resolve(texts.get(key));
-      return { read, swap: (key, expected, next) => (texts.get(key) === expected && texts.set(key, next), read(key)) };
-    };
     await run("first");
     await jobAdmin(democracy).remove("import");
     await run(undefined);
-    await run("second", { store: emptyStore() });
-    await run(undefined, { store: emptyStore() });
+    await run("second", { store: mapStore() });
+    await run(undefined, { store: mapStore() });
     assertEquals(found, [undefined, undefined, undefined, "second"]);
   },
 

@@ -6,6 +6,7 @@ import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mo
 import { StoreClient } from "../../src/jobs/records/client.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { quiet } from "../support/harness/members.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, skew, through, watched } from "./scene.ts";
 
@@ -116,9 +117,7 @@ Deno.test("a pause survives a flush of the store", async () => {
 });
 
 Deno.test("more pauses than one text holds all take effect, and hold for a later member", async () => {
-  const texts = new Map();
-  const swap = (key, expected, next) => Promise.resolve(texts.get(key) === expected && !!texts.set(key, next));
-  const store = { read: (key) => Promise.resolve(texts.get(key)), swap };
+  const store = mapStore();
   const names = Array.from({ length: 150 }, (_, index) => String(index).padStart(60, "0"));
   const admin = jobAdmin({ cluster: "democracy", store });
   for (const isFirst of [true, false]) {
@@ -131,7 +130,7 @@ Deno.test("more pauses than one text holds all take effect, and hold for a later
     assertEquals([...ran], [names[0]]);
   }
   assertEquals((await admin.list()).filter(({ isPaused }) => isPaused).length, 149);
-  assertLess(Math.max(...[...texts.values()].map((text) => text.length)), 8193);
+  assertLess(Math.max(...[...store.texts.values()].map((text) => text.length)), 8193);
 });
 
 Deno.test("the history has the last runs of all members, a crashed one's too, the newest first", async () => {

@@ -7,6 +7,7 @@ import { CommandStore } from "../../src/jobs/records/commands.ts";
 import { addName } from "../../src/jobs/records/names.ts";
 import { formatJob, parseJob } from "../../src/jobs/records/record.ts";
 import { AdminError } from "../../src/jobs/refusals.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 
 const KEY = "shop/jobs/report";
 const CALLER = { signal: new AbortController().signal };
@@ -30,13 +31,13 @@ const endedUpTo = (count) => Array.from({ length: count }, (_, index) => ended(1
 
 /** A store with the schedule "report". `job.onCommand` is called after each write of the commands. */
 async function jobWith(fields) {
-  const texts = new Map();
+  const { texts, read, swap } = mapStore();
   const store = {
-    read: (key) => Promise.resolve(texts.get(key)),
+    read,
     swap(key, expected, next) {
-      const isSwapped = texts.get(key) === expected && !!texts.set(key, next);
+      const answer = swap(key, expected, next);
       if (key.endsWith("-commands")) job.onCommand?.();
-      return Promise.resolve(isSwapped);
+      return answer;
     },
   };
   const client = StoreClient.withoutMember(store);

@@ -3,6 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { ClosedError } from "../../mod.ts";
 import { jobAdmin, JobError, jobsOf, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { quiet } from "../support/harness/members.ts";
 import { refusal, SECOND, watched } from "./scene.ts";
 
@@ -89,11 +90,7 @@ Deno.test("a start or a span that is no time is refused", async () => {
 /** A fake whose job "a" has failed once, and was then paused from outside. */
 async function pausedFake() {
   const fake = new FakeDemocracy({ cluster: "billing", logger: quiet });
-  const texts = new Map();
-  const store = {
-    read: (key) => Promise.resolve(texts.get(key)),
-    swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && !!texts.set(key, next)),
-  };
+  const store = mapStore();
   const outside = jobAdmin({ cluster: "billing", store });
   schedule(fake, "nightly", "0 3 * * *", () => {}, { store });
   await runOnce(fake, "a", refusal, { store, retries: 0 }).catch(() => {});

@@ -3,6 +3,7 @@
 import { sleep } from "../../src/base/waits.ts";
 import { clusterOf } from "../protocol/virtual_cluster.ts";
 import { collecting } from "../support/harness/logged.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 
 export const DECLARE = {
   runOnce: ({ runOnce }, member, work, options) => runOnce(member, "a", work, options).catch(() => {}),
@@ -12,11 +13,7 @@ export const DECLARE = {
 /** The first member has the job from the start, and the others once its third run has begun. */
 export async function pausedJob(codes, declare) {
   await using cluster = clusterOf();
-  const [runs, warnings, texts] = [[], [], new Map()];
-  const store = {
-    read: (key) => Promise.resolve(texts.get(key)),
-    swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && !!texts.set(key, next)),
-  };
+  const [runs, warnings, store] = [[], [], mapStore()];
   const work = async ({ signal }) => {
     const index = runs.push("running") - 1;
     if (index === 2) [1, 2].forEach(enter);

@@ -9,20 +9,16 @@ import { formatNames, parseNames } from "../../src/jobs/records/names.ts";
 import { formatJob, parseJob, recordedError } from "../../src/jobs/records/record.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { collecting } from "../support/harness/logged.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import FORMAT_1 from "./job_records_1.json" with { type: "json" };
 
 const never = () => assert(false, "the work should not run");
-
-function storeWith(texts) {
-  const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
-  return { texts, read: (key) => Promise.resolve(texts[key]), swap };
-}
 
 Deno.test("records of format 1 open whole, and are written back as they were", async () => {
   const { "billing/jobs": names, ...jobs } = FORMAT_1;
   assertEquals(formatNames(parseNames(names, "")), names);
   for (const text of Object.values(jobs)) assertEquals(formatJob(parseJob(`\uFEFF${text}\n`, "")), text);
-  const listed = await readJobs(storeWith(FORMAT_1), "billing", AbortSignal.any([]));
+  const listed = await readJobs(mapStore(FORMAT_1), "billing", AbortSignal.any([]));
   assertEquals(listed.map(({ name, pattern, failures, last }) => [name, pattern, failures, last.outcome]), [
     ["backfill", null, 0, "running"],
     ["migration-42", null, 0, "succeeded"],
@@ -56,12 +52,12 @@ Deno.test("a record that cannot be read, or is of the other kind, is left as it 
     for (const [text, reason] of [...flaws, other]) {
       const said = [];
       await using fake = new FakeDemocracy({ logger: collecting(said, ["warn"]) });
-      const store = storeWith({ "democracy/jobs/a": text });
+      const store = mapStore({ "democracy/jobs/a": text });
       if (kind === "once") {
         said.push((await assertRejects(() => runOnce(fake, "a", never, { store }), JobError)).message);
       } else schedule(fake, "a", "* * * * *", never, { store });
       await fake.advance(200_000);
-      assertEquals([said.length, store.texts], [1, { "democracy/jobs/a": text }]);
+      assertEquals([said.length, Object.fromEntries(store.texts)], [1, { "democracy/jobs/a": text }]);
       assertMatch(said[0], reason);
     }
   }
@@ -70,7 +66,7 @@ Deno.test("a record that cannot be read, or is of the other kind, is left as it 
 Deno.test("a store with little room refuses a new name, keeps every success, and has room after a removal", async () => {
   for (const [pad, room] of [[0, 200], [60, 129]]) {
     await using fake = new FakeDemocracy();
-    const store = withTraits(storeWith({}), LEASE_TRAITS);
+    const store = withTraits(mapStore(), LEASE_TRAITS);
     const names = Array.from({ length: room }, (_, index) => String(index).padEnd(pad, "x"));
     await Promise.all(names.map((name) => runOnce(fake, name, () => {}, { store })));
     await assertRejects(() => runOnce(fake, "y".repeat(60), never, { store }), JobError, "has room for 200 jobs");
@@ -82,12 +78,12 @@ Deno.test("a store with little room refuses a new name, keeps every success, and
 
 Deno.test("any other store takes more jobs than one list holds, one by one and all at once", async () => {
   await using fake = new FakeDemocracy();
-  const store = storeWith({});
+  const store = mapStore();
   const names = Array.from({ length: 1000 }, (_, index) => String(index).padStart(60, "0"));
   await Promise.all(names.slice(0, 700).map((name) => runOnce(fake, name, () => {}, { store })));
   for (const name of names.slice(700)) await runOnce(fake, name, () => {}, { store });
   assertEquals((await jobAdmin({ cluster: "democracy", store }).list()).map(({ name }) => name), names);
-  assertLess(Math.max(...Object.values(store.texts).map((text) => text.length)), 8193);
+  assertLess(Math.max(...[...store.texts.values()].map((text) => text.length)), 8193);
 });
 
 Deno.test("whatever is thrown is recorded as a short, printable text", () => {

@@ -10,6 +10,7 @@ import { lastFiring } from "../../src/jobs/records/firing.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { fleet } from "../protocol/witness/fleet.ts";
 import { collecting } from "../support/harness/logged.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { cluster, logged, recordOf, refusal, said, SECOND, through, watched } from "./scene.ts";
 
 const MINUTE = 60 * SECOND;
@@ -37,11 +38,7 @@ function minutely(options, fails = () => true) {
   return job;
 }
 
-function storeWith(traits) {
-  const texts = {};
-  const swap = (key, expected, next) => Promise.resolve(texts[key] === expected && (texts[key] = next) === next);
-  return withTraits({ read: (key) => Promise.resolve(texts[key]), swap }, traits);
-}
+const storeWith = (traits) => withTraits(mapStore(), traits);
 
 Deno.test("firings that are made up keep their retries and their order, and are announced once", async () => {
   await using job = minutely({ catchUp: "all", retries: 2 }, (name) => /^1#|^2#1/.test(name));

@@ -8,6 +8,7 @@ import { ClosedError, Democracy, type LeadContext } from "../../mod.ts";
 import { JobError, jobsOf } from "../../src/jobs/mod.ts";
 import { DemocracyModule, RunOnce, Scheduled, WhileLeading, type WorkDecorator } from "../../src/nestjs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { bootstrap, DAY, decorate } from "./application.ts";
 
 const DAILY = "0 3 * * *";
@@ -219,15 +220,10 @@ Deno.test("the hooks of providers are left as they were", async () => {
 });
 
 Deno.test("a real member with fixed voters uses the module's store, and a fake does not", async () => {
-  const texts = new Map<string, string>();
-  const store = {
-    read: (key: string) => Promise.resolve(texts.get(key)),
-    swap: (key: string, expected: string | undefined, next: string) =>
-      Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
-  };
+  const store = mapStore();
   const Service = serviceWith(RunOnce("migration"));
   await using _ = await bootstrap({ providers: [Service] }, { store });
-  assertEquals(texts.size, 0);
+  assertEquals(store.texts.size, 0);
 
   const config = { module: class Config {}, providers: [{ provide: "name", useValue: "billing" }], exports: ["name"] };
   const useFactory = (cluster: string) => Promise.resolve({ ...ALONE, cluster, store });
@@ -237,7 +233,7 @@ Deno.test("a real member with fixed voters uses the module's store, and a fake d
   await app.close();
   assert(app.get(Democracy) instanceof Democracy);
   assertEquals(app.get(Service).runs, 1);
-  assert(texts.has("billing/jobs/migration"));
+  assert(store.texts.has("billing/jobs/migration"));
 });
 
 Deno.test("a store's denial fails the bootstrap with its reason, and its absence does not", async () => {

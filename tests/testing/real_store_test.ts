@@ -4,17 +4,13 @@ import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { local, postgres } from "../../src/witness/mod.ts";
 import { collecting } from "../support/harness/logged.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 
 const HOUR = 3_600_000;
 
 /** Returns a store in memory that is otherwise the one of `real`. */
 function inMemory(real = {}) {
-  const texts = new Map();
-  return {
-    ...real,
-    read: (key) => Promise.resolve(texts.get(key)),
-    swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
-  };
+  return { ...real, ...mapStore() };
 }
 
 /** Runs a migration and two hours of a schedule on a fake. */

@@ -5,6 +5,7 @@
  */
 
 import type { Witness } from "../../mod.ts";
+import { mapStore } from "../support/harness/map_store.ts";
 import { quiet } from "../support/harness/members.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
@@ -15,17 +16,15 @@ export const MARKUP = `<img src=x onerror="document.title='owned'">`;
 
 /** A store in memory that logs its reads, and can fail. */
 export class LoggedStore implements Witness {
-  readonly texts = new Map<string, string>();
+  readonly #store = mapStore();
+  readonly texts = this.#store.texts;
+  readonly swap = this.#store.swap;
   reads: string[] = [];
   isAway = false;
 
   read(key: string): Promise<string | undefined> {
     this.reads.push(key);
-    return this.isAway ? Promise.reject(new Error("connection refused")) : Promise.resolve(this.texts.get(key));
-  }
-
-  swap(key: string, expected: string | undefined, next: string): Promise<boolean> {
-    return Promise.resolve(this.texts.get(key) === expected && Boolean(this.texts.set(key, next)));
+    return this.isAway ? Promise.reject(new Error("connection refused")) : this.#store.read(key);
   }
 }
 

@@ -1,6 +1,7 @@
 /** Passes the records of jobs between releases and today: under a lease, after a cancel or a retry, and with optional fields. */
 
 import { assertEquals, assertRejects } from "@std/assert";
+import { mapStore } from "../../support/harness/map_store.ts";
 import { quiet } from "../../support/harness/members.ts";
 import { fence } from "../../../src/fence/mod.ts";
 import { holderOf } from "../../../src/host/holder.ts";
@@ -118,7 +119,7 @@ class Handovers {
   warnings = [];
   admin;
   store;
-  #texts = new Map();
+  #shared = mapStore();
   #network;
   #member;
 
@@ -133,11 +134,11 @@ class Handovers {
     await this.#network.advance(now);
     const logger = { ...quiet, warn: (_, { event }) => this.warnings.push(event) };
     [this.#member] = this.#network.cluster(1, { logger });
-    const texts = this.#texts;
+    const { read, swap } = this.#shared;
     const isAway = () => this.#network.now < now + away * SECOND;
     const store = this.store = {
-      read: (key) => isAway() ? Promise.reject(new Error("away")) : Promise.resolve(texts.get(key)),
-      swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && Boolean(texts.set(key, next))),
+      read: (key) => isAway() ? Promise.reject(new Error("away")) : read(key),
+      swap,
     };
     const work = (run) => {
       this.runs.push({ at: run.at.getTime(), isTriggered: version.holderOf(run).firing.isTriggered === true });
@@ -151,7 +152,8 @@ class Handovers {
   }
 
   get record() {
-    return JSON.parse(this.#texts.get([...this.#texts.keys()].find((key) => key.endsWith("/jobs/a"))));
+    const { texts } = this.#shared;
+    return JSON.parse(texts.get([...texts.keys()].find((key) => key.endsWith("/jobs/a"))));
   }
 
   pass(seconds) {

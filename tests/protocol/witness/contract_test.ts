@@ -1,6 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { Witness } from "../../../mod.ts";
 import { checkWitness, memoryNetwork } from "../../../src/testing/mod.ts";
+import { mapStore } from "../../support/harness/map_store.ts";
 
 const sound = (): Witness => memoryNetwork().witness();
 
@@ -92,14 +93,7 @@ Deno.test("checkWitness passes on the witness's error, overwrites no text, and r
 
 Deno.test("a second client reveals a witness that is atomic only within one client", async () => {
   const store = memoryNetwork().witness();
-  const cached = () => {
-    const texts = new Map();
-    return {
-      read: (key) => Promise.resolve(texts.get(key)),
-      swap: (key, expected, next) => Promise.resolve(texts.get(key) === expected && texts.set(key, next).has(key)),
-    };
-  };
-  await checkWitness(cached());
+  await checkWitness(mapStore());
   await checkWitness(store, { second: { read: (key) => store.read(key), swap: (...call) => store.swap(...call) } });
-  await assertRejects(() => checkWitness(cached(), { second: cached() }), Error, "a text is created once");
+  await assertRejects(() => checkWitness(mapStore(), { second: mapStore() }), Error, "a text is created once");
 });
