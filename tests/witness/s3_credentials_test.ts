@@ -213,3 +213,38 @@ Deno.test("s3: an issuer that takes over 30 s still renews the credentials", asy
   await sleep(0);
   assertEquals(await call(), [2, 3]);
 });
+
+/** Starts two calls, each of which waits for a fetch of its own. */
+function twoFetches(date) {
+  const { issuer, call } = cacheFor(LIFE);
+  const [first, second] = [0, 35_000].map((delay) => {
+    date.now += delay;
+    const { promise, resolve } = Promise.withResolvers();
+    issuer.answers = promise;
+    const fetch = { answer: resolve, got: undefined };
+    call().then(([number]) => fetch.got = number);
+    return fetch;
+  });
+  return { call, first, second };
+}
+
+Deno.test("s3: a late answer does not replace the credentials of a later fetch", async () => {
+  using date = stoppedDate();
+  const { call, first, second } = twoFetches(date);
+  for (const { answer } of [second, first]) {
+    answer();
+    await sleep(0);
+  }
+  assertEquals(await call(), [2, 2]);
+});
+
+Deno.test("s3: a call whose fetch hangs takes the credentials of another fetch", async () => {
+  using date = stoppedDate();
+  for (const [answering, number] of [["first", 1], ["second", 2]]) {
+    const fetches = twoFetches(date);
+    fetches[answering].answer();
+    await sleep(0);
+    await sleep(0);
+    assertEquals([fetches.first.got, fetches.second.got], [number, number]);
+  }
+});

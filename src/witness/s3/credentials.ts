@@ -39,7 +39,13 @@ export interface CredentialProvider {
 /** A cache whose calls share a fetch, and that keeps no failure. */
 export class CredentialCache {
   readonly #provider: CredentialProvider;
+  /** The calls that wait for a fetch. Valid credentials from any other fetch end their wait too. */
+  readonly #waiters = new Set<() => void>();
   #credentials: Credentials | undefined;
+  /** The number of fetches that have begun. */
+  #fetches = 0;
+  /** The number of the fetch that the credentials are from. A late answer to an earlier fetch is ignored. */
+  #delivered = 0;
   #fetching: Promise<void> | undefined;
   /** When the latest fetch began, in ms since the epoch. */
   #fetchingSince = 0;
@@ -59,7 +65,7 @@ export class CredentialCache {
   async get(): Promise<Credentials> {
     if (this.#timeLeft() <= 0 || Date.now() >= this.#renewAt) this.#renew();
     try {
-      if (this.isWaiting) await this.#fetching;
+      if (this.isWaiting) await this.#wait();
     } catch (error) {
       if (this.#timeLeft() <= 0) throw error;
     }
@@ -71,6 +77,13 @@ export class CredentialCache {
     this.#provider.invalidate?.(rejected);
     if (this.#credentials?.accessKeyId !== rejected.accessKeyId) return;
     this.#credentials = { ...this.#credentials, expiration: new Date(0) };
+  }
+
+  #wait(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#waiters.add(resolve);
+      void this.#fetching!.then(resolve, reject).then(() => this.#waiters.delete(resolve));
+    });
   }
 
   #renew(): void {
@@ -85,9 +98,16 @@ export class CredentialCache {
   }
 
   async #fetch(): Promise<void> {
-    this.#credentials = await this.#provider({ forceRefresh: true });
+    const number = ++this.#fetches;
+    const credentials = await this.#provider({ forceRefresh: true });
+    if (number < this.#delivered) return;
+    this.#delivered = number;
+    this.#credentials = credentials;
     const life = this.#timeLeft();
     this.#renewAt = Date.now() + Math.min((1 - RENEWAL_SHARE) * life, life - MIN_RENEWAL_LEAD);
+    if (life <= 0) return;
+    for (const resolve of this.#waiters) resolve();
+    this.#waiters.clear();
   }
 
   #timeLeft(): number {
