@@ -39,6 +39,8 @@ export const SPREAD: Checks = new Checks("spread");
 
 /** Validates the options of `spread`, and applies the defaults. */
 export function readSpreadOptions(options: SpreadOptions, defaults: Waits): Required<SpreadOptions> {
+  // Other values that are not objects only get a warning. See `ignoredOption`.
+  if (options === null) throw SPREAD.wrongType("options", "an object", options);
   const { gather = 0 } = options;
   return {
     ...readWaits(options, defaults, SPREAD),
@@ -52,8 +54,17 @@ export function readSpreadOptions(options: SpreadOptions, defaults: Waits): Requ
  * program also passes as the option. Their getters must not run: they may need the result of `spread`.
  */
 export function ignoredOption(given: unknown, handlers: object, inForce: Required<SpreadOptions>): string | undefined {
+  try {
+    return findIgnored(given, handlers, inForce);
+  } catch {
+    // A Proxy may refuse to be inspected.
+    return undefined;
+  }
+}
+
+function findIgnored(given: unknown, handlers: object, inForce: Required<SpreadOptions>): string | undefined {
   const misplaced = OPTION_NAMES.find((name) => {
-    const value = Object.getOwnPropertyDescriptor(handlers, name)?.value;
+    const value = descriptorOf(handlers, name)?.value;
     return typeof value === "number" && value !== inForce[name] && Object(given)[name] === undefined;
   });
   if (misplaced !== undefined || typeof given !== "object") {
@@ -64,9 +75,16 @@ export function ignoredOption(given: unknown, handlers: object, inForce: Require
   return unknown && `spread() ignores the ${unknown}`;
 }
 
+/** Finds an own or inherited property. */
+function descriptorOf(object: object | null, name: string): PropertyDescriptor | undefined {
+  if (object === null) return undefined;
+  return Object.getOwnPropertyDescriptor(object, name) ?? descriptorOf(Object.getPrototypeOf(object), name);
+}
+
 /** One object may serve as the handlers and as the options. Then only a number under a similar name is an option. */
 function meantAsOptions(given: object): object {
-  if (!("start" in given)) return given;
+  const start = descriptorOf(given, "start");
+  if (typeof (start?.get ?? start?.value) !== "function") return given;
   const fields = Object.entries(Object.getOwnPropertyDescriptors(given));
   return Object.fromEntries(
     fields.filter(([name, { value }]) => typeof value === "number" && closestTo(name, OPTION_NAMES)),
