@@ -24,7 +24,7 @@ function hostOf(source: string): Pick<Address, "host" | "port"> | undefined {
   return { host: canonical.slice(0, colon).replace(/^\[|\]$/gu, ""), port: Number(canonical.slice(colon + 1)) };
 }
 
-/** Whether a canonical IP address is a loopback address. */
+/** Whether a canonical host is a loopback address or `localhost`. */
 export function isLoopback(host: string): boolean {
-  return host === "::1" || /^127\./u.test(host);
+  return /^(?:127\.[\d.]+|::1|localhost)$/u.test(host);
 }

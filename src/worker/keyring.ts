@@ -8,6 +8,11 @@ import { isRenewal, type WitnessRecord } from "../core/message/record.ts";
 import type { Settings } from "../ipc/settings.ts";
 import type { Secrets } from "../wire/wire.ts";
 
+/** Puts the record's key in place of each `null`, or of an empty list. */
+export function withKey(secrets: Secrets, key: string): Secrets {
+  return secrets.length === 0 ? [key] : secrets.map((secret) => secret ?? key);
+}
+
 /**
  * One member's keys for sealing datagrams. If the members find each other only through the witness's record, no list of
  * peers says whom to trust, so unsealed datagrams are never accepted. The key in the record is used instead: when the
@@ -31,8 +36,8 @@ export class Keyring {
   /** What the wire seals and opens with. */
   get secrets(): Secrets {
     if (!this.#isOnlyDiscovery) return this.#given;
-    if (this.#given.length === 0) return [this.#stored ?? this.#drawn];
-    return this.#given.flatMap((secret) => secret ?? this.#stored ?? []);
+    if (this.#stored !== undefined) return withKey(this.#given, this.#stored);
+    return this.#given.length === 0 ? [this.#drawn] : this.#given.filter((secret) => secret !== null);
   }
 
   /** Whether the record's key counts as one of the secrets. */

@@ -5,6 +5,7 @@
  */
 
 import { canonicalHost } from "../../base/address.ts";
+import { isLoopback } from "../../discovery/own_addresses.ts";
 import { isKnownHost, readHostNames } from "../../sidecar/host_check.ts";
 import { parseHttpAddress } from "../../sidecar/http_address.ts";
 import { listen } from "../../sidecar/listen.ts";
@@ -39,7 +40,7 @@ export async function ui(values: Values, environment: Environment): Promise<numb
       address,
     );
     complain(`the page is at http://${listening.address}/`);
-    if (!/^(?:127\.[\d.]+|::1|localhost)$/u.test(address.host)) {
+    if (!isLoopback(address.host)) {
       complain(`it has no login: whoever reaches that address can ${actions ? "run and pause jobs" : "read it"}`);
     }
     await ending.received;

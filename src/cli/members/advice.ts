@@ -5,7 +5,7 @@
  */
 
 import type { Answer } from "./answer.ts";
-import { isLoopback, type Location, votersIn } from "./locate.ts";
+import { isOnLoopback, type Location, votersIn } from "./locate.ts";
 import { type Findings, isLeading, type Word } from "./survey.ts";
 
 /** Returns the messages for stderr. */
@@ -75,7 +75,7 @@ function whySilent({ addresses, source, hasWitness, isListed }: Location): strin
   const causes = [
     "None runs, or all are paused",
     ...isListed ? [] : ["They have restarted at other addresses, and are not voters yet"],
-    addresses.every(isLoopback)
+    addresses.every(isOnLoopback)
       ? "They run on another machine or in another container, or UDP is blocked on loopback"
       : `UDP does not pass between them and ${source.slice(0, source.lastIndexOf(":"))}, as behind a firewall or NAT`,
     ...hasWitness ? [] : ["They have a witness"],

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LinkedController } from "../../base/abort.ts";
 import { type Address, formatAddress, isWildcard, parseAddress } from "../../base/address.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { UNTOLD_SIZE } from "../../base/limits.ts";
@@ -14,11 +15,12 @@ import type { Witness } from "../../contracts/witness.ts";
 import type { RecordedVoter, WitnessRecord } from "../../core/message/record.ts";
 import { chooseSource } from "../../discovery/choose_source.ts";
 import type { Discovery, DiscoveryUpdate } from "../../discovery/discovery.ts";
+import { isLoopback } from "../../discovery/own_addresses.ts";
 import { StaticPeers } from "../../discovery/static_peers.ts";
 import { readSeal } from "../../options/fields.ts";
 import { canBind, routeFrom } from "../../transport/routes.ts";
 import { parseRecord, type Stored } from "../../wire/record_text.ts";
-import type { Secrets } from "../../wire/wire.ts";
+import { withKey } from "../../worker/keyring.ts";
 import { readSecrets } from "../settings/secrets.ts";
 import type { Environment, Values } from "../settings/settings.ts";
 import { complain, complainOf } from "../terminal.ts";
@@ -28,7 +30,7 @@ import type { Question } from "./survey.ts";
 
 /** How long discovery may take, in ms. If there is a discovery, the witness gets no longer either. */
 const LOOK_UP_TIME = 3000;
-const LOOPBACK = /^(?:127\.|\[::1\])/u;
+const NO_ANSWER = `no answer within ${LOOK_UP_TIME} ms`;
 
 const logger: Logger = {
   debug() {},
@@ -56,8 +58,8 @@ export function votersIn({ sets, ended }: WitnessRecord): RecordedVoter[] {
 }
 
 /** Whether an `ip:port` can be reached only on its own machine. */
-export function isLoopback(address: string): boolean {
-  return LOOPBACK.test(address);
+export function isOnLoopback(address: string): boolean {
+  return isLoopback(address.replace(/^\[|\]?:\d+$/gu, ""));
 }
 
 /**
@@ -96,7 +98,7 @@ export async function locate(values: Values, environment: Environment): Promise<
       cluster,
       hasWitness,
       // Only members without `peers` use the record's key. See `src/worker/keyring.ts`.
-      secrets: hasPeers ? secrets : withKey(secrets, key),
+      secrets: hasPeers || key === undefined ? secrets : withKey(secrets, key),
       source: await sourceFor(addresses, own),
       addresses,
       reading,
@@ -118,28 +120,23 @@ function witnessUnknown(): UsageError {
   );
 }
 
-function withKey(secrets: Secrets, key: string | undefined): Secrets {
-  if (key === undefined) return secrets;
-  return secrets.length === 0 ? [key] : secrets.map((secret) => secret ?? key);
-}
-
 /** Returns the first update in which every name is resolved, or else the last that has come in time. */
 async function listPeers(peers: unknown, own: Address): Promise<DiscoveryUpdate | undefined> {
   const discovery = Array.isArray(peers) ? new StaticPeers(peers) : peers as Discovery;
   // A discovery takes the IP family from the source, and replaces an entry that it takes for the same member by it.
   const source = formatAddress({ ...own, port: 1 });
-  const limit = new AbortController();
-  const cancel = SYSTEM_CLOCK.after(LOOK_UP_TIME, () => limit.abort());
+  const limit = new LinkedController();
+  limit.abortAfter(LOOK_UP_TIME, NO_ANSWER);
   let latest: DiscoveryUpdate | undefined;
   try {
     for await (latest of discovery.watch({ source, logger, signal: limit.signal })) {
       if (latest.unresolved === undefined) break;
     }
-    if (latest === undefined) complain(`Cannot list the peers: no answer within ${LOOK_UP_TIME} ms`);
+    if (latest === undefined) complain(`Cannot list the peers: ${NO_ANSWER}`);
   } catch (error) {
     complainOf(error, "Cannot list the peers");
   } finally {
-    cancel();
+    limit.release();
     limit.abort();
   }
   return latest;
@@ -153,9 +150,7 @@ async function readRecord(
   let text: string | undefined;
   try {
     const call = readVotersText(witness, cluster);
-    if (hasPeers && !await endsWithin(call, LOOK_UP_TIME, SYSTEM_CLOCK)) {
-      throw new Error(`no answer within ${LOOK_UP_TIME} ms`);
-    }
+    if (hasPeers && !await endsWithin(call, LOOK_UP_TIME, SYSTEM_CLOCK)) throw new Error(NO_ANSWER);
     text = await call;
     if (text === undefined) return { reading: { state: "missing" } };
     const { record, key } = parseRecord(text, cluster);
@@ -168,7 +163,7 @@ async function readRecord(
 
 /** Returns the address of this machine at which the members can answer, with any free port. */
 async function sourceFor(addresses: readonly string[], own: Address): Promise<string> {
-  const first = addresses.find((address) => !isLoopback(address)) ?? addresses[0];
+  const first = addresses.find((address) => !isOnLoopback(address)) ?? addresses[0];
   if (first === undefined) return "127.0.0.1:0";
   const target = parseAddress(first, { label: "peers" });
   const host = await routeFrom(target);

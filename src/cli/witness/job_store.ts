@@ -6,6 +6,7 @@
 
 import { isWildcard, parseAddress } from "../../base/address.ts";
 import type { Witness } from "../../contracts/witness.ts";
+import { isLoopback } from "../../discovery/own_addresses.ts";
 import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
 import type { Environment, Values } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
@@ -70,7 +71,7 @@ function refuseSeveralMachines({ peers, source, advertise = source, witness, wit
   // A wildcard in `source` stands for one of the peers, so it is not a further machine.
   const hosts = addresses.map((address) => parseAddress(address, { label: "address", portZero: true }))
     .filter((address) => !isWildcard(address)).map(({ host }) => host);
-  const others = new Set(hosts.filter((host) => !/^(?:127\.[\d.]+|::1|localhost)$/u.test(host)));
+  const others = new Set(hosts.filter((host) => !isLoopback(host)));
   if (isListed && others.size <= 1) return;
   throw new UsageError(
     "--store local:NAME serves one machine, but the peers are on several, and each would run the job; use a store " +
