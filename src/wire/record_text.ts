@@ -7,6 +7,7 @@
 
 import { canonicalAddress } from "../base/address.ts";
 import { WitnessError } from "../base/errors.ts";
+import { objectIn } from "../base/json_text.ts";
 import { LIMITS } from "../base/limits.ts";
 import { WITNESS_FIELD } from "../contracts/store_calls.ts";
 import type { RecordedSet, RecordedVoter, WitnessRecord } from "../core/message/record.ts";
@@ -77,15 +78,6 @@ export function parseRecord(text: string, cluster: string): Stored {
     return { record, key: field(json, "key", (value) => value === undefined || matches(KEY, value)) };
   } catch (error) {
     return fail(`is damaged: ${(error as Error).message}`, DELETE);
-  }
-}
-
-function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    // `trim` also removes a leading byte order mark, which `JSON.parse` would refuse.
-    return Object(JSON.parse(text.trim()));
-  } catch {
-    return undefined;
   }
 }
 

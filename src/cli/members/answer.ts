@@ -84,7 +84,7 @@ export function answerOf(location: Location, findings: Findings, { wantsAll, isM
         : null;
     const reason = word === undefined && refusal !== undefined ? reasonOf(refusal, location.cluster) : null;
     return {
-      id: word?.status.id ?? id ?? null,
+      id: id ?? null,
       source,
       state: word !== undefined ? "alive" : reason === null ? "silent" : "refuses",
       reason,
