@@ -1,4 +1,4 @@
-/** What each public method does in each phase of its member's close, and that its docstring says so. */
+/** The behaviour of each public method in each phase of its member's close, checked against its docstring. */
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, NamedElection, Spread } from "../../mod.ts";
@@ -177,7 +177,7 @@ function docstringOf(kind, method) {
   );
 }
 
-/** What a docstring says, by the first phase in which its call throws or does nothing. */
+/** The wording that a docstring must have, by the first phase in which its call throws or does nothing. */
 const SAYS = {
   throws: {
     "work ending": /@throws \{ClosedError\}[^@]*close has begun/u,

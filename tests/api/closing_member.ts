@@ -9,7 +9,7 @@ import { logged } from "../support/harness/logged.ts";
 
 export const SECRET = "the secret with which the members start";
 
-/** What shows that the member is in each phase. */
+/** For each phase, a test of whether the member is in it. */
 const SIGNS = {
   "running": ({ member }) => member.isReady(),
   "work ending": ({ member, ended }) => !member.isReady() && ended.size === 0,

@@ -1,4 +1,4 @@
-/** What the top line says of a member's elections and shards, with real members in virtual time. */
+/** The top line's summary of a member's elections and shards, with real members in virtual time. */
 
 import { assertEquals } from "@std/assert";
 import { sleep } from "../../src/base/waits.ts";

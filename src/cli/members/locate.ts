@@ -40,7 +40,7 @@ const logger: Logger = {
   error() {},
 };
 
-/** What the witness has answered. */
+/** The result of reading the witness's record. */
 export type Reading =
   | { readonly state: "read"; readonly record: WitnessRecord }
   | { readonly state: "no-witness" | "missing" | "damaged" | "unavailable" };

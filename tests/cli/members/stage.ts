@@ -118,7 +118,7 @@ export class Stage {
     };
   }
 
-  /** What the members believe, in the form of the answer of `--all`. */
+  /** The members' own view of the cluster, in the form of the answer of `--all`. */
   belief() {
     const { id, source, token } = this.leader;
     const leaders = Object.entries(this.leader.elections());
