@@ -4,6 +4,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, NamedElection, Spread } from "../../mod.ts";
 import { ROOT } from "../../scripts/base/process.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
+import { listWithCommands } from "../../src/jobs/admin.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { attach } from "../../src/view/mod.ts";
 import { busyMember, PHASES } from "./closing_member.ts";
@@ -86,6 +87,35 @@ async function closes({ member, ended, finishJob }, close) {
   return ended.has("job");
 }
 
+/** A row for a method of `jobAdmin`. Before the close, the job "failing" has failed once. */
+function adminRow(probe, options?) {
+  const prepare = async ({ member, store, network }) => {
+    let hasRun = false;
+    const work = () => {
+      hasRun = true;
+      throw new Error("on purpose");
+    };
+    schedule(member, "failing", "0 3 * * *", work, { store, ...options });
+    void jobAdmin(member).trigger("failing");
+    await network.until(() => hasRun);
+    await network.advance(100);
+  };
+  return [WORKS, (scene) => probe(jobAdmin(scene.member), scene), prepare];
+}
+
+async function statusOf(admin) {
+  return (await admin.list()).find(({ name }) => name === "failing");
+}
+
+/** Returns a probe that gives a command, and checks that the store has logged it. */
+function logs(verb) {
+  return async (admin, { member }) => {
+    const since = jobHostOf(member).clock.wall();
+    await admin[verb]("failing");
+    return (await listWithCommands(member)).commands.some((command) => command.verb === verb && command.at >= since);
+  };
+}
+
 const TABLE = {
   member: {
     ...electionRows(({ member }) => member),
@@ -139,10 +169,26 @@ const TABLE = {
       // The name of a schedule that has not stopped would be refused.
       return !!schedule(member, "report", "0 4 * * *", () => {}, { store });
     }],
-    jobAdmin: [WORKS, async ({ member }) => {
-      await jobAdmin(member).pause("report");
-      return (await jobAdmin(member).list()).some(({ isPaused }) => isPaused);
-    }],
+    jobAdmin: [WORKS, ({ member }) => "list" in jobAdmin(member)],
+  },
+  admin: {
+    list: adminRow(async (admin) => (await statusOf(admin)).last.outcome === "failed"),
+    history: adminRow(async (admin) => (await admin.history("failing")).length === 1),
+    trigger: adminRow(logs("trigger")),
+    pause: adminRow(async (admin) => (await admin.pause("failing"), (await statusOf(admin)).isPaused)),
+    resume: adminRow(async (admin) => {
+      await admin.pause("failing");
+      await admin.resume("failing");
+      return !(await statusOf(admin)).isPaused;
+    }),
+    cancel: adminRow(logs("cancel"), { retries: 20 }),
+    retry: adminRow(logs("retry")),
+    dismiss: adminRow(logs("dismiss")),
+    remove: adminRow(async (admin, { store }) => {
+      await admin.remove("failing");
+      // A closing member still lists the status that its own schedule last saw.
+      return !(await statusOf(jobAdmin({ cluster: "shop", store })))?.last;
+    }),
   },
 };
 
@@ -152,10 +198,12 @@ const SOURCES = {
   election: ["api/named_election.ts", "host/events/events.ts"],
   spread: ["api/spread.ts"],
   job: ["jobs/run_once.ts", "jobs/schedule.ts", "jobs/admin.ts"],
+  admin: ["jobs/controls.ts"],
 };
 
-async function cellOf(probe, phase) {
+async function cellOf(probe, phase, prepare?) {
   await using scene = await busyMember();
+  await prepare?.(scene);
   await scene.reach(phase);
   let cell;
   new Promise((resolve) => resolve(probe(scene, phase === "running"))).then(
@@ -190,10 +238,10 @@ const SAYS = {
 };
 
 for (const [kind, rows] of Object.entries(TABLE)) {
-  for (const [method, [cells, probe]] of Object.entries(rows)) {
+  for (const [method, [cells, probe, prepare]] of Object.entries(rows)) {
     Deno.test(`${kind}.${method} in each phase: ${cells.join(", ")}`, async () => {
       const seen = [];
-      for (const phase of PHASES) seen.push(await cellOf(probe, phase));
+      for (const phase of PHASES) seen.push(await cellOf(probe, phase, prepare));
       assertEquals(seen, cells);
       const docstring = docstringOf(kind, method);
       assert(docstring !== "", "the method should have a docstring");
@@ -224,6 +272,7 @@ Deno.test("the table has a row for each public method", async () => {
     election: methodsOf(NamedElection.prototype),
     spread: methodsOf(Spread.prototype),
     job: [...Object.keys(scene.report), "runOnce", "schedule", "jobAdmin"],
+    admin: Object.keys(jobAdmin(scene.member)),
   };
   for (const [kind, rows] of Object.entries(TABLE)) assertEquals(new Set(Object.keys(rows)), new Set(methods[kind]));
 });
