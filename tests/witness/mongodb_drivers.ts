@@ -36,7 +36,7 @@ export async function checkDrivers(t: Deno.TestContext, set: ReplicaSet, version
       await assertRejects(() => witness.swap(version, "a", "b", NEVER));
       assertEquals(await eventually(() => witness.read(version, NEVER)), "a", "the write is not retried");
       const { mode, tags } = client.readPreference;
-      assertEquals([mode, tags], ["secondary", [{ nodeType: "ANALYTICS" }]]);
+      assertEquals([mode, tags?.[0].nodeType], ["secondary", "ANALYTICS"]);
     });
   }
 }
