@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Address, canonicalHost, formatAddress } from "../base/address.ts";
+import { type Address, canonicalHost, formatAddress, isLoopback } from "../base/address.ts";
 import { Backoff } from "../base/backoff.ts";
 import { sleep } from "../base/waits.ts";
 import { SourceError } from "../base/errors.ts";
@@ -13,7 +13,6 @@ import { isLocalhost } from "../transport/name_files.ts";
 import { systemNames } from "../transport/names.ts";
 import { canBind, routeFrom } from "../transport/routes.ts";
 import { chooseSource } from "./choose_source.ts";
-import { isLoopback } from "./own_addresses.ts";
 import type { Resolve } from "./static_peers.ts";
 import type { Log } from "../base/log/events.ts";
 import { TroubleLog } from "../base/log/trouble.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Address, canonicalAddress } from "../base/address.ts";
+import { type Address, canonicalAddress, isLoopback } from "../base/address.ts";
 
 /**
  * Whether a resolved address is an alias of this member. Debian resolves a machine's own name to 127.0.1.1, and a
@@ -22,9 +22,4 @@ function hostOf(source: string): Pick<Address, "host" | "port"> | undefined {
   if (canonical === undefined) return undefined;
   const colon = canonical.lastIndexOf(":");
   return { host: canonical.slice(0, colon).replace(/^\[|\]$/gu, ""), port: Number(canonical.slice(colon + 1)) };
-}
-
-/** Whether a canonical host is a loopback address or `localhost`. */
-export function isLoopback(host: string): boolean {
-  return /^(?:127\.[\d.]+|::1|localhost)$/u.test(host);
 }

@@ -4,8 +4,7 @@
  * @module
  */
 
-import { canonicalHost } from "../../base/address.ts";
-import { isLoopback } from "../../discovery/own_addresses.ts";
+import { canonicalHost, isLoopback } from "../../base/address.ts";
 import { isKnownHost, readHostNames } from "../../sidecar/host_check.ts";
 import { parseHttpAddress } from "../../sidecar/http_address.ts";
 import { listen } from "../../sidecar/listen.ts";

@@ -4,8 +4,9 @@
  * @module
  */
 
+import { isOnLoopback } from "../../base/address.ts";
 import type { Answer } from "./answer.ts";
-import { isOnLoopback, type Location, votersIn } from "./locate.ts";
+import { type Location, votersIn } from "./locate.ts";
 import { type Findings, isLeading, type Word } from "./survey.ts";
 
 /** Returns the messages for stderr. */

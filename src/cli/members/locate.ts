@@ -5,7 +5,7 @@
  */
 
 import { LinkedController } from "../../base/abort.ts";
-import { type Address, formatAddress, isWildcard, parseAddress } from "../../base/address.ts";
+import { type Address, formatAddress, isOnLoopback, isWildcard, parseAddress } from "../../base/address.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { UNTOLD_SIZE } from "../../base/limits.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -15,7 +15,6 @@ import type { Witness } from "../../contracts/witness.ts";
 import type { RecordedVoter, WitnessRecord } from "../../core/message/record.ts";
 import { chooseSource } from "../../discovery/choose_source.ts";
 import type { Discovery, DiscoveryUpdate } from "../../discovery/discovery.ts";
-import { isLoopback } from "../../discovery/own_addresses.ts";
 import { StaticPeers } from "../../discovery/static_peers.ts";
 import { readSeal } from "../../options/fields.ts";
 import { canBind, routeFrom } from "../../transport/routes.ts";
@@ -55,11 +54,6 @@ export interface Location extends Omit<Question, "wantsAll" | "wait"> {
 /** Returns the voters that have not ended. */
 export function votersIn({ sets, ended }: WitnessRecord): RecordedVoter[] {
   return sets.flatMap(({ voters }) => voters).filter(({ boot }) => !ended.includes(boot));
-}
-
-/** Whether an `ip:port` can be reached only on its own machine. */
-export function isOnLoopback(address: string): boolean {
-  return isLoopback(address.replace(/^\[|\]?:\d+$/gu, ""));
 }
 
 /**

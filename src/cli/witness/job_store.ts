@@ -4,9 +4,8 @@
  * @module
  */
 
-import { isWildcard, parseAddress } from "../../base/address.ts";
+import { isLoopback, isWildcard, parseAddress } from "../../base/address.ts";
 import type { Witness } from "../../contracts/witness.ts";
-import { isLoopback } from "../../discovery/own_addresses.ts";
 import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
 import type { Environment, Values } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
