@@ -6,7 +6,6 @@
  */
 
 import { onAbort } from "../base/abort.ts";
-import { turn } from "../base/turn.ts";
 import { endsWithin } from "../base/waits.ts";
 import type { ClosedError } from "../base/errors.ts";
 import { awaitable, type ElectionHandle, type HandleOwner } from "./election_handle.ts";
@@ -39,14 +38,11 @@ export function giveAllAway(handles: readonly ElectionHandle[], owner: HandleOwn
  */
 export async function leaveToClose(
   handles: readonly ElectionHandle[],
-  { over, requests }: HandleOwner,
+  { over }: HandleOwner,
   apply: ApplyUpdate,
   isCalledByWork: boolean,
 ): Promise<void> {
-  // A loop on this thread answers in a microtask, so without a turn a run of awaited updates would starve the close.
-  // The turn counts as a request, because the close lets the callers of open requests go on before it ends.
-  const pause = requests.open((request) => void turn().then(() => requests.answer(request, undefined)));
-  await Promise.all([apply(namesOf(handles)), pause]);
+  await apply(namesOf(handles));
   if (handles.length > 0 && !isCalledByWork) await new Promise<void>((resolve) => onAbort(over, resolve));
 }
 

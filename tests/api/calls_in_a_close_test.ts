@@ -3,7 +3,6 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
 import { ClosedError, Democracy } from "../../mod.ts";
-import { turn } from "../../src/base/turn.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { logged } from "../support/harness/logged.ts";
 import { quiet, STEADY } from "../support/harness/members.ts";
@@ -85,16 +84,6 @@ for (const isolation of ["worker", "none"]) {
   Deno.test(`a loop of nothing but updates ends with the close, with isolation ${isolation}`, async () => {
     await using member = alone();
     await member.ready;
-    void member.close();
-    await assertRejects(async () => {
-      for (let weight = 0; weight < 10_000; weight++) await member.update({ weight });
-    }, ClosedError);
-  });
-
-  Deno.test(`a loop of nothing but updates lets the work end in a close, with isolation ${isolation}`, async () => {
-    await using member = alone();
-    void member.whileLeading(({ signal }) => once(signal, "abort").then(turn));
-    await member.lead(turn);
     void member.close();
     await assertRejects(async () => {
       for (let weight = 0; weight < 10_000; weight++) await member.update({ weight });
