@@ -59,7 +59,7 @@ export function isCutShort({ aborted, reason }: AbortSignal): boolean {
 
 /** The cause to tell the user if {@linkcode hasLeaseRunLow}. */
 export const LEASE_RAN_LOW =
-  "the lease was not renewed in time. If the network is slow or machines pause, raise --timeout";
+  "the lease was not renewed in time. Unless other voters or the store are down, raise --timeout";
 
 /** Whether a command that was stopped owes that to a late renewal of the lease. `remaining` is in ms. */
 export function hasLeaseRunLow(

@@ -23,7 +23,7 @@ export function witnessSettings(help: Readonly<Record<WitnessName, string>>): re
     {
       name: "outage",
       value: "<duration>",
-      help: `${help.outage}; default 15s, or 2m once settled on several machines`,
+      help: `${help.outage}; default 15s, or 2m once settled on several machines, and more with a long timeout`,
       parse: parseDuration,
     },
     { name: "patient", value: "[boolean]", help: help.patient, parse: parseBoolean },

@@ -86,7 +86,13 @@ Deno.test("so are the times in its notes", () => {
   expectTime(timeAbout("Redis", "first"), ["A first install"], ["Redis"]);
   expectTime("up to 120 s", ["The store loses the record"], STORES);
   expectTime(`up to ${parseFloat(timeAbout("Redis", "record"))} s`, ["The store loses the record"], ["Redis"]);
-  expectTime(timeAbout("partition"), ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
+});
+
+Deno.test("so are the times of the other waits for missing voters", () => {
+  const timesOf = (title) => timesIn(rowOf(title, "The long wait")[0]);
+  expectTime(timesOf("The machine or zone")[0], ["Machine a is lost"], ["young"]);
+  expectTime(timesOf("A blue/green")[0], ["Blue/green, and the old half is killed"], STORES);
+  expectTime(timesOf("A network partition")[0], ["A newcomer is cut off, and 1 s later the rest are lost"], STORES);
 });
 
 Deno.test("so are the times in its comparison with locks", () => {
