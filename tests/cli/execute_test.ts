@@ -1,7 +1,7 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { assertEquals, assertMatch } from "@std/assert";
-import { until } from "../support/harness/waiting.ts";
+import { assertEquals, assertLessOrEqual, assertMatch } from "@std/assert";
+import { block, until } from "../support/harness/waiting.ts";
 import { LOST } from "../../src/cli/exec/execute.ts";
 import { LACKS } from "../support/harness/system.ts";
 import { skipIf } from "../tools.ts";
@@ -62,6 +62,17 @@ for (const [name, [isLate, cause, grace]] of Object.entries(LOSSES)) {
     );
   });
 }
+
+test("after a pause, the member does not answer each of the guard's old questions", async () => {
+  await using trial = new Trial(LOOP);
+  await trial.logs("on");
+  let reads = 0;
+  Object.defineProperty(trial, "remaining", { get: () => (reads++, 2 * ENDLESS), set() {} });
+  // The guard asks 25 times meanwhile. Afterwards the member reads its lease twice in each period of 20 ms.
+  block(500);
+  await sleep(40);
+  assertLessOrEqual(reads, 12);
+});
 
 test("the children of a command that exits get SIGTERM and time to clean up, and its exit code counts", async () => {
   await using trial = new Trial(`sh -c '${CLEANS_UP}' & until [ -s log ]; do sleep 0.02; done; exit 7`);

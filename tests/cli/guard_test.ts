@@ -26,6 +26,7 @@ function startGuard(grace = HOUR) {
   const isKilled = () => child.signalCode === "SIGKILL";
   return {
     lines,
+    reports,
     isKilled,
     disconnect: () => child.disconnect(),
     /** Returns the guard's state once it has obeyed all earlier commands. */
@@ -90,6 +91,12 @@ for (const [when, answer] of Object.entries(FATAL)) {
     assertEquals(await guard.state(), "killed");
   });
 }
+
+test("a guard that has no time for SIGTERM still reports why it kills", async () => {
+  await using guard = await running();
+  guard.answer(0.9 * HOUR);
+  await until("it has reported", () => guard.reports.some(({ type }) => type === "ending"));
+});
 
 test("SIGKILL follows SIGTERM even if the lease is renewed", async () => {
   await using guard = await running(300);

@@ -69,7 +69,7 @@ export function hasLeaseRunLow(
   { margin }: Timing,
 ): boolean {
   if (guarded.isStoppedByGuard || resignReasonOf(signal) === "lease-expired") return true;
-  // Without time for a grace period, the guard kills the command and itself, and sends no report.
+  // Without time for a grace period, the command can be killed before the guard's report is sent or read.
   return !signal.aborted && remaining > 0 && remaining <= margin;
 }
 
