@@ -110,7 +110,9 @@ export class JobCommand {
     const guarded = this.guarded = new GuardedCommand(assignment, variables, renewals);
     const outcome = await supervise(guarded, { signal, renewals, overtime: this.#overtime }, timing, tell);
     this.guarded = undefined;
-    return { ...outcome, wasSwept: guarded.wasSwept, ranLow: hasLeaseRunLow(guarded, signal, remaining(), timing) };
+    // A `remaining()` of 0 loses the run, so it is not read after a command that has exited in time.
+    const ranLow = outcome.kind === "lost" && hasLeaseRunLow(guarded, signal, remaining(), timing);
+    return { ...outcome, wasSwept: guarded.wasSwept, ranLow };
   }
 
   /**
