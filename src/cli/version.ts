@@ -4,4 +4,4 @@
  * @module
  */
 
-export const VERSION = "0.14.0";
+export const VERSION = "0.15.0";
