@@ -27,7 +27,7 @@ export type RunStatement = (sql: string, values: string[]) => PromiseLike<unknow
 /** A statement that takes this many ms has probably waited for the lock on the fence's row. */
 const ROW_WAIT = 250;
 /**
- * The earliest Bun that is known to be safe when Postgres ends a session. In 1.4.0, the transaction's remaining
+ * The earliest Bun that is known to be safe when the server ends a session. In 1.4.0, the transaction's remaining
  * statements are sent in a new session, where each commits by itself.
  */
 const SAFE_BUN = "1.4.5";
@@ -196,7 +196,11 @@ export function transactionOf(tx: Foreign, given: Transaction["dialect"] | undef
     isOpen,
     lacksGuard,
     fallsBack: fallsBack || isProxyOfPool(tx),
-    sessionEnd: dialect === "mysql" ? "unknown" : sessionEnd ?? sessionEndOf(connection),
+    sessionEnd: isEarlyBun(connection)
+      ? "commits"
+      : dialect === "mysql"
+      ? "unknown"
+      : sessionEnd ?? sessionEndOf(connection),
     // A function, or a method whose `this` is a proxy, looks up the current transaction for each statement. `run` is
     // bound to the present async context, so that the lookup finds this transaction even if `save` is called from
     // another context.
@@ -242,11 +246,14 @@ function dialectOf(database: string): Transaction["dialect"] {
   throw FENCE.wrongType("tx", "of Postgres, MySQL or MariaDB", database);
 }
 
+function isEarlyBun(connection: Foreign): boolean {
+  const { Bun } = globalThis as Foreign;
+  return connection?.beginDistributed !== undefined && Bun.semver.order(Bun.version, SAFE_BUN) < 0;
+}
+
 function sessionEndOf(connection: Foreign): Transaction["sessionEnd"] {
   if (connection?.escapeLiteral !== undefined) return "survives";
   if (connection?.unsafe === undefined) return "unknown";
-  const { Bun } = globalThis as Foreign;
-  if (connection.beginDistributed !== undefined && Bun.semver.order(Bun.version, SAFE_BUN) < 0) return "commits";
   // Detects version 3 of the package `postgres`, whose queries have `canceller`. The query is not awaited, so never
   // sent.
   if (connection.unsafe("").canceller !== undefined) return "commits";

@@ -23,7 +23,7 @@ export interface Transaction {
   /** Whether the handle sends its statements to the pool once the transaction has ended. No guard can stop those. */
   readonly fallsBack: boolean;
   /**
-   * What the driver does if Postgres ends the session. With "survives", later statements throw. With "commits", they
+   * What the driver does if the server ends the session. With "survives", later statements throw. With "commits", they
    * are sent in a new session, where each commits by itself. With "crashes", the process dies.
    */
   readonly sessionEnd: "survives" | "unknown" | "commits" | "crashes";

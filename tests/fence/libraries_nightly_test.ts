@@ -58,9 +58,10 @@ await serverTest(["postgres", "mariadb"], "the fence works with more libraries",
     await run(bun, "rules.mjs", postgres.url, postgres.url, "Bun.sql", "Drizzle on Bun.sql");
     await run(bun, "rules.mjs", mariadb.url, mariadb.url, "Bun.sql");
   });
-  await step("an early Bun.sql is never ended", async () => {
+  await step("an early Bun.sql is recognized", async () => {
     project.write("early.mjs", EARLY_BUN);
-    await run(await fetchRuntime("Bun", "1.4.0", OUTPUT), "early.mjs", postgres.url);
+    const bun = await fetchRuntime("Bun", "1.4.0", OUTPUT);
+    for (const { url } of [postgres, mariadb]) await run(bun, "early.mjs", url);
   });
   await step("the manual's examples pass strict TypeScript", async () => {
     project.write("examples.ts", await typedExamples());

@@ -1,7 +1,7 @@
 /** The main rules of the fence, on a stand-in for each database. `rules_slow_test.ts` has them on real servers. */
 
 import { assertEquals, assertRejects, assertStrictEquals } from "@std/assert";
-import { FencedError } from "../../src/fence/mod.ts";
+import { fence, FencedError } from "../../src/fence/mod.ts";
 import { holderOf } from "../../src/host/holder.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
@@ -138,3 +138,29 @@ for (const dialect of ["postgres", "mysql"]) {
     });
   }
 }
+
+Deno.test("mysql: Bun.sql before 1.4.5 gets one warning, also under Drizzle, and still commits", async () => {
+  using _restore = { [Symbol.dispose]: () => delete globalThis.Bun };
+  const order = (one, other) => one.localeCompare(other, "en", { numeric: true });
+  const ofBun = (db) => ({ unsafe: db.query, beginDistributed() {}, options: { adapter: "mysql" } });
+  const ofDrizzle = (db) => ({
+    transaction() {},
+    selectDistinct() {},
+    dialect: { escapeName: (name) => `\`${name}\``, escapeParam: () => "?" },
+    session: { client: ofBun(db) },
+    execute: (query) => db.query(...Object.values(query.getSQL().toQuery())),
+  });
+  for (const [version, count] of [["1.4.4", 1], ["1.4.5", 0]]) {
+    for (const txOf of [ofBun, ofDrizzle]) {
+      globalThis.Bun = { version, semver: { order } };
+      using db = new Session("mysql");
+      const { logger, warnings } = listening();
+      await using democracy = new FakeDemocracy({ logger });
+      const [lead] = await leads(1, democracy);
+      for (const next of [1, 2]) await db.transaction(async () => (await fence(txOf(db), lead)).save(next));
+      assertEquals(await db.commit(lead), 2);
+      const said = warnings.filter((text) => text.includes("Bun"));
+      assertEquals(said.map((text) => /wait_timeout.*Install Bun 1\.4\.5/u.test(text)), Array(count).fill(true));
+    }
+  }
+});
