@@ -16,9 +16,11 @@ const MYSQL_FENCE_CREATION = "CREATE TABLE democracy_fence (cluster VARBINARY(25
   "election VARBINARY(255) NOT NULL, token BIGINT NOT NULL, `member` VARBINARY(64) NOT NULL, claim BIGINT NOT NULL, " +
   "tx VARBINARY(255) NOT NULL, progress MEDIUMBLOB NOT NULL, PRIMARY KEY (cluster, election)) ENGINE=InnoDB;";
 const IDLE_ADVICE = "So that a frozen process cannot block its successor, set idle_write_transaction_timeout in " +
-  "MariaDB, or wait_timeout in MySQL";
-const BLOCKED_REMEDY = `${IDLE_ADVICE}. To free the row now, have an administrator KILL the session that this ` +
-  "shows for democracy_fence: SELECT locked_table, blocking_pid FROM sys.innodb_lock_waits";
+  "MariaDB, or wait_timeout in MySQL, for the sessions that you fence and not for the whole server";
+// The view also lists the sessions that only wait further ahead in the queue. Those are healthy, and younger.
+const BLOCKED_REMEDY = `${IDLE_ADVICE}. To free the row now, have an administrator KILL the oldest session that ` +
+  "this shows for democracy_fence, which rolls back its transaction: " +
+  "SELECT locked_table, blocking_pid, blocking_trx_age FROM sys.innodb_lock_waits";
 
 const LOCK_SQL = "INSERT INTO democracy_fence (cluster, election, token, `member`, claim, tx, progress) " +
   "VALUES (UNHEX(?), UNHEX(?), -1, '', 0, '', '') ON DUPLICATE KEY UPDATE token = token";
