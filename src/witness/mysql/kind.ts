@@ -18,6 +18,10 @@ const MYSQL_CERTIFICATES: CertificateParameters = {
   unchecked: "ssl-mode=REQUIRED alone",
   authorityOnly: "ssl-mode=VERIFY_CA",
 };
+/** The server's own message names only a program, which the administrator may lack, or have in the wrong version. */
+const UNBLOCKING =
+  "first correct the clients at this address whose logins break off, as in TLS. In SQL, unblock with " +
+  "TRUNCATE TABLE performance_schema.host_cache in MySQL, or FLUSH HOSTS in MariaDB";
 
 /** MySQL and MariaDB, through the package `mysql2`. */
 export const MYSQL_KIND: StoreKind = {
@@ -37,9 +41,11 @@ export const MYSQL_KIND: StoreKind = {
   },
   isDenial: (error) => MYSQL_DENIAL.test(codeOf(error) ?? ""),
   hidesSecret: (name, value) => name === "ssl" && /"(?:passphrase|key|pfx)"/u.test(value),
-  // An empty scheme means that the application passed a client, so advice about a URL's parameters would not apply.
-  remedy: ({ scheme }, reason) =>
-    scheme === "" ? undefined : certificateRemedy(reason, MYSQL_CERTIFICATES) ?? mysqlRemedy(reason),
+  remedy({ scheme }, reason): string | undefined {
+    if (/blocked because of many connection errors/u.test(reason)) return UNBLOCKING;
+    // An empty scheme means that the application passed a client, so advice about a URL's parameters would not apply.
+    return scheme === "" ? undefined : certificateRemedy(reason, MYSQL_CERTIFICATES) ?? mysqlRemedy(reason);
+  },
 };
 
 function mysqlRemedy(reason: string): string | undefined {

@@ -12,6 +12,7 @@ import type { TableOptions } from "../connection/table_options.ts";
 import { type Connector, LockedError } from "../connection/link.ts";
 import type { MysqlSession, OpenSession } from "./driver.ts";
 import { statementTag } from "../connection/hung_writes.ts";
+import { pausingAfterBrokenHandshakes } from "./handshakes.ts";
 import { guardWrites, prepareSession } from "./server.ts";
 
 /** The table's definition. The columns are binary, because a collation could ignore case or trailing blanks. */
@@ -51,10 +52,11 @@ export function readMysqlTable({ schema, table }: TableOptions): TableOptions {
 /** Returns the connector whose statements run on what `open` gives. `database` is that of the login, or empty. */
 export function mysqlConnector(open: OpenSession, database: string, options: TableOptions): Connector {
   const tag = statementTag();
+  const logIn = pausingAfterBrokenHandshakes(open);
   return {
     async open(owner) {
       const table = new MysqlTable(options.schema ?? database, options.table ?? "democracy_witness");
-      const session = guardWrites(await open(owner), tag);
+      const session = guardWrites(await logIn(owner), tag);
       for (const risk of await prepareSession(session)) owner.warn(risk);
       let hasTable = false;
       const run = async <Value>(signal: AbortSignal, work: () => Promise<Value>): Promise<Value> => {
