@@ -38,7 +38,10 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
   // The writes have a condition on read_only. With statement-based replication, a replica would evaluate it again, find
   // itself read-only, and skip the write.
   if (hasLog && settings.binlog_format === "STATEMENT") {
-    throw new Error("binlog_format is STATEMENT, so replicas would miss the witness's writes; set it to ROW or MIXED");
+    throw new Error(
+      "binlog_format is STATEMENT, so replicas would miss the witness's writes; set it to ROW or MIXED, on the " +
+        "replicas first, or they can stop replicating",
+    );
   }
   // MySQL has max_execution_time. MariaDB has max_statement_time, and also allows not waiting for a row's lock at all.
   if ("max_execution_time" in settings) await session.query(`SET max_execution_time = ${STATEMENT_TIME}`);
@@ -56,7 +59,7 @@ export async function prepareSession(session: MysqlSession): Promise<string[]> {
       `The MySQL server confirms writes before they are on disk, because ${name} is ${
         settings[name]
       }, so a crash can ` +
-      "bring back an older record of the witness, which can give two leaders. Set it to 1."
+      "bring back an older record of the witness, which can give two leaders. Set it to 1, which slows every commit on the server."
     );
 }
 

@@ -123,6 +123,9 @@ async function checkRow(project, row) {
   if (row.store !== "mysql") return;
   const setting = row.setting.replace(/democracy_(\*|witness)/u, "democracy_fence");
   assertStringIncludes(await migrate(project, { ...row, setting, schema: `apart_${databases}` }), ALL_LEFT);
+  if (row.name !== "drizzle-kit") return;
+  // The row tells a user whose filter lists the tables to add nothing.
+  assertStringIncludes(await migrate(project, { ...row, setting: 'tablesFilter: ["orders"]' }), ALL_LEFT);
 }
 
 /** Declares the test of some tools. The program `node` runs them. */
