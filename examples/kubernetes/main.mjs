@@ -16,7 +16,7 @@ createServer(({ url }, response) => {
 // Hand over first, then keep voting for as long as the other pods need this vote.
 process.once("SIGTERM", async () => {
   await democracy.close({ graceful: true });
-  process.exit(0);
+  process.exit();
 });
 
 const doWork = () => console.log("I work"); // your task, which may be async

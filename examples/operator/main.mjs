@@ -15,7 +15,7 @@ createServer(({ url }, response) => {
 
 process.once("SIGTERM", async () => {
   await democracy.close({ graceful: true });
-  process.exit(0);
+  process.exit();
 });
 
 // Every member watches for as long as it lives. An informer stops at its first error.
