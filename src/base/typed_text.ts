@@ -40,10 +40,11 @@ export function numberIn(text: string): number | undefined {
 /**
  * Returns a warning if a name or secret looks mistyped. The value is not corrected, because running members may already
  * use it exactly as it is, and a corrected one would not match theirs. The warning never quotes the value.
+ * `steps` says how to correct the value in a running cluster, if a rolling deploy is not enough.
  */
-export function adviceOnTyping(label: string, text: string): readonly string[] {
+export function adviceOnTyping(label: string, text: string, steps?: string): readonly string[] {
   const oddity = oddityOf(text);
-  return oddity === undefined ? [] : [`${label} ${oddity}; it is used exactly as given`];
+  return oddity === undefined ? [] : [`${label} ${oddity}; it is used exactly as given${steps ? `. ${steps}` : ""}`];
 }
 
 function oddityOf(text: string): string | undefined {

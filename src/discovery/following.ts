@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../base/change_advice.ts";
 import type { Settings } from "../ipc/settings.ts";
 import type { Discovery } from "./discovery.ts";
 import { MISCONFIGURED } from "./discovery_logger.ts";
@@ -17,7 +18,7 @@ import { WithVoters } from "./with_voters.ts";
 const RESPONSE_TIMEOUTS = 2;
 
 const TWO_VOTERS = "A list of two voters cannot fail over: a leader needs both votes, so nobody leads while either " +
-  'is down. Add a third voter, which may have "eligible" set to false, or use a "witness"';
+  `is down. Add a third voter, which may have "eligible" set to false, or use a "witness". ${ON_CHANGING.witness}`;
 
 /** Callbacks and settings for following a discovery. */
 type Followers = Pick<FollowOptions, "logger" | "isAlive" | "onStale" | "onVoters"> & {

@@ -9,6 +9,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { ON_CHANGING } from "../base/change_advice.ts";
 import { literal } from "../witness/postgres/names.ts";
 import { noTransactionError } from "./errors.ts";
 import type { RowValues, Transaction } from "./row.ts";
@@ -174,7 +175,8 @@ const WAIT_SQL = `DO ${
 
 const WHY_BLOCKED: Readonly<Record<string, string>> = {
   unmarked: 'Its driver is not known to survive the end of its session, so limit it with the option "idleTimeout"',
-  later: 'It is not of an earlier leader or run, so check that each service has its own "cluster" name',
+  later: 'It is not of an earlier leader or run, so check that each service has its own "cluster" name. ' +
+    ON_CHANGING.cluster,
   spared: "Neither this role nor its login may see or end it, so let all members log in as one role, " +
     "without SET SESSION AUTHORIZATION",
   ended: "It was told to end, but goes on",

@@ -8,6 +8,7 @@
  * @module
  */
 
+import { onMoving } from "../base/change_advice.ts";
 import { onAbort } from "../base/abort.ts";
 import { Backoff } from "../base/backoff.ts";
 import { type Clock, SYSTEM_CLOCK } from "../base/clock.ts";
@@ -171,7 +172,8 @@ export class LeaseStore implements Witness {
   #full(): WitnessError {
     return new WitnessError(
       `The ${this.#lease.title} is full: Kubernetes allows ${STORE_LIMITS.annotationBytes} bytes of annotations. ` +
-        "That suffices for the jobs of one cluster, so give each cluster its own with DEMOCRACY_JOBS_LEASE=NAME",
+        "That suffices for the jobs of one cluster, so give each cluster its own with DEMOCRACY_JOBS_LEASE=NAME, and " +
+        `list that name in its Role. ${onMoving("the Lease")}`,
     );
   }
 }

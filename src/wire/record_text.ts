@@ -5,6 +5,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../base/change_advice.ts";
 import { canonicalAddress } from "../base/address.ts";
 import { WitnessError } from "../base/errors.ts";
 import { objectIn } from "../base/json_text.ts";
@@ -58,7 +59,7 @@ export function parseRecord(text: string, cluster: string): Stored {
   const fail = (what: string, advice: string): never => {
     throw new WitnessError(`The witness's record ${JSON.stringify(cluster)} ${what}, and is left as it is. ${advice}`);
   };
-  const foreign = 'Give this cluster another "cluster" or another witness';
+  const foreign = `Give this cluster another "cluster" or another witness. ${ON_CHANGING.cluster}`;
   if (text.length > LIMITS.recordBytes || textBytes(text) > LIMITS.recordBytes) {
     fail(`has more than ${LIMITS.recordBytes} bytes, so it is not Democracy's`, foreign);
   }

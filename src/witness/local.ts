@@ -4,13 +4,14 @@
  * @module
  */
 
+import { onMoving } from "../base/change_advice.ts";
 import { BOUNDS } from "../base/limits.ts";
 import { withTraits } from "../contracts/store_traits.ts";
 import type { Witness } from "../contracts/witness.ts";
 import { JOIN } from "../base/checks.ts";
 import type { WitnessOptions } from "../options/options.ts";
 import { attach } from "./local/attach.ts";
-import { absoluteDirectory, checkDirectory, explained } from "./proofs/folder.ts";
+import { absoluteDirectory, checkDirectory, DEFAULT_DIRECTORY, explained } from "./proofs/folder.ts";
 import { inFewTurns } from "./proofs/disk.ts";
 import { isInContainer } from "./proofs/machine.ts";
 import { folderOf, folderWitness } from "./local/folder_witness.ts";
@@ -75,8 +76,8 @@ export function localWitness(
       if (directory === undefined && isInContainer()) {
         attachment.warn(
           "local() runs in a container, so only the processes of this container take part, and every other container " +
-            "elects its own leader. Use a database or a Kubernetes Lease across containers, or set " +
-            `${directoryLabel} if this is what you want`,
+            `elects its own leader. If that is what you want, set ${directoryLabel} to "${DEFAULT_DIRECTORY}". ` +
+            `Otherwise use a database or a Kubernetes Lease. ${onMoving("the store")}`,
         );
       }
       return explained(() => {

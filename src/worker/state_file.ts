@@ -121,7 +121,9 @@ export class StateFile implements Storage {
 
   #parse(text: string): SavedState | undefined {
     if (!text.startsWith(`${FORMAT} `)) {
-      throw this.#error(`it is not a state file that this version can read; choose another path, or ${START_ANEW}`);
+      throw this.#error(
+        `it is not a state file that this version can read; choose another path, or only if it is this member's state file, ${START_ANEW}`,
+      );
     }
     const body = text.slice(text.indexOf("\n") + 1);
     if (text !== withHeader(body)) throw this.#error(`it is damaged (wrong checksum); ${START_ANEW}`);

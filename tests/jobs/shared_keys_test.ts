@@ -24,7 +24,7 @@ for (const [kind, declare] of Object.entries(DECLARE)) {
     }
     await network.advance(10_000);
     assertEquals(logs.map(({ warnings }) => warnings.length), [1, 1, 1]);
-    assertMatch(logs[0].warnings[0], /"democracy\/jobs".*skips.*stop all.*own name.*finished jobs run again/);
+    assertMatch(logs[0].warnings[0], /"democracy\/jobs".*skips.*own name.*stop all.*finished jobs then run again/);
   });
 
   Deno.test(`${kind} does not warn on a fake, with its store or another`, async () => {

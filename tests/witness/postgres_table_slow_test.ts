@@ -19,7 +19,7 @@ const CHOSEN = { schema: "billing", table: "leaders" };
 const MOVE = await docBlock("sql", "BEGIN;\nCREATE SCHEMA");
 const PLAIN_MOVE = await docBlock("sql", "-- As an administrator");
 const VIEW = await docBlock("sql", "CREATE VIEW public.democracy_witness");
-const MERGE = await docBlock("sql", "INSERT INTO _democracy.democracy_witness");
+const MERGE = await docBlock("sql", "BEGIN;\nINSERT INTO _democracy.democracy_witness");
 
 /** `app` may create schemas, `modest` only tables in `public`, and `anon` nothing. */
 const ROLES = "CREATE ROLE app LOGIN; CREATE ROLE modest LOGIN; CREATE ROLE anon LOGIN";

@@ -87,7 +87,7 @@ for (
     const member = scene.start(always(service(...listed)));
     await scene.network.advance(50_000);
     assertEquals([scene.lines.length, member.isReady()], [1, isReady]);
-    assertMatch(scene.lines[0]!, /Service does not select this pod.*Give all members a secret/u);
+    assertMatch(scene.lines[0]!, /Service does not select this pod.*give all members a secret.*three deploys/u);
     await scene.network.advance(LONG);
     assertEquals(scene.lines.length, 1);
   });

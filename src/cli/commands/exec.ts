@@ -6,6 +6,7 @@
 
 import { once } from "node:events";
 import process from "node:process";
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { markWorkElsewhere } from "../../host/work/works_elsewhere.ts";
 import { type PreparedLeave, withLeaveListener } from "../../ipc/prepared_leave.ts";
@@ -51,7 +52,7 @@ export async function exec(command: readonly string[], values: Values, environme
   if (values.leaderService && values.election !== undefined && values.job === undefined) {
     throw new UsageError(
       "Cannot use --leader-service with --election: the Service follows the default election, so it would reach a " +
-        "pod that may not run the command; use --cluster instead",
+        `pod that may not run the command; use --cluster instead. ${ON_CHANGING.cluster}`,
     );
   }
   if (values.quorum === "none") complain('with quorum "none" each side of a partition runs the command');

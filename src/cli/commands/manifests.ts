@@ -8,6 +8,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import process from "node:process";
 import { stringify } from "yaml";
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { type ManifestOptions, usesApi } from "../../kubernetes/manifests/manifest_options.ts";
 import { kustomizeBase } from "../../kubernetes/manifests/kustomization.ts";
@@ -58,7 +59,7 @@ function adviceOn(options: ManifestOptions, isBase: boolean): readonly string[] 
   if (secretName === undefined && networkPolicy === "none") {
     advice.push(
       `Nothing here protects the election from other pods that can reach UDP port ${port}: ` +
-        "add --secret-name, --network-policy, or both",
+        `add --secret-name, --network-policy, or both. ${ON_CHANGING.firstSecret}`,
     );
   }
   if (networkPolicy === "default-deny-all") {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { DEFAULTS } from "../../base/limits.ts";
 import type { JobHost } from "../../host/job_host.ts";
 import { isRealStore, traitsOf } from "../../contracts/store_traits.ts";
@@ -14,8 +15,8 @@ import type { MemberJobs } from "./member_jobs.ts";
 
 const SHARED_KEYS =
   `This member has no "cluster", so it shares the records under "${jobKey(DEFAULTS.cluster)}" with any other service ` +
-  `without one, and skips the jobs that have run there. Set "cluster" to "${DEFAULTS.cluster}" to keep the records, or ` +
-  "stop all members and give this service its own name, under which finished jobs run again.";
+  `without one, and skips the jobs that have run there. Set "cluster" to "${DEFAULTS.cluster}" in one service, which ` +
+  `keeps the records, and give each other service its own name. ${ON_CHANGING.cluster}.`;
 
 /**
  * Warns once if a member without a `cluster` name may share its jobs' keys with another service. The library cannot

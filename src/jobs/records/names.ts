@@ -21,7 +21,8 @@ const NAMES_FORMAT = 1;
 
 /** In a store that has only one list, a new name gets a warning once it leaves more than this share of it taken. */
 const NEARLY_FULL = 0.8;
-const REMEDY = 'Remove jobs that are over with "democracy jobs remove", or give new jobs another "store"';
+const REMEDY = 'Remove jobs that no deployed code declares with "democracy jobs remove": a removed runOnce runs ' +
+  'again at its next call. Or give only new jobs another "store"';
 const nearlyFullWarnings = new WeakMap<StoreClient, WarningLimiter>();
 
 /**

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { describe } from "../../base/errors.ts";
 import type { Firings } from "../rules/firings.ts";
 import type { Job } from "../runs/job.ts";
@@ -25,14 +26,15 @@ export function warnOfPattern(job: Job, firings: Firings, timezone: string | und
     if (firings.timezone === "UTC" || intervalIn(body)! % 86_400_000 !== 0) return;
     return job.warn(
       "configuration",
-      `${outlook()} An interval ignores the time zone. For a local time, write a line such as "0 0 * * *".`,
+      `${outlook()} An interval ignores the time zone. For a local time, write a line such as "0 0 * * *". ` +
+        `${ON_CHANGING.pattern}.`,
     );
   }
   const reading = otherReading(body);
   const hint = reading
     ? hintFor(firings.pattern, firings.timezone) ?? reading.cause
     : daysHintFor(firings.pattern, firings.timezone);
-  if (hint) job.warn("configuration", `${outlook()} ${hint}`);
+  if (hint) job.warn("configuration", `${outlook()} ${hint} ${ON_CHANGING.pattern}.`);
   if (zone === undefined && timezone === undefined) warnOfZoneVariable(job);
 }
 
@@ -43,8 +45,8 @@ function warnOfZoneVariable(job: Job): void {
   job.warn(
     "configuration",
     `fires by UTC, like every job that names no time zone, although ${found.variable} is ${describe(found.value)}. ` +
-      `Set its "timezone" (--timezone) to ${found.zone ? describe(found.zone) : 'a name such as "Europe/Berlin"'}, ` +
-      'or to "UTC" to end this warning.',
+      `Set its "timezone" (--timezone) to "UTC" to end this warning, or change it to ` +
+      `${found.zone ? describe(found.zone) : 'a name such as "Europe/Berlin"'}. ${ON_CHANGING.pattern}.`,
   );
 }
 

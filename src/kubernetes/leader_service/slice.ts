@@ -60,13 +60,13 @@ export function offerTo(service: JsonObject, pod: LeaderPod): Offer {
 
 function refusalOf(service: JsonObject, pod: LeaderPod): string | undefined {
   if (Object.keys(objectAt(service, "spec", "selector")).length > 0) {
-    return "it has a selector, so Kubernetes chooses its pods; delete it, and create it again without one";
+    return "it has a selector, so Kubernetes chooses its pods; name a new Service without one";
   }
   if (textAt(service, "spec", "type") === "ExternalName") return "it has the type ExternalName, which takes no pods";
   const families = listAt(service, "spec", "ipFamilies");
   const family = familyOf(pod);
   if (families.length === 0 || families.includes(family)) return undefined;
-  return `it has no ${family} address, as POD_IP is; create it again with "ipFamilies: [${family}]"`;
+  return `it has no ${family} address, as POD_IP is; name a new Service with "ipFamilies: [${family}]"`;
 }
 
 /** Returns why this pod must not write to the slice of the Service `name`, if it must not. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { DEFAULTS, LIMITS } from "../../base/limits.ts";
 import type { Log } from "../../base/log/events.ts";
 import { describeFailure } from "../../contracts/store_calls.ts";
@@ -30,8 +31,8 @@ export function planThread(witness: Witness, settings: Settings, log: Log): Thre
   const { thread } = traitsOf(witness);
   const isLasting = stallTimeout > longestBlock;
   if (thread === "needless") return undefined;
-  let why =
-    'Its witness can be called only on that thread, so give it a URL instead of a client or a "driver", or raise "outage"';
+  let why = 'Its witness can be called only on that thread, so give it a URL instead of a client or a "driver", or ' +
+    `raise "outage". ${ON_CHANGING.client}${settings.witness!.founding === "patient" ? `. ${ON_CHANGING.outage}` : ""}`;
   try {
     if (thread !== undefined) return { share: thread.locate(), isLasting };
   } catch (error) {

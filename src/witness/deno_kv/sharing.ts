@@ -7,6 +7,7 @@
 
 import { readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
+import { onMoving } from "../../base/change_advice.ts";
 import { isGranted, optional, optionalVariable } from "../../base/permission.ts";
 import { DESCRIPTOR_LINKS, hasDescriptorLinks, isInContainer } from "../proofs/machine.ts";
 import { fileSystemTypeOf } from "../proofs/mounts.ts";
@@ -22,13 +23,14 @@ const DEFAULT_KV_FILE = /\/location_data\/[\da-f]+\/kv\.sqlite3$/u;
 /** Matches a path that looks like a host: a single word, or a name with dots that a path may follow. */
 const LIKE_HOST = /^(?:[\w-]+$|(?:localhost|\[[\da-f:.]+\]|[\w-]+(?:\.[\w-]+)+\.?)(?:\/|$))/iu;
 const LIKE_KV_FILE = /\.(?:db|kv|sqlite)3?$/iu;
-const SHARED_KV = "Use a KV Connect server, or a file on a volume that all containers of one machine share";
+const SHARED_KV = "Use a KV Connect server, or a file on a volume that all containers of one machine share. " +
+  onMoving("the store");
 
 /** Returns a warning if the path of a file looks as if a server was meant. */
 export function nameRisk({ database, parameters: { typed = "" } }: StoreUrl): string | undefined {
   if (!LIKE_HOST.test(typed) || LIKE_KV_FILE.test(typed)) return undefined;
   return `Deno KV's location looks like a host, but names the file ${database}, so every other machine elects its own ` +
-    "leader. Begin a server with http:// or https://, and a file with ./";
+    `leader. Begin a file with ./, and a server with http:// or https://. ${onMoving("the store")}`;
 }
 
 /** Says why a file may give two leaders, if there is a sign of that. */
@@ -42,7 +44,7 @@ export async function fileRisk(
   const mayAsk = isGranted({ name: "sys", kind: "statfs" }) && isGranted({ name: "read", path: dirname(path) });
   if (!mayAsk || !NETWORK_TYPES.includes(await typeOf(dirname(path)).catch(() => 0))) return undefined;
   return `Deno KV's file ${path} is on a network file system, which SQLite cannot share, so members on ` +
-    "two machines can both lead, and damage it. Use a KV Connect server";
+    `two machines can both lead, and damage it. Use a KV Connect server. ${onMoving("the store")}`;
 }
 
 /**

@@ -6,6 +6,7 @@
  * @module
  */
 
+import { onMoving } from "../../base/change_advice.ts";
 import { type Link, STATEMENT_TIME } from "../connection/link.ts";
 import type { BlockedWrites } from "./blocked_writes.ts";
 
@@ -112,7 +113,7 @@ export class Documents implements Link {
     throw new Error(
       expected === undefined
         ? `${this.#title} takes ${JSON.stringify(key)} for a duplicate of another key; use a collection without a ` +
-          "default collation or another unique index"
+          `default collation or another unique index. ${onMoving("the collection")}`
         : `the document ${JSON.stringify(key)} in ${this.#title} changed during each of ${DOCUMENT_ATTEMPTS} attempts`,
     );
   }

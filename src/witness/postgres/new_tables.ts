@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { createIfMissing, type Definition } from "./creation.ts";
 import { toRun } from "./errors.ts";
 import { identifier, literal, nameOf } from "./names.ts";
@@ -54,8 +55,8 @@ const NEW_TABLE_TEXTS: Record<keyof Surroundings, (names: string, tables: string
     toRun([`REVOKE INSERT, UPDATE, DELETE, TRUNCATE, TRIGGER ON ${tables} FROM ROLE`]),
   readers: (names, table) =>
     `Default privileges let other Postgres roles (${names}) read the cluster's key in the new ${table}. Backups and ` +
-    'members need that. If you do not trust one of these roles, give the cluster a "secret", or run as an ' +
-    `administrator: REVOKE SELECT ON ${table} FROM ROLE;`,
+    `members need that. If you do not trust one of these roles, give the cluster a "secret". ${ON_CHANGING.firstSecret}. ` +
+    `Or run as an administrator: REVOKE SELECT ON ${table} FROM ROLE;`,
   backups: (names, tables, all) =>
     `Postgres roles that read other tables by default (${names}) may not read the new ${tables}, so pg_dump fails ` +
     "under them. If one makes your backups, put it in the place of ROLE. " +

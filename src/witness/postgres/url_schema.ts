@@ -5,6 +5,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { describe } from "../../base/errors.ts";
 import type { TableOptions } from "../connection/table_options.ts";
 import { OWN, RELEASED } from "./names.ts";
@@ -23,8 +24,9 @@ export function schemaWarning(parameters: ConnectionParameters, options: TableOp
   const schema = paths.map(firstSchemaIn).find((each) => each !== undefined && each !== RELEASED.schema);
   if (schema === undefined) return undefined;
   return `The witness ignores the schema ${describe(schema)} that its Postgres connection names. Environments that ` +
-    'differ only in that schema form one cluster, and each job runs in only one of them. Give each its own "cluster". ' +
-    `To end this warning and keep the table where it is, set the option "schema" or --witness-schema to "${OWN.schema}"`;
+    'differ only in that schema form one cluster, and each job runs in only one of them. Give all but one a new "cluster". ' +
+    `${ON_CHANGING.cluster}. To end this warning and keep the table where it is, set the option "schema" ` +
+    `or --witness-schema to "${OWN.schema}"`;
 }
 
 /** Returns the parameters of a pool of `pg`, or of an instance of `postgres`. */

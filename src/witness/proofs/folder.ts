@@ -7,6 +7,7 @@
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import process from "node:process";
+import { onMoving } from "../../base/change_advice.ts";
 import { IS_WINDOWS } from "../../base/builtin.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { PermissionError, WitnessError } from "../../base/errors.ts";
@@ -16,12 +17,14 @@ import { cleaned } from "../../base/typed_text.ts";
 import { mkdir, stat } from "./disk.ts";
 import { syncFolder, unlessMissing } from "./files.ts";
 import { digestOf } from "./machine.ts";
-import { adviceOnParent, takeBackAdvice } from "./take_back.ts";
+import { type Fault, faultOfParent, takeBackAdvice } from "./take_back.ts";
 
-const DEFAULT_DIRECTORY = "~/.local/state/democracy";
+/** Where the files are without the option `directory`. */
+export const DEFAULT_DIRECTORY = "~/.local/state/democracy";
 const IN_HOME = /^~(?:[/\\]|$)/u;
 /** Linux's PATH_MAX. */
 const DIRECTORY_BYTES = 4096;
+const MOVING = onMoving('"directory"');
 const PRIVATE_FOLDER = 0o700;
 const WRITABLE_BY_OTHERS = 0o022;
 /** Matches the name of a cluster's folder. */
@@ -52,7 +55,9 @@ export async function explained<Result>(use: () => Promise<Result>): Promise<Res
       });
     }
     if (cause instanceof WitnessError || name === "AbortError" || codeOf(cause) === undefined) throw cause;
-    throw new WitnessError(`local() cannot use its directory: ${message}. Repair it, or set "directory"`, { cause });
+    throw new WitnessError(`local() cannot use its directory: ${message}. Repair it, or set "directory". ${MOVING}`, {
+      cause,
+    });
   }
 }
 
@@ -105,28 +110,29 @@ const FS_GROUP = ' (with an fsGroup in Kubernetes, also set "fsGroupChangePolicy
 /** Returns false if the path is missing, and throws if it is anything but this user's own directory. */
 async function isPrivate(path: string): Promise<boolean> {
   const status = await unlessMissing(stat(path)).catch((cause) => {
-    const advice = codeOf(cause) === "EACCES" ? adviceOnParent(path) : undefined;
-    throw advice === undefined ? cause : refusal(path, advice, { cause });
+    const fault = codeOf(cause) === "EACCES" ? faultOfParent(path) : undefined;
+    throw fault === undefined ? cause : refusal(path, fault, { cause });
   });
   if (status === undefined) return false;
-  const refuse = (why: string): never => {
-    throw refusal(path, why);
-  };
-  if (!status.isDirectory()) refuse("it is not a directory. Remove it");
+  if (!status.isDirectory()) throw refusal(path, { why: "it is not a directory", repair: "move that file away" });
   if (IS_WINDOWS) return true;
   const user = process.geteuid?.();
   if (status.uid !== user) {
-    refuse(`user ${status.uid} owns it, and this is user ${user}. ${takeBackAdvice(path) ?? "Run as its owner"}`);
+    const why = `user ${status.uid} owns it, and this is user ${user}`;
+    throw refusal(path, { why, repair: takeBackAdvice(path) ?? "run as its owner" });
   }
   if ((status.mode & WRITABLE_BY_OTHERS) !== 0) {
-    refuse(`other users can write to it (mode ${(status.mode & 0o7777).toString(8)}). Give it mode 700${FS_GROUP}`);
+    const why = `other users can write to it (mode ${(status.mode & 0o7777).toString(8)})`;
+    throw refusal(path, { why, repair: `give it mode 700${FS_GROUP}` });
   }
   return true;
 }
 
-function refusal(path: string, why: string, options?: ErrorOptions): WitnessError {
+/** The repair comes last and under a condition, because it breaks a folder that other programs use too. */
+function refusal(path: string, { why, repair }: Fault, options?: ErrorOptions): WitnessError {
   return new WitnessError(
-    `local() refuses ${JSON.stringify(path)}, because ${why}, or set another "directory"`,
+    `local() refuses ${JSON.stringify(path)}, because ${why}. Set "directory" to a folder of its own. ${MOVING}. ` +
+      `Or, if only local() uses that path, ${repair}`,
     options,
   );
 }

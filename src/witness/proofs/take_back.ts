@@ -13,6 +13,12 @@ import { optional } from "../../base/permission.ts";
 
 const ROOT_USER = 0;
 
+/** Why a path cannot be used, and how to repair it. Both are clauses for an error's message. */
+export interface Fault {
+  readonly why: string;
+  readonly repair: string;
+}
+
 /** Says how to take `path` back from its owner. Returns undefined unless it is inside this user's own home. */
 export function takeBackAdvice(path: string): string | undefined {
   const user = process.geteuid?.();
@@ -22,18 +28,19 @@ export function takeBackAdvice(path: string): string | undefined {
   const owner = ownerOf(home);
   if (owner === undefined ? user === ROOT_USER : owner !== user) return undefined;
   const quoted = `'${path.replaceAll("'", `'\\''`)}'`;
-  return `Stop that user's members, and take it back with: sudo chown -R ${user} ${quoted}`;
+  return `stop that user's members, and take it back with: sudo chown -R ${user} ${quoted}`;
 }
 
 /**
  * Explains why this user may not look at `path`, if a parent in the home belongs to root. `local()` creates missing
  * parents, such as `~/.local`, for their owner alone.
  */
-export function adviceOnParent(path: string): string | undefined {
+export function faultOfParent(path: string): Fault | undefined {
   let parent = dirname(path);
   while (ownerOf(parent) === undefined && parent !== dirname(parent)) parent = dirname(parent);
-  const advice = ownerOf(parent) === ROOT_USER ? takeBackAdvice(parent) : undefined;
-  return advice && `root owns ${JSON.stringify(parent)}, which this user may not enter. ${advice}`;
+  const repair = ownerOf(parent) === ROOT_USER ? takeBackAdvice(parent) : undefined;
+  if (repair === undefined) return undefined;
+  return { why: `root owns ${JSON.stringify(parent)}, which this user may not enter`, repair };
 }
 
 function ownerOf(path: string): number | undefined {

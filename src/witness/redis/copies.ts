@@ -6,6 +6,7 @@
  */
 
 import { setTimeout } from "node:timers";
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { SYSTEM_CLOCK } from "../../base/clock.ts";
 import { callOptionsOf } from "../../contracts/store_calls.ts";
 import { endsWithin, unlessAborted } from "../../base/waits.ts";
@@ -18,7 +19,10 @@ import { ioredisSettings, nodeRedisSocket, openIoredis, openNodeRedis } from "./
 import { neverTraced } from "../../base/tracing.ts";
 
 const REDIS_SHARING = {
-  kind: sharingWarning("it cannot copy this kind of client", "Pass the store's URL, or a client of ioredis"),
+  kind: sharingWarning(
+    "it cannot copy this kind of client",
+    `Pass a client of ioredis with the same settings, or the store's URL. ${ON_CHANGING.client}`,
+  ),
   database: sharingWarning("the server refuses CLIENT INFO, which tells the client's database"),
   refused: sharingWarning(
     "it could not connect with the client's options",

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { onMoving } from "../../base/change_advice.ts";
 import type { Link, Owner } from "../connection/link.ts";
 import type { Evaluate } from "./client.ts";
 
@@ -73,14 +74,20 @@ function risksIn(info: string): string[] {
   if (policy?.startsWith("allkeys-") && field("maxmemory") !== "0") {
     risks.push(
       `Redis may evict the witness's record, because its maxmemory-policy is ${policy}, and so leave the cluster ` +
-        `without a leader for up to one "outage". Set the policy to noeviction, or to a volatile one.`,
+        `without a leader for up to one "outage". If all keys of your cache expire, set the policy to ` +
+        `${
+          policy.replace("allkeys", "volatile")
+        }. Otherwise a full Redis would then refuse writes, so give the witness a ` +
+        `Redis of its own. ${onMoving("the store")}.`,
     );
   }
   if (field("aof_enabled") === "0") {
     risks.push(
       `Redis has no append-only file, so a restart loses the witness's record, which leaves the cluster without a leader ` +
-        `for up to one "outage", or brings back an older one from a snapshot, which can give two leaders. Set ` +
-        `appendonly to yes, and appendfsync to always.`,
+        `for up to one "outage", or brings back an older one from a snapshot, which can give two leaders. Run ` +
+        "CONFIG SET appendonly yes, and CONFIG SET appendfsync always, which slows every write. Wait until INFO shows " +
+        "aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0, and only then add both settings to its configuration. " +
+        "A Redis that first gets appendonly at a restart starts without any of its data.",
     );
   }
   return risks;

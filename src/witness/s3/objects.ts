@@ -5,6 +5,7 @@
  */
 
 import { createHash, randomUUID } from "node:crypto";
+import { onMoving } from "../../base/change_advice.ts";
 import { LinkedController } from "../../base/abort.ts";
 import type { Link, Owner } from "../connection/link.ts";
 import type { Bucket, S3Write } from "./bucket.ts";
@@ -13,9 +14,10 @@ import { type ConditionProbe, ifUnchanged, pauseAfter, WRITE_TRIES } from "./pro
 const S3_WARNINGS = {
   busy:
     "All sockets of the witness's S3 client are in use, and a long queue of requests can end a lease or a job. Pass " +
-    "s3() a URL, or a client of its own.",
+    "s3() a client of its own, or a URL with the same bucket and prefix.",
   expires: "A lifecycle rule of the bucket will delete the witness's record, which can give two leaders, and make a " +
-    "job run again. Use a prefix that no rule covers.",
+    "job run again. Exclude this prefix from the rule by narrowing its filter, or use a prefix that no rule covers. " +
+    `${onMoving("the prefix")}.`,
 };
 
 /**

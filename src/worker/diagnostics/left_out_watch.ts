@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import type { Log } from "../../base/log/events.ts";
 
 /**
@@ -15,7 +16,8 @@ const LISTED_WITHIN = 45_000;
 const TEXT =
   'This member is only an observer, probably because discovery does not list it and it has no "secret": it does ' +
   "not vote or lead, and can stay unready. In Kubernetes, the members' Service does not select this pod, as under " +
-  'Flagger. Give all members a secret, or have discovery list this one. To observe on purpose, set "eligible" to false';
+  `Flagger. Have discovery list this one, or give all members a secret. ${ON_CHANGING.firstSecret}. ` +
+  'To observe on purpose, set "eligible" to false';
 
 /** Watches one member. Times are monotonic ms. */
 export class LeftOutWatch {

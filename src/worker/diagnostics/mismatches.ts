@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { isVisitorId } from "../../base/visitor_id.ts";
 import type { Mismatch } from "../../core/effect.ts";
 import type { Notice } from "../../wire/notice.ts";
@@ -62,7 +63,8 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
       return `${other} belongs to another cluster, which is also called ${JSON.stringify(cluster)}, and shares ${
         votersOf(value)
       } ` +
-        'with this member: it is ignored; give each cluster its own "cluster" and preferably a "secret", or use the same lists if they are one cluster';
+        'with this member: it is ignored; use the same lists if they are one cluster, or give one of them another "cluster". ' +
+        ON_CHANGING.cluster;
   }
 }
 

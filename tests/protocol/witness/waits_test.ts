@@ -24,7 +24,7 @@ for (const start of ["empty", "patient", "silent at first", "used before"]) {
     assert(old.isLeader());
     if (start !== "silent at first") {
       assertEquals([fresh.isReady(), fresh.quorum().witness.waitsFor], [false, "other-record"]);
-      assert(scene.warnings.some((text) => /give all members the same store or Lease/.test(text)));
+      assert(scene.warnings.some((text) => /give this member the store or Lease of its peers/.test(text)));
     }
     await scene.close([old]);
     await scene.until(() => fresh.isLeader(), 15 * TIMEOUT);

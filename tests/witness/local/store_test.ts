@@ -95,7 +95,7 @@ Deno.test(
   skipIf(Deno.uid() !== 0 && "only root can give one away", "another user's directory is refused"),
   inDirectory(async (directory) => {
     Deno.chownSync(directory, 12345, null);
-    await assertRefused(directory, "user 12345 owns it, and this is user 0. Run as its owner");
+    await assertRefused(directory, 'user 12345 owns it, and this is user 0. Set "directory" to a folder of its own');
   }),
 );
 
@@ -123,11 +123,13 @@ for (const [existing, taken] of [["", ".local"], [".local/state", ".local/state/
       Deno.mkdirSync(`${home}/${existing}`, { recursive: true });
       execFileSync("chown", ["-R", "12345", home]);
       assertEquals(await createAs(0, home), "");
-      const [, command] = /take it back with: sudo (.*), or set/u.exec(await createAs(12345, home));
+      const [, command] = /if only local\(\) uses that path, .* take it back with: sudo (.*)/u.exec(
+        await createAs(12345, home),
+      );
       assert(command.endsWith(`/${taken}'`), command);
       execFileSync("sh", ["-c", command]);
       assertEquals(await createAs(12345, home), "");
-      assertStringIncludes(await createAs(0, home), "Run as its owner");
+      assertStringIncludes(await createAs(0, home), "run as its owner");
     }, SHARED_TEMP),
   );
 }

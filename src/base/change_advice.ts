@@ -1,0 +1,33 @@
+/**
+ * The safe step and the price of each change to a running cluster. A user acts on the log line, usually in a rolling
+ * deploy, so a message that advises such a change adds one of these sentences. `docs/changes.md` has the same facts.
+ *
+ * @module
+ */
+
+/** The sentences, by what the user is told to change. None ends with a full stop. */
+export const ON_CHANGING = {
+  cluster: `${toChange('"cluster"')}: finished jobs then run again, and fenced work starts from the beginning`,
+  election: `${toChange("the work's election")}: fenced work then starts from the beginning`,
+  /** For a name that may be that of a cluster, an election or a table. */
+  name: `${toChange("that name")}: finished jobs or fenced work can then start again`,
+  witness: "To add a witness, stop all members first",
+  /** Only for `patient` members, whose wait for a lost record assumes that all have the same `outage`. */
+  outage: toChange('"outage"'),
+  voters: "Add or remove only one voter in each deploy",
+  timing: 'Raise "timeout" in one deploy, and "interval" in the next',
+  secret: "A running cluster gets a new secret in three deploys: [old, new], [new, old], and then only the new one",
+  firstSecret: "A running cluster gets its first secret in three deploys: [null, new], [new, null], and then only " +
+    "the new one. In a file, write (unsealed) for null",
+  pattern: "On the day of that change, a firing can repeat or be dropped",
+  client: "A URL can replace a client only if it names the same database, and the client has no key prefix",
+} as const;
+
+/** Returns the sentence for a change of `place`, which decides where the records are, such as `the prefix`. */
+export function onMoving(place: string): string {
+  return `${toChange(place)}: finished jobs then run again, unless you copy their records`;
+}
+
+function toChange(what: string): string {
+  return `To change ${what}, stop all members first`;
+}
