@@ -16,6 +16,7 @@ export const PLACES = {
     "tests/api/unfit_members_slow_test.ts",
     "tests/cli/members/harmless_slow_test.ts",
     "tests/core",
+    "tests/protocol/changes",
     "tests/protocol/events/table_slow_test.ts",
     "tests/jobs/admin_slow_test.ts",
     "tests/jobs/chaos_slow_test.ts",

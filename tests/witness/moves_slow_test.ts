@@ -1,9 +1,9 @@
 /** Moves a store with the commands of docs/backups.md, while the replicas run. */
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { capture } from "../../scripts/base/process.ts";
 import { postgres, redis } from "../../src/witness/mod.ts";
-import { docBlock } from "../doc_pages.ts";
+import { docBlock, readPages } from "../doc_pages.ts";
 import { leaders } from "../support/harness/members.ts";
 import { DURABLE_REDIS, startPostgres, startRedis } from "../support/harness/servers.ts";
 import { administer, asRole, pg } from "./postgres_clients.ts";
@@ -61,6 +61,35 @@ await serverTest(["postgres"], "Postgres moves while the replicas run", async ()
     // As if the copy had inherited the setting.
     await shellWith({ OLD_URL: NEW_URL })(freeze);
     await run(docBlock("sh", 'psql "$NEW_URL"'));
+  });
+});
+
+await serverTest(["postgres"], "the application's tables work after the manual's copies of Postgres", async (t) => {
+  await using server = await startPostgres({ settings: { fsync: "off" } });
+  for (const text of ["CREATE ROLE app LOGIN", "CREATE DATABASE old", "CREATE DATABASE new"]) {
+    await administer(server.url, text);
+  }
+  const [OLD_URL, NEW_URL] = ["old", "new"].map((name) => new URL(name, server.url).href);
+  const run = shellWith({ OLD_URL, NEW_URL });
+  const insert = (url) => administer(asRole(url, "app"), 'INSERT INTO "Orders" DEFAULT VALUES RETURNING id');
+  await administer(OLD_URL, 'CREATE TABLE "Orders" (id int PRIMARY KEY GENERATED ALWAYS AS IDENTITY)');
+  await administer(OLD_URL, 'GRANT ALL ON "Orders" TO app; CREATE SCHEMA _democracy');
+
+  await t.step("a dump of chosen schemas needs the grant on public", async () => {
+    await administer(NEW_URL, "DROP SCHEMA public");
+    await run('pg_dump "$OLD_URL" --schema=public --schema=_democracy | psql "$NEW_URL" --set ON_ERROR_STOP=1');
+    await assertRejects(() => insert(NEW_URL), Error, "does not exist");
+    await administer(NEW_URL, /`(GRANT USAGE .*?)`/su.exec((await readPages()).get("docs/backups.md"))[1]);
+    assertEquals(await insert(NEW_URL), [1]);
+  });
+
+  await t.step("logical replication needs the sequences", async () => {
+    for (const id of [1, 2, 3]) assertEquals(await insert(OLD_URL), [id]);
+    // Like a subscription, this copies rows without advancing their sequence.
+    await administer(NEW_URL, 'INSERT INTO "Orders" OVERRIDING SYSTEM VALUE VALUES (2), (3)');
+    await assertRejects(() => insert(NEW_URL), Error, "duplicate key");
+    await run(docBlock("sh", 'psql "$OLD_URL" -XAt'));
+    assertEquals(await insert(NEW_URL), [4]);
   });
 });
 

@@ -33,7 +33,7 @@ const ROTATION = [[FIRST, SECOND], [SECOND, FIRST], [SECOND]];
 
 /** Adds, rotates and removes a secret in the documented steps. */
 export async function changeSecret(app: Application): Promise<void> {
-  await storeSecrets(app, [NONE, FIRST]);
+  await createSecret(app, [NONE, FIRST]);
   await app.apply({ secretName: "app-secret" });
   await app.settled();
   await loadInTurn(app, [[FIRST, NONE], [FIRST], ...ROTATION, [SECOND, NONE], [NONE, SECOND]]);
@@ -42,7 +42,7 @@ export async function changeSecret(app: Application): Promise<void> {
 
 /** Starts the pods with the secret that `rotateSecret` replaces. */
 export async function applyWithSecret(app: Application): Promise<void> {
-  await storeSecrets(app, [FIRST]);
+  await createSecret(app, [FIRST]);
   await app.apply({ secretName: "app-secret" });
 }
 
@@ -51,9 +51,18 @@ export function rotateSecret(app: Application): Promise<void> {
   return loadInTurn(app, ROTATION);
 }
 
+/** The Secret has a key of the application's too. It comes from `apply`, so that another `apply` would remove it. */
+async function createSecret(app: Application, lines: readonly string[]): Promise<void> {
+  await app.shell(
+    "kubectl create secret generic app-secret --from-literal=other=kept --dry-run=client -o yaml | kubectl apply -f -",
+  );
+  await storeSecrets(app, lines);
+}
+
 async function storeSecrets(app: Application, lines: readonly string[]): Promise<void> {
   const command = await docBlock("sh", "kubectl create secret generic app-secret --from-file");
   await app.shellWith({ "secrets.txt": lines.join("\n") }, command);
+  assertStringIncludes(await app.shell("kubectl get secret app-secret -o jsonpath='{.data.other}'"), btoa("kept"));
 }
 
 async function loadInTurn(app: Application, steps: readonly (readonly string[])[]): Promise<void> {
