@@ -5,6 +5,8 @@
  * @module
  */
 
+const LIST = "List both in an array in code, and elsewhere one on each line";
+
 /** The sentences, by what the user is told to change. None ends with a full stop. */
 export const ON_CHANGING = {
   cluster: `${toChange('"cluster"')}: finished jobs then run again, and fenced work starts from the beginning`,
@@ -15,11 +17,13 @@ export const ON_CHANGING = {
   /** Only for `patient` members, whose wait for a lost record assumes that all have the same `outage`. */
   outage: toChange('"outage"'),
   voters: "Add or remove only one voter in each deploy",
-  timing: 'Raise "timeout" in one deploy, and "interval" in the next',
-  secret: "A running cluster gets a new secret in three deploys: [old, new], [new, old], and then only the new one",
-  firstSecret: "A running cluster gets its first secret in three deploys: [null, new], [new, null], and then only " +
-    "the new one. In a file, write (unsealed) for null",
-  pattern: "On the day of that change, a firing can repeat or be dropped",
+  timing: 'Raise "timeout" in one deploy, and "interval" in the next. With Redis, first set "outage" to its present ' +
+    "value, by default 15000",
+  shorterTimeout: 'To lower it with fixed voters, set "quarantine" to the longer value until all have restarted',
+  secret: `A running cluster gets a new secret in three deploys: old and new, then new and old, then only new. ${LIST}`,
+  firstSecret: "A running cluster gets its first secret in three deploys: null and new, then new and null, then only " +
+    `new. ${LIST}, with (unsealed) for null`,
+  pattern: "That change can repeat or drop one firing",
   client: "A URL can replace a client only if it names the same database, and the client has no key prefix",
 } as const;
 

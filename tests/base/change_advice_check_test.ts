@@ -12,11 +12,12 @@ const CHANGES = [
   [/use a "witness"(?!, which needs no size)/u, /ON_CHANGING\.witness/u],
   [/name at most \S* "voters"/u, /ON_CHANGING\.voters/u],
   [/raise [^.]*(?:"interval"|timing)/u, /ON_CHANGING\.timing/u],
+  [/a "timeout" of .* the same value/u, /ON_CHANGING\.shorterTimeout/u],
   [/generate a random one|give [\w ]+ a "?secret|add --secret-name/iu, /ON_CHANGING\.(?:secret|firstSecret)/u],
   [/Set its "timezone"|write a line such as/u, /ON_CHANGING\.pattern/u],
   [/URL instead of (?:a|the) client|store's URL/u, /ON_CHANGING\.client/u],
   [
-    /its own with DEMOCRACY_JOBS_LEASE|use a (?:prefix|database|collection|KV Connect)|Redis of its own|(?:or s|S)et "directory" to/iu,
+    /its own with DEMOCRACY_JOBS_LEASE|use a (?:prefix|database|collection|KV Connect)|Redis of its own|set "directory" to/iu,
     /onMoving\(|MOVING/u,
   ],
 ];

@@ -24,9 +24,9 @@ export function schemaWarning(parameters: ConnectionParameters, options: TableOp
   const schema = paths.map(firstSchemaIn).find((each) => each !== undefined && each !== RELEASED.schema);
   if (schema === undefined) return undefined;
   return `The witness ignores the schema ${describe(schema)} that its Postgres connection names. Environments that ` +
-    'differ only in that schema form one cluster, and each job runs in only one of them. Give all but one a new "cluster". ' +
-    `${ON_CHANGING.cluster}. To end this warning and keep the table where it is, set the option "schema" ` +
-    `or --witness-schema to "${OWN.schema}"`;
+    "differ only in that schema form one cluster, and each job runs in only one of them. If you have several, give " +
+    `all but one a new "cluster". ${ON_CHANGING.cluster}. To end this warning and keep the table where it is, pass ` +
+    `{ schema: "${OWN.schema}" } to postgres(), or --witness-schema ${OWN.schema}`;
 }
 
 /** Returns the parameters of a pool of `pg`, or of an instance of `postgres`. */

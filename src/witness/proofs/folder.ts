@@ -128,11 +128,11 @@ async function isPrivate(path: string): Promise<boolean> {
   return true;
 }
 
-/** The repair comes last and under a condition, because it breaks a folder that other programs use too. */
+/** The repair has a condition, because it would break a folder that holds other data too. */
 function refusal(path: string, { why, repair }: Fault, options?: ErrorOptions): WitnessError {
   return new WitnessError(
-    `local() refuses ${JSON.stringify(path)}, because ${why}. Set "directory" to a folder of its own. ${MOVING}. ` +
-      `Or, if only local() uses that path, ${repair}`,
+    `local() refuses ${JSON.stringify(path)}, because ${why}. If anything else uses that path, set "directory" to ` +
+      `a folder of its own. Otherwise ${repair}. ${MOVING}`,
     options,
   );
 }

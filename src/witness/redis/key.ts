@@ -72,22 +72,22 @@ function risksIn(info: string): string[] {
   const risks: string[] = [];
   // Only the allkeys policies matter. The volatile ones evict only keys that expire, and the record never does.
   if (policy?.startsWith("allkeys-") && field("maxmemory") !== "0") {
+    const safer = policy.replace("allkeys", "volatile");
     risks.push(
       `Redis may evict the witness's record, because its maxmemory-policy is ${policy}, and so leave the cluster ` +
-        `without a leader for up to one "outage". If all keys of your cache expire, set the policy to ` +
-        `${
-          policy.replace("allkeys", "volatile")
-        }. Otherwise a full Redis would then refuse writes, so give the witness a ` +
-        `Redis of its own. ${onMoving("the store")}.`,
+        `without a leader for up to one "outage". If all keys of your cache expire, set the policy to ${safer}. If ` +
+        "some do not, that policy makes a full Redis refuse writes, so give the witness a Redis of its own. " +
+        `${onMoving("the store")}.`,
     );
   }
   if (field("aof_enabled") === "0") {
     risks.push(
       `Redis has no append-only file, so a restart loses the witness's record, which leaves the cluster without a leader ` +
-        `for up to one "outage", or brings back an older one from a snapshot, which can give two leaders. Run ` +
-        "CONFIG SET appendonly yes, and CONFIG SET appendfsync always, which slows every write. Wait until INFO shows " +
-        "aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0, and only then add both settings to its configuration. " +
-        "A Redis that first gets appendonly at a restart starts without any of its data.",
+        `for up to one "outage", or brings back an older one from a snapshot, which can give two leaders. ` +
+        "Do not just edit its configuration: a Redis that first gets appendonly at a restart starts without any of " +
+        "its data. Run CONFIG SET appendonly yes, and CONFIG SET appendfsync always, which slows every write. Wait " +
+        "until INFO shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0, and only then add both settings to " +
+        "its configuration.",
     );
   }
   return risks;

@@ -33,10 +33,10 @@ export function mismatchText({ what, member, value }: Mismatch, { cluster, timeo
         "one of the two clocks is wrong";
     case "longer-timeout":
       return `${other} has a "timeout" of ${value} ms, which is longer than this member's ${timeout} ms, and gets only leases of the shorter one: ` +
-        "give all members the same value";
+        `give all members the same value. ${ON_CHANGING.shorterTimeout}`;
     case "shorter-timeout":
       return `${other} has a "timeout" of ${value} ms, which is shorter than this member's ${timeout} ms, and limits leases to that length: ` +
-        "give all members the same value";
+        `give all members the same value. ${ON_CHANGING.shorterTimeout}`;
     case "unlisted":
       return `${other} considers itself a voter, but this member does not list it as one: its votes do not count here; ` +
         "give all members the same lists";

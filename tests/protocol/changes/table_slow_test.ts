@@ -121,6 +121,7 @@ const SAFE = {
   async "Add or rotate the `secret`"() {
     const steps = (old, next) => [{ secret: [old, next] }, { secret: [next, old] }, { secret: next }];
     await rolls(ALL, {}, ...steps(null, OLD), ...steps(OLD, NEW));
+    await rolls([WITH_PEERS, VOTERS], { secret: OLD }, ...steps(OLD, null).slice(0, 2), {});
     await harms([VOTERS], { secret: OLD }, { secret: NEW }, "isStuck");
   },
 
@@ -181,6 +182,14 @@ const UNSAFE = {
   async "`cluster`"() {
     await harms(WITNESSES, {}, { cluster: "other" }, "overlaps");
     await stops(ALL, {}, { cluster: "other" }, { migrations: 2 });
+  },
+
+  async "Remove the `secret`"() {
+    await inEach([ALONE], { secret: OLD }, async (service, version) => {
+      await service.rollOut(version());
+      assertGreater(service.vacancy, HAND_OVER, "old and new members cannot hear each other, so nobody hands over");
+    });
+    await stops([ALONE], { secret: OLD }, {}, {});
   },
 
   async "The witness's store"() {

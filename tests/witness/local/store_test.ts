@@ -95,7 +95,10 @@ Deno.test(
   skipIf(Deno.uid() !== 0 && "only root can give one away", "another user's directory is refused"),
   inDirectory(async (directory) => {
     Deno.chownSync(directory, 12345, null);
-    await assertRefused(directory, 'user 12345 owns it, and this is user 0. Set "directory" to a folder of its own');
+    await assertRefused(
+      directory,
+      'user 12345 owns it, and this is user 0. If anything else uses that path, set "directory"',
+    );
   }),
 );
 
@@ -123,7 +126,7 @@ for (const [existing, taken] of [["", ".local"], [".local/state", ".local/state/
       Deno.mkdirSync(`${home}/${existing}`, { recursive: true });
       execFileSync("chown", ["-R", "12345", home]);
       assertEquals(await createAs(0, home), "");
-      const [, command] = /if only local\(\) uses that path, .* take it back with: sudo (.*)/u.exec(
+      const [, command] = /of its own\. Otherwise .* take it back with: sudo (.*)\. To change/u.exec(
         await createAs(12345, home),
       );
       assert(command.endsWith(`/${taken}'`), command);
