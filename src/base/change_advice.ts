@@ -5,7 +5,9 @@
  * @module
  */
 
-const LIST = "List both in an array in code, and elsewhere one on each line";
+const LIST = "In code, list both in an array. For the command line or kubernetes(), give one on each line";
+/** These set-ups wait for a time that follows from `timeout`, and assume that all members have the same. */
+const TIMEOUT = 'With Redis, "patient" or "until-idle", stop all members to change "timeout"';
 
 /** The sentences, by what the user is told to change. None ends with a full stop. */
 export const ON_CHANGING = {
@@ -17,13 +19,14 @@ export const ON_CHANGING = {
   /** Only for `patient` members, whose wait for a lost record assumes that all have the same `outage`. */
   outage: toChange('"outage"'),
   voters: "Add or remove only one voter in each deploy",
-  timing: 'Raise "timeout" in one deploy, and "interval" in the next. With Redis, first set "outage" to its present ' +
-    "value, by default 15000",
-  shorterTimeout: 'To lower it with fixed voters, set "quarantine" to the longer value until all have restarted',
+  timeout: TIMEOUT,
+  timing: `Raise "timeout" in one deploy, and "interval" in the next. ${TIMEOUT}`,
+  shorterTimeout: 'To lower it with fixed voters, set "quarantine" to the longer value until all have restarted. ' +
+    TIMEOUT,
   secret: `A running cluster gets a new secret in three deploys: old and new, then new and old, then only new. ${LIST}`,
   firstSecret: "A running cluster gets its first secret in three deploys: null and new, then new and null, then only " +
-    `new. ${LIST}, with (unsealed) for null`,
-  pattern: "That change can repeat or drop one firing",
+    `new. ${LIST}, and write (unsealed) for null`,
+  pattern: "That change can repeat or drop the firings between the old and the new time",
   client: "A URL can replace a client only if it names the same database, and the client has no key prefix",
 } as const;
 

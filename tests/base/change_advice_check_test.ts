@@ -12,6 +12,7 @@ const CHANGES = [
   [/use a "witness"(?!, which needs no size)/u, /ON_CHANGING\.witness/u],
   [/name at most \S* "voters"/u, /ON_CHANGING\.voters/u],
   [/raise [^.]*(?:"interval"|timing)/u, /ON_CHANGING\.timing/u],
+  [/raise --timeout|longer --timeout/u, /ON_CHANGING\.timeout/u],
   [/a "timeout" of .* the same value/u, /ON_CHANGING\.shorterTimeout/u],
   [/generate a random one|give [\w ]+ a "?secret|add --secret-name/iu, /ON_CHANGING\.(?:secret|firstSecret)/u],
   [/Set its "timezone"|write a line such as/u, /ON_CHANGING\.pattern/u],

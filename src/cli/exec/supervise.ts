@@ -7,6 +7,7 @@
 
 import process from "node:process";
 import { clearTimeout, setTimeout } from "node:timers";
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { onAbort } from "../../base/abort.ts";
 import type { ResignReason } from "../../core/effect.ts";
 import { resignReasonOf } from "../../host/work/resign_reason.ts";
@@ -59,7 +60,7 @@ export function isCutShort({ aborted, reason }: AbortSignal): boolean {
 
 /** The cause to tell the user if {@linkcode hasLeaseRunLow}. */
 export const LEASE_RAN_LOW =
-  "the lease was not renewed in time. Unless other voters or the store are down, raise --timeout";
+  `the lease was not renewed in time. Unless other voters or the store are down, raise --timeout. ${ON_CHANGING.timeout}`;
 
 /** Whether a command that was stopped owes that to a late renewal of the lease. `remaining` is in ms. */
 export function hasLeaseRunLow(

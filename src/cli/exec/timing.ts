@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ON_CHANGING } from "../../base/change_advice.ts";
 import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import { JOIN } from "../../base/checks.ts";
 import { leaseLength } from "../../core/lease/mod.ts";
@@ -92,7 +93,8 @@ export function timingOf(pace: Pace, warn: (message: string) => void = () => {})
   if (grace !== undefined && grace > room) {
     warn(
       `The grace period is shortened from ${grace} to ${room} ms, which is what the lease leaves ${given}. ` +
-        `Choose a longer --timeout, or a --drift below ${drift} if no time daemon slews the clocks that much`,
+        `Choose a longer --timeout, or a --drift below ${drift} if no time daemon slews the clocks that much. ` +
+        ON_CHANGING.timeout,
     );
   }
   return { grace: Math.min(room, grace ?? Math.floor(room / 2)), margin, period };

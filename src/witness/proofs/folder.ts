@@ -131,8 +131,8 @@ async function isPrivate(path: string): Promise<boolean> {
 /** The repair has a condition, because it would break a folder that holds other data too. */
 function refusal(path: string, { why, repair }: Fault, options?: ErrorOptions): WitnessError {
   return new WitnessError(
-    `local() refuses ${JSON.stringify(path)}, because ${why}. If anything else uses that path, set "directory" to ` +
-      `a folder of its own. Otherwise ${repair}. ${MOVING}`,
+    `local() refuses ${JSON.stringify(path)}, because ${why}. If programs other than local() use that path, set ` +
+      `"directory" to a folder of its own on all members. ${MOVING}. If only local() uses that path, ${repair}`,
     options,
   );
 }

@@ -97,7 +97,7 @@ Deno.test(
     Deno.chownSync(directory, 12345, null);
     await assertRefused(
       directory,
-      'user 12345 owns it, and this is user 0. If anything else uses that path, set "directory"',
+      'user 12345 owns it, and this is user 0. If programs other than local() use that path, set "directory"',
     );
   }),
 );
@@ -126,7 +126,7 @@ for (const [existing, taken] of [["", ".local"], [".local/state", ".local/state/
       Deno.mkdirSync(`${home}/${existing}`, { recursive: true });
       execFileSync("chown", ["-R", "12345", home]);
       assertEquals(await createAs(0, home), "");
-      const [, command] = /of its own\. Otherwise .* take it back with: sudo (.*)\. To change/u.exec(
+      const [, command] = /If only local\(\) uses that path, .* take it back with: sudo (.*)/u.exec(
         await createAs(12345, home),
       );
       assert(command.endsWith(`/${taken}'`), command);
