@@ -58,7 +58,9 @@ for (const [name, [isLate, cause, grace]] of Object.entries(LOSSES)) {
     await until("exec ends", () => trial.code === LOST, MAX_WAIT);
     assertMatch(
       trial.told.at(-1),
-      isLate ? /^Lost the lead .* not renewed.*--timeout$/u : /^Lost the lead \(token 1\)$/u,
+      isLate
+        ? /^Lost the lead .* not renewed.*raise --timeout\. With Redis, .* stop all members to change "timeout"$/u
+        : /^Lost the lead \(token 1\)$/u,
     );
   });
 }
