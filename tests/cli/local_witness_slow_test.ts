@@ -136,5 +136,8 @@ Deno.test("in a container, the warning names the flag for the directory", async 
   using home = temporaryFolder();
   await using commands = new Commands({ HOME: home.cwd, container: "lxc" });
   const member = commands.start("join", "--witness", "local:billing");
-  await commands.until("it warns", () => member.stderr.includes("or set --witness-directory if"));
+  await commands.until(
+    "it warns",
+    () => member.stderr.includes("If that is what you want, set --witness-directory to"),
+  );
 });

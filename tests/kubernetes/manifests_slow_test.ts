@@ -73,7 +73,10 @@ Deno.test("there is a NetworkPolicy only on request, and only the one for an ope
 
 Deno.test("an unprotected election causes a warning, and so does a policy that shuts in the pods", async () => {
   const cases: readonly [readonly string[], RegExp][] = [
-    [[], /^democracy: Nothing here protects .* UDP port 12345: add --secret-name, --network-policy, or both\n$/],
+    [
+      [],
+      /^democracy: Nothing here protects .* UDP port 12345: add --secret-name, --network-policy, or both\. .* three deploys: .*\n$/,
+    ],
     [["--secret-name=s"], /^$/],
     [["--network-policy=default-deny-ingress", "--leader-service=db", "--leader-port=80"], /db reach TCP port 80\n$/],
     [["--network-policy=default-deny-all"], /^[^\n]*must let the pods reach the API server\n$/],
