@@ -6,8 +6,8 @@
  */
 
 const LIST = "In code, list both in an array. For the command line or kubernetes(), give one on each line";
-/** These set-ups wait for a time that follows from `timeout`, and assume that all members have the same. */
-const TIMEOUT = 'With Redis, "patient" or "until-idle", stop all members to change "timeout"';
+/** These set-ups derive a wait or a grace period from `timeout`, and assume that all members have the same. */
+const TIMEOUT = 'With Redis, "patient", "until-idle" or exec, stop all members to change "timeout"';
 
 /** The sentences, by what the user is told to change. None ends with a full stop. */
 export const ON_CHANGING = {
@@ -19,7 +19,8 @@ export const ON_CHANGING = {
   /** Only for `patient` members, whose wait for a lost record assumes that all have the same `outage`. */
   outage: toChange('"outage"'),
   voters: "Add or remove only one voter in each deploy",
-  timeout: TIMEOUT,
+  /** For `exec`, which starts no command while other voters limit its lease to less than its grace period. */
+  timeout: toChange("--timeout"),
   timing: `Raise "timeout" in one deploy, and "interval" in the next. ${TIMEOUT}`,
   shorterTimeout: 'To lower it with fixed voters, set "quarantine" to the longer value until all have restarted. ' +
     TIMEOUT,

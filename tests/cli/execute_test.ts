@@ -59,7 +59,7 @@ for (const [name, [isLate, cause, grace]] of Object.entries(LOSSES)) {
     assertMatch(
       trial.told.at(-1),
       isLate
-        ? /^Lost the lead .* not renewed.*raise --timeout\. With Redis, .* stop all members to change "timeout"$/u
+        ? /^Lost the lead .* not renewed.*raise --timeout\. To change --timeout, stop all members first$/u
         : /^Lost the lead \(token 1\)$/u,
     );
   });
