@@ -59,7 +59,7 @@ export class NamedElection extends TypedEvents implements Election {
     const { handle, withdraw } = owner.enter(this);
     this.#handle = handle;
     this.#withdraw = withdraw;
-    hostRequests(this, handle);
+    hostRequests(this, handle.routes);
   }
 
   /** This member's id. */
