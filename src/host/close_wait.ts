@@ -32,6 +32,7 @@ export async function logCloseWait(
   const what = named.map(workOf).join(", ") +
     (busy.length > NAMED_WAITS ? ` and ${busy.length - NAMED_WAITS} more` : "");
   const patience = Math.max(...busy.map(({ patience }) => patience));
+  const longest = Math.max(...busy.map(({ patience, routes }) => routes.comeBeforeStop ? 2 * patience : patience));
   const remedy = takesCtrlC
     ? 'A second Ctrl-C ends the wait, and "patience" sets its length'
     : '"patience" sets that time';
@@ -39,7 +40,7 @@ export async function logCloseWait(
   log(
     "info",
     "close-waiting",
-    `This member is closing, and waits up to ${secondsOf(patience)} for ${what}. ${remedy}`,
+    `This member is closing, and waits up to ${secondsOf(longest)} for ${what}. ${remedy}`,
     fields,
   );
   await ended;

@@ -6,13 +6,16 @@
  */
 
 import type { Log } from "../base/log/events.ts";
+import { unlessAborted } from "../base/waits.ts";
 import type { LeaderInfo, ResignReason } from "../core/effect.ts";
 import type { FenceHolder, Identity } from "./holder.ts";
 import type { Roster } from "./roster.ts";
 import type { LeaseChecks } from "./work/lead_tasks.ts";
-import { RequestGate } from "./work/request_gate.ts";
-import type { RunningWork } from "./work/running_work.ts";
+import { type GatedShard, RequestGate } from "./work/request_gate.ts";
+import { MAY_OVERLAP, type RunningWork } from "./work/running_work.ts";
 import type { Work } from "./work/work.ts";
+
+const OUTLASTS_STOP = 'outlasts the call of "stop". Unless its response has begun, it gets a 502';
 
 /** What the routes need of their election's handle. */
 export interface RoutedHandle {
@@ -39,6 +42,8 @@ export interface RoutedMember extends LeaseChecks {
 
 /** The HTTP requests of one election. */
 export class Routes {
+  /** Set by a shard's runner, before the gate is created. */
+  shard: GatedShard | undefined;
   readonly #handle: RoutedHandle;
   readonly #member: RoutedMember;
   #gate: RequestGate | undefined;
@@ -54,10 +59,12 @@ export class Routes {
   }
 
   #createGate(): RequestGate {
+    const { shard } = this;
     const handle = this.#handle;
     const { identity, roster, over, log } = this.#member;
     return new RequestGate({
       name: handle.election,
+      shard,
       cluster: identity.cluster,
       log,
       warnOnce: (text) => identity.warnOnce(text),
@@ -66,7 +73,10 @@ export class Routes {
       token: () => handle.token,
       remaining: () => handle.view.remaining(),
       holder: (token) => handle.holder(token),
-      settledToken: () => handle.work.settledToken(),
+      settledToken(): number | null {
+        const token = handle.work.settledToken();
+        return shard === undefined || shard.started?.token === token ? token : null;
+      },
       isHandingOver: () => handle.isHandingOver,
       isOver: () => over.aborted || handle.hasWithdrawn,
       leadingPeer: () => handle.known?.id === roster.self.id ? null : handle.known,
@@ -89,18 +99,41 @@ export class Routes {
     return this.#gate?.needsAbort === true;
   }
 
-  /** Makes a hand-over's wait for the running work cover the running requests too. */
-  delayHandOver(): void {
-    if (this.#gate?.isRunning) this.#handle.running.addRequests(this.#gate.finished(), () => this.#warnOfSlowRequest());
+  /** Whether a hand-over may wait twice: for a shard's requests, and then for its `stop`. */
+  get comeBeforeStop(): boolean {
+    return this.shard !== undefined && this.#gate !== undefined;
   }
 
-  #warnOfSlowRequest(): void {
-    this.#member.log(
-      "warn",
-      "work-stuck",
-      `A request is still running ${this.#handle.patience} ms after the hand-over began, and may overlap with the ` +
-        `next leader's. Keep "patience" above the slowest request, and await no hand-over inside a request`,
-    );
+  /**
+   * Lets a shard's running requests go on for up to `patience`, and then calls `abort`. The promise resolves once the
+   * aborted work has ended too. Returns undefined if the election is no shard, or no request runs.
+   */
+  finishBefore(abort: () => void): Promise<void> | undefined {
+    const started = this.shard?.started;
+    if (started === undefined || !this.isRunning) return undefined;
+    const { running, patience } = this.#handle;
+    // The abort begins `stop` before the requests are forgotten. In a gap between the two, work that awaits `close()`
+    // would find the shard idle, and could exit before the state is saved.
+    running.addRequests(unlessAborted(this.#gate!.finished(), started.signal).then(abort, abort));
+    return running.ended({
+      ms: patience,
+      abort: () => {
+        if (this.isRunning && patience > 0 && this.shard!.mayWarn()) this.#warnOfSlowRequest(OUTLASTS_STOP);
+        abort();
+      },
+    });
+  }
+
+  /** Makes a hand-over's wait for the aborted work cover the running requests too. */
+  finishBeside(): void {
+    if (!this.isRunning) return;
+    this.#handle.running.addRequests(this.#gate!.finished(), () => this.#warnOfSlowRequest(MAY_OVERLAP));
+  }
+
+  #warnOfSlowRequest(consequence: string): void {
+    const text = `A request is still running ${this.#handle.patience} ms after the hand-over began, and ${consequence}`;
+    const remedy = 'Keep "patience" above the slowest request, and await no hand-over inside a request';
+    this.#member.log("warn", "work-stuck", `${text}. ${remedy}`);
   }
 
   /** Aborts the requests' signal, unless they run under the token `spared`. */

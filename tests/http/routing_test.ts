@@ -9,6 +9,7 @@ import { LIMITS } from "../../src/base/limits.ts";
 import { hostRequests, RequestGate } from "../../src/host/work/request_gate.ts";
 import { leadOf } from "../../src/http/lead_of.ts";
 import { leaderMiddleware } from "../../src/http/middleware.ts";
+import { leaderRoute } from "../../src/http/route.ts";
 import { hopHeaderOf, routerOf } from "../../src/http/router.ts";
 import { VirtualClock } from "../../src/testing/virtual_clock.ts";
 
@@ -44,7 +45,10 @@ function route({ gate }, incoming) {
   const from = clock.now();
   const whole = { headers: [], left: new AbortController().signal, isBodyUsed: () => false, ...incoming };
   const end = (outcome) => [outcome, clock.now() - from];
-  return routerOf(gate).route(whole, 50, { run: () => end("ran"), reply: ({ status }) => end(status) });
+  return routerOf(gate.election).route(leaderRoute(gate), whole, 50, {
+    run: () => end("ran"),
+    reply: ({ status }) => end(status),
+  });
 }
 
 Deno.test("a request without a destination is held for exactly hold, unless waiting cannot help", async () => {
@@ -71,9 +75,9 @@ Deno.test("a held request runs at the first poll as a leader, and ends when its 
   await run(15);
   client.abort();
   election.token = 7;
-  assertEquals(routerOf(election.gate).isHolding, true);
+  assertEquals(routerOf(election.gate.election).isHolding, true);
   await run(100);
-  assertEquals([await outcomes, routerOf(election.gate).isHolding], [[["ran", 20], [503, 15]], false]);
+  assertEquals([await outcomes, routerOf(election.gate.election).isHolding], [[["ran", 20], [503, 15]], false]);
 });
 
 Deno.test("one request more than the limit is refused at once", async () => {
