@@ -14,8 +14,8 @@ import { type Answer, byName } from "./message.ts";
 const SERVER_ERROR = 500;
 
 /** Whether a response with this status must not be sent. */
-export function isWithheld(admitted: AdmittedRequest, status: number): boolean {
-  return status < SERVER_ERROR && admitted.isLate;
+export function isWithheld(admitted: AdmittedRequest, status: unknown): boolean {
+  return typeof status === "number" && status < SERVER_ERROR && admitted.isLate;
 }
 
 /**
@@ -25,7 +25,7 @@ export function isWithheld(admitted: AdmittedRequest, status: number): boolean {
  */
 export function guardResponse(response: ServerResponse, admitted: AdmittedRequest, refuse: () => Answer): void {
   if (response.headersSent) return;
-  const { writeHead, end } = response;
+  const { writeHead, write, end } = response;
   // Those of earlier middleware, such as CORS headers, stay.
   const earlierHeaders = response.getHeaderNames();
   let state: "unsent" | "sent" | "withheld" = "unsent";
@@ -33,14 +33,17 @@ export function guardResponse(response: ServerResponse, admitted: AdmittedReques
   const withhold = (): void => {
     state = "withheld";
     const { status, headers, body } = refuse();
-    // After `writeHead`, the status cannot change, although the client has yet to see it.
-    if (response.headersSent) return void response.destroy();
+    const isHttp1 = response.req.httpVersionMajor === 1;
+    // After `writeHead`, the status cannot change. Without an error, HTTP/2 would end the response as a success.
+    if (response.headersSent) return void response.destroy(isHttp1 ? undefined : new Error(body as string));
     for (const name of response.getHeaderNames()) {
       if (name !== "connection" && !earlierHeaders.includes(name)) response.removeHeader(name);
     }
-    if (response.req.httpVersionMajor === 1) response.statusMessage = "";
+    if (isHttp1) response.statusMessage = "";
     Reflect.apply(writeHead, response, [status, { ...byName(headers), "content-length": (body as string).length }]);
-    Reflect.apply(end, response, [body]);
+    // In HTTP/2, `end(body)` would call the `write` below.
+    Reflect.apply(write, response, [body]);
+    Reflect.apply(end, response, []);
   };
 
   response.writeHead = (status: number, ...rest: unknown[]): ServerResponse => {

@@ -12,12 +12,10 @@ import type { AdmittedRequest, RequestGate } from "../host/work/request_gate.ts"
 // because a program may load the package both with `import` and with `require`.
 const ADMITTED: unique symbol = Symbol.for("@polis/democracy/admitted-request");
 
-declare const SHARD: unique symbol;
-
 /** Marks the type of a request in the handler of `onOwner`, for which {@linkcode leadOf} returns a shard. */
 export interface ShardRequest {
   /** Exists only as a type. */
-  readonly [SHARD]: true;
+  readonly "~runsOnShard": true;
 }
 
 /** A server's request. */
@@ -42,10 +40,11 @@ export function isAdmitted(request: Marked, gate: RequestGate | undefined): bool
  * Returns the shard on which a request runs. You can pass it to `fence`.
  *
  * @param request The request object that your handler got from `onOwner`.
- * @returns The object that the shard's `start` got, and its `stop` will get.
+ * @returns The object that the shard's `start` got, and its `stop` will get. An argument of type `any` gives the
+ * type `LeadContext`, because it may come from another wrapper.
  * @throws {TypeError} If the object has not passed through a wrapper.
  */
-export function leadOf(request: ShardRequest): Shard;
+export function leadOf<Given extends ShardRequest>(request: Given): 0 extends 1 & Given ? LeadContext : Shard;
 /**
  * Returns the leadership under which a request runs. You can pass the result to `fence`.
  *

@@ -19,14 +19,6 @@ import { routerOf } from "./router.ts";
 const OWNER = new Checks("route requests to their shards");
 const SHARD = new Checks("find the shard");
 
-/** The longer of two lists of parameters. `choose` and the handler may each leave out those that they do not use. */
-type Longer<One extends unknown[], Other extends unknown[]> = One extends
-  [...{ [Index in keyof Other]: unknown }, ...unknown[]] ? One : Other;
-
-/** The type of a request or response in the `choose` of `ownerMiddleware`, unless its parameter is annotated. */
-// deno-lint-ignore no-explicit-any -- TypeScript cannot infer it from a call like Express's `app.post(path, ...)`.
-type Untyped = { readonly [name: string]: any };
-
 /**
  * Wraps a handler of `Deno.serve`, `Bun.serve` or a framework, so that each request runs on the owner of its shard,
  * after `start` has returned and before `stop` is called. Other members forward it to the `url` in the owner's
@@ -42,8 +34,8 @@ type Untyped = { readonly [name: string]: any };
  * @param handler Gets the server's arguments unchanged. If it throws, the server gets the error, and the member keeps
  * the shard.
  * @param options `hold` is the longest wait for an owner, in ms.
- * @returns The handler for the server. If routing fails, it responds with 503 if the request has not run, or 502 if it
- * may have.
+ * @returns The handler for the server, with the parameters of `choose` or `handler`, whichever has more. If routing
+ * fails, it responds with 503 if the request has not run, or 502 if it may have.
  * @throws {TypeError | RangeError} If an argument is invalid, or Deno is older than 2.8.
  */
 export function onOwner<Given extends Request, Chosen extends unknown[], Rest extends unknown[] = Chosen>(
@@ -51,7 +43,10 @@ export function onOwner<Given extends Request, Chosen extends unknown[], Rest ex
   choose: (request: Given, ...rest: Chosen) => string | null | undefined,
   handler: (request: Given & ShardRequest, ...rest: Rest) => Response | Promise<Response>,
   options: RoutingOptions = {},
-): (request: Given, ...rest: Longer<Rest, Chosen>) => Response | Promise<Response> {
+): (
+  request: Given,
+  ...rest: Rest extends [...{ [Index in keyof Chosen]: unknown }, ...unknown[]] ? Rest : Chosen
+) => Response | Promise<Response> {
   const shards = readShards(spread, choose);
   OWNER.callable("handler", handler);
   return routedHandler<Given, unknown[]>(
@@ -66,7 +61,7 @@ export function onOwner<Given extends Request, Chosen extends unknown[], Rest ex
  * the owner of the request's shard. Put it before any body parser.
  *
  * A request counts as running until its handler calls `response.end()`. If the client disconnects first, the request
- * counts for at most `patience` longer.
+ * counts for at most `patience` longer. A GET of server-sent events counts only until its response begins.
  *
  * @param spread The result of `democracy.spread()`.
  * @param choose Gets the request and the response, and returns the name of the request's shard. It must not be async,
@@ -76,10 +71,8 @@ export function onOwner<Given extends Request, Chosen extends unknown[], Rest ex
  * @returns The middleware. If routing fails, it responds with 503 if the request has not run, or 502 if it may have.
  * @throws {TypeError | RangeError} If an argument is invalid, or Deno is older than 2.8.
  */
-export function ownerMiddleware<
-  Given extends object = Untyped,
-  Reply extends object = Untyped,
->(
+// deno-lint-ignore no-explicit-any -- TypeScript cannot infer these from a call like Express's `app.post(path, ...)`.
+export function ownerMiddleware<Given extends object = Record<string, any>, Reply extends object = Record<string, any>>(
   spread: Spread,
   choose: (request: Given, response: Reply) => string | null | undefined,
   options: RoutingOptions = {},

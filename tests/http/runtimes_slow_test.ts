@@ -1,4 +1,4 @@
-/** Plays `scenes.mjs` with the packed package. The runtimes' servers and sockets differ in many details. */
+/** Plays the scenes with the packed package. The runtimes' servers and sockets differ in many details. */
 
 import { assertEquals } from "@std/assert";
 import { once } from "node:events";
@@ -7,16 +7,17 @@ import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
 import { makeAuthority, makeCertificate } from "../kubernetes/fake/certificate.ts";
 import { Project } from "../package/recipes/project.ts";
 
+const SCENES = ["scenes.mjs", "late_scenes.mjs"];
 const COMMANDS = {
   Node: ["node"],
   Deno: [Deno.execPath(), "run", "--quiet", "-A"],
   Bun: [(await fetchRuntime("Bun", "1", OUTPUT)).program],
 };
 
-Deno.test("requests pass through a follower", async (t) => {
+Deno.test("requests pass through a follower, and a late response is withheld", async (t) => {
   await using project = new Project();
   await project.install(["express@^5"]);
-  for (const name of ["scenes.mjs", "replicas.mjs"]) {
+  for (const name of [...SCENES, "replicas.mjs"]) {
     project.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
   }
   const authority = makeAuthority("shop");
@@ -27,9 +28,11 @@ Deno.test("requests pass through a follower", async (t) => {
   const trust = { NODE_EXTRA_CA_CERTS: "authority.pem", DENO_CERT: "authority.pem" };
   for (const [runtime, command] of Object.entries(COMMANDS)) {
     await t.step(runtime, async () => {
-      await project.reset();
-      const [code] = await once(project.start([...command, "scenes.mjs"], trust), "close");
-      assertEquals([code, project.output.match(/warning|legacy/i)], [0, null], project.output);
+      for (const scenes of SCENES) {
+        await project.reset();
+        const [code] = await once(project.start([...command, scenes], trust), "close");
+        assertEquals([code, project.output.match(/warning|legacy/i)], [0, null], project.output);
+      }
     });
   }
 });

@@ -6,6 +6,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { fence } from "../../../src/fence/mod.ts";
+import { leadOf, onLeader, onOwner } from "../../../src/http/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 import { missingServer, startPostgres } from "../../../tests/support/harness/servers.ts";
 import { bounded, type Figure, type Section } from "../figure.ts";
@@ -63,37 +64,41 @@ export const FENCE: Section = {
   },
 };
 
-/** Counts the commits of concurrent workers without a fence, under one lead, and under a lead each. */
+/** Counts the commits of concurrent requests without a fence, on one leader, and on a shard for each client. */
 export const FENCED_WORKERS: Section = {
   name: "fenced-workers",
-  about: `${WORKERS} connections of pg each insert a row and wait ${WORK} ms in a transaction, again and again`,
+  about: `${WORKERS} clients each send requests whose transaction inserts a row and waits ${WORK} ms, with pg`,
   async *run(effort): AsyncGenerator<Figure> {
     await using stack = new AsyncDisposableStack();
     const clients = await connect(stack, WORKERS);
     await clients[0]!.query("CREATE TABLE orders (worker integer)");
     await using democracy = new FakeDemocracy();
-    const leads = await Promise.all(clients.map(async (_, worker) => {
-      const election = democracy.election(`worker-${worker}`);
-      await democracy.elect({ election: election.name });
-      return await election.lead((context) => context);
-    }));
-    const kinds = Object.entries<(tx: Client, worker: number) => unknown>({
-      "bare": () => {},
-      "fenced, in one election": (tx) => fence(tx, leads[0]!),
-      "fenced, in an election each": (tx, worker) => fence(tx, leads[worker]!),
-    }).map(([what, guard]) => ({ what, guard, values: [] as number[] }));
+    const names = clients.map((_, worker) => `orders-${worker}`);
+    const shards = democracy.spread(names, { start: () => {} });
+    for (const election of [undefined, ...names]) await democracy.elect({ election });
+    const order = (isFenced: boolean) => async (request: Request, worker: number): Promise<Response> => {
+      const tx = clients[worker]!;
+      await tx.query("BEGIN");
+      if (isFenced) await fence(tx, leadOf(request));
+      await tx.query("INSERT INTO orders VALUES ($1)", [worker]);
+      await sleep(WORK);
+      await tx.query("COMMIT");
+      return new Response();
+    };
+    const kinds = Object.entries({
+      "bare": order(false),
+      "fenced, with onLeader": onLeader(democracy, order(true)),
+      "fenced, with onOwner": onOwner(shards, (_, worker: number) => names[worker], order(true)),
+    }).map(([what, handle]) => ({ what, handle, values: [] as number[] }));
 
     for (let round = -1; round < effort.samples(10, 3); round++) {
-      for (const { guard, values } of kinds) {
+      for (const { handle, values } of kinds) {
         const begun = performance.now();
         let commits = 0;
-        await Promise.all(clients.map(async (tx, worker) => {
+        await Promise.all(clients.map(async (_, worker) => {
           while (performance.now() < begun + effort.ms(2000)) {
-            await tx.query("BEGIN");
-            await guard(tx, worker);
-            await tx.query("INSERT INTO orders VALUES ($1)", [worker]);
-            await sleep(WORK);
-            await tx.query("COMMIT");
+            const { status } = await handle(new Request("http://shop.test/orders"), worker);
+            if (status !== 200) throw new Error(`A request has got a ${status}`);
             commits++;
           }
         }));

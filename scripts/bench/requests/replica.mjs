@@ -3,10 +3,10 @@
 import { createServer } from "node:http";
 import process from "node:process";
 import { Democracy } from "@polis/democracy";
-import { leaderMiddleware, onLeader } from "@polis/democracy/http";
+import { leaderMiddleware, onLeader, onOwner, ownerMiddleware } from "@polis/democracy/http";
 import { local } from "@polis/democracy/witness";
 
-const { form, address, directory, options, hold, isBare } = JSON.parse(process.argv[2]);
+const { form, address, directory, options, hold, isBare, shardCount } = JSON.parse(process.argv[2]);
 const { hostname, port, origin: url } = new URL(`http://${address}`);
 const tell = (line) => console.log(JSON.stringify(line));
 
@@ -42,8 +42,14 @@ function handleInNode(request, response) {
 
 async function createHandler() {
   if (isBare) return form === "Deno" ? handleInDeno : handleInNode;
-  if (form === "Deno") return onLeader(democracy, handleInDeno, { hold });
-  const middleware = leaderMiddleware(democracy, { hold });
+  const names = Array.from({ length: shardCount ?? 0 }, (_, n) => `orders-${n}`);
+  const shards = shardCount && democracy.spread(names, { start() {} });
+  let count = 0;
+  const choose = () => names[count++ % shardCount];
+  if (form === "Deno") {
+    return shards ? onOwner(shards, choose, handleInDeno, { hold }) : onLeader(democracy, handleInDeno, { hold });
+  }
+  const middleware = shards ? ownerMiddleware(shards, choose, { hold }) : leaderMiddleware(democracy, { hold });
   if (form === "Express") return (await import("express")).default().use(middleware, handleInNode);
   return (request, response) => middleware(request, response, () => handleInNode(request, response));
 }

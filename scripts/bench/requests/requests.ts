@@ -22,8 +22,9 @@ import { type Served, wantWrk, wrk } from "./wrk.ts";
 const MIB = 2 ** 20;
 /** The ms by which the route follows a deploy. */
 const LAG = 1000;
-/** The percentage of a bare handler's rate that a leader must reach. */
+/** The percentage of a bare handler's rate that a leader or an owner must reach. */
 const MIN_SHARE = 80;
+const SHARDS = 64;
 /** The MiB by which a later collection of garbage may raise the peak. */
 const TOLERATED_GROWTH = 50;
 /** The state in `/proc/net/tcp`. */
@@ -101,10 +102,10 @@ async function formsForLoad(): Promise<Settings[]> {
   return (await everyForm()).filter(({ form }) => form !== "Express");
 }
 
-async function* leaderRates(effort: Effort): AsyncGenerator<Figure> {
+async function* rates(effort: Effort, shardCount?: number): AsyncGenerator<Figure> {
   for (const settings of await formsForLoad()) {
     await using bareShop = new Shop({ ...settings, isBare: true });
-    await using shop = new Shop(settings);
+    await using shop = new Shop({ ...settings, shardCount });
     const pairs = effort.samples(21, 7);
     const [bare, wrapped] = await inTurns(settings, [await bareShop.add(), await shop.add()], { pairs });
     for (const [name, turns] of Object.entries({ bare, wrapped })) {
@@ -154,7 +155,7 @@ async function* hops(effort: Effort): AsyncGenerator<Figure> {
   }
 }
 
-/** The sections on requests for the leader. */
+/** The sections on requests for the leader or an owner. */
 export const REQUESTS: readonly Section[] = [
   {
     name: "deploys",
@@ -167,6 +168,15 @@ export const REQUESTS: readonly Section[] = [
     run: (effort) => deploys(effort.samples(3, 1), 100),
   },
   { name: "uploads", about: "the memory of a follower that passes on an upload", run: uploads },
-  { name: "leader-rate", about: "requests a second on the leader, beside a bare JSON handler", run: leaderRates },
+  {
+    name: "leader-rate",
+    about: "requests a second on the leader, beside a bare JSON handler",
+    run: (effort) => rates(effort),
+  },
+  {
+    name: "owner-rate",
+    about: `requests a second on the owner of ${SHARDS} shards, beside a bare JSON handler`,
+    run: (effort) => rates(effort, SHARDS),
+  },
   { name: "hops", about: "requests through a follower, for longer than a port stays in TIME_WAIT", run: hops },
 ];

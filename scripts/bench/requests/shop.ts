@@ -34,6 +34,8 @@ export interface Settings {
   readonly hasDrain?: boolean;
   /** Leaves out the wrapper. */
   readonly isBare?: boolean;
+  /** Uses the wrapper for shards. Requests go to the shards in turn, so there must be only one replica. */
+  readonly shardCount?: number;
   /** Each replica's CPU limit, from its start. */
   readonly millicores?: number;
   /** The command prefix that enters a network namespace. */

@@ -1,0 +1,153 @@
+/** Each way to respond on a shard, in time and after its `stop`. Prints a line for each that fails. */
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import http2 from "node:http2";
+import process from "node:process";
+import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import { leadOf, onOwner, ownerMiddleware } from "@polis/democracy/http";
+import express from "express";
+import { Hono } from "hono";
+import { ask, bytesOf, ignore, listen, Replica, serveFetch, serveNode, until } from "./replicas.mjs";
+
+const LOST = /may be lost/;
+
+/** A member that owns one shard. A handler awaits `pause`, during which a late request's shard is stopped. */
+async function owner(isLate) {
+  const member = new Replica({ patience: 20 });
+  const shards = member.spread(["a"], { start: ignore });
+  await member.elect({ election: "a" });
+  return { member, shards, pause: () => isLate ? shards.close() : sleep(1) };
+}
+
+/** Each responds with "saved", or with its status if that has no body. */
+const RESPONSES = {
+  json: (response) => response.cookie("order", "1").json("saved"),
+  end: (response) => response.end("saved"),
+  writeHead: (response) => response.writeHead(201, "Saved", { "content-length": 5 }).end("saved"),
+  redirect: (response) => response.redirect(303, "/saved"),
+  "writes with callbacks": async (response) => {
+    await new Promise((resolve) => response.write("sav", resolve));
+    await new Promise((resolve) => response.end("ed", resolve));
+  },
+  flushHeaders: (response) => (response.flushHeaders(), response.end("saved")),
+  pipe: (response) => Readable.from(["sav", "ed"]).pipe(response),
+};
+
+async function inExpress(isLate, respond, begin = ignore) {
+  const { shards, pause } = await owner(isLate);
+  let hasReturned = false;
+  const earlier = (_, response, next) => {
+    response.set("access-control-allow-origin", "*").locals.shard = "a";
+    next();
+  };
+  const toOwner = ownerMiddleware(shards, (_, response) => response.locals.shard);
+  const app = express().use(earlier, toOwner, async (_, response) => {
+    begin(response);
+    await pause();
+    await respond(response);
+    hasReturned = true;
+  });
+  const answer = await ask(await serveNode(app)).catch(() => ({ status: "cut" }));
+  await until(() => hasReturned);
+  return answer;
+}
+
+const SCENES = {
+  async "a late 500 stays"() {
+    const { status, text } = await inExpress(true, (response) => response.status(500).end("own"));
+    assert.deepEqual([status, text], [500, "own"]);
+  },
+
+  async "a response that has begun goes on"() {
+    const { status, text } = await inExpress(
+      true,
+      (response) => response.end("ed"),
+      (response) => response.write("sav"),
+    );
+    assert.deepEqual([status, text], [200, "saved"]);
+  },
+
+  async "a late response whose head was only prepared is cut"() {
+    const { status } = await inExpress(true, RESPONSES.end, (response) => response.writeHead(200));
+    assert.equal(status, "cut");
+  },
+
+  async "in HTTP/2, a late response after writeHead fails"() {
+    const { shards, pause } = await owner(true);
+    const middleware = ownerMiddleware(shards, () => "a");
+    const server = http2.createServer((request, response) =>
+      middleware(request, response, () => (response.writeHead(200), pause().then(() => response.end("saved"))))
+    );
+    await assert.rejects(bytesOf(http2.connect(`http://127.0.0.1:${await listen(server)}`).request()));
+  },
+
+  async "a hand-over does not wait for a GET of server-sent events"() {
+    const beginnings = [
+      (response) => response.writeHead(200, { "Content-Type": "text/event-stream" }).write("a"),
+      (response) => response.setHeader("content-type", "text/event-stream; charset=utf-8").write("a"),
+    ];
+    for (const [method, begin, warnings] of [["GET", 0, 0], ["GET", 1, 0], ["POST", 1, 1]]) {
+      const { member, shards } = await owner(true);
+      const middleware = ownerMiddleware(shards, () => "a");
+      const port = await serveNode((request, response) =>
+        middleware(request, response, () => {
+          beginnings[begin](response);
+          leadOf(request).signal.onabort = () => response.end("b");
+          void shards.close();
+        })
+      );
+      assert.deepEqual([(await ask(port, { method })).text, member.warnings.length], ["ab", warnings]);
+    }
+  },
+
+  async "in HTTP/2, a late response is a 502"() {
+    const { shards, pause } = await owner(true);
+    const middleware = ownerMiddleware(shards, () => "a");
+    const server = http2.createServer((request, response) =>
+      middleware(request, response, () => pause().then(() => response.end("saved")))
+    );
+    const stream = http2.connect(`http://127.0.0.1:${await listen(server)}`).request();
+    assert.equal((await once(stream, "response"))[0][":status"], 502);
+    assert.match(String(await bytesOf(stream)), LOST);
+  },
+
+  async "a Hono middleware that assigns c.res sends the 502"() {
+    for (const [isLate, status] of [[false, 200], [true, 502]]) {
+      const { shards, pause } = await owner(isLate);
+      const app = new Hono().use(async (c, next) => {
+        const forward = onOwner(shards, () => "a", () => next().then(() => c.res));
+        c.res = await forward(c.req.raw);
+      }).post("/shop", (c) => pause().then(() => c.json("saved")));
+      assert.equal((await ask(await serveFetch(app.fetch))).status, status);
+    }
+  },
+
+  async "a request without a shard gets a 404"() {
+    const { shards } = await owner(false);
+    const ports = [
+      serveNode(express().use(ownerMiddleware(shards, ignore))),
+      serveFetch(onOwner(shards, ignore, ignore)),
+    ];
+    for (const port of ports) assert.match((await ask(await port)).text, /no shard/);
+  },
+};
+for (const [name, respond] of Object.entries(RESPONSES)) {
+  SCENES[`${name} is sent in time, and replaced when late`] = async () => {
+    const timely = await inExpress(false, respond);
+    assert.deepEqual([timely.status < 400, timely.text.includes("saved")], [true, true]);
+    const { status, text, headers } = await inExpress(true, respond);
+    const { "access-control-allow-origin": origin, "set-cookie": cookie, location } = headers;
+    assert.deepEqual([status, origin, cookie, location], [502, "*", undefined, undefined]);
+    assert.match(text, LOST);
+  };
+}
+
+for (const [name, scene] of Object.entries(SCENES)) {
+  await Promise.race([scene(), sleep(60_000).then(() => assert.fail("It hangs"))]).catch((error) => {
+    console.log(`FAILED ${name}: ${error.stack}`);
+    process.exitCode = 1;
+  });
+}
+process.exit();
