@@ -61,7 +61,7 @@ export function onOwner<Given extends Request, Chosen extends unknown[], Rest ex
  * the owner of the request's shard. Put it before any body parser.
  *
  * A request counts as running until its handler calls `response.end()`. If the client disconnects first, the request
- * counts for at most `patience` longer. A GET of server-sent events counts only until its response begins.
+ * counts for at most `patience` longer.
  *
  * @param spread The result of `democracy.spread()`.
  * @param choose Gets the request and the response, and returns the name of the request's shard. It must not be async,

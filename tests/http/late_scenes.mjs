@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import http2 from "node:http2";
 import process from "node:process";
 import { Readable } from "node:stream";
@@ -83,23 +84,17 @@ const SCENES = {
     await assert.rejects(bytesOf(http2.connect(`http://127.0.0.1:${await listen(server)}`).request()));
   },
 
-  async "a hand-over does not wait for a GET of server-sent events"() {
-    const beginnings = [
-      (response) => response.writeHead(200, { "Content-Type": "text/event-stream" }).write("a"),
-      (response) => response.setHeader("content-type", "text/event-stream; charset=utf-8").write("a"),
-    ];
-    for (const [method, begin, warnings] of [["GET", 0, 0], ["GET", 1, 0], ["POST", 1, 1]]) {
-      const { member, shards } = await owner(true);
-      const middleware = ownerMiddleware(shards, () => "a");
-      const port = await serveNode((request, response) =>
-        middleware(request, response, () => {
-          beginnings[begin](response);
-          leadOf(request).signal.onabort = () => response.end("b");
-          void shards.close();
-        })
-      );
-      assert.deepEqual([(await ask(port, { method })).text, member.warnings.length], ["ab", warnings]);
-    }
+  async "a stream that ends at the abort is whole, and was waited for"() {
+    const { member, shards } = await owner(true);
+    const middleware = ownerMiddleware(shards, () => "a");
+    const port = await serveNode((request, response) =>
+      middleware(request, response, () => {
+        response.writeHead(200, { "content-type": "text/event-stream" }).flushHeaders();
+        leadOf(request).signal.onabort = () => response.end("data: moved");
+        void shards.close();
+      })
+    );
+    assert.deepEqual([(await ask(port, { method: "GET" })).text, member.warnings.length], ["data: moved", 1]);
   },
 
   async "in HTTP/2, a late response is a 502"() {
@@ -113,14 +108,14 @@ const SCENES = {
     assert.match(String(await bytesOf(stream)), LOST);
   },
 
-  async "a Hono middleware that assigns c.res sends the 502"() {
-    for (const [isLate, status] of [[false, 200], [true, 502]]) {
+  async "the manual's Hono middleware sends the 502, with its own headers"() {
+    const finish = new (async () => {}).constructor("c", "forward", readFileSync("hono_ending.txt", "utf8"));
+    for (const [isLate, expected] of [[false, [200, "max-age=600"]], [true, [502, undefined]]]) {
       const { shards, pause } = await owner(isLate);
-      const app = new Hono().use(async (c, next) => {
-        const forward = onOwner(shards, () => "a", () => next().then(() => c.res));
-        c.res = await forward(c.req.raw);
-      }).post("/shop", (c) => pause().then(() => c.json("saved")));
-      assert.equal((await ask(await serveFetch(app.fetch))).status, status);
+      const app = new Hono().use((c, next) => finish(c, onOwner(shards, () => "a", () => next().then(() => c.res))));
+      app.post("/shop", (c) => pause().then(() => c.json("saved", 200, { "cache-control": "max-age=600" })));
+      const { status, headers } = await ask(await serveFetch(app.fetch));
+      assert.deepEqual([status, headers["cache-control"]], expected);
     }
   },
 

@@ -174,6 +174,17 @@ Deno.test("a request waits for the start of the present lead, and gets the objec
   assertStrictEquals(lead, starts[2].shard);
 });
 
+Deno.test("a synchronous handler whose shard is stopped meanwhile gives a 502, also by a thrown redirect", async () => {
+  const redirect = () => {
+    throw new Response(null, { status: 303 });
+  };
+  for (const respond of [ok, redirect]) {
+    const { member, ask } = fakeService({ handler: () => (void member.lose({ election: "a" }), respond()) });
+    await member.elect({ election: "a" });
+    assertEquals(await ask("a"), 502);
+  }
+});
+
 Deno.test("a start that never returns gives a 503, and one warning that names it", async () => {
   const { member, ask, warnings } = fakeService({ start: () => new Promise(() => {}), hold: 20 });
   await member.elect({ election: "a" });

@@ -4,6 +4,7 @@ import { assertEquals } from "@std/assert";
 import { once } from "node:events";
 import { OUTPUT } from "../../scripts/build_npm.ts";
 import { fetchRuntime } from "../../scripts/npm/runtimes.ts";
+import { docBlock } from "../doc_pages.ts";
 import { makeAuthority, makeCertificate } from "../kubernetes/fake/certificate.ts";
 import { Project } from "../package/recipes/project.ts";
 
@@ -20,6 +21,7 @@ Deno.test("requests pass through a follower, and a late response is withheld", a
   for (const name of [...SCENES, "replicas.mjs"]) {
     project.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
   }
+  project.write("hono_ending.txt", await docBlock("js", "const response = await forward"));
   const authority = makeAuthority("shop");
   const { certificate, key } = makeCertificate(1, authority);
   project.write("authority.pem", authority.certificate);
