@@ -57,7 +57,7 @@ export function leadOf<Given extends ShardRequest>(request: Given): 0 extends 1 
  * declare that in TypeScript, call `leadOf<Shard>(request)`.
  * @throws {TypeError} If the object has not passed through a wrapper.
  */
-export function leadOf<Lead extends LeadContext = LeadContext & { readonly name?: string }>(
+export function leadOf<Lead extends LeadContext = LeadContext>(
   request: { readonly bodyUsed: boolean } | { readonly rawHeaders: readonly string[] },
 ): Lead;
 export function leadOf(request: object): LeadContext {

@@ -30,6 +30,9 @@ const PROGRAM = `import express from "express";
   // @ts-expect-error: choose needs its argument.
   byContext(new Request("http://chat.test"));
   ({ name: "orders", ...leadOf(JSON.parse("")) });
+  // Programs for the leader's wrappers compile as if there were no shards.
+  ({ name: 5, ...leadOf(new Request("http://shop.test")) }).name.toFixed();
+  const mock: typeof leadOf = () => ({ token: 1, signal: AbortSignal.abort() });
   // @ts-expect-error: a leader's lead has no name.
   onLeader(null!, (request) => new Response(leadOf(request).name.trim()));`;
 
