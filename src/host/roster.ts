@@ -83,6 +83,12 @@ export class Roster {
     return this.#leaders.get(election) ?? null;
   }
 
+  /** Returns an election's last reported leader, unless that is the local member. */
+  leadingPeer(election: string | undefined): LeaderInfo | null {
+    const leader = this.leaderOf(election);
+    return leader?.id === this.self.id ? null : leader;
+  }
+
   setLeader(election: string | undefined, leader: LeaderInfo | null): void {
     if (leader === null) this.#leaders.delete(election);
     else this.#leaders.set(election, leader);

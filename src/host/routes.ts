@@ -7,7 +7,7 @@
 
 import type { Log } from "../base/log/events.ts";
 import { unlessAborted } from "../base/waits.ts";
-import type { LeaderInfo, ResignReason } from "../core/effect.ts";
+import type { ResignReason } from "../core/effect.ts";
 import type { FenceHolder, Identity } from "./holder.ts";
 import type { Roster } from "./roster.ts";
 import type { LeaseChecks } from "./work/lead_tasks.ts";
@@ -23,7 +23,6 @@ export interface RoutedHandle {
   readonly patience: number;
   readonly settle: number;
   readonly token: number | null;
-  readonly known: LeaderInfo | null;
   readonly isHandingOver: boolean;
   readonly hasWithdrawn: boolean;
   readonly view: { remaining(): number };
@@ -79,7 +78,7 @@ export class Routes {
       },
       isHandingOver: () => handle.isHandingOver,
       isOver: () => over.aborted || handle.hasWithdrawn,
-      leadingPeer: () => handle.known?.id === roster.self.id ? null : handle.known,
+      leadingPeer: () => handle.hasWithdrawn ? null : roster.leadingPeer(handle.election),
       isEligible: (id) => roster.isEligible(id),
     }, this.#member);
   }

@@ -9,7 +9,7 @@
 
 import type { ServerResponse } from "node:http";
 import type { AdmittedRequest } from "../host/work/request_gate.ts";
-import { type Answer, byName } from "./message.ts";
+import { byName, type TextAnswer } from "./message.ts";
 
 const SERVER_ERROR = 500;
 
@@ -23,7 +23,7 @@ export function isWithheld(admitted: AdmittedRequest, status: unknown): boolean 
  * waits for the handler's own attempt to respond. An earlier response would make the handler's `setHeader` throw, which
  * can end the process.
  */
-export function guardResponse(response: ServerResponse, admitted: AdmittedRequest, refuse: () => Answer): void {
+export function guardResponse(response: ServerResponse, admitted: AdmittedRequest, refuse: () => TextAnswer): void {
   if (response.headersSent) return;
   const { writeHead, write, end } = response;
   // Those of earlier middleware, such as CORS headers, stay.
@@ -35,12 +35,12 @@ export function guardResponse(response: ServerResponse, admitted: AdmittedReques
     const { status, headers, body } = refuse();
     const isHttp1 = response.req.httpVersionMajor === 1;
     // After `writeHead`, the status cannot change. Without an error, HTTP/2 would end the response as a success.
-    if (response.headersSent) return void response.destroy(isHttp1 ? undefined : new Error(body as string));
+    if (response.headersSent) return void response.destroy(isHttp1 ? undefined : new Error(body));
     for (const name of response.getHeaderNames()) {
       if (name !== "connection" && !earlierHeaders.includes(name)) response.removeHeader(name);
     }
     if (isHttp1) response.statusMessage = "";
-    Reflect.apply(writeHead, response, [status, { ...byName(headers), "content-length": (body as string).length }]);
+    Reflect.apply(writeHead, response, [status, { ...byName(headers), "content-length": body.length }]);
     // In HTTP/2, `end(body)` would call the `write` below.
     Reflect.apply(write, response, [body]);
     Reflect.apply(end, response, []);

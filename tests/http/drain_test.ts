@@ -7,6 +7,7 @@ import { schedule } from "../../src/jobs/mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { collecting } from "../support/harness/logged.ts";
 import { leaders } from "../support/harness/members.ts";
+import { timeToClose } from "./time_to_close.ts";
 
 /** Returns members that have elected, the leader first. */
 async function elected(network, count, options, prepare = () => {}) {
@@ -23,14 +24,6 @@ async function serve(network, leader, ms) {
     return new Response(null, { status: leadOf(request).signal.aborted ? 500 : 200 });
   });
   return (await handler(new Request("http://shop.test/"))).ok;
-}
-
-/** Drains a member, and returns the ms until its port has closed. */
-async function timeToClose(network, member, options) {
-  const start = network.now;
-  let closedAt;
-  await drain(member, { shutdown: () => closedAt = network.now }, options);
-  return closedAt - start;
 }
 
 Deno.test("a lone replica is unready at once, and leads until it closes after the delay", async () => {

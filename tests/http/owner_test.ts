@@ -10,6 +10,7 @@ import { readHold } from "../../src/http/options.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { logged } from "../support/harness/logged.ts";
 import { until } from "../support/harness/waiting.ts";
+import { timeToClose } from "./time_to_close.ts";
 
 const ok = () => new Response("ok");
 const order = () => new Request("http://shop.test/orders");
@@ -282,33 +283,27 @@ Deno.test("the default hold counts patience twice", () => {
   assertEquals(readHold({}, shardsOf(shards)), 12_000);
 });
 
-Deno.test("a drain keeps its port open for delay after a hand-over of nearly twice patience", async () => {
-  await using network = memoryNetwork();
+/** Returns the owner among three members of a shard whose `stop` takes `ms`, with a `patience` of 10 s. */
+async function slowlyStoppingOwner(network, ms) {
   const replicas = network.cluster(3).map((member) => ({
     member,
-    shards: member.spread(["a"], { start() {}, stop: () => network.sleep(9900) }, { patience: 10_000 }),
+    shards: member.spread(["a"], { start() {}, stop: () => network.sleep(ms) }, { patience: 10_000 }),
   }));
   await network.advance(8000);
-  const { member, shards } = replicas.find(({ shards }) => shards.owned().length > 0);
+  return replicas.find(({ shards }) => shards.owned().length > 0);
+}
+
+Deno.test("a drain keeps its port open for delay after a hand-over of nearly twice patience", async () => {
+  await using network = memoryNetwork();
+  const { member, shards } = await slowlyStoppingOwner(network, 9900);
   const response = onOwner(shards, () => "a", () => network.sleep(9900).then(ok))(order());
-  const from = network.now;
-  let closedAt;
-  await drain(member, { shutdown: () => closedAt = network.now });
-  assertAlmostEquals(closedAt - from, 2 * 9900 + 3000, 100);
+  assertAlmostEquals(await timeToClose(network, member), 2 * 9900 + 3000, 100);
   assertEquals((await response).status, 200);
 });
 
 Deno.test("a drain's default limit covers a spread that has had no request yet", async () => {
   await using network = memoryNetwork();
-  const replicas = network.cluster(3).map((member) => ({
-    member,
-    shards: member.spread(["a"], { start() {}, stop: () => network.sleep(9000) }, { patience: 10_000 }),
-  }));
-  await network.advance(8000);
-  const { member, shards } = replicas.find(({ shards }) => shards.owned().length > 0);
+  const { member, shards } = await slowlyStoppingOwner(network, 9000);
   ownerMiddleware(shards, () => "a");
-  const from = network.now;
-  let closedAt;
-  await drain(member, { shutdown: () => closedAt = network.now });
-  assertAlmostEquals(closedAt - from, 9000 + 3000, 100);
+  assertAlmostEquals(await timeToClose(network, member), 9000 + 3000, 100);
 });
