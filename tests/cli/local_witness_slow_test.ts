@@ -1,6 +1,7 @@
 /** The commands with `--witness local:NAME`. `tests/package/npm/suite/witness.mjs` kills the leader of `exec`. */
 
 import { existsSync } from "node:fs";
+import process from "node:process";
 import { assert, assertEquals, assertGreaterOrEqual, assertMatch, assertStringIncludes } from "@std/assert";
 import { freeAddresses } from "../support/harness/addresses.ts";
 import { sleep } from "../support/harness/waiting.ts";
@@ -48,6 +49,25 @@ Deno.test("sidecar: the successor of a killed leader waits for its lease", UNIX,
   );
   assertGreaterOrEqual(Date.parse(at), asked + remaining);
 });
+
+Deno.test(
+  "a plain exec runs beside an exec --election that was there first, and again after a restart",
+  UNIX,
+  async () => {
+    using folder = temporaryFolder();
+    await using commands = commandsIn(folder.cwd, { DEMOCRACY_TIMEOUT: `${QUICK.timeout}ms` });
+    const exec = (...flags) => commands.start("exec", ...flags, "--", "sh", "-c", "echo runs; exec sleep 600");
+    const named = exec("--election", "nightly", "--http", "127.0.0.1:0");
+    await commands.until("the named command runs", () => named.stdout !== "");
+    for (let start = 0; start < 2; start++) {
+      const plain = exec();
+      await commands.until("the plain command runs", () => plain.stdout !== "");
+      process.kill(plain.pid, "SIGTERM");
+      await plain.ended;
+    }
+    assertEquals(named.stdout, "runs\n");
+  },
+);
 
 Deno.test("with --peers, a member has its listed address", async () => {
   using folder = temporaryFolder();
