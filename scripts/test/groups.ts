@@ -17,6 +17,7 @@ export const PLACES = {
     "tests/cli/members/harmless_slow_test.ts",
     "tests/core",
     "tests/protocol/changes",
+    "tests/protocol/combined",
     "tests/protocol/events/table_slow_test.ts",
     "tests/jobs/admin_slow_test.ts",
     "tests/jobs/chaos_slow_test.ts",

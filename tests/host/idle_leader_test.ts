@@ -5,6 +5,7 @@ import type { Democracy } from "../../mod.ts";
 import { markAgent } from "../../src/host/work/agent.ts";
 import { Sidecar } from "../../src/sidecar/sidecar.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
+import { collecting } from "../support/harness/logged.ts";
 
 const nothing = (): void => {};
 const sidecarOf = (democracy, elections = []) =>
@@ -111,7 +112,7 @@ Deno.test("a member warns once of a named election's leader without work, among 
   await enterOutbox(shop, (outbox) => outbox.leader());
   assertEquals(await shop.warningsAfter(29_000), 0);
   assertEquals(await shop.warningsAfter(90_000), 1);
-  assertMatch(shop.warnings[0], /^2: .* election "outbox", but its leader member-0 .* elections\(\) instead$/);
+  assertMatch(shop.warnings[0], /^2: .* election "outbox", but its leader member-0 .* elections\(\) instead/);
 });
 
 Deno.test("a member warns of at most ten named elections, and still of the default one", async () => {
@@ -195,5 +196,31 @@ Deno.test("exec --election offers the lead to a new member without waiting for i
     await network.advance(2000);
     assert(plain.isLeader());
     await plain.close();
+  }
+});
+
+Deno.test("a plain exec that becomes eligible late gets the lead at once, and no warning", async () => {
+  for (const wait of [60_000, 62_500, 65_000, 67_500]) {
+    await using shop = new Shop();
+    execOn(shop.web, "nightly");
+    void shop.worker.update({ eligible: false });
+    execOn(shop.worker);
+    await shop.network.advance(wait);
+    void shop.worker.update({ eligible: true });
+    assertEquals([await shop.warningsAfter(3000), shop.worker.isLeader()], [0, true]);
+  }
+});
+
+Deno.test("a member with preempt takes the lead only from a lighter exec --election, and warns of a heavier", async () => {
+  for (const weight of [5, 20]) {
+    await using network = memoryNetwork();
+    const [warnings, tokens] = [[], []];
+    const options = { cluster: "shop", witness: network.witness(), logger: collecting(warnings) };
+    execOn(network.join({ source: "10.0.0.1:7000", weight: 10, ...options }), "nightly");
+    await network.advance(5000);
+    const program = network.join({ source: "10.0.0.2:7000", weight, preempt: true, ...options });
+    void program.whileLeading(({ token }) => tokens.push(token));
+    await network.advance(60_000);
+    assertEquals([tokens.length, warnings.length], weight > 10 ? [1, 0] : [0, 1]);
   }
 });

@@ -11,8 +11,8 @@ import { describe } from "../../base/errors.ts";
 export function idleLeaderText(leader: string, election: string | undefined, isCommand: boolean): string {
   if (election !== undefined) {
     return `This member has work in the election ${describe(election)}, but its leader ${leader} has never called ` +
-      "lead() or whileLeading() there, so the work may run nowhere. Give this work to every member that calls " +
-      "election() with that name. A member that only asks who leads can call elections() instead";
+      "lead() or whileLeading() there, so the work may run nowhere. If that member only asks who leads, let it call " +
+      "elections() instead of election(). Otherwise give it the work too";
   }
   const [cause, eligible, named] = isCommand
     ? [`to run its command, but the leader ${leader} has shown no work`, "--eligible false", "--election NAME"]
@@ -22,6 +22,6 @@ export function idleLeaderText(leader: string, election: string | undefined, isC
       "election(name).whileLeading(work)",
     ];
   return `This member waits ${cause}, so the work may run nowhere. Give ${eligible} to the members without this work, ` +
-    "unless they must run jobs, shards, routes or named elections. Or move the work to a named election that only " +
-    `its members enter: ${named}. ${ON_CHANGING.election}`;
+    "unless they have schedules, other jobs, shards or named elections, which that stops too. Or move the work to a " +
+    `named election that only its members enter: ${named}. ${ON_CHANGING.election}`;
 }
