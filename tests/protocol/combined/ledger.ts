@@ -2,7 +2,7 @@
 
 /** A crash ends a replica's work at once. In the test its code goes on, so the ledger ignores it from then on. */
 export class Ledger {
-  /** All work that has begun. Its `kind` is "loop", "shard", "run" or "request". */
+  /** All work that has begun. Its `kind` is "loop", "shard", "job" or "request". */
   works = [];
   /** What has gone wrong. Work must not throw it, because the member would handle the error. */
   faults = [];
@@ -49,7 +49,7 @@ export class Ledger {
 
   /** Returns the runs of a `runOnce`, or of the firing that was due at `at`. */
   runs(name, at) {
-    return this.works.filter((work) => work.kind === "run" && work.name === name && work.at === at);
+    return this.works.filter((work) => work.kind === "job" && work.name === name && work.at === at);
   }
 
   completed(name, at) {

@@ -50,7 +50,7 @@ export function startProgram(replica, { ledger, pause, between }) {
   });
 
   const job = (name, longest) => async (run) => {
-    const work = begin("run", name, run);
+    const work = begin("job", name, run);
     await pause(50, longest());
     ledger.end(work, { isComplete: !run.signal.aborted });
     run.signal.throwIfAborted();

@@ -93,7 +93,7 @@ async function assertAllWorkRuns(network, fleet) {
 function assertEventful({ works }) {
   const replicasWith = (kind, name) =>
     new Set(works.filter((work) => work.kind === kind && work.name === name).map(({ replica }) => replica)).size;
-  const names = { loop: ELECTIONS, shard: SHARDS, run: Object.keys(SCHEDULES), request: ROUTES };
+  const names = { loop: ELECTIONS, shard: SHARDS, job: Object.keys(SCHEDULES), request: ROUTES };
   for (const kind in names) {
     for (const name of names[kind]) assert(replicasWith(kind, name) > 1, `The ${kind}s of ${name} have never moved`);
   }
