@@ -12,6 +12,8 @@ export interface NestProvider {
    */
   readonly instance: unknown;
   readonly isTransient: boolean;
+  /** Whether it only names another provider's object, with `useExisting`. */
+  readonly isAlias?: boolean;
   isDependencyTreeStatic(): boolean;
   getStaticTransientInstances(): readonly { readonly instance: unknown }[];
 }

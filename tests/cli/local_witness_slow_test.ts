@@ -69,6 +69,18 @@ Deno.test(
   },
 );
 
+Deno.test("exec --election hands the default election to a sidecar, but not to join --http", UNIX, async () => {
+  using folder = temporaryFolder();
+  await using commands = commandsIn(folder.cwd, { DEMOCRACY_TIMEOUT: `${QUICK.timeout}ms` });
+  const named = commands.start("exec", "--election", "nightly", "--", "sh", "-c", "echo runs; exec sleep 600");
+  await commands.until("the named command runs", () => named.stdout !== "");
+  const observer = commands.start("join", "--http", "127.0.0.1:0");
+  await commands.until("join knows the leader", () => eventOf(observer, "leader"));
+  const sidecar = commands.start("sidecar", "--http", "127.0.0.1:0");
+  await commands.until("the sidecar leads", () => eventOf(sidecar, "elected"));
+  assertEquals(eventOf(observer, "elected"), undefined);
+});
+
 Deno.test("with --peers, a member has its listed address", async () => {
   using folder = temporaryFolder();
   await using commands = commandsIn(folder.cwd);

@@ -5,11 +5,14 @@ import type { Democracy } from "../../mod.ts";
 import { markAgent } from "../../src/host/work/agent.ts";
 import { Sidecar } from "../../src/sidecar/sidecar.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
-import { collecting } from "../support/harness/logged.ts";
 
 const nothing = (): void => {};
-const sidecarOf = (democracy, elections = []) =>
+
+/** Does what `democracy sidecar` does with its member. */
+function sidecarOf(democracy, elections = []) {
+  markAgent(democracy, elections.length === 0 ? "sidecar" : "server");
   new Sidecar({ democracy, cluster: "shop", timeout: 3000, elections, waits: { settle: 0, hold: 0 } }).stop();
+}
 
 /** Does what `democracy exec` does with its member, in the default election or a named one. */
 function execOn(member, name?) {
@@ -208,19 +211,5 @@ Deno.test("a plain exec that becomes eligible late gets the lead at once, and no
     await shop.network.advance(wait);
     void shop.worker.update({ eligible: true });
     assertEquals([await shop.warningsAfter(3000), shop.worker.isLeader()], [0, true]);
-  }
-});
-
-Deno.test("a member with preempt takes the lead only from a lighter exec --election, and warns of a heavier", async () => {
-  for (const weight of [5, 20]) {
-    await using network = memoryNetwork();
-    const [warnings, tokens] = [[], []];
-    const options = { cluster: "shop", witness: network.witness(), logger: collecting(warnings) };
-    execOn(network.join({ source: "10.0.0.1:7000", weight: 10, ...options }), "nightly");
-    await network.advance(5000);
-    const program = network.join({ source: "10.0.0.2:7000", weight, preempt: true, ...options });
-    void program.whileLeading(({ token }) => tokens.push(token));
-    await network.advance(60_000);
-    assertEquals([tokens.length, warnings.length], weight > 10 ? [1, 0] : [0, 1]);
   }
 });

@@ -7,9 +7,10 @@
 
 /**
  * - `"command"`: the member of `democracy exec`. Its calls of `lead` are a loop, and all the work that it will ever have.
- * - `"clients"`: a sidecar. Its clients may work in any of its elections, or in none, whatever it has called.
+ * - `"sidecar"`: `democracy sidecar` without `--elections`. Its clients presumably work in the default election.
+ * - `"server"`: any other member that serves its elections over HTTP. Its clients may work in any of them, or in none.
  */
-export type Agency = "command" | "clients";
+export type Agency = "command" | "sidecar" | "server";
 
 // Uses the global symbol registry, because the npm package has a copy of this module in each entry point.
 const AGENCY = Symbol.for("@polis/democracy/agency");

@@ -22,6 +22,6 @@ export function idleLeaderText(leader: string, election: string | undefined, isC
       "election(name).whileLeading(work)",
     ];
   return `This member waits ${cause}, so the work may run nowhere. Give ${eligible} to the members without this work, ` +
-    "unless they have schedules, other jobs, shards or named elections, which that stops too. Or move the work to a " +
-    `named election that only its members enter: ${named}. ${ON_CHANGING.election}`;
+    "unless they have schedules, other jobs, shards, named elections or leader's routes, which that stops too. " +
+    `Or move the work to a named election that only its members enter: ${named}. ${ON_CHANGING.election}`;
 }
