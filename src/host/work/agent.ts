@@ -6,7 +6,7 @@
  */
 
 /**
- * - `"command"`: the member of `democracy exec`. Its calls of `lead` are a loop, and all the work that it will ever have.
+ * - `"command"`: the member of `democracy exec`. Its calls of `lead` are a loop, and it has no other work.
  * - `"sidecar"`: `democracy sidecar` without `--elections`. Its clients presumably work in the default election.
  * - `"server"`: any other member that serves its elections over HTTP. Its clients may work in any of them, or in none.
  */
