@@ -52,7 +52,8 @@ function decorated({ member, name }, work) {
   const prototype = { work };
   WhileLeading({ election: name })(prototype, "work", {});
   const provider = { instance: Object.create(prototype), isDependencyTreeStatic: () => true };
-  return startMarked(member, findMarked([{ providers: [provider], controllers: [] }]), {});
+  const modules = new Map([["app", { providers: new Map([["service", provider]]), controllers: new Map() }]]);
+  return startMarked(member, findMarked(modules), {});
 }
 
 const WAYS = {
