@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertGreater } from "@std/assert";
+import { collecting } from "../../support/harness/logged.ts";
 import type { Democracy } from "../../../mod.ts";
 import { agreed, EAGER, leaders, QUICK, STEADY, withCluster } from "../../support/harness/members.ts";
 import { block, sleep, until } from "../../support/harness/waiting.ts";
@@ -30,7 +31,8 @@ for (const isolation of ["worker", "none"] as const) {
   });
 
   Deno.test(`isolation ${isolation}: resign and close hand over, under growing tokens`, async () => {
-    await withCluster({ ...EAGER, isolation }, async (members) => {
+    const lines: string[] = [];
+    await withCluster({ ...EAGER, isolation, logger: collecting(lines, ["info"]) }, async (members) => {
       const first = await agreed(members);
       const firstToken = first.token ?? 0;
       let two = false;
@@ -43,6 +45,11 @@ for (const isolation of ["worker", "none"] as const) {
         await second.close();
         const third = await agreed(others(members, second));
         assertGreater(third.token, secondToken);
+        // The peers can report the new leader before the removal.
+        await until(
+          "both know that it has left",
+          () => lines.filter((line) => line.endsWith("it has left")).length === 2,
+        );
         assertEquals(Object.keys(third.nodes()).length, 2);
       } finally {
         clearInterval(watch);
