@@ -66,8 +66,8 @@ Deno.test("the dashboard queries only labels that exist", async () => {
     await until("it has been elected", () => text.render().includes('democracy_reason="elected"'));
     const rendered = text.render();
     text.stop();
-    // The scraper adds the `instance` label to each series.
-    const known = new Set(["instance", ...Array.from(rendered.matchAll(/[{,](\w+)="/gu), ([, label]) => label!)]);
+    const ofScraper = ["instance", "job", "service", "endpoint"];
+    const known = new Set([...ofScraper, ...Array.from(rendered.matchAll(/[{,](\w+)="/gu), ([, label]) => label!)]);
     const legends = dashboard.panels.flatMap(({ targets }) => targets.map(({ legendFormat }) => legendFormat));
     const asked = [
       ...expressionsOf(dashboard).flatMap((expression) => [
@@ -128,4 +128,17 @@ await toolTest(PROMTOOL, "the dashboard takes the 0 of an ended series for no to
   const expressions = expressionsOf(await readDashboard()).filter((each) => /democracy_token|^min by/u.test(each));
   assertEquals(expressions.length, 3);
   await play([story((await scrapes()).exporter, "1x6 0x2", expressions, false)]);
+});
+
+await toolTest(PROMTOOL, "the dashboard shows the same if two Services find each member", async () => {
+  const expressions = expressionsOf(await readDashboard()).filter((each) => !each.startsWith("label_values"));
+  const text = (await scrapes()).exporter;
+  // The cluster "jobs" is found through two Services, and "once" through one.
+  const copies = [["jobs", "app"], ["jobs", "headless"], ["once", "app"]].map(([cluster, name]) =>
+    text.replaceAll('cluster="jobs"', `cluster="${cluster}", job="${name}", service="${name}", endpoint="${name}"`)
+  );
+  const totals = expressions.flatMap((expression) =>
+    ["sum", "count"].map((total) => `${total}(${expression}) == ${total}(${expression.replaceAll("$cluster", "once")})`)
+  );
+  await play([story(copies.join("\n"), "1+1x9", totals, true)]);
 });
