@@ -6,7 +6,7 @@ import process from "node:process";
 export async function printedBy(command) {
   const output = { stdout: "", stderr: "" };
   const names = Object.keys(output);
-  for (const name of names) process[name].write = (text) => Boolean(output[name] += text);
+  for (const name of names) process[name].write = (text) => (output[name] += text, true);
   try {
     return { code: await command(), ...output };
   } finally {

@@ -15,9 +15,9 @@ Deno.test("the reads of one batch share their look for the table, and a later on
   const { signal } = new AbortController();
   const query = () => (statements++, Promise.resolve([""]));
   const link = await tableConnector(() => query, {}).open({ closed: signal });
-  await Promise.all([1, 2, 3].map(() => link.lacksTable(signal)));
+  await Promise.all([1, 2, 3].map(() => link.peek("k", signal)));
   assertEquals(statements, 1);
-  await link.lacksTable(signal);
+  await link.peek("k", signal);
   assertEquals(statements, 2);
 });
 

@@ -57,7 +57,7 @@ interface Listing {
 
 /** Reads and prints the record; resolves with the exit code. */
 export async function recordStatus(values: Values, environment: Environment): Promise<number> {
-  const { cluster, witness: reader, close } = await openOutside(values, environment);
+  const { cluster, witness: reader, close } = await openOutside(values, environment, "read");
   const { signal } = new AbortController();
   let text: string | undefined;
   let listing: Listing;

@@ -8,6 +8,7 @@
 
 import { onMoving } from "../../base/change_advice.ts";
 import { type Link, STATEMENT_TIME } from "../connection/link.ts";
+import { withReaderRemedy } from "../connection/reader_remedy.ts";
 import type { BlockedWrites } from "./blocked_writes.ts";
 
 /** The part of a `Db` of the package `mongodb` that the witness uses. */
@@ -91,10 +92,16 @@ export class Documents implements Link {
       this.#isStandalone = true;
       return this.#findStandalone(key);
     });
-    if (document === undefined) return undefined;
-    const text: unknown = Reflect.get(document, "text");
-    if (typeof text === "string") return text;
-    throw new Error(`the document ${JSON.stringify(key)} in ${this.#title} has no text, so it is not the witness's`);
+    return this.#textOf(key, document);
+  }
+
+  /** On a standalone server, `read` runs an update. A login that may not do so gets a plain `find`. */
+  peek(key: string): Promise<string | undefined> {
+    return this.read(key).catch(async (error) => {
+      if (!this.#isStandalone || error?.cause?.code !== MONGODB_CODES.unauthorized) throw error;
+      const { cursor } = await this.#run(this.#findCommand(key));
+      return this.#textOf(key, cursor?.firstBatch[0]);
+    });
   }
 
   /**
@@ -118,15 +125,19 @@ export class Documents implements Link {
     );
   }
 
+  #textOf(key: string, document: object | undefined): string | undefined {
+    if (document === undefined) return undefined;
+    const text: unknown = Reflect.get(document, "text");
+    if (typeof text === "string") return text;
+    throw new Error(`the document ${JSON.stringify(key)} in ${this.#title} has no text, so it is not the witness's`);
+  }
+
+  #findCommand(key: string): Record<string, unknown> {
+    return { find: this.#name, filter: { _id: key }, limit: 1, singleBatch: true, ...this.#exactly };
+  }
+
   async #find(key: string): Promise<object | undefined> {
-    const { cursor } = await this.#run({
-      find: this.#name,
-      filter: { _id: key },
-      limit: 1,
-      singleBatch: true,
-      ...this.#exactly,
-      readConcern: { level: "linearizable" },
-    });
+    const { cursor } = await this.#run({ ...this.#findCommand(key), readConcern: { level: "linearizable" } });
     if (cursor === undefined) throw new Error("the reply to find has no cursor");
     this.#isStandalone = false;
     return cursor.firstBatch[0];
@@ -175,12 +186,11 @@ export class Documents implements Link {
       return await this.#database.command(bounded, { readPreference: "primary" }) as Reply;
     } catch (cause) {
       if (Object(cause).code !== MONGODB_CODES.unauthorized) throw cause;
-      const role = `{ role: "readWrite", db: "${this.#database.databaseName}" }`;
-      throw new Error(
-        `not authorized to find, insert and update in ${this.#title}; log in as a user who may, or run ` +
-          `db.grantRolesToUser(USER, [${role}])`,
-        { cause },
-      );
+      const denial = (actions: string, role: string): string =>
+        `not authorized to ${actions} in ${this.#title}; log in as a user who may, or run ` +
+        `db.grantRolesToUser(USER, [{ role: "${role}", db: "${this.#database.databaseName}" }])`;
+      const error = new Error(denial("find, insert and update", "readWrite"), { cause });
+      throw withReaderRemedy(error, denial("find", "read"));
     }
   }
 }

@@ -8,6 +8,7 @@ import type { Agent } from "node:http";
 import { onAbort } from "../../base/abort.ts";
 import { codeOf } from "../../base/error_code.ts";
 import { replyText } from "../clients.ts";
+import { withReaderRemedy } from "../connection/reader_remedy.ts";
 import { reasonOf } from "../connection/reason.ts";
 
 /** What the witness uses of an `S3Client` or `S3` of the package `@aws-sdk/client-s3`. */
@@ -75,9 +76,6 @@ interface GetOutput {
 export const BUCKET_NAME: RegExp = /^[a-z\d][\w.-]{0,254}$/iu;
 /** What {@linkcode folderOf} accepts, for messages. */
 export const PREFIX_RULE = 'a text of at most 512 bytes, without a control character or an empty, "." or ".." part';
-
-const S3_RIGHTS = "the login needs s3:GetObject and s3:PutObject on the prefix, and s3:ListBucket on the bucket, " +
-  "without which a missing object is denied too";
 
 /** Returns the folder that a prefix names, or undefined if a store or a proxy could read it as another. */
 export function folderOf(prefix: string): string | undefined {
@@ -185,5 +183,10 @@ function requestFailure(error: unknown): Error {
   const status: number = $metadata?.httpStatusCode ?? 0;
   if (status < 300) return Object.assign(new Error(reasonOf(error)), { code: codeOf(error) });
   const reason = `${name} (${status}): ${reasonOf(error).split("\n")[0]?.replace(/\.$/u, "")}`;
-  return Object.assign(new Error(name === "AccessDenied" ? `${reason}; ${S3_RIGHTS}` : reason), { code: name });
+  if (name !== "AccessDenied") return Object.assign(new Error(reason), { code: name });
+  const denial = (rights: string): string =>
+    `${reason}; the login needs ${rights} on the prefix, and s3:ListBucket on the bucket, without which a missing ` +
+    "object is denied too";
+  const denied = Object.assign(new Error(denial("s3:GetObject and s3:PutObject")), { code: name });
+  return withReaderRemedy(denied, denial("s3:GetObject"));
 }

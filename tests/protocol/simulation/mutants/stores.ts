@@ -48,7 +48,7 @@ export const STORES: readonly Mutant[] = [
   },
   {
     bug: "the answer of a read-only MySQL server is taken",
-    changes: [{ of: "MysqlTable.read", under: "witness", without: ["isPrimary", "readOnlyError"] }],
+    changes: [{ of: "MysqlTable.#select", under: "witness", without: ["isPrimary", "readOnlyError"] }],
     byTests: "tests/witness/mysql_test.ts",
   },
   {
@@ -58,7 +58,7 @@ export const STORES: readonly Mutant[] = [
   },
   {
     bug: "a read of MySQL takes no lock, so a proxy may send it to a replica",
-    changes: [{ of: "MysqlTable.read", under: "witness", swap: ['"FOR UPDATE"', '""'] }],
+    changes: [{ of: "MysqlTable.read", under: "witness", swap: ['" FOR UPDATE"', '""'] }],
     byTests: "tests/witness/mysql_test.ts",
   },
   {
