@@ -60,7 +60,7 @@ Deno.test("the documented questions", async (t) => {
       ...skipIf(why, `fixed voters at ${host}`),
       async fn() {
         const peers = (await freeAddresses(3)).map((address) => address.replace("127.0.0.1", host));
-        const args = await argumentsOf(/^democracy members --peers \S+ --witness false$/u);
+        const args = await argumentsOf(/^democracy members --peers \S+$/u);
         const secret = crypto.randomUUID();
         const options = peers.map((source) => ({ source, peers, secret }));
         await inEachRuntime(options, [...args.with(2, peers.join()), "--all"], { DEMOCRACY_SECRET: secret });
