@@ -111,8 +111,20 @@ Deno.test("a close says once what it waits for, and which runs it aborts", async
   assertEquals(s.told("close"), ["info close-waiting", "info close-finished"]);
   const [{ text, time }] = s.about("close");
   assert(time < began + 3000);
-  assertMatch(text, /waits up to 25 s for the job "export-0", .* and 2 more\. .*"patience"/u);
+  assertMatch(text, /waits up to 26 s for the job "export-0", .* and 2 more\. .*"patience"/u);
   assertEquals([s.told("run-aborted"), s.about("run-lost").length], [Array(7).fill("warn run-aborted"), 7]);
+});
+
+Deno.test("a close waits as long as it says for a job that ignores its signal", async () => {
+  await using s = stage();
+  const member = s.join({ patience: 10_000 });
+  let isRunning = false;
+  schedule(member, "export", "* * * * *", () => new Promise(() => isRunning = true));
+  await s.network.until(() => isRunning, { within: 100_000 });
+  await member.close();
+  const [waiting, finished] = s.about("close");
+  assertMatch(waiting.text, /waits up to 35 s for the job "export"/u);
+  assertMatch(finished.text, /after a wait of 35 s/u);
 });
 
 Deno.test("a failure that onError takes is an outcome, and no warning", async () => {
