@@ -2,20 +2,23 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../mod.ts";
+import { mustRun } from "../../scripts/base/process.ts";
 import { run } from "../../src/cli/program.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { postgres } from "../../src/witness/postgres.ts";
+import { redis } from "../../src/witness/redis.ts";
+import { readPages } from "../doc_pages.ts";
 import { EAGER, quiet } from "../support/harness/members.ts";
 import { administer as administerMongodb, startMongodb } from "../support/harness/mongodb_servers.ts";
 import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
 import { s3Url, startMinio } from "../support/harness/s3_servers.ts";
-import { startPostgres } from "../support/harness/servers.ts";
+import { startPostgres, startRedis } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
 import { mongoWitness, openMongo } from "../witness/mongodb_support.ts";
 import { byUrl, openSql } from "../witness/mysql_traps.ts";
 import { administer, asRole, openPool } from "../witness/postgres_clients.ts";
 import { allowProxies, startProxy, witnessAt } from "../witness/s3_support.ts";
-import { serverTest } from "../witness/support.ts";
+import { NEVER, serverTest } from "../witness/support.ts";
 import { printedBy } from "./printed.ts";
 
 const READERS = [["members", "--wait", "30s"], ["status"], ["jobs", "list"], ["jobs", "history", "report"]];
@@ -23,26 +26,37 @@ const WRITER = ["jobs", "remove", "report"];
 const WRITES = /INSERT|UPDATE|CREATE|readWrite|PutObject/u;
 const statementsIn = (message) => /administrator: (.*)$/mu.exec(message)[1];
 
-/** `url` has a login without rights to the records, and `obey` does what a message says. */
-async function checkRemedy(witness, url, obey) {
+const ask = (url, args) => printedBy(() => run([...args, "--cluster", "shop", "--witness", url], {}));
+
+/** Starts a member, and runs a job. */
+async function leaderOn(witness) {
   const options = { ...EAGER, cluster: "shop", source: "127.0.0.1:0", logger: quiet, broadcast: false };
-  await using member = new Democracy({ ...options, witness });
+  const member = new Democracy({ ...options, witness, patient: false });
   await until("it leads", () => member.isLeader());
   await runOnce(member, "report", () => {});
-  const ask = (args) => printedBy(() => run([...args, "--cluster", "shop", "--witness", url], {}));
-  assertMatch((await ask(WRITER)).stderr, WRITES);
+  return member;
+}
+
+async function checkReads(url) {
+  for (const args of READERS) {
+    const { code, stderr } = await ask(url, args);
+    assertEquals([code, stderr], [0, ""], args.join(" "));
+  }
+}
+
+/** `url` has a login without rights to the records, and `obey` does what a message says. */
+async function checkRemedy(witness, url, obey) {
+  await using _member = await leaderOn(witness);
+  assertMatch((await ask(url, WRITER)).stderr, WRITES);
   let message;
   for (const args of READERS) {
-    const { code, stderr } = await ask(args);
+    const { code, stderr } = await ask(url, args);
     assert(code !== 0 && !WRITES.test(stderr), stderr);
     message = stderr;
   }
   await obey(message);
-  for (const args of READERS) {
-    const { code, stderr } = await ask(args);
-    assertEquals([code, stderr], [0, ""], args.join(" "));
-  }
-  assertMatch((await ask(WRITER)).stderr, WRITES);
+  await checkReads(url);
+  assertMatch((await ask(url, WRITER)).stderr, WRITES);
 }
 
 await serverTest(["postgres"], "a reader of Postgres needs only SELECT", async () => {
@@ -52,6 +66,22 @@ await serverTest(["postgres"], "a reader of Postgres needs only SELECT", async (
   const obey = (message) => administer(server.url, statementsIn(message));
   await checkRemedy(postgres(pool, { proofs: false }), asRole(server.url, "monitor"), obey);
 });
+
+await serverTest(
+  ["postgres"],
+  "a wait that began without a table reports the denied read, and no missing record",
+  async () => {
+    await using server = await startPostgres();
+    await administer(server.url, "CREATE USER monitor");
+    await using pool = openPool(server.url);
+    const asked = ask(asRole(server.url, "monitor"), ["members", "--wait", "5s", "--json"]);
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+    await postgres(pool, { proofs: false }).swap("other", undefined, "text", NEVER);
+    const { code, stdout, stderr } = await asked;
+    assertEquals([code, JSON.parse(stdout).record], [69, "unavailable"]);
+    assertMatch(stderr, /^democracy: Cannot read the witness: .* GRANT SELECT .*\n$/u);
+  },
+);
 
 for (const [kind, start] of [["mysql", startMysql], ["mariadb", startMariadb]]) {
   await serverTest([kind], `a reader of ${kind} needs only SELECT`, async () => {
@@ -63,6 +93,16 @@ for (const [kind, start] of [["mysql", startMysql], ["mariadb", startMariadb]]) 
     await checkRemedy(byUrl(server.url), server.url.replace("root@", "monitor@"), obey);
   });
 }
+
+await serverTest(["redis"], "the documented rights suffice for a reader of Redis", async () => {
+  await using server = await startRedis();
+  const [, rights] = /`(~democracy:.*?)`/u.exec((await readPages()).get("docs/who-leads.md"));
+  await mustRun("redis-cli", `-p ${server.port} ACL SETUSER monitor on >secret ${rights} +select`.split(" "));
+  await using _member = await leaderOn(
+    redis(`${server.url}/2`, { proofs: false, driver: await import("npm:ioredis@^5") }),
+  );
+  await checkReads(`${server.url.replace("//", "//monitor:secret@")}/2`);
+});
 
 await serverTest(["mongodb"], "a reader of MongoDB needs only the role read", async () => {
   await using server = await startMongodb("--auth");
