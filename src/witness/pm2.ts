@@ -5,17 +5,13 @@
  */
 
 import { env } from "node:process";
+import { TIMEOUTS_TO_CLOSE } from "../base/limits.ts";
 import { DEFAULTS } from "../base/limits.ts";
 import { isGranted } from "../base/permission.ts";
 import type { Attachment } from "../contracts/attachment.ts";
 
 /** PM2's default `kill_timeout` in ms. See https://pm2.keymetrics.io/docs/usage/signals-clean-restart/ */
 const PM2_KILL_TIMEOUT = 1600;
-/**
- * How many times its `timeout` a member may need to close: one to wait for its work (the default `patience`), three for
- * another member to replace it, and two for its last write.
- */
-export const TIMEOUTS_TO_CLOSE = 6;
 
 // Marks the settings of a member that has been warned. It is in the global symbol registry, because the npm package has
 // a copy of this module in each entry point.
@@ -40,7 +36,7 @@ export function killTimeoutToWarnOf(settings: object, needed: number): number | 
  * starts jobs later is not warned again.
  */
 export function warnOfKillTimeout({ settings = {}, timeout, warn }: Attachment): void {
-  const needed = Math.ceil(TIMEOUTS_TO_CLOSE * timeout);
+  const needed = Math.ceil(TIMEOUTS_TO_CLOSE.witness * timeout);
   const allowed = killTimeoutToWarnOf(settings, needed);
   if (allowed === undefined) return;
   warn(
