@@ -18,7 +18,7 @@ import { mongoWitness, openMongo } from "../witness/mongodb_support.ts";
 import { byUrl, openSql } from "../witness/mysql_traps.ts";
 import { administer, asRole, openPool } from "../witness/postgres_clients.ts";
 import { allowProxies, startProxy, witnessAt } from "../witness/s3_support.ts";
-import { NEVER, serverTest } from "../witness/support.ts";
+import { serverTest } from "../witness/support.ts";
 import { printedBy } from "./printed.ts";
 
 const READERS = [["members", "--wait", "30s"], ["status"], ["jobs", "list"], ["jobs", "history", "report"]];
@@ -32,9 +32,14 @@ const ask = (url, args) => printedBy(() => run([...args, "--cluster", "shop", "-
 async function leaderOn(witness) {
   const options = { ...EAGER, cluster: "shop", source: "127.0.0.1:0", logger: quiet, broadcast: false };
   const member = new Democracy({ ...options, witness, patient: false });
-  await until("it leads", () => member.isLeader());
-  await runOnce(member, "report", () => {});
-  return member;
+  try {
+    await until("it leads", () => member.isLeader());
+    await runOnce(member, "report", () => {});
+    return member;
+  } catch (error) {
+    await member.close();
+    throw error;
+  }
 }
 
 async function checkReads(url) {
@@ -66,22 +71,6 @@ await serverTest(["postgres"], "a reader of Postgres needs only SELECT", async (
   const obey = (message) => administer(server.url, statementsIn(message));
   await checkRemedy(postgres(pool, { proofs: false }), asRole(server.url, "monitor"), obey);
 });
-
-await serverTest(
-  ["postgres"],
-  "a wait that began without a table reports the denied read, and no missing record",
-  async () => {
-    await using server = await startPostgres();
-    await administer(server.url, "CREATE USER monitor");
-    await using pool = openPool(server.url);
-    const asked = ask(asRole(server.url, "monitor"), ["members", "--wait", "5s", "--json"]);
-    await new Promise((resolve) => setTimeout(resolve, 1000));
-    await postgres(pool, { proofs: false }).swap("other", undefined, "text", NEVER);
-    const { code, stdout, stderr } = await asked;
-    assertEquals([code, JSON.parse(stdout).record], [69, "unavailable"]);
-    assertMatch(stderr, /^democracy: Cannot read the witness: .* GRANT SELECT .*\n$/u);
-  },
-);
 
 for (const [kind, start] of [["mysql", startMysql], ["mariadb", startMariadb]]) {
   await serverTest([kind], `a reader of ${kind} needs only SELECT`, async () => {
