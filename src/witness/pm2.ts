@@ -5,8 +5,7 @@
  */
 
 import { env } from "node:process";
-import { TIMEOUTS_TO_CLOSE } from "../base/limits.ts";
-import { DEFAULTS } from "../base/limits.ts";
+import { DEFAULTS, TIMEOUTS_TO_CLOSE } from "../base/limits.ts";
 import { isGranted } from "../base/permission.ts";
 import type { Attachment } from "../contracts/attachment.ts";
 

@@ -123,7 +123,10 @@ Deno.test("a close waits as long as it says for a job that ignores its signal", 
   await s.network.until(() => isRunning, { within: 100_000 });
   await member.close();
   const [waiting, finished] = s.about("close");
-  assertMatch(waiting.text, /waits up to 35 s for the job "export"/u);
+  assertMatch(
+    waiting.text,
+    /waits up to 35 s for the job "export"\. That time is the job's "patience" plus the member's/u,
+  );
   assertMatch(finished.text, /after a wait of 35 s/u);
 });
 
