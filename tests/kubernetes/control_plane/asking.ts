@@ -73,7 +73,8 @@ async function assertNames({ ask }, members, { isMinted = false } = {}) {
 }
 
 const fixed = await deploy("fixed", 1, { witness: false });
-assertMatch((await fixed.ask()).stderr, /Cannot tell whether the members have a witness/u);
+// Without a size on the Service, the command cannot tell the members' kind, and asks all the same.
+assertMatch((await fixed.ask()).stderr, /^democracy: No member answers/u);
 fixed.slice.metadata.labels[CLUSTER_SIZE] = "3";
 await putSlice(plane, "fixed", fixed.slice);
 const voters = fixed.start();
