@@ -28,12 +28,17 @@ const democracy = new Democracy({
 /** Returns the function to call at each point of one transaction. */
 async function takeFault(work: string) {
   const { rows: [fault] } = await pool.query("DELETE FROM faults WHERE work = $1 RETURNING *", [work]);
+  /** Leaves the fault to the next transaction, if this one was refused or had no entry whose commit could be held. */
+  const putBack = async (): Promise<void> => {
+    if (fault?.point === undefined) return;
+    await pool.query("INSERT INTO faults VALUES ($1, $2, $3)", [work, fault.point, fault.signal]);
+  };
   return Object.assign((point: string): void => {
     if (point !== fault?.point) return;
     fault.point = undefined;
     console.log(`${work} halts`);
     Deno.kill(Deno.pid, fault.signal);
-  }, { holdsCommit: fault?.point === "within the commit" });
+  }, { holdsCommit: fault?.point === "within the commit", putBack });
 }
 
 /**
@@ -59,9 +64,11 @@ async function book(work: string, context: LeadContext, keysAfter: (last: number
     reach("after the commit");
     console.log(keys.length > 0 ? `${work} books ${keys[0]}` : `${work} finds it done`);
     tx.off("notice", onNotice).release();
+    await reach.putBack();
     return keys.length > 0;
   } catch (error) {
     tx.release(true);
+    await reach.putBack();
     if (/idle-in-transaction|connection|ECONNRESET|EPIPE/iu.test(String(error))) return book(work, context, keysAfter);
     // The signal ends a wait for the row, so the fence has neither admitted nor refused this transaction.
     if (error === context.signal.reason && !(error instanceof FencedError)) return book(work, context, keysAfter);
