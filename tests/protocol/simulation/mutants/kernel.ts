@@ -1,5 +1,6 @@
 /**
- * Kernels that trust their caller. The real policy never exploits these, so only the tests of the kernel find them.
+ * Kernels that trust their caller, or miss a rare order of events. The real policy seldom or never meets these bugs, so
+ * only the tests of the kernel find them.
  *
  * @module
  */
@@ -31,4 +32,21 @@ export const KERNEL: readonly Mutant[] = [
   byDesign("a grant may go out after a failed save", { of: "trueVotes", without: ["isFailing"] }),
   byDesign("an ended candidacy may win", { of: "reviewLeases", swap: ["delete", "add"] }),
   byDesign("a late message ends the quarantine of a clock jump", { of: "noteClocks", without: ["idleAt"] }),
+  byDesign("an outgoing set may become current again", {
+    of: "rewrite",
+    in: "voters/rewrite",
+    without: ["expect", "append", "keep"],
+  }),
+  byDesign("a new process at a voter's address renews a lease", {
+    of: "supportedSince",
+    instead:
+      "(real, self, lease, address, boot) => real(self, lease, address, boot && self.proposer.acknowledgements.get(address)?.boot)",
+  }),
+  byDesign("an answer of another lineage confirms the record", { of: "takeFromWitness", without: ["isSameRecord"] }),
+  byDesign("a version that a voter has shown counts in another lineage", {
+    of: "adopt",
+    in: "voters/recorded",
+    swap: ["!isKin || !lists(record.sets, boot)", "!lists(record.sets, boot)"],
+  }),
+  byDesign("a leader does not save the own vote that it regains", { of: "requireSave", without: ["inOffice"] }),
 ];
