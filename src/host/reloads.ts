@@ -20,7 +20,7 @@ const RELOADED =
 
 /** What the warning needs of a member. */
 interface ReloadableMember {
-  /** Aborts when the member closes or fails. */
+  /** Aborts during the member's close, or when it fails. */
   readonly over: AbortSignal;
   /** Whether the member has joined, and has not begun to close. */
   isRunning(): boolean;

@@ -9,12 +9,12 @@
  */
 
 import { onAbort } from "../../base/abort.ts";
-import type { CloseCause } from "../../base/errors.ts";
 import type { ResolvedOptions } from "../../options/resolved_options.ts";
 import type { ElectionHandle } from "../election_handle.ts";
 import { Latch } from "../../ipc/latch.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { atExit, type Recording } from "./exit.ts";
+import type { CloseRequest } from "../life.ts";
 import type { LoopClient } from "../loop_client.ts";
 import { warnOfProcessOne } from "./process_one.ts";
 import { closeOn, type Watch } from "./signals.ts";
@@ -38,11 +38,11 @@ const ENDS_IN_DENO = "has closed this member, and now ends the process. If a lis
 /** What this module needs of a member. */
 export interface ClosableMember {
   readonly loop: LoopClient;
-  /** Aborts when the member closes or fails. */
+  /** Aborts once a close has stopped waiting for the work, or the loop has died. See `life.ts`. */
   readonly over: AbortSignal;
   handles(): ElectionHandle[];
   /** Begins to close. If a graceful close is under way, a call without `graceful` stops its wait for the peers. */
-  end(how: { readonly graceful: boolean; readonly cause?: CloseCause }): Promise<void>;
+  end(how: CloseRequest): Promise<void>;
   /** Leaves the cluster at once, even if the application's work has not ended. */
   leave(): Promise<void>;
   isVoter(): boolean;

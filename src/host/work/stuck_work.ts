@@ -11,7 +11,7 @@ import type { Clock } from "../../base/clock.ts";
 export interface StuckWatch {
   /** The work's signal. */
   readonly signal: AbortSignal;
-  /** Aborts when the member closes or fails, which ends the watch. */
+  /** The member's `over`, which ends the watch. See `life.ts`. */
   readonly over: AbortSignal;
   readonly clock: Clock;
   /** Called when `signal` aborts. Returns the ms that the work may still take. */

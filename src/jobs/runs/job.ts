@@ -100,7 +100,7 @@ export class Job {
     this.#stopListening = onAbort(host.over, () => this.#end(host.over.reason));
   }
 
-  /** Aborts when the job is stopped, or its member has closed or failed. */
+  /** Aborts when the job is stopped, or with its member's `over`. */
   get signal(): AbortSignal {
     return this.#ended.signal;
   }
