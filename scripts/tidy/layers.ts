@@ -115,6 +115,9 @@ function layerProblem(path: string, target: string): string | undefined {
   if (companionOf(target) !== undefined && companionOf(path) === undefined) {
     return `imports ${target}: the library never loads its companions`;
   }
+  if (path.startsWith("src/cli/") && /^src\/(?:ui\/page|worker)\//.test(target)) {
+    return `imports ${target}: move what the command shares with that code to a lower layer`;
+  }
   const from = layerOf(path);
   const to = layerOf(target);
   return to >= from ? undefined : `imports ${target}: ${LAYERS[from]} comes after ${LAYERS[to]}`;

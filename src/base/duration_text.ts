@@ -1,5 +1,5 @@
 /**
- * Parses durations from flags and environment variables.
+ * Parses durations from flags and environment variables, and formats them for the command and the web page.
  *
  * @module
  */
@@ -38,4 +38,16 @@ export function millisecondsIn(typed: string): number | undefined {
     length += part.length;
   }
   return length > 0 && length === text.length && Number.isFinite(total) ? total : undefined;
+}
+
+/** Formats a duration for display. */
+export function formatDuration(ms: number): string {
+  if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
+  if (ms < 10_000) return `${(ms / 1000).toFixed(1)} s`;
+  const seconds = Math.floor(ms / 1000);
+  if (seconds < 60) return `${seconds} s`;
+  const minutes = Math.floor(seconds / 60);
+  if (minutes < 60) return `${minutes} min ${seconds % 60} s`;
+  const hours = Math.floor(minutes / 60);
+  return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }

@@ -42,7 +42,7 @@ export interface StoreTraits {
   readonly writesConflict?: true;
   /**
    * Set if one request can read all keys. Given the store itself, it returns a read-only view. The view's first read
-   * makes that request, and its answer serves all later reads, however old it is by then.
+   * makes that request, and its answer serves all later reads, however old it is by then. It needs no right to write.
    */
   readonly snapshotOf?: (store: Witness) => Witness;
   /**

@@ -62,6 +62,14 @@ export interface Stats {
 }
 
 /**
+ * Whether the work of an election or a shard has failed for so long that the alert `WorkFailing` fires. `failingFor` is
+ * that of `stats()`, in ms.
+ */
+export function keepsFailing(failingFor: number = 0): boolean {
+  return failingFor > 120_000;
+}
+
+/**
  * Classifies drop reasons. `usual` drops also occur in healthy clusters, through restarts, upgrades and packet loss.
  * `suspicious` drops indicate an attack or misconfiguration. The record type keeps the list exhaustive.
  */

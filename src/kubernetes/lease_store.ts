@@ -58,7 +58,10 @@ export class LeaseStore implements Witness {
   // Put the traits on the prototype, where `read` and `swap` are. An application that spreads this store into a new
   // object then copies neither. That is intended, because the methods that it adds may use a different store.
   static {
-    withTraits(this.prototype, { ...LEASE_TRAITS, snapshotOf: (store) => (store as LeaseStore).#snapshot() });
+    withTraits(this.prototype, {
+      ...LEASE_TRAITS,
+      snapshotOf: (store) => withTraits((store as LeaseStore).#lease.snapshot(textIn), LEASE_TRAITS),
+    });
   }
 
   constructor(client: ApiClient, namespace: string, name: string, clock: Clock = SYSTEM_CLOCK) {
@@ -72,15 +75,6 @@ export class LeaseStore implements Witness {
 
   async swap(key: string, expected: string | undefined, next: string, signal: AbortSignal): Promise<boolean> {
     return await this.#call({ key, expected, next, signal }) === expected;
-  }
-
-  #snapshot(): Witness {
-    let lease: Promise<JsonObject | undefined> | undefined;
-    const view: Witness = {
-      read: async (key, signal) => textIn(await (lease ??= this.#lease.read(signal)), key),
-      swap: () => Promise.reject(new TypeError(`Cannot write to a snapshot of the ${this.#lease.title}`)),
-    };
-    return withTraits(view, LEASE_TRAITS);
   }
 
   #call(request: Pick<Call, "key" | "expected" | "next" | "signal">): Promise<string | undefined> {

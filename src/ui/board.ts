@@ -16,15 +16,9 @@ import { parseRecord } from "../wire/record_text.ts";
 import { JobNotes } from "./job_notes.ts";
 import { judge, type Judged } from "./job_states.ts";
 import { BOARD_LIMITS } from "./limits.ts";
-import {
-  FAULTS,
-  type JobReport,
-  JOBS_SHOWN,
-  keepsFailing,
-  type Overview,
-  owedFirings,
-  type PageAction,
-} from "./page/overview.ts";
+import { keepsFailing } from "../ipc/counters.ts";
+import { owedFirings } from "../jobs/rules/attention.ts";
+import { FAULTS, type JobReport, JOBS_SHOWN, type Overview, type PageAction } from "./page/overview.ts";
 import { SharedReading } from "./readings.ts";
 
 /** The source of a page that has no member, and shows a cluster only by reading its store. */

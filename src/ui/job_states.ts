@@ -5,7 +5,8 @@
  */
 
 import type { JobStatus } from "../jobs/status.ts";
-import { FAULTS, isFailing, isHeldUp, isRetry, type JobState, owedFirings, shownOutcome } from "./page/overview.ts";
+import { isFailing, isHeldUp, isRetry, owedFirings, shownOutcome } from "../jobs/rules/attention.ts";
+import { FAULTS, type JobState } from "./page/overview.ts";
 
 /** A job and its states. */
 export interface Judged {

@@ -6,12 +6,7 @@
 
 import { isRenewal, type WitnessRecord } from "../core/message/record.ts";
 import type { Settings } from "../ipc/settings.ts";
-import type { Secrets } from "../wire/wire.ts";
-
-/** Puts the record's key in place of each `null`, or of an empty list. */
-export function withKey(secrets: Secrets, key: string): Secrets {
-  return secrets.length === 0 ? [key] : secrets.map((secret) => secret ?? key);
-}
+import { type Secrets, withKey } from "../wire/wire.ts";
 
 /**
  * One member's keys for sealing datagrams. If the members find each other only through the witness's record, no list of

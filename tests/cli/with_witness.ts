@@ -9,7 +9,7 @@ import { LeaseWitness } from "../../src/kubernetes/lease_witness.ts";
 
 let text: string | undefined;
 LeaseStore.prototype.read = () => Promise.resolve(undefined);
-LeaseWitness.prototype.read = LeaseWitness.prototype.peek = () => Promise.resolve(text);
+LeaseWitness.prototype.read = () => Promise.resolve(text);
 LeaseWitness.prototype.swap = async (_, expected, next) => {
   await sleep(50);
   if (text !== expected) return false;

@@ -46,6 +46,9 @@ Deno.test("tidy: an import against the layering is found", () => {
   assertEquals(found({ "src/discovery/a.ts": `export { x } from "../options/options.ts";` }), [
     "layers src/discovery/a.ts:1",
   ]);
+  for (const target of ["ui/page/a.ts", "worker/a.ts"]) {
+    assertEquals(found({ "src/cli/a.ts": `import "../${target}";` }), ["layers src/cli/a.ts:1"]);
+  }
   assertEquals(found({ "src/a.ts": `import "../tests/assert.ts";` }), ["layers src/a.ts:1"]);
 });
 

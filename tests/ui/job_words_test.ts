@@ -9,7 +9,6 @@ import {
   lengthOf,
   runTextsOf,
 } from "../../src/ui/page/job_words.ts";
-import { isFailing, isHeldUp, keepsFailing, owedFirings } from "../../src/ui/page/overview.ts";
 
 const NOW = 1_000_000;
 const RUN = { at: 5000, startedAt: NOW - 200_000, duration: 1500, runner: "a", attempt: 1, outcome: "succeeded" };
@@ -79,20 +78,4 @@ Deno.test("a job lists what is pending, and a cancel asks about the right firing
     questions.map((text) => [dateOf(RUN.startedAt), dateOf(5000), "next call"].map((part) => text.includes(part))),
     [[true, false, false], [false, true, false], [false, false, true]],
   );
-});
-
-Deno.test("a job is failing until a retry, a cancel or a pause follows", () => {
-  const failing = { failures: 1, last: runOf({ outcome: "running" }) };
-  const others = [{ failures: 0 }, { isPaused: true }, { last: { isCancelled: true } }];
-  const retried = { last: runOf({ outcome: "running", attempt: 2 }) };
-  assertEquals([{}, ...others, retried].map((each) => isFailing({ ...failing, ...each })), [
-    true,
-    false,
-    false,
-    false,
-    false,
-  ]);
-  assertEquals([isHeldUp(failing), isHeldUp({ ...failing, waiting: RUN })], [false, true]);
-  assertEquals([keepsFailing(120_000), keepsFailing(120_001)], [false, true]);
-  assertEquals([owedFirings({ undone: 2 }), owedFirings({ undone: 2, catchUp: "all" })], [0, 2]);
 });

@@ -1,8 +1,8 @@
 import { assert, assertAlmostEquals, assertEquals } from "@std/assert";
+import { formatDuration } from "../../src/base/duration_text.ts";
 import {
   barsPath,
   formatAge,
-  formatDuration,
   formatWeight,
   overlapsOf,
   positionOf,

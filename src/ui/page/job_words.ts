@@ -5,8 +5,9 @@
  * @module
  */
 
-import { formatDuration } from "./layout.ts";
-import { type FiringReport, type JobReport, type JobState, type RunReport, shownOutcome } from "./overview.ts";
+import { formatDuration } from "../../base/duration_text.ts";
+import { shownOutcome } from "../../jobs/rules/attention.ts";
+import type { FiringReport, JobReport, JobState, RunReport } from "./overview.ts";
 
 const STATE_LABELS: Readonly<Record<JobState, string>> = {
   hung: "Hung",

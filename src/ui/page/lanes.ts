@@ -5,11 +5,11 @@
  */
 
 import { byId, type Element, html, setAttribute, setText, svg } from "./dom.ts";
+import { formatDuration } from "../../base/duration_text.ts";
 import {
   barsPath,
   beliefSpans,
   formatAge,
-  formatDuration,
   formatSimulated,
   type Overlap,
   overlapsOf,

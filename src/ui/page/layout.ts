@@ -4,6 +4,7 @@
  * @module
  */
 
+import { formatDuration } from "../../base/duration_text.ts";
 import { endOf, type Step, type Track } from "./trace.ts";
 
 /** A point in the drawing. */
@@ -126,18 +127,6 @@ export function ticksOf({ from, to }: Span, most: number): number[] {
   const ticks: number[] = [];
   for (let tick = Math.ceil(from / step) * step; tick <= to && ticks.length < most; tick += step) ticks.push(tick);
   return ticks;
-}
-
-/** Formats a duration for display. */
-export function formatDuration(ms: number): string {
-  if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
-  if (ms < 10_000) return `${(ms / 1000).toFixed(1)} s`;
-  const seconds = Math.floor(ms / 1000);
-  if (seconds < 60) return `${seconds} s`;
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes} min ${seconds % 60} s`;
-  const hours = Math.floor(minutes / 60);
-  return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
 
 /** Formats a duration for a tick label, without trailing zeros. */

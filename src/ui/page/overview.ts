@@ -100,7 +100,7 @@ export interface Overview {
    * The voters that the member which serves the page does not hear, each with its state. Empty if there is no member.
    */
   readonly absent: readonly string[];
-  /** Set if the work of an election or a shard keeps failing on that member. See {@linkcode keepsFailing}. */
+  /** Set if the work of an election or a shard keeps failing on that member. See `keepsFailing`. */
   readonly isWorkFailing?: true;
   /** Set if such work has failed more than once in a row there, but not yet for that long. */
   readonly hasWorkFailed?: true;
@@ -122,57 +122,3 @@ export interface Overview {
   /** The latest failed runs and commands, the oldest first. */
   readonly notes: readonly Note[];
 }
-
-/**
- * Whether the work of an election or a shard has failed for so long that the alert `WorkFailing` fires. `failingFor` is
- * that of `stats()`, in ms.
- */
-export function keepsFailing(failingFor: number = 0): boolean {
-  return failingFor > 120_000;
-}
-
-/** Whether the run is in progress, and is a second or later attempt. */
-export function isRetry(run: RunReport | null | undefined): boolean {
-  return run?.outcome === "running" && run.attempt > 1;
-}
-
-/**
- * Returns the outcome to display. A cancelled run has the outcome "failed" or "lost" in the API, but is displayed as
- * "cancelled".
- */
-export function shownOutcome({ outcome, isCancelled }: RunReport): string {
-  return isCancelled && (outcome === "failed" || outcome === "lost") ? "cancelled" : outcome;
-}
-
-type JobHealth = Pick<JobReport, "failures" | "waiting"> & {
-  readonly last: RunReport | null;
-  readonly isPaused: boolean;
-};
-
-/** Whether the job has failed, and neither another attempt nor an operator's cancel or pause has followed. */
-export function isFailing({ failures, last, isPaused }: JobHealth): boolean {
-  return failures > 0 && !isPaused && !isRetry(last) && !last?.isCancelled;
-}
-
-/**
- * Whether a failed firing waits for its next attempt. Later firings wait behind it, which explains why they are
- * overdue.
- */
-export function isHeldUp(job: JobHealth): boolean {
-  return job.waiting !== undefined && isFailing(job);
-}
-
-/**
- * Returns how many of a job's undone firings count as a problem. They count only with `catchUp: "all"`, where every
- * firing must run. For any other job, the next firing makes up for those before it.
- */
-export function owedFirings({ catchUp, undone = 0 }: { readonly catchUp?: "all"; readonly undone?: number }): number {
-  return catchUp === "all" ? undone : 0;
-}
-
-/**
- * The advice for jobs that are overdue and not running. It is only a guess, because the store does not record whether
- * any member still declares a job.
- */
-export const UNDECLARED_HINT =
-  'An overdue job may no longer be declared by any member. If it is gone from the code, run "democracy jobs remove NAME".';

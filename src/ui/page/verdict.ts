@@ -4,7 +4,8 @@
  * @module
  */
 
-import { type Fault, type Overview, UNDECLARED_HINT } from "./overview.ts";
+import { UNDECLARED_HINT } from "../../jobs/rules/attention.ts";
+import type { Fault, Overview } from "./overview.ts";
 import type { Scene } from "./trace.ts";
 import { formatTime } from "./words.ts";
 

@@ -5,7 +5,8 @@
  */
 
 import type { Heading } from "./change.ts";
-import { formatDuration, formatSimulated } from "./layout.ts";
+import { formatDuration } from "../../base/duration_text.ts";
+import { formatSimulated } from "./layout.ts";
 import type { Cut, Scene, SceneMember, Track, WitnessReport } from "./trace.ts";
 
 /** Whether times are wall-clock or simulated. */
