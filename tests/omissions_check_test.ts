@@ -3,7 +3,7 @@
  * module augmentation of the unmodified library. One compiler run checks them all.
  */
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import ts from "typescript";
 import { ROOT } from "../scripts/base/process.ts";
 
@@ -30,6 +30,18 @@ const ADDITIONS: readonly Addition[] = [
   { file: "src/options/options.ts", to: "Options", wanted: ["src/cli/settings/settings.ts", "src/options/options.ts"] },
   { file: "src/ipc/settings.ts", to: "Settings", wanted: ["src/options/options.ts"] },
 ];
+
+/** Ways to use a flag that its command does not have: a file, a text in it, and what is put after that text. */
+const STRAY_FLAGS = [
+  ["src/cli/settings/settings.ts", "export type Indirect =", ' | "stray"'],
+  ["src/cli/settings/headings.ts", '"Output:": [', '"stray", '],
+  ["src/cli/commands/ui.ts", "const actions = ", "values.stray ?? "],
+  // Other commands have these two settings.
+  ["src/cli/commands/manifest_validation.ts", "const usual = ", "values.patience ?? "],
+  ["src/cli/commands/join.ts", "const http = ", "values.grace ?? "],
+  // The configuration file would refuse this setting.
+  ["src/cli/jobs/request.ts", "JOBS_SETTINGS = listOf([", '{ name: "stray", value: "", help: "" }, '],
+].map(([file, after, text]) => ({ file, after, text, name: /stray|patience|grace/u.exec(text)[0] }));
 
 /** A compiler error. */
 interface Complaint {
@@ -100,7 +112,11 @@ function complaints(): Complaint[] {
   host.fileExists = (name) => name === planted || fileExists(name);
   // A declaration elsewhere can extend an interface, but not a constant.
   const extended = (source?: string) => source?.replace("const EVENT_NAMES = {", `$& ${plantIn("EVENT_NAMES")}: true,`);
-  host.readFile = (name) => name === planted ? text : extended(readFile(name));
+  const withFlag = (name: string, source?: string) => {
+    const flag = STRAY_FLAGS.find(({ file }) => name === `${root}/${file}`);
+    return flag ? source.replace(flag.after, `$&${flag.text}`) : source;
+  };
+  host.readFile = (name) => name === planted ? text : withFlag(name, extended(readFile(name)));
   host.getSourceFile = (name, version, ...others) =>
     name === planted ? ts.createSourceFile(name, text, version) : getSourceFile(name, version, ...others);
   const program = ts.createProgram([...ENTRIES.map((entry) => `${root}/${entry}`), planted], options, host);
@@ -121,6 +137,11 @@ Deno.test("an incomplete addition does not compile", async (t) => {
         [],
         `the compiler asks for a new member of ${to} in ${[...asked].join(", ") || "no file"}; also wanted`,
       );
+    });
+  }
+  for (const { file, name } of STRAY_FLAGS) {
+    await t.step(`${file} uses a flag that its command lacks`, () => {
+      assert(found.some((each) => each.file === file && new RegExp(`['" ]${name}['":]`, "u").test(each.text)));
     });
   }
   for (const part of new Set([...MESSAGE_PARTS, ...POOLED])) {

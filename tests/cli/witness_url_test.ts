@@ -6,7 +6,7 @@ import { assert, assertEquals, assertRejects, assertStringIncludes, assertThrows
 import { runCli } from "../support/harness/command.ts";
 import { readCheck } from "../../src/cli/check/health_check.ts";
 import { MANIFEST_SETTINGS } from "../../src/cli/settings/manifest_settings.ts";
-import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { startMember } from "../../src/cli/member.ts";
 import { withoutPasswords } from "../../src/base/passwords.ts";
 import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";

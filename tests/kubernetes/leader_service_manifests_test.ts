@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { FINE, listOf, objectsOf, workloadOf } from "./manifest_objects.ts";
 

@@ -6,7 +6,7 @@
 
 import { assert } from "@std/assert";
 import { parseAllDocuments } from "yaml";
-import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { manifestYaml } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { parse } from "yaml";
-import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { manifestYaml } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { at, listAt } from "../../src/kubernetes/json.ts";

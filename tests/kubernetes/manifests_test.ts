@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { parseAllDocuments } from "yaml";
-import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { printManifests } from "../../src/cli/commands/manifests.ts";
 import type { Values } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";

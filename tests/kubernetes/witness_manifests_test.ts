@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { manifestOptions } from "../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../src/cli/commands/manifest_validation.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { runCli } from "../support/harness/command.ts";
 import { CLUSTER_SIZE } from "../../src/kubernetes/labels.ts";

@@ -4,7 +4,8 @@
  * @module
  */
 
-import type { Values } from "../settings/settings.ts";
+import type { ValuesOf } from "../settings/setting.ts";
+import type { CORDON_SETTINGS } from "../settings/settings.ts";
 import { UNAVAILABLE } from "../exit_codes.ts";
 import { askSidecar } from "../http/sidecar_client.ts";
 import { complain, say } from "../terminal.ts";
@@ -13,7 +14,10 @@ import { UsageError } from "../usage_error.ts";
 type CordonAnswer = { readonly id: string; readonly eligible: boolean } | { readonly error: string };
 
 /** Sends the command to a sidecar; resolves with the exit code. */
-export async function cordon(command: "cordon" | "uncordon", { http, resignToken }: Values): Promise<number> {
+export async function cordon(
+  command: "cordon" | "uncordon",
+  { http, resignToken }: ValuesOf<typeof CORDON_SETTINGS>,
+): Promise<number> {
   // The token is written into an HTTP header unescaped, so it must have no line breaks or other special characters.
   if (typeof resignToken !== "string" || !/^[!-~]+$/u.test(resignToken)) {
     throw new UsageError(

@@ -13,13 +13,13 @@ import { codeOf } from "../../base/error_code.ts";
 import { type ManifestOptions, usesApi } from "../../kubernetes/manifests/manifest_options.ts";
 import { kustomizeBase } from "../../kubernetes/manifests/kustomization.ts";
 import { isCommand } from "../check/probe.ts";
-import type { Values } from "../settings/settings.ts";
+import type { ManifestValues } from "../settings/manifest_settings.ts";
 import { complain, say } from "../terminal.ts";
 import { UsageError } from "../usage_error.ts";
-import { manifestOptions, STOP_FIRST } from "./manifest_options.ts";
+import { manifestOptions, STOP_FIRST } from "./manifest_validation.ts";
 
 /** Prints the manifests that the settings describe, or writes them into files; resolves with the exit code. */
-export async function printManifests(values: Values): Promise<number> {
+export async function printManifests(values: ManifestValues): Promise<number> {
   const options = manifestOptions(values);
   const { output, format = "yaml" } = values;
   if ((format === "kustomize") !== (output !== undefined)) {
@@ -39,7 +39,7 @@ export async function printManifests(values: Values): Promise<number> {
 }
 
 /** Returns a warning if the voters are fixed, and are either too few or fixed only by default. */
-function adviceOnVoters({ witness, replicas }: ManifestOptions, given: Values): readonly string[] {
+function adviceOnVoters({ witness, replicas }: ManifestOptions, given: ManifestValues): readonly string[] {
   if (witness !== undefined) return [];
   if (replicas < 3) {
     const risk = replicas === 1 ? "1 replica no other pod can take over" : "2 replicas both are needed for a leader";

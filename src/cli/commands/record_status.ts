@@ -13,7 +13,8 @@ import type { JobStatus } from "../../jobs/status.ts";
 import { sidecarJobOf } from "../../sidecar/jobs.ts";
 import { parseRecord } from "../../wire/record_text.ts";
 import { jobLines } from "../job_lines.ts";
-import type { Environment, Values } from "../settings/settings.ts";
+import type { ValuesOf } from "../settings/setting.ts";
+import type { Environment, STATUS_SETTINGS } from "../settings/settings.ts";
 import { UNAVAILABLE, UNREADABLE } from "../exit_codes.ts";
 import { complain, say } from "../terminal.ts";
 import { nearbyPids } from "../witness/nearby_pids.ts";
@@ -56,7 +57,10 @@ interface Listing {
 }
 
 /** Reads and prints the record; resolves with the exit code. */
-export async function recordStatus(values: Values, environment: Environment): Promise<number> {
+export async function recordStatus(
+  values: ValuesOf<typeof STATUS_SETTINGS>,
+  environment: Environment,
+): Promise<number> {
   const { cluster, witness: reader, close } = await openOutside(values, environment, "read");
   const { signal } = new AbortController();
   let text: string | undefined;

@@ -17,7 +17,7 @@ import { schedule, type ScheduleOptions } from "../../jobs/schedule.ts";
 import { jobsOf } from "../../jobs/status.ts";
 import { instantOf } from "../job_lines.ts";
 import { JOIN } from "../../base/checks.ts";
-import type { Values } from "../settings/settings.ts";
+import type { ExecValues } from "../settings/settings.ts";
 import { JobCommand, type JobCommandOptions, timeOf } from "./job_command.ts";
 import type { SignalRelay } from "./signal_relay.ts";
 import { exitCodeOf } from "./signals.ts";
@@ -51,7 +51,7 @@ export interface JobExecution extends JobCommandOptions {
 }
 
 /** Validates a job before there is a member. Throws a TypeError or a RangeError. */
-export function planOf(values: Values): JobPlan {
+export function planOf(values: ExecValues): JobPlan {
   const { job, schedule, timezone, catchUp, rerun, jitter, patience, timeLimit, retries, backoff } = values;
   const retrying = { timeLimit, retries, backoff } as JobPlan["retrying"];
   readRetryOptions(retrying);

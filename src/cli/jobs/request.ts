@@ -7,8 +7,8 @@
 import { booleanIn } from "../../base/typed_text.ts";
 import { refuseLogin } from "../passwords.ts";
 import { readSettings } from "../settings/read_settings.ts";
-import type { Setting } from "../settings/setting.ts";
-import { type Environment, RECORD_SETTINGS, type Values } from "../settings/settings.ts";
+import { listOf, type ValuesOf } from "../settings/setting.ts";
+import { type Environment, type Flags, STORE_SETTINGS } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { parseBoolean, type Warn } from "../settings/values.ts";
 import { isStore, parseWitness } from "../witness/choice.ts";
@@ -36,7 +36,7 @@ export type JobAction = typeof JOB_ACTIONS[number];
  * The settings, which may come from a flag, an environment variable or the settings file. `--force`, `--started` and
  * `--at` are flags only, because a variable would apply them to every call.
  */
-export const JOBS_SETTINGS: readonly Setting[] = [
+export const JOBS_SETTINGS = listOf([
   {
     name: "witness",
     value: "[where]",
@@ -49,9 +49,11 @@ export const JOBS_SETTINGS: readonly Setting[] = [
     help: "the store of the jobs, if that is not the witness; takes the values of --witness",
     parse: parseWitness,
   },
-  ...RECORD_SETTINGS.filter(({ name }) => name !== "witness"),
+  ...STORE_SETTINGS,
   { name: "json", value: "[boolean]", help: "prints JSON", parse: parseBoolean },
-];
+]);
+
+type JobsValues = ValuesOf<typeof JOBS_SETTINGS>;
 
 /** The validated arguments of one call of `democracy jobs`. */
 export interface JobsRequest {
@@ -64,7 +66,7 @@ export interface JobsRequest {
   /** The value of `--at`: when the run to retry was due, in ISO 8601, with or without ms. */
   readonly at: string | undefined;
   /** The settings. Their `witness` is always the store that holds the jobs, even if that was given as `--store`. */
-  readonly values: Values;
+  readonly values: JobsValues;
 }
 
 /** Returns advice for a first argument that is not an action. The user may have typed a synonym, or a job's name. */
@@ -92,7 +94,7 @@ export function withBareFlags(args: readonly string[]): string[] {
 
 /** Throws a UsageError if the arguments conflict, or nothing names a store. */
 export function readJobsRequest(
-  { action, name, flags }: { readonly action: JobAction; readonly name: string | undefined; readonly flags: Values },
+  { action, name, flags }: { readonly action: JobAction; readonly name: string | undefined; readonly flags: Flags },
   environment: Environment,
   warn: Warn,
 ): JobsRequest {
@@ -128,7 +130,7 @@ export function readJobsRequest(
 }
 
 /** Swaps the settings `store` and `witness`, because `openOutside` opens the store that `witness` names. */
-function withStoreAsWitness(values: Values): Values {
+function withStoreAsWitness(values: JobsValues): JobsValues {
   const { witness, store, cluster, witnessDirectory } = values;
   const localName = isStore(witness) && witness.kind === "local" ? witness.name : undefined;
   return {

@@ -15,11 +15,14 @@ import { UsageError } from "../usage_error.ts";
 import { isStore } from "../witness/choice.ts";
 import type { OpenStore } from "../witness/open_store.ts";
 
+/** Some of a member's options. The library validates them. */
+export type ClusterOptions = Readonly<Record<string, unknown>>;
+
 /** Returns the member's options for its peers and its witness, and the store that the caller must close, if any. */
 export async function readClusterOptions(
   values: Values,
   environment: Environment,
-): Promise<{ readonly options: Values; readonly store?: OpenStore }> {
+): Promise<{ readonly options: ClusterOptions; readonly store?: OpenStore }> {
   const { witness, witnessDirectory, witnessProofs } = values;
   if (witnessDirectory !== undefined && !isStore(witness)) {
     throw new UsageError("--witness-directory needs --witness local:NAME, or --witness with the URL of a store");
@@ -51,7 +54,7 @@ export async function readClusterOptions(
  * Returns the cluster's name. `found` holds the options from {@linkcode readClusterOptions}. With a store there is no
  * default name, because two applications that share the store would then share one record.
  */
-export function clusterOf({ cluster, election, witness }: Values, found: Values): string {
+export function clusterOf({ cluster, election, witness }: Values, found: ClusterOptions): string {
   const name = cluster ?? election ?? found.cluster;
   if (name === undefined && isStore(witness)) {
     throw new UsageError(
@@ -62,7 +65,7 @@ export function clusterOf({ cluster, election, witness }: Values, found: Values)
   return String(name ?? DEFAULTS.cluster);
 }
 
-async function readPeers(values: Values, environment: Environment): Promise<Values> {
+async function readPeers(values: Values, environment: Environment): Promise<ClusterOptions> {
   const { peers, service, lease, witness } = values;
   if (witness && !isStore(witness) && service === undefined) {
     throw new UsageError(
@@ -104,7 +107,7 @@ function formerLockOf({ formerLock, ttl, electionNamespace }: Values): string | 
 }
 
 /** Reads the pod's options. Explicit settings override its environment. */
-async function readPod(values: Values, environment: Environment): Promise<Values> {
+async function readPod(values: Values, environment: Environment): Promise<ClusterOptions> {
   const { kubernetes, kubernetesLease } = await import("../../kubernetes/mod.ts");
   const { service, port, discovery, clusterSize, quorum, lease, outage, adaptiveOutage, patient } = values;
   // If the witness is a store, ask `kubernetes()` for a Lease as the witness anyway, so that it demands no cluster

@@ -7,8 +7,16 @@
 
 import { JOB_SETTINGS, SCHEDULE_SETTINGS } from "./job_settings.ts";
 import { readSettings } from "./read_settings.ts";
-import type { Setting } from "./setting.ts";
-import { type Environment, EXEC_SETTINGS, flagOf, MEMBER_SETTINGS, type Values, WATCH_SETTINGS } from "./settings.ts";
+import { only, type Setting } from "./setting.ts";
+import {
+  type Environment,
+  EXEC_SETTINGS,
+  type ExecValues,
+  flagOf,
+  type Flags,
+  MEMBER_SETTINGS,
+  WATCH_SETTINGS,
+} from "./settings.ts";
 import { UsageError } from "../usage_error.ts";
 import type { Warn } from "./values.ts";
 
@@ -19,8 +27,8 @@ type Exclusion = readonly [names: readonly string[], why: string];
 const SUSPECT_TIMEOUT = 60_000;
 
 /** Returns the settings that apply. Throws a UsageError if a value is invalid, or flags conflict. */
-export function readExecSettings(flags: Values, environment: Environment, warn: Warn): Values {
-  const deciding = JOB_SETTINGS.filter(({ name }) => name === "job" || name === "schedule");
+export function readExecSettings(flags: Flags, environment: Environment, warn: Warn): ExecValues {
+  const deciding = only(JOB_SETTINGS, "job", "schedule");
   const { job, schedule } = readSettings(deciding, flags, environment, () => {});
   if (job === undefined && schedule !== undefined) {
     throw new UsageError("--schedule needs --job NAME, under which the firings are recorded");
@@ -57,7 +65,7 @@ function namesOf(settings: readonly Setting[]): string[] {
   return settings.map(({ name }) => name);
 }
 
-function refuse(flags: Values, [names, why]: Exclusion): void {
+function refuse(flags: Flags, [names, why]: Exclusion): void {
   const stray = names.find((name) => flags[name] !== undefined);
   if (stray !== undefined) throw new UsageError(`${flagOf(stray)} ${why}`);
 }

@@ -13,7 +13,7 @@ import { parseAddresses, parseNames, parseSecrets } from "./values.ts";
 
 /** Converts settings to Commander options, in the order of the help. Those without a heading come first. */
 export function optionsOf(settings: readonly Setting[], headings: Headings = {}): Option[] {
-  const headed = Object.values(headings).flat();
+  const headed: readonly string[] = Object.values(headings).flat();
   return [
     new Option("--config <file>", `YAML or JSON file with any of these options (env DEMOCRACY_CONFIG)`),
     ...settings.filter(({ name }) => !headed.includes(name)).map(optionOf),

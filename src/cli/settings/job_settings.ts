@@ -5,12 +5,12 @@
  */
 
 import { numberIn } from "../../base/typed_text.ts";
-import type { Setting } from "./setting.ts";
+import { listOf } from "./setting.ts";
 import { parseBoolean, parseDuration, parseNumber, type Warn } from "./values.ts";
 import { parseWitness } from "../witness/choice.ts";
 
 /** Settings that only a job with a schedule reads. */
-export const SCHEDULE_SETTINGS: readonly Setting[] = [
+export const SCHEDULE_SETTINGS = listOf([
   { name: "timezone", value: "<zone>", help: "time zone of --schedule, such as Europe/Rome; default UTC" },
   {
     name: "catchUp",
@@ -30,10 +30,10 @@ export const SCHEDULE_SETTINGS: readonly Setting[] = [
     help: "delays each firing of --schedule by up to this long",
     parse: parseDuration,
   },
-];
+]);
 
 /** All settings of a job. */
-export const JOB_SETTINGS: readonly Setting[] = [
+export const JOB_SETTINGS = listOf([
   {
     name: "job",
     value: "<name>",
@@ -70,7 +70,7 @@ export const JOB_SETTINGS: readonly Setting[] = [
       "so put a password in the variable or a file",
     parse: parseWitness,
   },
-];
+]);
 
 /** Warns of a small number without a unit, which was probably meant as seconds. */
 function parseTimeLimit(value: unknown, label: string, warn: Warn): number {

@@ -32,3 +32,22 @@ export interface Setting<Name extends string = string> {
 export const EVENT_FORMATS = ["text", "json"];
 /** The values of `format` for `manifests`. */
 export const MANIFEST_FORMATS = ["yaml", "kustomize"];
+
+/** The names in a list of settings. */
+export type NameIn<List extends readonly Setting[]> = List[number]["name"];
+
+/** The values of a command's settings. Reading a name that the list lacks does not compile. */
+export type ValuesOf<List extends readonly Setting[]> = { readonly [Name in NameIn<List>]?: unknown };
+
+/** Returns the list, with its names in its type. The compiler can then refuse code that reads any other name. */
+export function listOf<const List extends readonly Setting[]>(list: List): readonly Setting<NameIn<List>>[] {
+  return list;
+}
+
+/** Returns the settings with these names, in the order of the list. */
+export function only<Name extends string, Wanted extends Name>(
+  list: readonly Setting<Name>[],
+  ...names: readonly Wanted[]
+): readonly Setting<Wanted>[] {
+  return list.filter((setting): setting is Setting<Wanted> => names.some((name) => name === setting.name));
+}

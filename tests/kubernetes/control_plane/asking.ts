@@ -6,7 +6,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { Democracy } from "../../../mod.ts";
 import { mustRun } from "../../../scripts/base/process.ts";
-import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import { CLUSTER_SIZE } from "../../../src/kubernetes/labels.ts";
 import { podTemplate } from "../../../src/kubernetes/manifests/pod_template.ts";
 import { kubernetes } from "../../../src/kubernetes/mod.ts";

@@ -7,7 +7,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { PermissionError, WitnessError } from "../../../src/base/errors.ts";
 import { LIMITS } from "../../../src/base/limits.ts";
-import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import type { Witness } from "../../../src/contracts/witness.ts";
 import { at } from "../../../src/kubernetes/json.ts";
 import { STORE_LIMITS } from "../../../src/kubernetes/limits.ts";

@@ -6,7 +6,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { parseAllDocuments } from "yaml";
-import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import type { ApiRequest } from "../../../src/kubernetes/api_link.ts";
 import { SERVICE, SERVICES, SLICE, SteppedRoute } from "../stepped_route.ts";

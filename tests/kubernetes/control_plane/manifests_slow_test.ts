@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { manifestOptions } from "../../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../../src/cli/commands/manifest_validation.ts";
 import { manifestYaml } from "../../../src/cli/commands/manifests.ts";
 import { capture } from "../../../scripts/base/process.ts";
 import type { ControlPlane } from "../../support/kubernetes/control_plane.ts";

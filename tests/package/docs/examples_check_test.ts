@@ -129,10 +129,10 @@ Deno.test("every documented task exists and accepts its arguments", async () => 
 
 const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
   exec: [...cli.MEMBER_SETTINGS, ...cli.EXEC_SETTINGS],
-  join: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
-  sidecar: [...cli.MEMBER_SETTINGS, ...cli.SIDECAR_SETTINGS],
+  join: cli.JOIN_SETTINGS,
+  sidecar: cli.JOIN_SETTINGS,
   manifests: MANIFEST_SETTINGS,
-  members: cli.MEMBERS_SETTINGS,
+  members: cli.SURVEY_SETTINGS,
   status: cli.STATUS_SETTINGS,
   ui: cli.UI_SETTINGS,
   jobs: JOBS_SETTINGS,

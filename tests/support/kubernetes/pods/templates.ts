@@ -4,7 +4,7 @@
  * @module
  */
 
-import { manifestOptions } from "../../../../src/cli/commands/manifest_options.ts";
+import { manifestOptions } from "../../../../src/cli/commands/manifest_validation.ts";
 import type { Values } from "../../../../src/cli/settings/settings.ts";
 import { manifests } from "../../../../src/kubernetes/manifests/manifests.ts";
 import { podTemplate } from "../../../../src/kubernetes/manifests/pod_template.ts";

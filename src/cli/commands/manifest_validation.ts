@@ -17,7 +17,8 @@ import { jobsLeaseOf } from "../../kubernetes/jobs_lease.ts";
 import { MAX_NAME_LENGTH } from "../../kubernetes/limits.ts";
 import { ALL_VOTE, CHOSEN_VOTERS } from "../../options/chosen_voters.ts";
 import { probeOf } from "../check/probe.ts";
-import { flagOf, type Values } from "../settings/settings.ts";
+import type { ManifestValues } from "../settings/manifest_settings.ts";
+import { flagOf } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { isStore } from "../witness/choice.ts";
 
@@ -52,7 +53,7 @@ export const STOP_FIRST =
   "If the workload already runs with fixed voters, stop all its pods before you switch to --witness";
 
 /** Converts settings to manifest options. Throws a UsageError that names the invalid setting. */
-export function manifestOptions(values: Values): ManifestOptions {
+export function manifestOptions(values: ManifestValues): ManifestOptions {
   const name = named("name", values.name, OBJECT);
   const service = named("service", values.service ?? name, LABEL);
   const { image, sidecar, namespace, lease, secretName } = values;
@@ -99,7 +100,7 @@ export function manifestOptions(values: Values): ManifestOptions {
 }
 
 /** Validates `--check` as the pods will. */
-function checkOf({ check, sidecar, exec }: Values): string | undefined {
+function checkOf({ check, sidecar, exec }: ManifestValues): string | undefined {
   if (typeof check !== "string") return undefined;
   if (sidecar === undefined && exec !== true) return undefined;
   probeOf(check, {});
@@ -107,7 +108,10 @@ function checkOf({ check, sidecar, exec }: Values): string | undefined {
 }
 
 /** Validates `--leader-service` and `--leader-port`. */
-function leaderServiceOf({ leaderService, leaderPort }: Values, members: string): ManifestOptions["leaderService"] {
+function leaderServiceOf(
+  { leaderService, leaderPort }: ManifestValues,
+  members: string,
+): ManifestOptions["leaderService"] {
   if (leaderService === undefined && leaderPort === undefined) return undefined;
   if (leaderService === undefined) throw new UsageError("--leader-port needs --leader-service");
   const name = named("leaderService", leaderService, LABEL);
@@ -121,7 +125,7 @@ function leaderServiceOf({ leaderService, leaderPort }: Values, members: string)
 }
 
 /** Validates `--former-lock`. */
-function formerLockFor(values: Values, options: Omit<ManifestOptions, "formerLock">): LockChoice | undefined {
+function formerLockFor(values: ManifestValues, options: Omit<ManifestOptions, "formerLock">): LockChoice | undefined {
   if (values.formerLock === undefined) return undefined;
   const { namespace, witness, jobsLease, lease, timeout = DEFAULTS.timeout } = options;
   let lock: LockChoice;
@@ -175,13 +179,13 @@ function jobsLeaseFor(
 
 /** Validates `--witness`, and the settings that need it or conflict with it. */
 function witnessOf(
-  values: Values,
+  values: ManifestValues,
   name: string,
   replicas: number,
 ): Pick<ManifestOptions, "witness" | "outage" | "patient" | "maxReplicas" | "exec"> {
   const { witness, outage, maxReplicas, exec } = values;
   if (!witness) {
-    const stray = ["outage", "patient", "maxReplicas", "exec", "formerLock"].find((each) =>
+    const stray = (["outage", "patient", "maxReplicas", "exec", "formerLock"] as const).find((each) =>
       values[each] !== undefined && values[each] !== false
     );
     if (stray !== undefined) throw new UsageError(`${flagOf(stray)} needs --witness. ${STOP_FIRST}`);
@@ -200,7 +204,7 @@ function witnessOf(
     throw new UsageError("--exec and --sidecar exclude each other, because a pod has one member");
   }
   const lease = witness === true ? name : named("witness", Object(witness).name, SUBDOMAIN);
-  const namesake = ["lease", "leaderService"].find((each) => values[each] === lease);
+  const namesake = (["lease", "leaderService"] as const).find((each) => values[each] === lease);
   if (values.format === "kustomize" && lease !== name && namesake !== undefined) {
     throw new UsageError(
       `--witness must name another Lease than ${flagOf(namesake)}, because kustomize would rename only the latter`,
@@ -243,7 +247,7 @@ function updateStrategyOf(given: unknown, workload: string): ManifestOptions["up
 }
 
 /** Validates the interval and timeout. Members would not start with an invalid combination. */
-function paceOf({ interval, timeout }: Values): Pick<ManifestOptions, "interval" | "timeout"> {
+function paceOf({ interval, timeout }: ManifestValues): Pick<ManifestOptions, "interval" | "timeout"> {
   const pace = { interval: ms("interval", interval), timeout: ms("timeout", timeout) };
   const least = BOUNDS.minIntervalsPerTimeout * (pace.interval ?? DEFAULTS.interval);
   if ((pace.timeout ?? DEFAULTS.timeout) >= least) return pace;
@@ -256,7 +260,7 @@ function paceOf({ interval, timeout }: Values): Pick<ManifestOptions, "interval"
 }
 
 /** Refuses less time than a member needs without any jobs. */
-function shutdownTimeOf({ shutdownTime, timeout, witness }: Values): number | undefined {
+function shutdownTimeOf({ shutdownTime, timeout, witness }: ManifestValues): number | undefined {
   const timeouts = witness ? TIMEOUTS_TO_CLOSE.witness : TIMEOUTS_TO_CLOSE.fixedVoters;
   const least = timeouts * (ms("timeout", timeout) ?? DEFAULTS.timeout);
   const time = shutdownTime as number | undefined;
