@@ -36,11 +36,11 @@ const STRAY_FLAGS = [
   ["src/cli/settings/settings.ts", "export type Indirect =", ' | "stray"'],
   ["src/cli/settings/headings.ts", '"Output:": [', '"stray", '],
   ["src/cli/commands/ui.ts", "const actions = ", "values.stray ?? "],
-  // Other commands have these two settings.
+  // Other commands have these settings.
   ["src/cli/commands/manifest_validation.ts", "const usual = ", "values.patience ?? "],
   ["src/cli/commands/join.ts", "const http = ", "values.grace ?? "],
-  // The configuration file would refuse this setting.
-  ["src/cli/jobs/request.ts", "JOBS_SETTINGS = listOf([", '{ name: "stray", value: "", help: "" }, '],
+  ["src/cli/program.ts", "const { http, json", ", grace"],
+  ["src/cli/jobs/operate.ts", "const asJson = ", "request.values.grace ?? "],
 ].map(([file, after, text]) => ({ file, after, text, name: /stray|patience|grace/u.exec(text)[0] }));
 
 /** A compiler error. */

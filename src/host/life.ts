@@ -13,7 +13,7 @@
  * ```
  *
  * A member that is joining closes and fails like one that is running. If the loop dies during a close, the member is
- * leaving at once.
+ * leaving while its last events go out, and then closed, although `close()` has yet to resolve.
  *
  * | Phase           | The member                            | `over`  | Enter an election | Send, subscribe, update |
  * | --------------- | ------------------------------------- | ------- | ----------------- | ----------------------- |
@@ -21,15 +21,15 @@
  * | running         | takes part                            |         | yes               | yes                     |
  * | aborting        | calls its work's abort listeners      |         | ClosedError       | yes                     |
  * | finishing       | keeps the leads whose work still runs |         | ClosedError       | yes                     |
- * | leaving         | may stay to vote, then tells peers    | aborted | ClosedError       | until peers are told    |
+ * | leaving         | may stay to vote, then tells peers    | aborted | ClosedError       | yes                     |
  * | closed          | holds nothing                         | aborted | ClosedError       | ClosedError             |
  * | failing, failed | has lost its loop                     | aborted | the loop's error  | the loop's error        |
  *
  * So `over` aborts in the middle of a close: once the work has ended, and before `close()` resolves.
  *
- * Sends and updates do not throw during a close, even when they can no longer reach anybody. A signal can begin a close
- * at any moment, and the application's handlers and clean-up run during it. An error thrown into those would end the
- * process.
+ * Sends and updates do not throw until the member is closed, even once they can no longer reach anybody. A signal can
+ * begin a close at any moment, and the application's handlers and clean-up run during it. An error thrown into those
+ * would end the process.
  *
  * @module
  */

@@ -60,6 +60,15 @@ Deno.test("an invalid file is reported with its name and the problem", async () 
     );
     assertEquals(error.message.startsWith(config), true);
   });
+  await withFile("zzzzzzzzzzzzzzzz: 1", (config) => {
+    const { message } = assertThrows(
+      () => readSettings(MEMBER_SETTINGS, { config }, {}),
+      UsageError,
+      "one of source, ",
+    );
+    const names = message.split("one of ")[1].split(", ");
+    assertEquals(names, [...new Set(names)]);
+  });
   await withFile("- a", (config) => {
     assertThrows(() => readSettings(MEMBER_SETTINGS, { config }, {}), UsageError, "must be a mapping");
   });

@@ -7,11 +7,11 @@
 import { booleanIn } from "../../base/typed_text.ts";
 import { refuseLogin } from "../passwords.ts";
 import { readSettings } from "../settings/read_settings.ts";
-import { listOf, type ValuesOf } from "../settings/setting.ts";
-import { type Environment, type Flags, STORE_SETTINGS } from "../settings/settings.ts";
+import type { ValuesOf } from "../settings/setting.ts";
+import { ADMIN_SETTINGS, type Environment, type Flags } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
-import { parseBoolean, type Warn } from "../settings/values.ts";
-import { isStore, parseWitness } from "../witness/choice.ts";
+import type { Warn } from "../settings/values.ts";
+import { isStore } from "../witness/choice.ts";
 import { parseFiringTime } from "./firing_time.ts";
 
 const PRINTED_TIME = /^[\d-]{10}T[\d:]{8}(\.\d{3})?Z$/u;
@@ -32,28 +32,7 @@ export const JOB_ACTIONS = [
 /** One of {@linkcode JOB_ACTIONS}. */
 export type JobAction = typeof JOB_ACTIONS[number];
 
-/**
- * The settings, which may come from a flag, an environment variable or the settings file. `--force`, `--started` and
- * `--at` are flags only, because a variable would apply them to every call.
- */
-export const JOBS_SETTINGS = listOf([
-  {
-    name: "witness",
-    value: "[where]",
-    help: "the members' witness, which records their jobs; alone, it takes the variable or the file",
-    parse: parseWitness,
-  },
-  {
-    name: "store",
-    value: "<where>",
-    help: "the store of the jobs, if that is not the witness; takes the values of --witness",
-    parse: parseWitness,
-  },
-  ...STORE_SETTINGS,
-  { name: "json", value: "[boolean]", help: "prints JSON", parse: parseBoolean },
-]);
-
-type JobsValues = ValuesOf<typeof JOBS_SETTINGS>;
+type AdminValues = ValuesOf<typeof ADMIN_SETTINGS>;
 
 /** The validated arguments of one call of `democracy jobs`. */
 export interface JobsRequest {
@@ -66,7 +45,7 @@ export interface JobsRequest {
   /** The value of `--at`: when the run to retry was due, in ISO 8601, with or without ms. */
   readonly at: string | undefined;
   /** The settings. Their `witness` is always the store that holds the jobs, even if that was given as `--store`. */
-  readonly values: JobsValues;
+  readonly values: AdminValues;
 }
 
 /** Returns advice for a first argument that is not an action. The user may have typed a synonym, or a job's name. */
@@ -111,7 +90,7 @@ export function readJobsRequest(
   if (flags.at !== undefined && action !== "retry") throw new UsageError('--at needs "retry"');
   const at = flags.at === undefined ? undefined : parseFiringTime(flags.at as string);
   const given = readSettings(
-    JOBS_SETTINGS,
+    ADMIN_SETTINGS,
     flags.witness === true ? { ...flags, witness: undefined } : flags,
     environment,
     warn,
@@ -130,7 +109,7 @@ export function readJobsRequest(
 }
 
 /** Swaps the settings `store` and `witness`, because `openOutside` opens the store that `witness` names. */
-function withStoreAsWitness(values: JobsValues): JobsValues {
+function withStoreAsWitness(values: AdminValues): AdminValues {
   const { witness, store, cluster, witnessDirectory } = values;
   const localName = isStore(witness) && witness.kind === "local" ? witness.name : undefined;
   return {

@@ -7,7 +7,7 @@
 import { isLoopback, isWildcard, parseAddress } from "../../base/address.ts";
 import type { Witness } from "../../contracts/witness.ts";
 import { clusterOf, readClusterOptions } from "../settings/cluster_options.ts";
-import type { Environment, Values } from "../settings/settings.ts";
+import type { Environment, ExecValues } from "../settings/settings.ts";
 import { UsageError } from "../usage_error.ts";
 import { isStore } from "./choice.ts";
 import { openStore } from "./open_store.ts";
@@ -17,12 +17,12 @@ export interface JobStore {
   /** The store that `--store` names. Undefined if the member's witness records the jobs. */
   readonly store?: Witness;
   /** The member's settings, with the cluster's name if the store gives one. */
-  readonly values: Values;
+  readonly values: ExecValues;
   close?(): Promise<void>;
 }
 
 /** Throws a UsageError if the settings name no store, or one that the other members cannot share. */
-export async function openJobStore(values: Values, environment: Environment): Promise<JobStore> {
+export async function openJobStore(values: ExecValues, environment: Environment): Promise<JobStore> {
   const { store, witness, service } = values;
   if (!store && witness) return { values };
   if (!store) {
@@ -46,7 +46,7 @@ export async function openJobStore(values: Values, environment: Environment): Pr
   };
 }
 
-async function leaseOf({ store, service, port, discovery }: Values, environment: Environment): Promise<Witness> {
+async function leaseOf({ store, service, port, discovery }: ExecValues, environment: Environment): Promise<Witness> {
   // The Lease is obtained by building the options of a member that has it as its witness. Such a member refuses a fixed
   // cluster size or voter count, so hide those variables, which are meant for the real member.
   const sizeless = { ...environment, CLUSTER_SIZE: undefined, DEMOCRACY_VOTERS: undefined };
@@ -59,7 +59,7 @@ async function leaseOf({ store, service, port, discovery }: Values, environment:
  * record, and run the job again. `--witness-directory` lifts the check, because containers of one machine may share a
  * directory.
  */
-function refuseSeveralMachines({ peers, source, advertise = source, witness, witnessDirectory }: Values): void {
+function refuseSeveralMachines({ peers, source, advertise = source, witness, witnessDirectory }: ExecValues): void {
   const listed = peers ?? [];
   if (witnessDirectory !== undefined || !Array.isArray(listed)) return;
   // Without a list of peers, members find each other through the witness. If that is on a server, they may be on any

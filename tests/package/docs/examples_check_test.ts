@@ -17,7 +17,6 @@ import { parseScale } from "../../support/simulate/scale/arguments.ts";
 import { select } from "../../../scripts/test.ts";
 import { modulesIn } from "../../../scripts/test/groups.ts";
 import { optionsOf } from "../../../src/cli/settings/flags.ts";
-import { JOBS_SETTINGS } from "../../../src/cli/jobs/request.ts";
 import { MANIFEST_SETTINGS } from "../../../src/cli/settings/manifest_settings.ts";
 import * as cli from "../../../src/cli/settings/settings.ts";
 import { type Block, docBlock, docBlocks, docCommands, readPages } from "../../doc_pages.ts";
@@ -135,7 +134,7 @@ const SETTINGS: Readonly<Record<string, Parameters<typeof optionsOf>[0]>> = {
   members: cli.SURVEY_SETTINGS,
   status: cli.STATUS_SETTINGS,
   ui: cli.UI_SETTINGS,
-  jobs: JOBS_SETTINGS,
+  jobs: cli.ADMIN_SETTINGS,
 };
 
 Deno.test("the documented commands and the sidecar container use only flags that exist", async () => {
