@@ -170,16 +170,16 @@ export class Life {
   async #run(cause: AbortSignal | undefined): Promise<void> {
     const wasJoining = this.#phase === "joining";
     // Errors are created only when needed, because capturing a stack trace would delay the hand-over.
-    const error = (action: string = "lead"): ClosedError => closedError(action, this.#id, cause);
+    const refusal = (action: string = "lead"): ClosedError => closedError(action, this.#id, cause);
     this.#take("close");
-    const ended = this.#actions.abortWork(error);
+    const ended = this.#actions.abortWork(refusal);
     this.#take("aborted");
-    if (wasJoining) this.#settle.reject(error("join"));
+    if (wasJoining) this.#settle.reject(refusal("join"));
     this.#actions.onAborted(ended);
     if (ended !== undefined) await ended;
     const left = this.leave();
     this.#take("worked");
-    this.#over.abort(error());
+    this.#over.abort(refusal());
     await left;
     await this.#actions.clear();
     this.#end();
