@@ -52,7 +52,7 @@ const NEXT: Readonly<Record<Step, Partial<Record<Phase, Phase>>>> = {
   end: { leaving: "closed", failing: "failed" },
 };
 
-/** What the member does in a close, in this order. */
+/** The member's actions in a close, in the order in which they are called. */
 export interface CloseActions {
   /** Aborts all work. If some has not ended yet, returns a promise for its end. `error` is for calls of `lead`. */
   abortWork(error: () => ClosedError): Promise<void> | undefined;
@@ -70,7 +70,7 @@ export interface CloseActions {
 export interface CloseRequest {
   /** Whether the member stays until its peers no longer need its vote. */
   readonly graceful: boolean;
-  /** What asks, unless the application does. */
+  /** The signal that has begun the close. Undefined if the application has called `close()`. */
   readonly cause?: CloseCause;
 }
 

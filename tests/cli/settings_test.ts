@@ -5,6 +5,7 @@ import { misspeltVariables, readSettings as readAndWarn } from "../../src/cli/se
 import {
   EXEC_SETTINGS,
   flagOf,
+  JOIN_SETTINGS,
   MEMBER_SETTINGS,
   SECRET_VARIABLES,
   SIDECAR_SETTINGS,
@@ -89,7 +90,7 @@ Deno.test("an invalid file is reported with its name and the problem", async () 
   ];
   for (const [content, message] of types) {
     await withFile(content, (config) => {
-      const read = () => readSettings([...MEMBER_SETTINGS, ...SIDECAR_SETTINGS], { config }, {});
+      const read = () => readSettings(JOIN_SETTINGS, { config }, {});
       assertThrows(read, UsageError, message.replace("CONFIG", config));
     });
   }

@@ -12,7 +12,7 @@ import { withoutPasswords } from "../../src/base/passwords.ts";
 import { readClusterOptions } from "../../src/cli/settings/cluster_options.ts";
 import { readSettings } from "../../src/cli/settings/read_settings.ts";
 import { recordStatus } from "../../src/cli/commands/record_status.ts";
-import { MEMBER_SETTINGS, SIDECAR_SETTINGS, withoutSecrets } from "../../src/cli/settings/settings.ts";
+import { JOIN_SETTINGS, withoutSecrets } from "../../src/cli/settings/settings.ts";
 import { UsageError } from "../../src/cli/usage_error.ts";
 import { parseWitness } from "../../src/cli/witness/choice.ts";
 import { commandDriver } from "../../src/cli/witness/drivers.ts";
@@ -23,8 +23,7 @@ import { temporaryFolder } from "../repository_copy.ts";
 const STORE_URL = "postgres://app:hunter2@127.0.0.1:1/shop";
 const POD = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE: "shop", DEMOCRACY_SERVICE: "app" };
 const parse = (text) => parseWitness(text, "--witness");
-const read = (flags, environment = {}) =>
-  readSettings([...MEMBER_SETTINGS, ...SIDECAR_SETTINGS], flags, environment, () => {});
+const read = (flags, environment = {}) => readSettings(JOIN_SETTINGS, flags, environment, () => {});
 
 function assertHidden(text: string): void {
   assert(!/hun|ter2/u.test(text), `the password shows in: ${text}`);
