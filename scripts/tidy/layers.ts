@@ -24,7 +24,7 @@ const LAYERS = [
 ];
 
 /** Packages that published code may import, in addition to `node:` modules. */
-const DEPENDENCIES = ["@logtape/logtape", "devalue"];
+const DEPENDENCIES = ["@exodus/bytes", "@logtape/logtape", "devalue"];
 
 /**
  * Separate entry points and their additional allowed packages. They depend on the library, which never loads them. They

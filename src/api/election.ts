@@ -70,7 +70,7 @@ export interface Election {
    * @param options `signal` stops the loop. `backoff` sets the delay after a failure.
    * @returns A promise that resolves once `work` has finished, after `signal` has aborted or a close has begun. The
    *   close is still under way then, so await `close()` before you end your store's client or the process.
-   * @throws {TypeError | RangeError} If `work` or `backoff` is invalid.
+   * @throws {TypeError | RangeError} If `work` is invalid, or an option is invalid or unknown.
    * @throws {WorkerError} If the local election worker fails permanently.
    */
   whileLeading(work: LeadWork<unknown>, options?: WhileLeadingOptions): Promise<void>;

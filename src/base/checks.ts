@@ -109,22 +109,12 @@ export class Checks {
    * that `synonyms` gives, or else the closest known one, if any.
    */
   known(options: object, known: readonly string[], synonyms?: ReadonlyMap<string, string>): void {
-    const problem = unknownOption(options, known, synonyms);
-    if (problem !== undefined) throw new TypeError(this.message(problem));
+    const name = Object.keys(options).find((each) => !known.includes(each));
+    if (name === undefined) return;
+    const meant = synonyms?.get(name) ?? closestTo(name, known);
+    const hint = meant === undefined ? `expected one of ${known.join(", ")}` : `did you mean "${meant}"?`;
+    throw new TypeError(this.message(`unknown option ${describe(name)}; ${hint}`));
   }
-}
-
-/** Describes the first property that is not `known`, if there is one. See {@linkcode Checks.known}. */
-export function unknownOption(
-  options: object,
-  known: readonly string[],
-  synonyms?: ReadonlyMap<string, string>,
-): string | undefined {
-  const name = Object.keys(options).find((each) => !known.includes(each));
-  if (name === undefined) return undefined;
-  const meant = synonyms?.get(name) ?? closestTo(name, known);
-  const hint = meant === undefined ? `expected one of ${known.join(", ")}` : `did you mean "${meant}"?`;
-  return `unknown option ${describe(name)}; ${hint}`;
 }
 
 /** Validates the options of a member, and of its witness. */

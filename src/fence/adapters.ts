@@ -7,6 +7,7 @@
  * @module
  */
 
+import { earlyBun } from "../base/bun.ts";
 import { AsyncResource } from "node:async_hooks";
 import { describe } from "../base/errors.ts";
 import { isNativeClient } from "../witness/postgres/pg_native.ts";
@@ -26,11 +27,6 @@ export type RunStatement = (sql: string, values: string[]) => PromiseLike<unknow
 
 /** A statement that takes this many ms has probably waited for the lock on the fence's row. */
 const ROW_WAIT = 250;
-/**
- * The earliest Bun that is known to be safe when the server ends a session. In 1.4.0, the transaction's remaining
- * statements are sent in a new session, where each commits by itself.
- */
-const SAFE_BUN = "1.4.5";
 /** The releases of Prisma before 6.15, whose `adapter-pg` does not listen to the errors of a transaction's client. */
 const EARLY_PRISMA = /^(?:[1-5]|6\.(?:\d|1[0-4]))\./u;
 const HAS_ROWS = /^(?:SELECT|SHOW) |RETURNING/u;
@@ -247,8 +243,7 @@ function dialectOf(database: string): Transaction["dialect"] {
 }
 
 function isEarlyBun(connection: Foreign): boolean {
-  const { Bun } = globalThis as Foreign;
-  return connection?.beginDistributed !== undefined && Bun.semver.order(Bun.version, SAFE_BUN) < 0;
+  return connection?.beginDistributed !== undefined && earlyBun() !== undefined;
 }
 
 function sessionEndOf(connection: Foreign): Transaction["sessionEnd"] {

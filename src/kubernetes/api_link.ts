@@ -19,7 +19,6 @@ import { codeOf } from "../base/error_code.ts";
 import { runningTime } from "../base/waits.ts";
 import { type PoolLink, UNHELD_CLOCK } from "../witness/connection/link.ts";
 import type { JsonObject } from "./json.ts";
-import { trustIn } from "./trust.ts";
 
 /** A request to the API server. */
 export interface ApiRequest {
@@ -84,7 +83,9 @@ export class ApiLink implements PoolLink {
         port: this.#port,
         path: search === "" ? path : `${path}?${search}`,
         method,
-        ...trustIn(ca),
+        ca,
+        // A cluster's authority may be an intermediate one, which client-go trusts too.
+        allowPartialTrustChain: true,
         // Always verify the certificate to protect the token, regardless of NODE_TLS_REJECT_UNAUTHORIZED.
         rejectUnauthorized: true,
         ...(isIPv6(this.#hostname) ? { checkServerIdentity: (_, peer) => checkAddress(this.#hostname, peer) } : {}),

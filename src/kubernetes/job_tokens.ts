@@ -45,8 +45,8 @@ export class JobTokens {
    *
    * Returns undefined if the caller should mint on `own` instead. That is the case if the Role allows `own`, and the
    * jobs' Lease is unusable or has no entry yet. A job uses its entry until a sweep deletes it, even if the Role later
-   * allows `own`. The entry's token is raised to that of `own`, because a member of an earlier release, or with another
-   * Role, may have minted there.
+   * allows `own`. The entry's token is raised to that of `own`, because a member with another Role may have minted
+   * there.
    */
   async read(key: string, own: LeaseObject, signal: AbortSignal): Promise<JobEntry | undefined> {
     let text: string | undefined;

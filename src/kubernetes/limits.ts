@@ -39,10 +39,7 @@ export const MAX_NAME_LENGTH = 253;
 export const STORE_LIMITS = {
   /** What Kubernetes allows for the names and values of all annotations of one object. */
   annotationBytes: 262_144,
-  /**
-   * The room that the histories of jobs must leave free. Members of earlier releases need it for their records, because
-   * they cannot delete histories to make room.
-   */
+  /** The room that the histories of jobs must leave free. A write that finds less room makes some, by a sweep. */
   spareBytes: 16_384,
   /** Delay after a write that conflicts with another member's. */
   retry: 20,

@@ -39,7 +39,7 @@ const LIST = 512;
 const HAS_METADATA = 4096;
 /** Only an ack may have this flag. */
 const METADATA = 8192;
-/** The flag that announces the field `witness`. Protocol 2.1 added it, so it comes after all the fields of 2.0. */
+/** The flag that announces the field `witness`. That field comes last. */
 const WITNESS = 16384;
 const COMMON_FLAGS = WITNESS | STATUS_ELIGIBLE | IDLE | LEADING | ANSWER | GOSSIP | VOTING | VOTERS | LIST |
   HAS_METADATA;

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import * as today from "../../src/fence/progress.ts";
+import { formatSaved, parseSaved, progressIn, withProgress } from "../../src/fence/progress.ts";
 
 /** How many firings the model's job offers for a retry. */
 const OFFERED = 6;
@@ -13,24 +13,19 @@ const RUN = fc.record({
   choice: fc.nat(),
   saves: fc.constantFrom(0, 1, 1, 1, 2),
   isGivenUp: fc.nat(9).map((draw) => draw === 0),
-  version: fc.nat(),
 });
 
-/**
- * Plays histories in which each run has one of these versions of `progress.ts`. A firing must find exactly what it saved
- * last, or be refused. No run of today's version may cause the refusal of an offered firing.
- */
-export function checkHistories(versions, numRuns: number): void {
+/** A firing must find exactly what it saved last, or be refused. No run may cause the refusal of an offered firing. */
+export function checkHistories(numRuns: number): void {
   const histories = fc.array(RUN, { minLength: 200, maxLength: 200 });
-  fc.assert(fc.property(histories, (runs) => play(runs, versions)), { numRuns, endOnFailure: true });
+  fc.assert(fc.property(histories, play), { numRuns, endOnFailure: true });
 }
 
-function play(runs, versions): void {
+function play(runs): void {
   const firings = [];
   let [text, offered] = ["", []];
-  const finishable = (some) => some.filter((firing) => today.progressIn(today.parseSaved(text), { firing }));
-  for (const [index, { cause, choice, saves, isGivenUp, version }] of runs.entries()) {
-    const code = versions[version % versions.length];
+  const finishable = (some) => some.filter((firing) => progressIn(parseSaved(text), { firing }));
+  for (const [index, { cause, choice, saves, isGivenUp }] of runs.entries()) {
     const earlier = { retry: offered, stray: firings }[cause] ?? [];
     let firing = earlier[choice % earlier.length];
     if (firing === undefined) {
@@ -41,15 +36,15 @@ function play(runs, versions): void {
     }
     offered = offered.filter((other) => other !== firing);
     const holder = { firing, resumable: offered };
-    const found = code.progressIn(code.parseSaved(text), holder);
+    const found = progressIn(parseSaved(text), holder);
     if (found === undefined) continue;
     assertEquals(found.value, firing.lastSave, "a firing would repeat or skip its writes");
     const before = finishable([firing, ...offered]);
     for (let count = 0; count < saves; count++) {
-      text = code.formatSaved(code.withProgress(code.parseSaved(text), holder, firing.lastSave = `${index}.${count}`));
+      text = formatSaved(withProgress(parseSaved(text), holder, firing.lastSave = `${index}.${count}`));
     }
-    if (code === today) assertEquals(finishable([firing, ...offered]), before, "an offered firing is refused");
-    for (const { kept } of Object.values(today.parseSaved(text))) assert(kept.length <= 16 + OFFERED + 1);
+    assertEquals(finishable([firing, ...offered]), before, "an offered firing is refused");
+    for (const { kept } of Object.values(parseSaved(text))) assert(kept.length <= 16 + OFFERED + 1);
     if (isGivenUp) offered = [firing, ...offered].slice(0, OFFERED);
   }
 }

@@ -1,8 +1,7 @@
 import { assertEquals } from "@std/assert";
-import * as today from "../../src/fence/progress.ts";
+import { formatSaved, parseSaved, progressIn, withProgress } from "../../src/fence/progress.ts";
 import { checkHistories } from "./histories.ts";
 
-const { formatSaved, parseSaved, progressIn, withProgress } = today;
 const scheduled = (at) => ({ at, isTriggered: false });
 const triggered = (at) => ({ at, isTriggered: true });
 const holderAt = (at, isTriggered = false) => ({ firing: { at, isTriggered } });
@@ -48,5 +47,5 @@ for (const [name, { at = 260, old = [], resumable, left, evicted = 100 }] of Obj
 }
 
 Deno.test("in any history, no firing repeats a write, and each offered firing can be finished", () => {
-  checkHistories([today], 30);
+  checkHistories(30);
 });

@@ -139,6 +139,15 @@ for (const dialect of ["postgres", "mysql"]) {
   }
 }
 
+Deno.test("postgres: Bun.sql before 1.4.5 refuses an idleTimeout, at which it would commit unfenced", async () => {
+  using _restore = { [Symbol.dispose]: () => delete globalThis.Bun };
+  globalThis.Bun = { version: "1.4.4", semver: { order: () => -1 } };
+  using db = new Session("postgres");
+  const [lead] = await leads(1);
+  const tx = { unsafe: db.query, beginDistributed() {}, options: { adapter: "postgres" } };
+  await assertRejects(() => fence(tx, lead, { idleTimeout: 5000 }), TypeError, "Bun 1.4.5 or later");
+});
+
 Deno.test("mysql: Bun.sql before 1.4.5 gets one warning, also under Drizzle, and still commits", async () => {
   using _restore = { [Symbol.dispose]: () => delete globalThis.Bun };
   const order = (one, other) => one.localeCompare(other, "en", { numeric: true });

@@ -1,38 +1,12 @@
-/** Long waits for a row: beside the `fence` of 0.4.0, which takes no advisory lock, and in MySQL. */
+/** Long waits for a row in MySQL. */
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { fence } from "../../src/fence/mod.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
-import { bundleRelease } from "../package/releases/projects.ts";
 import { eventually, serverTest } from "../witness/support.ts";
 import { startMariadb, startMysql } from "../support/harness/mysql_servers.ts";
-import { startPostgres } from "../support/harness/servers.ts";
 import { sleep, until } from "../support/harness/waiting.ts";
 import { leads, listening, MYSQL_TABLE, openDatabase } from "./support.ts";
-
-await serverTest(["postgres"], "the fence beside that of 0.4.0", async () => {
-  using release = await bundleRelease("0353c7dd");
-  // Deno would load a folder in `node_modules` as a package of this project.
-  Deno.renameSync(`${release.cwd}/node_modules/@polis/democracy`, `${release.cwd}/release`);
-  const { fence: released } = await import(`file://${release.cwd}/release/fence.js`);
-  await using server = await startPostgres();
-  await using db = openDatabase(server.url);
-  await db.commit((await leads(1))[0]);
-  for (const [earlier, later, options] of [[released, fence, {}], [fence, released, { idleTimeout: 5000 }]]) {
-    for (const isFrozen of [false, true]) {
-      const [first, second] = await leads(2);
-      await using older = await db.begin();
-      await using newer = await db.begin();
-      await (await earlier(older, first, options)).save("last");
-      const waiting = later(newer, second);
-      await db.untilBlocked();
-      if (!isFrozen) await older.query("COMMIT");
-      assertEquals((await waiting).progress, isFrozen ? undefined : "last");
-      await newer.query("COMMIT; BEGIN");
-      await assertRejects(() => earlier(newer, first), Error, "The fence refuses");
-    }
-  }
-});
 
 for (const [name, start] of [["mariadb", startMariadb], ["mysql", startMysql]]) {
   await serverTest([name], `a blocked successor logs how to find the session in ${name}`, async () => {

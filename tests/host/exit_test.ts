@@ -13,7 +13,7 @@ Deno.test("with a silent store, the members of all copies of the library wait 2 
     for (const copy of [1, 1, 2]) {
       const { atExit } = await import("./src/host/process/exit.ts?" + copy);
       const record = () => (console.log("records", now), { beforeLeave: block, afterLeave: block });
-      atExit({ record, leave: () => console.log("leaves", now), flush: block, settle: block });
+      atExit({ record, finishMessages() {}, leave: () => console.log("leaves", now), flush: block, settle: block });
     }
     addEventListener("unload", () => console.log("ends", now));`;
   const { stdout } = await capture(Deno.execPath(), ["eval", program], { cwd: ROOT, env: { NO_COLOR: "1" } });

@@ -49,29 +49,22 @@ Deno.test("a member that never saw the old pod warns of the gap, but not for a j
   assertEquals(gaps(scene), ["bill 00:01:00"]);
 });
 
-for (const [taker, expected] of [["today", ["bill 00:01:00", "bill 00:04:00"]], ["0.5.0", ["bill 00:01:00"]]]) {
-  Deno.test(`after a rollback, a takeover by a member of ${taker} does not bring back the first gap`, async () => {
-    await using scene = moving();
-    let note;
-    for (const minute of [1, 4]) {
-      const old = scene.old();
-      await scene.until(old.leads);
-      const member = scene.join();
-      await until(scene, minute * MINUTE - 10 * SECOND);
-      old.kill();
-      await scene.until(scene.leader);
-      // That release leaves the annotations as they are.
-      if (taker === "0.5.0") {
-        scene.server.store({ ...scene.server.object, metadata: note ??= scene.server.object.metadata });
-      }
-      await scene.run(10 * SECOND);
-      schedule(member, "bill", EVERY_MINUTE, () => {});
-      await scene.run(10 * SECOND);
-      await scene.close([member]);
-    }
-    assertEquals(gaps(scene), expected);
-  });
-}
+Deno.test("after a rollback, a second takeover reports its own gap, and not the first again", async () => {
+  await using scene = moving();
+  for (const minute of [1, 4]) {
+    const old = scene.old();
+    await scene.until(old.leads);
+    const member = scene.join();
+    await until(scene, minute * MINUTE - 10 * SECOND);
+    old.kill();
+    await scene.until(scene.leader);
+    await scene.run(10 * SECOND);
+    schedule(member, "bill", EVERY_MINUTE, () => {});
+    await scene.run(10 * SECOND);
+    await scene.close([member]);
+  }
+  assertEquals(gaps(scene), ["bill 00:01:00", "bill 00:04:00"]);
+});
 
 Deno.test("a schedule that was paused for a rollback has no gap", async () => {
   await using scene = moving();

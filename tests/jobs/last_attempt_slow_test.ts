@@ -2,13 +2,12 @@
 
 import { assert, assertEquals, assertGreater, assertLess, assertMatch } from "@std/assert";
 import { runOnce, schedule } from "../../src/jobs/mod.ts";
-import { today } from "../protocol/virtual_cluster.ts";
 import { DECLARE, pausedJob } from "./paused_job.ts";
 import { cluster, logged, recordOf, SECOND, watched } from "./scene.ts";
 
 for (const [kind, declare] of Object.entries(DECLARE)) {
   Deno.test(`${kind} succeeds on a machine that keeps pausing, and its lost runs name both options`, async () => {
-    const { runs, warnings } = await pausedJob([today, today, today], declare);
+    const { runs, warnings } = await pausedJob(declare);
     assertEquals(runs, ["lost", "lost", "succeeded"]);
     assertMatch(
       warnings.find((text) => /is aborted/u.test(text)),

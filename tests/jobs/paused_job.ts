@@ -1,7 +1,7 @@
 /** A job of 20 s whose runner is paused for 2 s in every 6 s, in virtual time. */
 
 import { sleep } from "../../src/base/waits.ts";
-import { clusterOf } from "../protocol/virtual_cluster.ts";
+import { clusterOf, today } from "../protocol/virtual_cluster.ts";
 import { collecting } from "../support/harness/logged.ts";
 import { mapStore } from "../support/harness/map_store.ts";
 
@@ -11,7 +11,7 @@ export const DECLARE = {
 };
 
 /** The first member has the job from the start, and the others once its third run has begun. */
-export async function pausedJob(codes, declare) {
+export async function pausedJob(declare) {
   await using cluster = clusterOf();
   const [runs, warnings, store] = [[], [], mapStore()];
   const work = async ({ signal }) => {
@@ -20,8 +20,8 @@ export async function pausedJob(codes, declare) {
     await sleep(20_000, signal, cluster.clock);
     runs[index] = signal.aborted ? "lost" : "succeeded";
   };
-  const members = codes.map((code, index) => cluster.join(code, index, { logger: collecting(warnings) }));
-  const enter = (index) => declare(codes[index], members[index], work, { store });
+  const members = [0, 1, 2].map((index) => cluster.join(today, index, { logger: collecting(warnings) }));
+  const enter = (index) => declare(today, members[index], work, { store });
   await cluster.advance(3000);
   enter(0);
   for (let round = 0; round < 15; round++) {

@@ -193,7 +193,7 @@ Deno.test("kubernetesStore says what is missing or wrong", () => {
 
 const historyOf = (bytes: number): string => '{"democracy-history":'.padEnd(bytes, "1");
 
-Deno.test("histories give way to the records and commands of 200 jobs, and leave room for older members", async () => {
+Deno.test("histories give way to the records and commands of 200 jobs, and leave room to spare", async () => {
   await using api = await FakeApiServer.start();
   const store = storeAt(api);
   const names = Array.from({ length: 200 }, (_, index) => `job-${index}`);

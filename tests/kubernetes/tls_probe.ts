@@ -1,6 +1,6 @@
 /**
  * Sends one request to an API server from a separate process and prints the outcome. Usage: `tls_probe.ts <server>
- * <folder> [<version of Node to report>]`.
+ * <folder>`.
  *
  * @module
  */
@@ -14,10 +14,7 @@ import { ApiClient } from "../../src/kubernetes/api_client.ts";
 const check = tls.checkServerIdentity;
 tls.checkServerIdentity = (host, certificate) => check(domainToASCII(host), certificate);
 
-const [server, serviceAccount, version] = process.argv.slice(2);
-if (version !== undefined) {
-  Object.defineProperty(process, "versions", { value: { ...process.versions, node: version } });
-}
+const [server, serviceAccount] = process.argv.slice(2);
 const client = new ApiClient({ server, serviceAccount, environment: {} });
 const path = "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices";
 const outcome = await client.request({ path, signal: new AbortController().signal }).then(

@@ -59,12 +59,10 @@ Deno.test("an intermediate authority is trusted without its root, and its siblin
   await using own = await serve(cluster);
   await using other = await serve(sibling);
   for await (const { name, command: [program = "", ...args] } of runtimes(own.folder)) {
-    for (const version of [[], ["20.0.0"]]) {
-      const ask = async ({ options, folder }: FakeApiServer): Promise<string> =>
-        (await capture(program, [...args, options.server, folder, ...version])).stdout;
-      assertStringIncludes(await ask(own), "answered", `${name} ${version}`);
-      assertStringIncludes(await ask(other), "refused: ", `${name} ${version}`);
-    }
+    const ask = async ({ options, folder }: FakeApiServer): Promise<string> =>
+      (await capture(program, [...args, options.server, folder])).stdout;
+    assertStringIncludes(await ask(own), "answered", name);
+    assertStringIncludes(await ask(other), "refused: ", name);
   }
   assertEquals(other.seen, [], "no token was shown to the sibling's server");
 });

@@ -56,7 +56,7 @@ for (const [name, options] of Object.entries(SET_UPS)) {
   });
 }
 
-Deno.test("a seed gives the weights that it gave in 0.7.0, also to a member that joins later", async () => {
+Deno.test("a seed always gives the same weights, also to a member that joins later", async () => {
   await using network = memoryNetwork({ seed: 7 });
   const witness = network.witness();
   const weights = [];

@@ -16,9 +16,12 @@ const OWN = "_democracy.democracy_witness";
 const OLD = "public.democracy_witness";
 const CREATE_OLD = `CREATE TABLE ${OLD} ${COLUMNS}`;
 const CHOSEN = { schema: "billing", table: "leaders" };
-const MOVE = await docBlock("sql", "BEGIN;\nCREATE SCHEMA");
 const PLAIN_MOVE = await docBlock("sql", "-- As an administrator");
-const VIEW = await docBlock("sql", "CREATE VIEW public.democracy_witness");
+/** A database may have a view in the place of the old table. */
+const VIEW = `CREATE VIEW ${OLD} WITH (security_invoker) AS SELECT * FROM ${OWN};
+  GRANT SELECT, INSERT, UPDATE ON ${OLD} TO app`;
+const MOVE = `CREATE SCHEMA _democracy; GRANT USAGE ON SCHEMA _democracy TO app;
+  ALTER TABLE ${OLD} SET SCHEMA _democracy; ${VIEW}`;
 const MERGE = await docBlock("sql", "BEGIN;\nINSERT INTO _democracy.democracy_witness");
 
 /** `app` may create schemas, `modest` only tables in `public`, and `anon` nothing. */
@@ -149,8 +152,6 @@ const CASES: Record<string, (url: string) => Promise<void>> = {
     await using app = openPool(asRole(url, "app"));
     await witnessOf(app).read("k", NEVER);
     assertEquals(await administer(url, `SELECT ${mayUse(OWN)}, ${mayEnter("_democracy")}`), [false, false]);
-    await app.query(VIEW);
-    await assertRejects(() => administer(asRole(url, "anon"), `SELECT * FROM ${OLD}`), Error, "permission denied");
   },
 
   async "a role called democracy still creates its own tables in public"(url) {

@@ -39,16 +39,16 @@ export class Service implements AsyncDisposable {
   }
 
   /** Starts a replica of this release, and waits until it is ready. */
-  async start(options: object, release = { Democracy, ...jobs }): Promise<void> {
+  async start(options: object): Promise<void> {
     const [source] = await freeAddresses(1);
-    const member = new release.Democracy({ ...this.#options, source, ...options });
+    const member = new Democracy({ ...this.#options, source, ...options });
     this.members.push(member);
     this.#registry.set(source, true);
     member.on("elected", ({ token }) => this.tokens.push(token));
-    await release.runOnce(member, "migration", () => this.migrations++, { signal: AbortSignal.timeout(PATIENCE) });
+    await jobs.runOnce(member, "migration", () => this.migrations++, { signal: AbortSignal.timeout(PATIENCE) });
     this.#migrated.add(member);
-    release.schedule(member, "tick", "* * * * * *", ({ at, attempt }) => this.runs.push({ at: +at, attempt }));
-    release.schedule(member, "purge", "0 0 1 1 *", () => {});
+    jobs.schedule(member, "tick", "* * * * * *", ({ at, attempt }) => this.runs.push({ at: +at, attempt }));
+    jobs.schedule(member, "purge", "0 0 1 1 *", () => {});
     await this.until("the replica is ready", () => member.isReady());
   }
 

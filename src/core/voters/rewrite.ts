@@ -159,7 +159,7 @@ function recordFor(self: Recorded, draft: Draft, floor: number): WitnessRecord {
   return "found" in draft ? found(self, draft.found, floor) : rewrite(self, draft, floor);
 }
 
-/** Returns the base with a higher `stood`. The version stays, because a new one restarts the wait of older releases. */
+/** Returns the base with a higher `stood`. The version stays, because a new one would restart the peers' wait. */
 function withStood(self: Recorded): WitnessRecord {
   const stood = stoodFor(self);
   expect(self.base?.notice === true && stood > (self.stood ?? 0), "within a version, only a notice's age grows");

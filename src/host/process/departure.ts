@@ -119,7 +119,7 @@ function departAtExit(
   if (!handOverOnExit) {
     return witness === undefined
       ? nothing
-      : atExit({ record, leave: nothing, handOver: nothing, flush: nothing, settle: nothing });
+      : atExit({ record, finishMessages: nothing, leave: nothing, handOver: nothing, flush: nothing, settle: nothing });
   }
   return atExit({
     finishMessages: (ms) => member.loop.finishMessages(ms),

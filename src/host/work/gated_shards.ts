@@ -5,6 +5,8 @@
  * @module
  */
 
+import { ofThisRelease } from "../../base/release.ts";
+import { VERSION } from "../../base/version.ts";
 import type { LeaderInfo } from "../../core/effect.ts";
 import type { RequestGate, RoutingScope } from "./request_gate.ts";
 
@@ -22,10 +24,10 @@ const SHARDS_OWNER = Symbol.for("@polis/democracy/gated-shards");
 
 /** Lets {@linkcode shardsOf} find the shards of a public `spread`. */
 export function hostShards(spread: object, owner: { shards(): GatedShards }): void {
-  Object.defineProperty(spread, SHARDS_OWNER, { value: owner });
+  Object.defineProperty(spread, SHARDS_OWNER, { value: { release: VERSION, owner } });
 }
 
 /** Returns the shards of a `Spread`, or undefined for anything else. */
 export function shardsOf(spread: unknown): GatedShards | undefined {
-  return Object(spread)[SHARDS_OWNER]?.shards();
+  return ofThisRelease(Object(spread)[SHARDS_OWNER], "spread")?.owner.shards();
 }

@@ -1,8 +1,7 @@
 /**
  * The commands that operators have given to a cluster's jobs, such as pause, trigger and cancel. A job's control is the
  * combined effect of its commands. The latest controls of all jobs share one stored text, so that one read finds them
- * all and one swap changes any of them. When that text is full, its oldest entries move to a key for each job. Version
- * 0.2.0 touches neither kind of key.
+ * all and one swap changes any of them. When that text is full, its oldest entries move to a key for each job.
  *
  * @module
  */
@@ -25,10 +24,7 @@ export type Span = readonly [from: number, to: number];
 /** The effect of all commands to one job. Times are in ms since the Unix epoch. */
 export interface Control {
   readonly isPaused?: true;
-  /**
-   * When the last pause began. Version 0.3.0 drops this field when it writes. Without the field, all firings before the
-   * pause count as paused too.
-   */
+  /** When the last pause began. A stored pause may lack it, and all firings before that pause then count as paused. */
   readonly pausedAt?: number;
   /** Earlier pauses whose firings the job had not yet passed over when the last pause began. */
   readonly earlierPauses?: readonly Span[];
@@ -50,12 +46,12 @@ export interface Control {
   readonly cancelled?: string;
   /**
    * The ids of the firings that an operator has retried. An id has an effect only while the job's record lists that
-   * firing as given up or cancelled. Version 0.4.0 drops this field.
+   * firing as given up or cancelled.
    */
   readonly retries?: readonly string[];
   /**
    * The given-up firings that an operator has dismissed, each named by the start of its last run. A firing that is
-   * retried and given up again has another start, and so counts as undone again. Releases up to 0.5.0 drop this.
+   * retried and given up again has another start, and so counts as undone again.
    */
   readonly dismissed?: readonly number[];
   /** Rises with each change of the commands, and is roughly the time of the change. */
@@ -90,7 +86,7 @@ export interface Commands {
   readonly entries: readonly ControlEntry[];
   /** The serial of the last entry that has moved to its job's own key, or 0. */
   readonly moved: number;
-  /** The latest commands, oldest first, for display only. Version 0.3.0 drops this field when it writes. */
+  /** The latest commands, oldest first, for display only. */
   readonly log?: readonly LoggedCommand[];
 }
 
@@ -128,7 +124,7 @@ function serialOf({ entries }: Commands): number {
   return entries.at(-1)?.serial ?? 0;
 }
 
-/** Returns a hash by which members compare their commands. It omits the log, so that it matches the hash of 0.3.0. */
+/** Returns a hash by which members compare their commands. It omits the log, which is only for display. */
 export function versionOf({ entries, moved }: Commands): number {
   return hashOf(formatCommands({ entries, moved }));
 }

@@ -1,6 +1,5 @@
 /**
- * A job's recent runs. They are stored under a key of their own, so that version 0.2.0, which drops unknown fields when
- * it writes a job's record, does not erase them.
+ * A job's recent runs. They are stored under a key of their own, beside the job's record.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * The names of a cluster's jobs. A store cannot list its keys, so a reader finds the jobs' records through these names.
- * They are kept in numbered lists, and a new list begins when the last one is full. Version 0.2.0 knows only the first.
+ * They are kept in numbered lists, and a new list begins when the last one is full.
  *
  * @module
  */

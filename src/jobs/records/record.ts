@@ -26,8 +26,8 @@ import { withoutPasswords } from "../../base/passwords.ts";
 const JOB_FIELD = "democracy-job";
 const JOB_FORMAT = 1;
 /**
- * The format of a schedule's record while it has a lease. Version 0.2.0 would ignore the lease and take the run over,
- * so the record gets a format that 0.2.0 refuses to touch.
+ * The format of a schedule's record while it has a lease. A member that knows only format 1 would ignore the lease and
+ * take the run over, but it refuses to touch this format.
  */
 const LEASED_FORMAT = 2;
 /** The most that an error's message takes in a record, in bytes. */
@@ -113,7 +113,7 @@ export type StoredEnd = readonly [
   mark?: 1 | 2,
 ];
 
-/** One job's record. Earlier versions drop the fields that they do not know when they write. */
+/** One job's record. A member drops the fields that it does not know when it writes. */
 export interface JobRecord extends StoredFiring {
   /** `null` for `runOnce`. */
   readonly plan: Plan | null;

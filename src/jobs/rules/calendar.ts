@@ -75,10 +75,7 @@ export function planOf(
   return { pattern, timezone, since, jitter: jitter || undefined, catchUp: catchUp === "all" ? catchUp : undefined };
 }
 
-/**
- * Whether a recorded plan has this member's pattern and jitter. Its `catchUp` is not compared: releases up to 0.5.0
- * drop that field, and a leader would then rewrite the record after each of their writes.
- */
+/** Whether a recorded plan has this member's pattern and jitter. Its `catchUp` moves no firing, and is not compared. */
 export function isPlanOf({ starts: { firings, jitter } }: Timetable, plan: Plan): boolean {
   return firings.isOf(plan) && (plan.jitter ?? 0) === jitter;
 }

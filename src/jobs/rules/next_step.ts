@@ -191,8 +191,8 @@ function withPlan(draft: Draft, { record: stored, calendar, control, isLeader, n
   const reported = Math.max(since, record.reported ?? 0);
   const skips = timetable.catchUp === "none" && !control.isPaused;
   const tooLate = skips ? lastOwed(calendar, reported, now - MISSED_AFTER) : undefined;
-  // A listing of the jobs needs the plan's `catchUp` to count the firings that are undone. Releases up to 0.5.0 drop
-  // that field, so it is written back if the record lists a firing as given up or cancelled.
+  // A listing of the jobs needs the plan's `catchUp` to count the firings that are undone. A stored plan may lack
+  // that field, so it is added if the record lists a firing as given up or cancelled.
   const lacksCatchUp = record.givenUp !== undefined && timetable.catchUp === "all" && record.plan!.catchUp !== "all";
   // Only the leader updates an outdated plan. Otherwise members with different patterns would keep overwriting each
   // other.

@@ -57,8 +57,8 @@ export function timeIn({ record }: Lock, field: "acquireTime" | "renewTime"): nu
 /** Returns the old holder's last renewal before the lock's `acquireTime`, in Unix ms, if the takeover has noted it. */
 export function gapStartIn(lock: Lock): number | undefined {
   const [start, end] = textAt(lock.object, "metadata", "annotations", GAP_ANNOTATION)?.split("/").map(Date.parse) ?? [];
-  // The annotation counts only if its end is the current `acquireTime`. Old pods and members of release 0.5.0 take the
-  // lock without updating the annotation, so it may describe an earlier takeover.
+  // The annotation counts only if its end is the current `acquireTime`. Old pods take the lock without
+  // updating the annotation, so it may describe an earlier takeover.
   return end === timeIn(lock, "acquireTime") ? start || undefined : undefined;
 }
 

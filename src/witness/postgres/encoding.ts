@@ -2,8 +2,7 @@
  * Stores any text in a database whose encoding, such as LATIN1, lacks some characters.
  *
  * A character that the encoding lacks is stored as an escape like `{U+0141}`. All others are stored unchanged, so rows
- * written by earlier releases keep their keys and texts. A JSON escape would not do: an earlier release would decode
- * it, and then fail to write the record back.
+ * without escapes keep their keys and texts.
  *
  * @module
  */

@@ -12,7 +12,7 @@ export interface TableName {
   readonly table: string;
 }
 
-/** The table's place in release 0.2.0, which knows no other. It stays in use wherever it exists. */
+/** The table's other place, in old databases and for a role without `CREATE`. It stays in use wherever it exists. */
 export const RELEASED: TableName = { schema: "public", table: "democracy_witness" };
 
 /**

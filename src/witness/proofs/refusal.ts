@@ -50,7 +50,7 @@ function hasThreadEnded(path: string): boolean {
   const descriptor = openSync(path, "r");
   try {
     const { ino, size } = statSync(path);
-    // An empty entry proves nothing: release 0.3.0 writes no text into it, and does not keep it open.
+    // An empty entry proves nothing: only a member that writes a text into its entry keeps it open.
     return size > 0 && readdirSync(OPEN_FILES).filter((name) => inodeOf(join(OPEN_FILES, name)) === ino).length === 1;
   } finally {
     closeSync(descriptor);

@@ -1,7 +1,7 @@
 /** `democracy members` changes nothing in a cluster, however it is asked and wherever it is killed. */
 
 import { assert, assertEquals } from "@std/assert";
-import { RELEASES } from "../../../scripts/release/releases.ts";
+import { LAST_RELEASE } from "../../../scripts/release/releases.ts";
 import { loadRelease, whyNoHistory } from "../../package/releases/history.ts";
 import { MODULES } from "../../protocol/virtual_cluster.ts";
 import { skipIf } from "../../tools.ts";
@@ -132,15 +132,11 @@ Deno.test("30 members and a long list of elections arrive whole, although datagr
   assertEquals([comparable(answer), answer.isComplete], [belief, true]);
 });
 
-const why = await whyNoHistory();
-
-for (const { commit, version } of RELEASES.filter(({ version }) => ["0.12.0", "0.13.0"].includes(version))) {
-  Deno.test(skipIf(why, `members of ${version} answer, and change nothing`), async () => {
-    const code = await loadRelease(commit, ...MODULES);
-    for (const kind of Object.values(KINDS)) {
-      await using stage = await Stage.start({ ...kind, code, size: 4, calmAfter: 20_000 });
-      assertEquals((await stage.ask()).leader, stage.belief().leader);
-      await askOften(stage, 10);
-    }
-  });
-}
+Deno.test(skipIf(await whyNoHistory(), "members of the last release answer, and change nothing"), async () => {
+  const code = await loadRelease(LAST_RELEASE.commit, ...MODULES);
+  for (const kind of Object.values(KINDS)) {
+    await using stage = await Stage.start({ ...kind, code, size: 4, calmAfter: 20_000 });
+    assertEquals((await stage.ask()).leader, stage.belief().leader);
+    await askOften(stage, 10);
+  }
+});

@@ -1,20 +1,15 @@
 /** Restores Leases on a real API server, with the commands of the manual. */
 
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { pathToFileURL } from "node:url";
 import { capture } from "../../../scripts/base/process.ts";
-import * as today from "../../../src/kubernetes/mod.ts";
+import { kubernetes } from "../../../src/kubernetes/mod.ts";
 import { docBlock } from "../../doc_pages.ts";
-import { treeOf, whyNoHistory } from "../../package/releases/history.ts";
 import { temporaryFolder } from "../../repository_copy.ts";
-import { skipIf } from "../../tools.ts";
 import { Service } from "../../witness/service.ts";
 import { findKubectl, kubectlFlags, LEASES, makePodAccess, planeTest, skip } from "./plane.ts";
 
 const NAME = "restored Leases";
 const SECRET = crypto.randomUUID();
-/** The last release that does not note to which Lease it writes. */
-const OLDER = "8afcfa6f";
 
 /** Like `capture`, but blocks this thread, and with it the members. */
 function captureSync(program, args, options) {
@@ -53,7 +48,7 @@ async function checkRestores(plane, { step }) {
     stack.defer(() => mount.remove());
     const environment = { POD_NAME: "app-0", POD_IP: "127.0.0.1", POD_NAMESPACE, ...variables };
     const api = { server: plane.url, serviceAccount: mount.folder, environment };
-    return ({ kubernetes } = today) => {
+    return () => {
       const { cluster, witness } = kubernetes({ service: "app", witness: true, ...api });
       return { cluster, witness };
     };
@@ -82,22 +77,15 @@ async function checkRestores(plane, { step }) {
     assertEquals([copy.migrations, await copy.isPaused()], [0, true]);
   });
 
-  await step({
-    ...skipIf(await whyNoHistory(), "running pods of two releases end under one leader"),
-    async fn() {
-      const tree = stack.use(await treeOf(OLDER, "src"));
-      const load = (path) => import(pathToFileURL(`${tree.cwd}/src/${path}.ts`).href);
-      const older = Object.assign({}, ...await Promise.all(["api/democracy", "jobs/mod", "kubernetes/mod"].map(load)));
-      await production.start(pod(older), older);
-      // kubectl deletes the Lease and then creates it. A running member could create it in between.
-      await run(
-        "kubectl get lease app --namespace shop --output yaml | kubectl replace --force --filename -",
-        captureSync,
-      );
-      await Promise.all([production.start(pod(older), older), production.start(pod())]);
-      await production.works();
-      assertEquals(production.migrations, 1);
-    },
+  await step("pods that start after the Lease was recreated end under one leader with the others", async () => {
+    // kubectl deletes the Lease and then creates it. A running member could create it in between.
+    await run(
+      "kubectl get lease app --namespace shop --output yaml | kubectl replace --force --filename -",
+      captureSync,
+    );
+    await Promise.all([production.start(pod()), production.start(pod())]);
+    await production.works();
+    assertEquals(production.migrations, 1);
   });
 
   await step("a moved namespace repeats nothing, and the Lease has kept its label", async () => {

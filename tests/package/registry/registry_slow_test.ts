@@ -19,6 +19,7 @@ const LIMIT = 120_000;
 /** All that `deno add` fetches from npm. What the npm package leaves optional does not belong here. */
 const PACKAGES = [
   "@bomb.sh/tab",
+  "@exodus/bytes",
   "@hono/node-server",
   "@logtape/logtape",
   "@opentelemetry/api",

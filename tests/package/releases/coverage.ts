@@ -1,17 +1,12 @@
 /**
- * Decides which releases every change meets, and which only the nightly tests do.
+ * Decides which stored data every change opens, and which only the nightly tests do.
  *
  * @module
  */
 
-import { type Kind, type Release, RELEASES } from "../../../scripts/release/releases.ts";
+import { type Kind, LAST_RELEASE, type Release } from "../../../scripts/release/releases.ts";
 
 export type Group = "slow" | "nightly";
-
-/** Returns the releases that a group rolls from. Every change meets the oldest and the newest. */
-export function rolledIn(group: Group, releases: readonly Release[]): Release[] {
-  return releases.filter((_, index) => (index === 0 || index === releases.length - 1) === (group === "slow"));
-}
 
 /** A layout that a later release has changed, in a store other than Postgres. */
 const FORMER_LAYOUTS: Readonly<Record<"stores" | "fences", Readonly<Record<string, readonly Kind[]>>>> = {
@@ -25,6 +20,6 @@ const FORMER_LAYOUTS: Readonly<Record<"stores" | "fences", Readonly<Record<strin
 export function openedIn(group: Group, release: Release, data: "stores" | "fences"): Kind[] {
   const always = ["postgres", ...FORMER_LAYOUTS[data][release.commit] ?? []];
   return (release[data] ?? []).filter((kind) =>
-    (release === RELEASES.at(-1) || always.includes(kind)) === (group === "slow")
+    (release === LAST_RELEASE || always.includes(kind)) === (group === "slow")
   );
 }

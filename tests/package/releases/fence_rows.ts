@@ -7,7 +7,7 @@
 import { ok } from "node:assert";
 import { docBlock } from "../../doc_pages.ts";
 import { readFixture, writeFixture } from "./fixtures.ts";
-import { type Project, runIn } from "./projects.ts";
+import { type Project, runIn, type Visitors } from "./projects.ts";
 import type { Kind } from "../../../scripts/release/releases.ts";
 import { columnsOf, query, type Store, type Stores } from "./stores.ts";
 
@@ -61,7 +61,7 @@ export async function fenceBreaks(
   commit: string,
   kind: Kind,
   stores: Stores,
-  visitors: { readonly today: Project; readonly release: Project },
+  visitors: Visitors,
 ): Promise<string[]> {
   const { wall, records, creation, rows } = readFixture<Fixture>(commit, fenceFixtureOf(kind));
   await using store = await stores.open(kind);
@@ -72,7 +72,7 @@ export async function fenceBreaks(
   const breaks: string[] = [];
   // Tokens follow the clock.
   const visits = [["today", -2, "refused"], ["today", 4, "früher"], ["release", 2, "refused"], ["release", 6, "today"]];
-  for (const [who, minutes, expected] of visits) {
+  for (const [who, minutes, expected] of visits.filter(([who]) => visitors[who] !== undefined)) {
     const settings = { wall: wall + minutes * MINUTE, progress: who, ...expected !== "refused" && { records } };
     const { found } = await visit(visitors[who], store, settings);
     for (const name of WORK) {

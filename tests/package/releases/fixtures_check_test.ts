@@ -7,14 +7,13 @@ import { fixtureOf, scenesOf } from "./records.ts";
 import { RELEASES } from "../../../scripts/release/releases.ts";
 import { recordsIn } from "./stores.ts";
 
-Deno.test("each release has its consumers and fixtures", () => {
-  const paths = RELEASES.flatMap((release, index) => [
-    ...release.consumers.map((name) => new URL(`consumers/${name}`, import.meta.url)),
-    ...["types.json", "command.json", "leases.json", ...index > 0 ? ["state"] : [], ...scenesOf(release).map(fixtureOf)]
-      .concat(release.fences?.map(fenceFixtureOf) ?? []).map((name) => fixturePath(release.commit, name)),
-  ]);
+Deno.test("each release has its fixtures", () => {
+  const paths = RELEASES.flatMap((release, index) =>
+    ["leases.json", ...index > 0 ? ["state"] : [], ...scenesOf(release).map(fixtureOf)]
+      .concat(release.fences?.map(fenceFixtureOf) ?? []).map((name) => fixturePath(release.commit, name))
+  );
   assertEquals(
-    paths.filter((path) => !existsSync(path)).map(String),
+    paths.filter((path) => !existsSync(path)),
     [],
     "tests/package/releases/add.ts writes fixtures",
   );

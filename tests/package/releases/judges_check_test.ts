@@ -1,45 +1,12 @@
 /** Shows on small inputs that each check of a release can fail. */
 
 import { assertEquals } from "@std/assert";
-import { temporaryFolder } from "../../repository_copy.ts";
-import { helpFacts, jsonFacts, metricFacts } from "./command.ts";
-import { unusedNames } from "./consumer.ts";
-import { projectOf, typeBreaks } from "./declarations.ts";
 import { judgeVisit } from "./records.ts";
 import { judgeState } from "./stored.ts";
 import { type Edge, judge } from "./upgrade.ts";
 import { breaksAmong, judgeFirings } from "./witness_upgrade.ts";
 
 const saying = (lines) => ({ said: (type) => lines[type] ?? [] });
-
-Deno.test("declarations may grow, but not lose a name, accept less or return more", () => {
-  using folder = temporaryFolder();
-  const changes = [
-    ["type View = 1", "type Handle = 1", "View is gone from @polis/democracy"],
-    ["interface Events { removed: 1 }", "interface Events {}", "Events.removed is gone"],
-    ['type Code = "a" | "b"', 'type Code = "a"', 'Code was "b", and is "a"'],
-    ['type Reason = "a" | "b"', 'type Reason = "a" | "b" | "c"'],
-    ["interface Options { id?: 1 }", "interface Options { id?: 1; may?: 1; must: 1 }", "Options.must is now required"],
-    ["function send(data: unknown)", "function send(data: string)", "send(data) was unknown, and is string"],
-    ["function left(): number", "function left(): number | undefined", "left() may now be undefined"],
-  ];
-  const [release, today] = [0, 1].map((side) =>
-    projectOf(`${folder.cwd}/${side}`, {
-      "package.json": JSON.stringify({ name: "@polis/democracy", exports: { ".": "./mod.js" } }),
-      "mod.d.ts": changes.map((each) => `export ${each[side]}\n`).join(""),
-    })
-  );
-  assertEquals(typeBreaks(release, today).sort(), changes.flatMap((each) => each.slice(2)).sort());
-  Deno.writeTextFileSync(`${today.cwd}/uses.mts`, "Handle Events Code Reason Options id must send\n// left");
-  assertEquals(unusedNames(today, ["uses.mts"]).sort(), ["left", "may"]);
-});
-
-Deno.test("the facts of a command name each flag, variable, field, metric and label", () => {
-  const help = new Map([["ui", "  --ttl <ms>  (env: DEMOCRACY_TTL)"]]);
-  assertEquals(helpFacts(help), ["command ui", "ui --ttl", "ui reads DEMOCRACY_TTL"]);
-  assertEquals(jsonFacts("", [{ id: "a" }]), ["", "[]", "[].id", "[].id: string"]);
-  assertEquals(metricFacts('# TYPE drops counter\ndrops{why="a"} 1'), ["metric drops counter", "metric drops has why"]);
-});
 
 Deno.test("the judge of a state file finds a lost token and a lost vote", () => {
   assertEquals(judgeState({ a: 5 }, [{ name: "a", token: 6, waited: 2000 }]), []);

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { RELEASES } from "../../../scripts/release/releases.ts";
+import { LAST_RELEASE, RELEASES } from "../../../scripts/release/releases.ts";
 import { beside } from "./beside.ts";
 import { type Group, openedIn } from "./coverage.ts";
 import { fenceBreaks } from "./fence_rows.ts";
@@ -19,9 +19,11 @@ export async function holdRecords(t: Deno.TestContext, group: Group): Promise<vo
   const steps = [];
   // The newest has the longest waits.
   for (const release of RELEASES.filter((each) => each.stores).reverse()) {
-    const visitors = { today, release: stack.use(await bundleRelease(release.commit)) };
+    const rollsBack = release === LAST_RELEASE && group === "slow";
+    const visitors = { today, release: rollsBack ? stack.use(await bundleRelease(release.commit)) : undefined };
+    const andBack = rollsBack ? ", and today's after a rollback" : "";
     for (const kind of openedIn(group, release, "fences")) {
-      const name = `${release.commit}: its fence's rows in ${kind}, and today's after a rollback`;
+      const name = `${release.commit}: its fence's rows in ${kind}${andBack}`;
       steps.push(beside(t, await whyNo(kind), name, () => fenceBreaks(release.commit, kind, stores, visitors)));
     }
     for (const kind of openedIn(group, release, "stores")) {
@@ -29,7 +31,7 @@ export async function holdRecords(t: Deno.TestContext, group: Group): Promise<vo
         beside(
           t,
           await whyNo(kind),
-          `${release.commit}: its records in ${kind}, and today's after a rollback`,
+          `${release.commit}: its records in ${kind}${andBack}`,
           async () => {
             const scenes = scenesOf(release).filter((scene) => scene.kind === kind);
             return (await Promise.all(scenes.map((scene) => recordBreaks(scene, stores, visitors)))).flat();

@@ -15,11 +15,10 @@ import { type Folder, temporaryFolder } from "../../repository_copy.ts";
 import { Child } from "../../support/harness/child.ts";
 import { treeOf } from "./history.ts";
 
-export const FOR_CONSUMERS = ["kubernetes-models@4", "@types/node@20", "@nestjs/core@11"];
 /** The stores' drivers, and what the sources of the releases import. */
 export const FOR_MEMBERS = [
   ...["pg@8", "ioredis@5", "mysql2@3", "mongodb@7", "@deno/kv@0.14", "@aws-sdk/client-s3@3"],
-  ...["@logtape/logtape@2", "croner@11", "devalue@5"],
+  ...["@logtape/logtape@2", "croner@11", "devalue@5", "@exodus/bytes@1"],
 ];
 /** The ms between two looks at a program's output. */
 export const POLL = 25;
@@ -29,6 +28,12 @@ const CACHE = `${cacheHome()}/democracy-releases`;
 export interface Project {
   readonly cwd: string;
   readonly node?: string;
+}
+
+/** The packages that open a fixture in turn. Only the last release comes back, as in a rollback. */
+export interface Visitors {
+  readonly today: Project;
+  readonly release?: Project;
 }
 
 /** Installs these packages once for each machine, because they have thousands of files. Returns their `node_modules`. */
@@ -48,9 +53,7 @@ function emptyProject(): Folder {
   const project = temporaryFolder();
   mkdirSync(`${project.cwd}/${PACKAGE}`, { recursive: true });
   Deno.writeTextFileSync(`${project.cwd}/package.json`, "{}");
-  for (const folder of ["consumers", "programs"]) {
-    cpSync(new URL(folder, import.meta.url), project.cwd, { recursive: true });
-  }
+  cpSync(new URL("programs", import.meta.url), project.cwd, { recursive: true });
   return project;
 }
 
@@ -80,8 +83,7 @@ export async function bundleRelease(commit: string): Promise<Folder> {
     "./jobs": "jobs",
     "./witness": "witness",
     "./kubernetes": "kubernetes",
-  })
-    .filter(([entry]) => entry in exports);
+  });
   const outdir = `${project.cwd}/${PACKAGE}`;
   await build({
     ...{ bundle: true, splitting: true, platform: "node", format: "esm", target: "node20" } as const,

@@ -7,7 +7,7 @@
 import { freeAddresses } from "../../support/harness/addresses.ts";
 import { until } from "../../support/harness/waiting.ts";
 import { readFixture, writeFixture } from "./fixtures.ts";
-import { POLL, type Project } from "./projects.ts";
+import { POLL, type Project, type Visitors } from "./projects.ts";
 import { type Firing, PERIOD, RecordedMember, type Settings } from "./recorded_member.ts";
 import type { Kind, Release } from "../../../scripts/release/releases.ts";
 import { type Contents, recordsIn, type Store, type Stores } from "./stores.ts";
@@ -18,7 +18,6 @@ export interface Scene {
   readonly kind: Kind;
   /** By `close()`, or by SIGKILL in a firing under the election's lease, or in one under a lease in the record. */
   readonly end: "closed" | "killed" | "leased";
-  readonly hasJobControl?: true;
 }
 
 /** A store's contents, and the last token and firing of the member that left them. */
@@ -45,7 +44,7 @@ const PATIENCE = 60_000;
 /** Returns the fixtures of a release's records. */
 export function scenesOf({ commit, stores = [], hasJobControl }: Release): Scene[] {
   const ends = [...hasJobControl ? ["leased"] as const : [], "killed", "closed"] as const;
-  return stores.flatMap((kind) => ends.map((end) => ({ commit, kind, end, hasJobControl })));
+  return stores.flatMap((kind) => ends.map((end) => ({ commit, kind, end })));
 }
 
 export function fixtureOf({ kind, end }: Scene): string {
@@ -72,7 +71,7 @@ async function leftBy(member: RecordedMember, store: Store, runner = member): Pr
 
 /** Has the release write a fixture. Only one call may run at a time. */
 export async function writeRecords(scene: Scene, release: Project, stores: Stores): Promise<void> {
-  const { commit, kind, end, hasJobControl } = scene;
+  const { commit, kind, end } = scene;
   await using store = await stores.open(kind);
   // Redis is patient by default, so its first start would wait for this outage.
   const common = { ...MEMBER, outage: isSilent(scene) ? OUTAGE.silent : OUTAGE.endless, patient: false };
@@ -84,10 +83,10 @@ export async function writeRecords(scene: Scene, release: Project, stores: Store
     id: "release",
     port: RECORDED_PORT,
     tick: end === "leased" ? undefined : tick,
-    pauses: hasJobControl,
+    pauses: true,
   });
   await untilDone(member, end === "leased" ? 0 : 2);
-  if (end === "closed" && hasJobControl && kind !== "kubernetes") {
+  if (end === "closed" && kind !== "kubernetes") {
     await using newcomer = startSecond();
     await until("it is admitted", () => newcomer.view?.leader === "release", PATIENCE);
     await newcomer.end("SIGTERM");
@@ -158,11 +157,11 @@ async function goOn(project: Project, store: Store, before: Left) {
   return { after, waited: member.said("begin")[0]!.waited, breaks: judgeVisit(before, after, member, newJob) };
 }
 
-/** Returns what today's package loses of a fixture, and what the release then loses of today's writes. */
+/** Returns what today's package loses of a fixture, and what a given `release` then loses of today's writes. */
 export async function recordBreaks(
   scene: Scene,
   stores: Stores,
-  { today, release }: { readonly today: Project; readonly release: Project },
+  { today, release }: Visitors,
 ): Promise<string[]> {
   const fixture = readFixture<Left>(scene.commit, fixtureOf(scene));
   await using store = await stores.open(scene.kind, fixture.contents);
@@ -181,7 +180,7 @@ export async function recordBreaks(
       found.push("it led within the outage of a voter that may still lead");
     }
     // Once the lease is over, the records are like those after any kill.
-    if (scene.end !== "leased") {
+    if (release !== undefined && scene.end !== "leased") {
       found.push(...(await goOn(release, store, after)).breaks.map((text) => `after a rollback, ${text}`));
     }
   } catch (error) {

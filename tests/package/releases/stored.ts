@@ -34,16 +34,15 @@ async function ask<Answer>(project: Project, program: string, request: object): 
   return JSON.parse(stdout);
 }
 
-/** Has the release write its Leases and its state file. `names` are its public names. */
-export async function writeTokens(commit: string, release: Project, names: readonly string[]): Promise<void> {
+/** Has the release write its Leases and its state file. */
+export async function writeTokens(commit: string, release: Project): Promise<void> {
   await using api = await FakeApiServer.start();
   const leases = [];
-  for (const election of names.includes("election") ? [undefined, "invoices", "Bücher/2"] : [undefined]) {
+  for (const election of [undefined, "invoices", "Bücher/2"]) {
     const token = await ask(release, "lease.mjs", { options: api.options, term: Date.now(), election });
     leases.push({ election, token, lease: api.requests("write").at(-1)?.body });
   }
   writeFixture(commit, "leases.json", leases);
-  if (!names.includes("state")) return;
   const leads = await ask<Led[]>(release, "state.mjs", { ...MEMBER, state: fixturePath(commit, "state") });
   writeFixture(commit, "tokens.json", Object.fromEntries(leads.map(({ name, token }) => [name, token])));
 }

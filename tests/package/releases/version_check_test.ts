@@ -2,7 +2,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import config from "../../../deno.json" with { type: "json" };
 import { whyTaken } from "../../../scripts/release/checks.ts";
 import { ROOT } from "../../../scripts/base/process.ts";
-import { RELEASES } from "../../../scripts/release/releases.ts";
+import { LAST_RELEASE, RELEASES } from "../../../scripts/release/releases.ts";
 
 const NUMBERED = RELEASES.slice(1);
 
@@ -11,13 +11,12 @@ Deno.test("each release has a version of its own, and so has the next", () => {
   assertEquals(new Set(NUMBERED.map(({ version }) => version)).size, NUMBERED.length);
 });
 
-Deno.test("the changelog and the page on upgrading call each release by its version", () => {
+Deno.test("the changelog begins with the next version, and the page on upgrading names the last release", () => {
   const sections = Deno.readTextFileSync(`${ROOT}/CHANGELOG.md`).match(/(?<=^## \[)[^\]]+/gmu)!;
-  assertEquals(sections.toReversed(), [...NUMBERED, config].map(({ version }) => version));
+  assertEquals(sections.slice(0, 2), [config.version, LAST_RELEASE.version]);
   const page = Deno.readTextFileSync(`${ROOT}/docs/upgrading.md`);
-  for (const { version, commit } of NUMBERED) assertMatch(page, new RegExp(`^\\| ${version} +\\| \`${commit}\``, "mu"));
-});
-
-Deno.test("every release since 0.1.0 has the same major version of the wire", () => {
-  assertEquals(NUMBERED.filter(({ wire }) => wire !== 2), []);
+  assertMatch(
+    page,
+    new RegExp(`last release is ${LAST_RELEASE.version}, the commit\\s\`${LAST_RELEASE.commit}\``, "u"),
+  );
 });

@@ -233,8 +233,8 @@ export const EVENTS = [
 
   row("The leader's machine is lost", [machines], (it) => loseWithMachines(it, it.podsOn(it.machineOf(it.leader)))),
   row("Machine a is lost", [machines, udp], (it) => loseWithMachines(it, it.podsOn("a"))),
-  row("The same, after a replica of 0.4.0 has joined there", [witness, machines, udp], (it) => {
-    it.addOlder("a");
+  row("The same, after one that needs 3 voters joins there", [witness, machines, udp], (it) => {
+    it.addStrict("a");
     it.run(5 * SECOND);
     loseWithMachines(it, it.podsOn("a"));
   }),

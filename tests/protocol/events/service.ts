@@ -20,8 +20,8 @@ export class Service {
   readonly #fleet;
   readonly #hosts;
   readonly #used = new Set();
-  /** The address of a replica whose messages lack what wire 2.3 and 2.4 have added. */
-  #older;
+  /** The address of a replica whose messages lack the flags `acceptsFewer` and `followsPlatform`. */
+  #strict;
 
   /** No replica runs yet. */
   constructor(placement, seed) {
@@ -95,9 +95,9 @@ export class Service {
     return pods;
   }
 
-  /** Starts a replica that the others take for one of 0.4.0, which needs three voters among three members. */
-  addOlder(machine) {
-    this.#older = this.add([machine])[0].plan.address;
+  /** Starts a replica that the others take for one with `adaptiveOutage: false`, which needs three voters. */
+  addStrict(machine) {
+    this.#strict = this.add([machine])[0].plan.address;
   }
 
   /** Starts new processes in the places of those that have ended. */
@@ -189,7 +189,7 @@ export class Service {
   }
 
   #carry(packet) {
-    const status = packet.source === this.#older ? packet.message.witness : undefined;
+    const status = packet.source === this.#strict ? packet.message.witness : undefined;
     if (status) status.acceptsFewer = status.followsPlatform = false;
     return packet;
   }

@@ -20,7 +20,6 @@ import type { Change, Event, Trace } from "./trace.ts";
 const PROCESSES = [1, 2, 3, 4, 5];
 const TIMEOUT = 3;
 const OUTAGE = 5;
-const OLD = [2];
 const TICK = 1000;
 /** Terms are at least the wall clock. The model has none, so this one stays below zero. */
 const WALL_BEHIND = 1e9;
@@ -41,8 +40,6 @@ interface Member {
   request?: { readonly request: Request; readonly status: RecordStatus };
   readonly answers: Map<number, { readonly answer: Answer; readonly status: RecordStatus }>;
   reply?: { readonly stored: WitnessRecord | null; readonly ticket: Ticket };
-  /** The record in the last answer that it has taken. */
-  lastRead?: WitnessRecord | null;
 }
 
 interface Cluster {
@@ -97,22 +94,19 @@ function settle(cluster: Cluster): void {
       if (effect.kind === "lead") member.isLeading = effect.leading;
       if (effect.kind === "lease") member.deadline = effect.deadline;
       if (effect.kind !== "witness") continue;
-      if (effect.swap !== undefined) swap(cluster, member, effect.swap.base, effect.swap.next);
+      if (effect.swap !== undefined) swap(cluster, effect.swap.base, effect.swap.next);
       member.reply = { stored: cluster.store, ticket: effect.ticket };
     }
   }
 }
 
-/** The witness compares texts. An old member expects the text that it has read, with the field that it ignores. */
-function swap(cluster: Cluster, member: Member, base: WitnessRecord | null, next: WitnessRecord): void {
+/** The witness compares texts. */
+function swap(cluster: Cluster, base: WitnessRecord | null, next: WitnessRecord): void {
   const { store } = cluster;
-  const isOld = OLD.includes(member.id);
-  const expected = isOld && isSameRecord(base, member.lastRead) ? member.lastRead : base;
-  if (!isSameRecord(expected, store) || (expected?.stood ?? 0) !== (store?.stood ?? 0)) return;
-  cluster.store = isOld ? withoutStood(next) : next;
+  if (isSameRecord(base, store) && (base?.stood ?? 0) === (store?.stood ?? 0)) cluster.store = next;
 }
 
-/** Returns a record as the wire carries it, and as an old member reads and writes it. */
+/** Returns a record as the wire carries it. */
 function withoutStood({ stood: _, ...record }: WitnessRecord): WitnessRecord {
   return record;
 }
@@ -280,6 +274,5 @@ function write({ kernel, recorded }: Member, change: Change): void {
 
 function take(member: Member): void {
   const { stored, ticket } = member.reply!;
-  member.lastRead = stored;
-  voters.takeFromWitness(member.recorded, stored && OLD.includes(member.id) ? withoutStood(stored) : stored, ticket);
+  voters.takeFromWitness(member.recorded, stored, ticket);
 }

@@ -72,8 +72,6 @@ module witness {
   pure val TIMEOUT = 3
   pure val OUTAGE = 5
   pure val NEVER = -1000
-  /// These run a release that neither reads nor writes `stood`.
-  pure val OLD = Set(2)
 
   pure val MISSING: Record = { lineage: 0, version: 0, sets: [], notice: false, stood: 0, ended: Set(), floor: 0 }
   pure val UNREAD: Record = { ...MISSING, lineage: -1 }
@@ -122,7 +120,7 @@ module witness {
 
   /// Rule 25: takes the base's `stood` as of the time `at`.
   pure def inherit(m: Member, at: int): Member =
-    if (OLD.contains(m.id) or m.base.stood == 0) m else { ...m, noticeSince: min(m.noticeSince, at - m.base.stood) }
+    if (m.base.stood == 0) m else { ...m, noticeSince: min(m.noticeSince, at - m.base.stood) }
 
   def adopt(m: Member, r: Record): Member = {
     val isOfLineage = r.lineage == m.record.lineage
@@ -289,8 +287,7 @@ module witness {
 
   /// Rule 25: the `stood` of the next version. A new lineage always appends a set.
   def carried(m: Member, base: Record, change: Change): int =
-    if (OLD.contains(m.id)) 0
-    else if (base.notice and change.notice and change.voters == Set()) m.stoodFor()
+    if (base.notice and change.notice and change.voters == Set()) m.stoodFor()
     else if (weak("25 stood outlives its notice")) base.stood
     else 0
 
@@ -436,8 +433,7 @@ module witness {
       | Write(write) => runs(write._1) and w.member(write._1).base.lineage > 0 and
         w.member(write._1).base.kept(write._2).length() < 3
       | Blank(p) => runs(p) and w.member(p).base != UNREAD
-      | Stood(p) => runs(p) and w.member(p).base.notice and not(OLD.contains(p)) and
-        w.member(p).stoodFor() > w.member(p).base.stood
+      | Stood(p) => runs(p) and w.member(p).base.notice and w.member(p).stoodFor() > w.member(p).base.stood
       | Reread(p) => runs(p) and w.member(p).replies.length() > 0
       | Take(p) => runs(p) and w.member(p).replies.length() > 0
       | Erase => true

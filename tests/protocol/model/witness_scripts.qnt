@@ -87,7 +87,7 @@ module witness_scripts {
       founded(1), stores(3, NOTICE), Wait(OUTAGE - 1), Do(reads(1)), stores(1, KEEP), Do(writesStood(3)), Wait(1),
       stands(1),
     ].concat(BY_REPLACING)
-      // An old member's write fails on a text that it has not read. Its next one succeeds, and drops the count.
+      // A write fails on a count that its member has not read. Its next one succeeds.
       .concat(STOOD_FOR_2).concat([Do(reads(2)), Wait(1), Do(writesStood(3)), stores(2, NOTICE), stores(2, NOTICE)]),
     "24 less than half has moved" -> UNHEARD_1,
     "24 silence is an end" -> UNHEARD_1,

@@ -122,7 +122,7 @@ for (const [outage, timeout, most] of [[15_000, 1000, 0], [OUTAGE, 1000, 5], [OU
     const progress = stored.filter(({ stood }) => stood !== undefined);
     assertEquals(progress.length > 0, most > 0);
     assertLessOrEqual(progress.length, most);
-    // An earlier release would begin its wait again with each new version.
+    // A peer would begin its wait again with each new version.
     assertEquals(new Set(stored.filter(({ notice }) => notice).map(({ version }) => version)).size, 1);
     assertEquals(scene.warnings.filter((text) => /Cannot|does not take/.test(text)), []);
   });

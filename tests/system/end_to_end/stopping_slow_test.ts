@@ -1,6 +1,6 @@
 /** The programs of the README and the manual are stopped and restarted as a service is, with the packed package. */
 
-import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseAllDocuments } from "yaml";
 import { docBlock } from "../../doc_pages.ts";
 import { readExample } from "../../examples.ts";
@@ -141,145 +141,22 @@ for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
   });
 }
 
-/** An order is saved, and the pause and the job end, at a line of input. */
-const SHOP = `
-  import { schedule } from "@polis/democracy/jobs";
-  const told = (word) => new Promise((resolve) => process.stdin.on("data", (text) => text.includes(word) && resolve()));
-  async function saveOrder() {
-    console.log("Saving");
-    await told("save");
-    console.log("Saved, leading:", democracy.isLeader());
-  }
-  async function pause() {
-    if (process.argv[2] === "successor") return;
-    console.log("Pausing");
-    await told("close");
-    setTimeout(() => console.log("Closing"));
-  }
-  if (process.argv[2] === "job") {
-    schedule(democracy, "report", "@every 1s", async ({ signal }) => {
-      console.log("Reporting");
-      await told("report");
-      console.log("Reported, aborted:", signal.aborted);
-    });
-  }
-  democracy.whileLeading(() => console.log("Leading"));
-  democracy.on("added", () => console.log("Added")).on("resigned", () => console.log("Resigned"));\n`;
-/** The shutdown that users have copied from the manual of 0.10.0. It must keep working without `drain`. */
-const copied = (name) => Deno.readTextFileSync(new URL(`copied_shutdown/${name}.txt`, import.meta.url));
-const SERVERS = [["Node", NODE, "drain.mjs"], ["Deno", DENO, "drain.ts"]];
-
-async function urlOf(child) {
-  await printed(child, /^Port \d+\n/mu);
-  return `http://127.0.0.1:${/^Port (\d+)/mu.exec(child.stdout)[1]}`;
-}
-
-async function endPause(child) {
-  await printed(child, /^Pausing$/mu);
-  await child.say("close");
-  await printed(child, /^Closing$/mu);
-}
-
-for (const [runtime, command, name] of SERVERS) {
-  const text = copied(name).replace("listen(3000)", 'listen(0, "127.0.0.1", () => show(server.address()))')
-    .replace("port: 3000", 'port: 0, hostname: "127.0.0.1", onListen: show').replace("signals:", "timeout: 4000, $&")
-    .replace("sleep(3000)", "pause()") +
-    `function show({ port }) { console.log("Port", port); }${SHOP}`;
-
-  /** Sends SIGTERM to a leader while it has an open request, and lets it close its port. */
-  const interrupt = async (child) => {
-    const url = await urlOf(child);
-    await printed(child, /^Leading$/mu);
-    const answer = fetch(url, { headers: { connection: "close" } }).then((reply) => reply.text(), () => "none");
-    await printed(child, /^Saving$/mu);
-    child.signal("SIGTERM");
-    await endPause(child);
-    return { url, ending: async () => [await answer, (await child.overWithin(WAIT)).code] };
-  };
-
-  Deno.test(`0.10.0's server hands over before it drains, and lets its job finish, in ${runtime}`, async () => {
-    await using program = saved(name, text.replace("sleep(5000)", "sleep(100)"));
-    const child = program.start(command, "job");
-    await Promise.all([printed(child, /^Reporting$/mu), printed(child, /^Leading$/mu)]);
-    const successor = program.start(command, "successor");
-    await printed(child, /^Added$/mu);
-    const { url, ending } = await interrupt(child);
-    await Promise.all([printed(successor, /^Leading$/mu), printed(child, /^Resigned$/mu)]);
-    child.signal("SIGINT");
-    await child.say("save");
-    await printed(child, /^Saved, leading: false$/mu);
-    await assertRejects(() => fetch(url));
-    await child.say("report");
-    assertEquals(await ending(), ["saved", 0], child.stderr);
-    assertMatch(child.stdout, /^Reported, aborted: false$/mu);
-  });
-
-  Deno.test(`0.10.0's lone server leads until it has drained in ${runtime}`, async () => {
-    await using program = saved(name, text);
-    const child = program.start(command);
-    const { ending } = await interrupt(child);
-    await child.say("save");
-    assertEquals(await ending(), ["saved", 0], child.stderr);
-    assertMatch(child.stdout, /^Saved, leading: true\nResigned$/mu);
-  });
-
-  Deno.test(`0.10.0's server outlives a failure, and ends keep-alive in its pause, in ${runtime}`, async () => {
-    const quick = text.replace("saveOrder() {", "saveOrder({ url }) {")
-      .replace('await told("save")', 'if (url.endsWith("/fail")) throw new Error("No stock")');
-    await using program = saved(name, quick.replace("10_000", "600_000"));
-    const child = program.start(command);
-    const url = await urlOf(child);
-    const ask = async (path) => {
-      const answer = await fetch(url + path);
-      await answer.text();
-      return { status: answer.status, closes: answer.headers.get("connection") === "close" };
-    };
-    assertEquals((await ask("/fail")).status, 500);
-    assertEquals(await ask("/"), { status: 200, closes: false });
-    child.signal("SIGTERM");
-    await printed(child, /^Pausing$/mu);
-    for (const connection of ["kept", "new"]) assertEquals(await ask("/"), { status: 200, closes: true }, connection);
-    await child.say("close");
-    assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
-  });
-
-  Deno.test(`0.10.0's server hands a named election over before its pause in ${runtime}`, async () => {
-    const named = `const orders = democracy.election("orders", { patience: ${WAIT} });
-      orders.on("resigned", () => console.log("Handed over"));
-      orders.whileLeading(async ({ signal }) => {
-        console.log("Ordering");
-        await new Promise((resolve) => signal.addEventListener("abort", resolve));
-        await sleep(200);
-      });\n`;
-    await using program = saved(name, text.replace("sleep(5000)", "sleep(600_000)") + named);
-    const child = program.start(command);
-    await printed(child, /^Ordering$/mu);
-    program.start(command, "successor");
-    await printed(child, /^Added$/mu);
-    child.signal("SIGTERM");
-    await printed(child, /^Pausing$/mu);
-    await child.say("close");
-    assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
-    assertMatch(child.stdout, /^Handed over$[^]*^Pausing$/mu);
-  });
-
-  Deno.test(`0.10.0's server ends although a request hangs in ${runtime}`, async () => {
-    await using program = saved(name, text.replace("10_000", "100"));
-    assertEquals(await (await interrupt(program.start(command))).ending(), ["none", 0]);
-  });
-
-  Deno.test(`without signals: [], 0.10.0's server is told why it cannot publish in ${runtime}`, async () => {
-    // The request outlasts the close that the signal has begun, because `publish` works until that has ended.
-    const slow = text.replace('await told("save");', "$& await democracy.close();");
-    await using program = saved(name, slow.replace(", signals: []", ""));
-    const child = program.start(command);
-    const { ending } = await interrupt(child);
-    await printed(child, /^Resigned$/mu);
-    await child.say("save");
-    await ending();
-    assertMatch(child.stderr, /Cannot publish: .* the process got SIGTERM.* set signals: \[\], and call drain/u);
-  });
-}
+Deno.test("a program that uses its member after a signal has closed it is told about drain", async () => {
+  await using program = saved(
+    "late.mjs",
+    `import { Democracy } from "@polis/democracy";
+    import { local } from "@polis/democracy/witness";
+    const democracy = new Democracy(local("late"));
+    await democracy.ready;
+    process.on("SIGTERM", () => setImmediate(() => democracy.close().then(() => democracy.publish("orders"))));
+    console.log("Up");\n`,
+  );
+  const child = program.start(NODE);
+  await printed(child, /^Up$/mu);
+  child.signal("SIGTERM");
+  await child.overWithin(WAIT);
+  assertMatch(child.stderr, /Cannot publish: .* the process got SIGTERM.* set signals: \[\], and call drain/u);
+});
 
 /** Runs a pod's program, which must answer the probes of the README's manifests. */
 async function assertPodWorks(text) {

@@ -9,10 +9,10 @@ import type { Witness } from "../../../src/contracts/witness.ts";
 import { type MemberCode, OUTAGE, SteppedCluster, TIMEOUT } from "./stepped_cluster.ts";
 
 /**
- * Throws unless the store keeps the wait's progress, and the last members go on from there. The members `before` and
- * `after` the restart are today's by default.
+ * Throws unless the store keeps the wait's progress, and the last members go on from there. The members `before` the
+ * restart are today's by default.
  */
-export async function keepsWait(store: Witness, before?: MemberCode, after?: MemberCode): Promise<void> {
+export async function keepsWait(store: Witness, before?: MemberCode): Promise<void> {
   await using cluster = await SteppedCluster.open(store, 3);
   const voter = cluster.start(2);
   await cluster.until("the voter leads", () => voter.democracy.isLeader());
@@ -21,7 +21,7 @@ export async function keepsWait(store: Witness, before?: MemberCode, after?: Mem
   const first = [cluster.start(0, before), cluster.start(1, before)];
   await cluster.until("half of the wait is stored", () => (cluster.stored!.stood ?? 0) >= OUTAGE / 2);
   await cluster.crash(...first);
-  const second = [cluster.start(0, after), cluster.start(1, after)];
+  const second = [cluster.start(0), cluster.start(1)];
   await cluster.until("a newcomer leads", () => second.some(({ democracy }) => democracy.isLeader()));
 
   const [notice, ...progress] = cluster.writes.filter((write) => write.notice);

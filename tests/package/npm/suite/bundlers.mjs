@@ -93,7 +93,7 @@ describe("bundlers", () => {
     assert.deepEqual([await hasThread(PROGRAM), await hasThread(WITH_WITNESS)], [false, true]);
   });
 
-  it("esbuild, with custom conditions, which select the polyfill for old Node versions", TIMEOUT, async () => {
+  it("esbuild, with custom conditions, which leave out `module`", TIMEOUT, async () => {
     const folder = await output();
     const wanted = { entryPoints: [await source("esbuild_conditions.mjs")], outfile: join(folder, "app.cjs") };
     await require("esbuild").build({ ...wanted, bundle: true, platform: "node", conditions: ["production"] });

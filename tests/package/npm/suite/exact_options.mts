@@ -11,7 +11,7 @@ new Democracy({ cluster: "billing", witness: postgres(url), secret, source, peer
 new Democracy({ peers: [], secret, witness: undefined });
 new Democracy({ ...kubernetes(), secret });
 
-// Programs for 0.10.0 rely on these types.
+// The types of the options stay usable in the other direction.
 export const timeoutOf = ({ timeout }: Required<Options>): number => timeout;
 export const given = (...[first]: ConstructorParameters<typeof Democracy>): Options | WitnessOptions => first;
 export const subclass: typeof Democracy = class extends Democracy {

@@ -126,7 +126,7 @@ describe("package", () => {
   }
 
   it("names the Nodes it runs on, and npm packages only as its dependencies", () => {
-    assert.equal(manifest.engines.node, ">=20");
+    assert.equal(manifest.engines.node, "^20.19 || >=22.12");
     const programs = ["@hono/node-server", "@opentelemetry/api", "commander", "croner", "hono", "yaml"];
     assert.deepEqual(Object.keys(manifest.dependencies).sort(), programs);
     const peers = {
@@ -172,7 +172,7 @@ describe("package", () => {
       assert.equal(JSON.parse(await readFile(join(root, name), "utf8")).sourcesContent, undefined, name);
     }
     const licenses = await readFile(join(root, "THIRD_PARTY_LICENSES"), "utf8");
-    for (const name of ["@bomb.sh/tab", "@logtape/logtape", "devalue", "strip-json-comments"]) {
+    for (const name of ["@bomb.sh/tab", "@exodus/bytes", "@logtape/logtape", "devalue", "strip-json-comments"]) {
       assert.match(licenses, new RegExp(`^${name} [\\d.]+ \\(MIT\\)$`, "m"));
     }
     assert.doesNotMatch(licenses, /\[object Object\]|undefined/);
@@ -250,19 +250,6 @@ describe("package", () => {
       assert.equal(stdout.match(/^NativeModule (?:crypto|dgram|dns.*|https?|os|zlib|.*undici)$/gm), null);
     },
   );
-
-  it("starts its worker from each former path", async () => {
-    const { stdout } = await evaluate(
-      `for (const start of ["../", "../esm/", "./"]) {
-        const workerUrl = new URL(start + "src/worker/main.js", import.meta.resolve("@polis/democracy"));
-        const options = { source: "127.0.0.1:0", peers: [], timeout: 60_000, quarantine: "until-idle" };
-        const democracy = new Democracy({ ...options, workerUrl });
-        await democracy.lead(() => console.log("led"));
-        await democracy.close();
-      }`,
-    );
-    assert.equal(stdout, "led\n".repeat(3));
-  });
 
   it("elects under node --eval, because the worker inherits no invalid flags", async () => {
     const program = `import { Democracy } from "@polis/democracy";

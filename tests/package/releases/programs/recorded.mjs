@@ -88,7 +88,7 @@ setInterval(() => {
 }, 50);
 process.once("SIGTERM", async () => {
   await democracy.close();
-  if (jobAdmin && tick && newJob) {
+  if (tick && newJob) {
     const admin = jobAdmin(democracy);
     const paused = (await admin.list()).filter(({ isPaused }) => isPaused).map(({ name }) => name);
     say({ type: "control", paused, history: (await admin.history("Bücher/tick")).map(({ startedAt }) => startedAt) });
