@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Buffer } from "node:buffer";
+import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 import { builtin } from "../base/builtin.ts";
 import { codeOf } from "../base/error_code.ts";
 import { readAtMost } from "../base/read_at_most.ts";
@@ -23,7 +23,7 @@ export function pathAsMeant(typed: string): string {
 /**
  * Reads a file as UTF-8, or as UTF-16 if its byte order mark says so. `what` names the file in errors.
  *
- * @throws {TypeError} If it is unreadable, too large or cut off. The message never includes its contents.
+ * @throws {TypeError} If it is unreadable or too large. The message never includes its contents.
  */
 export function textOfFile(path: string, what: string): string {
   if (isUrlWithPassword(path)) throw new TypeError(`Cannot read ${what} ${describe(path)}: it is a URL, not a path`);
@@ -41,12 +41,6 @@ export function textOfFile(path: string, what: string): string {
       `${failed}: it exceeds the limit of ${BOUNDS.maxSettingsFileBytes / 1024} KiB; check the path`,
     );
   }
-  const bytes = Buffer.from(read);
-  const mark = bytes.toString("hex", 0, 2);
-  // Bytes that are not UTF-8 become U+FFFD and are no error: a secret may be binary.
-  if (mark !== "fffe" && mark !== "feff") return bytes.toString("utf8").replace(/^\uFEFF/u, "");
-  if (bytes.length % 2 !== 0) {
-    throw new TypeError(`${failed}: it begins as UTF-16, but is cut off or mixes encodings; save it as UTF-8`);
-  }
-  return (mark === "feff" ? bytes.swap16() : bytes).toString("utf16le", 2);
+  // The Encoding Standard's "decode". Invalid bytes become U+FFFD and are no error, because a secret may be binary.
+  return legacyHookDecode(read);
 }

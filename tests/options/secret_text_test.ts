@@ -1,6 +1,9 @@
 import { Buffer } from "node:buffer";
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import fc from "fast-check";
 import { secretsIn, secretsOfFile } from "../../src/options/secret_text.ts";
+import { textOfFile } from "../../src/options/text_file.ts";
+import { temporaryFolder } from "../repository_copy.ts";
 
 const NEW = "correct-horse-battery-staple-0123";
 const OLD = "//OLD+base64/may/begin/with/slashes=";
@@ -25,7 +28,35 @@ Deno.test("a secret file in an undeclared or mixed encoding adds no key", () => 
   const utf16 = (text) => Buffer.from(text, "utf16le");
   assertThrows(() => read(utf16(`${NEW}\r\n`)), TypeError, "it is not UTF-8 text");
   assertThrows(() => read(Buffer.concat([Buffer.from(`${NEW}\n`), utf16(`${OLD}\r\n`)])), TypeError, "line 3 of");
-  assertThrows(() => read(utf16(`\uFEFF${NEW}\r\n`).subarray(0, -1)), TypeError, "cut off or mixes encodings");
+});
+
+Deno.test("a binary secret gives the key that Buffer's decoding gives, after any byte order mark", () => {
+  const keyOf = (text) => new TextEncoder().encode(text);
+  const decoders = [
+    [[], (bytes) => bytes.toString()],
+    [[0xef, 0xbb, 0xbf], (bytes) => bytes.toString()],
+    [[0xff, 0xfe], (bytes) => bytes.toString("utf16le")],
+    [[0xfe, 0xff], (bytes) => bytes.swap16().toString("utf16le")],
+  ];
+  // These bytes make surrogates, marks, and sequences that are too long or cut short.
+  const byte = fc.oneof(
+    fc.nat(255),
+    fc.constantFrom(0, 0x80, 0xbb, 0xbf, 0xc0, 0xd8, 0xdc, 0xed, 0xef, 0xf4, 0xfe, 0xff),
+  );
+  using folder = temporaryFolder();
+  fc.assert(
+    fc.property(fc.constantFrom(...decoders), fc.array(fc.tuple(byte, byte)), ([mark, decode], pairs) => {
+      const body = [0x41, 0x41, ...pairs.flat()];
+      Deno.writeFileSync(`${folder.cwd}/secret`, Uint8Array.of(...mark, ...body));
+      assertEquals(keyOf(textOfFile(`${folder.cwd}/secret`, "it")), keyOf(decode(Buffer.from(body))));
+    }),
+    { numRuns: 500 },
+  );
+});
+
+Deno.test("a file in UTF-16 that is cut off within a character gives a wrong key", () => {
+  const whole = Buffer.from(`\uFEFF${NEW}`, "utf16le");
+  assertEquals(read(whole.subarray(0, -1)), [`${NEW.slice(0, -1)}\uFFFD`]);
 });
 
 Deno.test("a comment beside another line is no key", () => {
