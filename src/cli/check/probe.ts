@@ -52,7 +52,7 @@ export function isCommand(target: string): boolean {
 }
 
 function requestProbe(url: URL, environment: Environment): Probe {
-  // A check of this machine must not go through a proxy, so it uses our own HTTP client if a proxy is set. Otherwise
+  // A check of this machine must not go through a proxy, so it uses `directStatus` if a proxy is set. Otherwise
   // `fetch` is better: it honours Deno's flag to ignore certificate errors, and in Bun it resolves names under
   // `localhost` that the system does not know.
   const hasProxy = Object.entries(environment).some(([name, value]) => /^(?:https?|all)_proxy$/iu.test(name) && value);

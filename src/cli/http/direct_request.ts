@@ -1,19 +1,20 @@
 /**
- * An HTTP/1.1 request that never goes through a proxy.
- *
- * It is written on a socket because no client does that in every runtime. `fetch` follows `HTTP_PROXY` in Deno and Bun,
- * and in Node with `NODE_USE_ENV_PROXY`. In Bun 1.2 and 1.3, `node:http` follows it too, whatever its agent.
+ * An HTTP request that never goes through a proxy. `fetch` cannot serve, because it follows `HTTP_PROXY` in Deno and
+ * Bun, and in Node with `NODE_USE_ENV_PROXY`.
  *
  * @module
  */
 
 import { Buffer } from "node:buffer";
-import { connect, isIP, type Socket } from "node:net";
-import { connect as connectTls } from "node:tls";
+import type { IncomingMessage } from "node:http";
 import { onAbort } from "../../base/abort.ts";
-import { type ResponseHead, ResponseReader } from "./response_reader.ts";
+import { builtin } from "../../base/builtin.ts";
+import { LIMITS } from "../../base/limits.ts";
 
-/** A request without a body. The caller checks that headers have no line breaks. */
+/** The most bytes of a response's body that are read. */
+export const MAX_RESPONSE_BYTES = 64 * 2 ** 20;
+
+/** A request without a body. */
 export interface DirectRequest {
   readonly method?: "GET" | "POST";
   readonly headers?: Readonly<Record<string, string>>;
@@ -21,7 +22,8 @@ export interface DirectRequest {
 }
 
 /** A whole response. */
-export interface DirectResponse extends ResponseHead {
+export interface DirectResponse {
+  readonly status: number;
   readonly text: string;
 }
 
@@ -29,51 +31,61 @@ export interface DirectResponse extends ResponseHead {
  * Resolves with the status, and does not wait for the body. Rejects with the signal's reason or the network's error.
  */
 export function directStatus(url: URL, request: DirectRequest): Promise<number> {
-  return exchange(url, request, async (response) => (await response.head()).status);
+  return exchange(url, request, (response) => {
+    // Closing only the request would read the body, and in Deno 2.6 a body that is cut off ends the process.
+    response.destroy();
+    return Promise.resolve(response.statusCode!);
+  });
 }
 
-/** Resolves with the response, whatever its status. Rejects like {@linkcode directStatus}. */
+/** Resolves with the response, whatever its status. Rejects like {@linkcode directStatus}, or if it is too long. */
 export function directResponse(url: URL, request: DirectRequest): Promise<DirectResponse> {
   return exchange(url, request, async (response) => {
-    const head = await response.head();
-    return { ...head, text: await response.text(head) };
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    for await (const chunk of response) {
+      length += chunk.length;
+      if (length > MAX_RESPONSE_BYTES) throw new Error(`the answer exceeds ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`);
+      chunks.push(chunk);
+    }
+    return { status: response.statusCode!, text: Buffer.concat(chunks).toString() };
   });
 }
 
 async function exchange<Result>(
   url: URL,
-  { method = "GET", headers, signal }: DirectRequest,
-  read: (response: ResponseReader) => Promise<Result>,
+  { method, headers, signal }: DirectRequest,
+  read: (response: IncomingMessage) => Promise<Result>,
 ): Promise<Result> {
   signal.throwIfAborted();
-  const fields = Object.entries({
-    host: url.host,
-    accept: "*/*",
-    "user-agent": "democracy",
-    connection: "close",
-    ...(method === "POST" && { "content-length": "0" }),
-    ...headers,
-  }).map(([name, value]) => `${name}: ${value}\r\n`);
-  const socket = open(url);
+  const client = url.protocol === "https:" ? builtin("node:https") : builtin("node:http");
+  const call = client.request(url, {
+    method,
+    headers: { accept: "*/*", "user-agent": "democracy", ...headers },
+    // Without `proxyEnv`, even a new agent follows the proxy variables in Deno. `localhost` may have two addresses, of
+    // which the server listens on one.
+    agent: new client.Agent({ proxyEnv: {}, autoSelectFamily: true } as object),
+    maxHeaderSize: LIMITS.responseHeaderBytes,
+    // A shell script that answers a check may end its lines without a carriage return. No second request follows on
+    // the connection, so none can be smuggled.
+    insecureHTTPParser: true,
+  });
   let stopListening = (): void => {};
   try {
     return await new Promise<Result>((resolve, reject) => {
       stopListening = onAbort(signal, () => reject(signal.reason));
       // With several addresses, the error is an AggregateError without a message.
-      socket.on("error", (error) => reject(error instanceof AggregateError ? error.errors[0] : error));
-      socket.write(Buffer.from(`${method} ${url.pathname}${url.search} HTTP/1.1\r\n${fields.join("")}\r\n`));
-      read(new ResponseReader(socket)).then(resolve, reject);
+      call.on("error", (error) => reject(error instanceof AggregateError ? error.errors[0] : error));
+      call.once("response", (response) => {
+        // The runtime's own error says only "aborted".
+        response.on("error", () => reject(new Error("the connection closed before the answer was complete")));
+        // Resolving with the promise itself would leave an abort without effect while the body is read.
+        read(response).then(resolve, reject);
+      });
+      call.end();
     });
   } finally {
     stopListening();
-    socket.destroy();
+    call.destroy();
   }
-}
-
-function open({ protocol, hostname, port }: URL): Socket {
-  const host = hostname.replace(/^\[|\]$/gu, "");
-  // `localhost` may have two addresses, of which the server listens on one.
-  const target = { host, autoSelectFamily: true };
-  if (protocol === "http:") return connect({ ...target, port: Number(port || 80) });
-  return connectTls({ ...target, port: Number(port || 443), ...(isIP(host) === 0 && { servername: host }) });
 }

@@ -26,7 +26,6 @@ async function recorder() {
 
 test("--check, status and cordon go direct", { timeout: 90_000 }, async () => {
   const [proxy, target] = await Promise.all([recorder(), recorder()]);
-  // Bun 1.2 takes an empty NO_PROXY to match every host.
   const variables = { HTTP_PROXY: proxy.url, http_proxy: proxy.url, NO_PROXY: "a.invalid", no_proxy: "a.invalid" };
   const env = { ...process.env, ...variables, NODE_USE_ENV_PROXY: "1", DEMOCRACY_RESIGN_TOKEN: "sesame" };
   const run = (...args) => promisify(execFile)(process.execPath, [PROGRAM, ...args], { env, timeout: 60_000 });
