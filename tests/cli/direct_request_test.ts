@@ -8,7 +8,7 @@ const LOOPBACK = { hostname: "127.0.0.1", port: 0, onListen() {} };
 const { signal } = new AbortController();
 
 /** Asks a server that answers with these bytes, and hangs up. */
-async function answerOf(...parts) {
+async function ask(direct, ...parts) {
   const server = createServer((socket) =>
     socket.on("error", () => {}).once("data", () => {
       for (const part of parts) socket.write(part);
@@ -17,19 +17,28 @@ async function answerOf(...parts) {
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = new URL(`http://127.0.0.1:${server.address().port}/`);
-  return await directResponse(url, { signal }).finally(() => once(server.close(), "close"));
+  return await direct(url, { signal }).finally(() => once(server.close(), "close"));
 }
 
 Deno.test("a shell script's response and one with large headers are read", async () => {
   for (const head of ["HTTP/1.0 200\n\n", `${OK}Content-Security-Policy: ${"x".repeat(50_000)}\r\n\r\n`]) {
-    assertEquals(await answerOf(head, "café"), { status: 200, text: "café" });
+    assertEquals(await ask(directResponse, head, "café"), { status: 200, text: "café" });
   }
 });
 
+Deno.test("a status counts although the body after it is malformed", async () => {
+  assertEquals(await ask(directStatus, "HTTP/1.1 204 No Content\r\n\r\nfine"), 204);
+  assertEquals(await ask(directStatus, `${OK}Content-Length: 2\r\n\r\nfine\n`), 200);
+});
+
 Deno.test("a response that is malformed, cut short or too long is refused", async () => {
-  for (const text of ["SSH-2.0\r\n", "", OK]) await assertRejects(() => answerOf(text), Error);
-  await assertRejects(() => answerOf(`${OK}Content-Length: 5\r\n\r\nca`), Error, "closed before");
-  await assertRejects(() => answerOf(`${OK}\r\n`, new Uint8Array(MAX_RESPONSE_BYTES + 1)), Error, "exceeds 64 MiB");
+  for (const text of ["SSH-2.0\r\n", "", OK]) await assertRejects(() => ask(directResponse, text), Error);
+  await assertRejects(() => ask(directResponse, `${OK}Content-Length: 5\r\n\r\nca`), Error, "closed before");
+  await assertRejects(
+    () => ask(directResponse, `${OK}\r\n`, new Uint8Array(MAX_RESPONSE_BYTES + 1)),
+    Error,
+    "exceeds 64 MiB",
+  );
 });
 
 Deno.test("the status does not wait for the body, and an abort ends the wait for it", async () => {

@@ -6,6 +6,7 @@ import { capture } from "../../scripts/base/process.ts";
 import { until } from "../support/harness/waiting.ts";
 import { isThisMachine } from "../../src/cli/check/probe.ts";
 import { directStatus } from "../../src/cli/http/direct_request.ts";
+import { makeCertificate } from "../kubernetes/fake/certificate.ts";
 import { type Tool, toolTest } from "../tools.ts";
 
 const OPENSSL: Tool = { program: "openssl", probe: ["version"], debian: "openssl" };
@@ -71,7 +72,8 @@ await toolTest(OPENSSL, "a check over TLS goes direct to this machine, and verif
     await using server = Deno.serve({ hostname: "127.0.0.1", port: 0, ...tls, onListen() {} }, () => new Response());
     const url = `https://127.0.0.1:${server.addr.port}/`;
     await assertRejects(() => directStatus(new URL(url), new AbortController()), Error, "certificate");
-    await passCheck(url, { ...through(proxy.url), DENO_CERT: `${cwd}/cert` });
+    await Deno.writeTextFile(`${cwd}/other`, makeCertificate().certificate);
+    await passCheck(url, { ...through(proxy.url), DENO_CERT: `${cwd}/cert`, NODE_EXTRA_CA_CERTS: `${cwd}/other` });
     assertEquals(proxy.seen, []);
   } finally {
     await Deno.remove(cwd, { recursive: true });

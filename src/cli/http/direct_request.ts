@@ -34,7 +34,7 @@ export function directStatus(url: URL, request: DirectRequest): Promise<number> 
   return exchange(url, request, (response) => {
     // Closing only the request would read the body, and in Deno 2.6 a body that is cut off ends the process.
     response.destroy();
-    return Promise.resolve(response.statusCode!);
+    return response.statusCode!;
   });
 }
 
@@ -55,16 +55,14 @@ export function directResponse(url: URL, request: DirectRequest): Promise<Direct
 async function exchange<Result>(
   url: URL,
   { method, headers, signal }: DirectRequest,
-  read: (response: IncomingMessage) => Promise<Result>,
+  read: (response: IncomingMessage) => Result | Promise<Result>,
 ): Promise<Result> {
   signal.throwIfAborted();
   const client = url.protocol === "https:" ? builtin("node:https") : builtin("node:http");
   const call = client.request(url, {
     method,
     headers: { accept: "*/*", "user-agent": "democracy", ...headers },
-    // Without `proxyEnv`, even a new agent follows the proxy variables in Deno. `localhost` may have two addresses, of
-    // which the server listens on one.
-    agent: new client.Agent({ proxyEnv: {}, autoSelectFamily: true } as object),
+    agent: new client.Agent(agentOptions(url)),
     maxHeaderSize: LIMITS.responseHeaderBytes,
     // A shell script that answers a check may end its lines without a carriage return. No second request follows on
     // the connection, so none can be smuggled.
@@ -79,8 +77,10 @@ async function exchange<Result>(
       call.once("response", (response) => {
         // The runtime's own error says only "aborted".
         response.on("error", () => reject(new Error("the connection closed before the answer was complete")));
-        // Resolving with the promise itself would leave an abort without effect while the body is read.
-        read(response).then(resolve, reject);
+        const result = read(response);
+        // A status counts at once, before the parser can object to the body. A body must stay open to an abort.
+        if (result instanceof Promise) result.then(resolve, reject);
+        else resolve(result);
       });
       call.end();
     });
@@ -88,4 +88,17 @@ async function exchange<Result>(
     stopListening();
     call.destroy();
   }
+}
+
+function agentOptions({ hostname }: URL): object {
+  return {
+    // Without this, even a new agent follows the proxy variables in Deno.
+    proxyEnv: {},
+    // Without this, Deno trusts only NODE_EXTRA_CA_CERTS if that is set, and ignores DENO_CERT.
+    ca: null,
+    // Deno 2.6 would look an IPv6 address up with its brackets.
+    host: hostname.replace(/^\[|\]$/gu, ""),
+    // `localhost` may have two addresses, of which the server listens on one.
+    autoSelectFamily: true,
+  };
 }
