@@ -1,6 +1,6 @@
 /** Tests the public types with programs that use the packed package. */
 
-import { assertArrayIncludes, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { consumerBreaks, CONSUMERS, consumersProject } from "./compile.ts";
 import { publicNames } from "./public_names.ts";
 
@@ -8,7 +8,7 @@ Deno.test("the consumers", async ({ step }) => {
   using project = await consumersProject();
   await step("use every public name", () => {
     const names = publicNames(project);
-    assertArrayIncludes(names, ["Democracy", "whileLeading", "patience", "elected", "jobAdmin"]);
+    for (const name of ["Democracy", "whileLeading", "patience", "elected"]) assert(names.includes(name), name);
     const text = CONSUMERS.map((name) => Deno.readTextFileSync(`${project.cwd}/${name}`)).join("\n");
     const used = new Set(text.replaceAll(/^\s*\/\/.*$/gmu, "").match(/\w+/gu));
     assertEquals(names.filter((name) => !used.has(name)), [], "use these in tests/package/consumers/programs");

@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { LAST_RELEASE } from "../../../scripts/release/releases.ts";
-import * as today from "../../../src/fence/mod.ts";
-import { FakeDemocracy } from "../../../src/testing/mod.ts";
+import { fence } from "../../../src/fence/mod.ts";
+import { holderOf, setHolder } from "../../../src/host/holder.ts";
 import { leads, openDatabase } from "../../fence/support.ts";
 import { skipIf } from "../../tools.ts";
 import { loadRelease, whyNoHistory } from "./history.ts";
@@ -16,22 +16,24 @@ const OWN_LOCKS = `
 Deno.test(
   skipIf(await whyNoHistory() ?? await whyNo("postgres"), "the fence takes the last release's locks"),
   async () => {
-    const release = await loadRelease(LAST_RELEASE.commit, "fence/mod", "testing/mod");
+    const release = await loadRelease(LAST_RELEASE.commit, "fence/mod", "host/holder");
     await using stores = new Stores();
     await using store = await stores.open("postgres");
     await using db = openDatabase(store.address.url);
-    const locksOf = async ({ fence, FakeDemocracy }, cluster) => {
-      const [lead] = await leads(1, new FakeDemocracy({ cluster }));
+    const [lead] = await leads(1);
+    const locksOf = async ({ fence, setHolder }, cluster) => {
+      const { signal } = new AbortController();
+      setHolder(signal, { ...holderOf(lead), identity: { ...holderOf(lead).identity, cluster } });
       await using tx = await db.begin();
-      await fence(tx, lead);
+      await fence(tx, { signal });
       return (await db.rows(OWN_LOCKS, tx)).map(({ lock }) => lock);
     };
-    await db.commit((await leads(1))[0]);
+    await db.commit(lead);
     // One row in 2048 has an inverted key for its second mark. "cluster-110" has such a row.
     for (const cluster of ["billing", "cluster-110"]) {
       const expected = await locksOf(release, cluster);
       assertEquals(expected.length, 4, "the row, the queue, and the two marks of a session that may be ended");
-      assertEquals(await locksOf({ ...today, FakeDemocracy }, cluster), expected, cluster);
+      assertEquals(await locksOf({ fence, setHolder }, cluster), expected, cluster);
     }
   },
 );
