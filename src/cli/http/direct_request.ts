@@ -61,6 +61,8 @@ async function exchange<Result>(
   const client = url.protocol === "https:" ? builtin("node:https") : builtin("node:http");
   const call = client.request(url, {
     method,
+    // Deno 2.6 needs an IPv6 address with its brackets here, and without them in the agent.
+    hostname: url.hostname,
     headers: { accept: "*/*", "user-agent": "democracy", ...headers },
     agent: new client.Agent(agentOptions(url)),
     maxHeaderSize: LIMITS.responseHeaderBytes,
@@ -96,7 +98,6 @@ function agentOptions({ hostname }: URL): object {
     proxyEnv: {},
     // Without this, Deno trusts only NODE_EXTRA_CA_CERTS if that is set, and ignores DENO_CERT.
     ca: null,
-    // Deno 2.6 would look an IPv6 address up with its brackets.
     host: hostname.replace(/^\[|\]$/gu, ""),
     // `localhost` may have two addresses, of which the server listens on one.
     autoSelectFamily: true,

@@ -31,7 +31,7 @@ Deno.test("in Deno 2.6, a direct check reaches IPv6, and its member outlives a b
   const alone = ["--source=127.0.0.1:0", "--peers=", "--timeout=10s", "--quarantine=until-idle"];
   const check = `--check=http://${HAS_IPV6 ? "[::1]" : "127.0.0.1"}:${server.address().port}/`;
   const command = ["node_modules/@polis/democracy/dist/cli.js", "exec", ...alone, "--once", check, "--", "true"];
-  const { code, stderr } = await capture(program, ["run", "-A", ...command], {
+  const { code, stderr } = await capture(program, ["run", "--quiet", "-A", ...command], {
     cwd,
     timeout: 60_000,
     env: { HTTP_PROXY: "http://127.0.0.1:1", DENO_NO_UPDATE_CHECK: "1" },
