@@ -86,6 +86,11 @@ export function complain(message: string): void {
 
 const known = new WeakSet<Error>();
 
+/** Keeps {@linkcode complainOf} from printing an error that the log has shown. */
+export function noteReported(error: Error): void {
+  known.add(error);
+}
+
 /** Writes an error and its context to stderr. Each Error is printed once, even if several callers report it. */
 export function complainOf(error: unknown, about?: string): void {
   if (!(error instanceof Error)) return complain([about, String(error)].filter(Boolean).join(": "));

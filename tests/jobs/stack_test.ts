@@ -20,7 +20,7 @@ const LOGGERS = {
   "the default logger": () => undefined,
   "the console": () => console,
   "a logger that prints only the message": () => warningTo((text) => console.warn(text)),
-  "a logger that adds an error's stack": () => warningTo((text, error) => console.warn(text, error?.stack ?? "")),
+  "a logger that adds an error's stack": () => warningTo((text, { err }) => console.warn(text, err?.stack ?? "")),
   async LogTape() {
     const loggers = [{ category: "democracy", sinks: ["console"] }, { category: ["logtape", "meta"], sinks: [] }];
     await configure({ sinks: { console: getConsoleSink() }, loggers: loggers.map(warningsOnly) });
