@@ -5,6 +5,7 @@
  * - The lead observer is set by `kubernetes()`, for the leader's Service.
  * - The secret source is set by `kubernetes()`, for a secret in a file.
  * - The leave listener is set by `democracy exec`.
+ * - The stake is set by the commands that run a member.
  * - The mark of a former lock is set by `kubernetes()`. Only validation reads it, in `../options/former_lock.ts`.
  *
  * Each has a symbol of its own, because a shared one would be overwritten when two sets of options are spread. Their
@@ -13,9 +14,11 @@
  * @module
  */
 
+import type { Stake } from "../core/message/stake.ts";
 import { type LeaveListener, leaveListenerOf } from "../ipc/prepared_leave.ts";
 import { type ObserveLead, observeLeadOf } from "../options/lead_observer.ts";
 import { type SecretSource, secretSourceOf } from "../options/secret_source.ts";
+import { fixedStakeOf } from "./fixed_stake.ts";
 import { type Platform, platformOf } from "./platform.ts";
 
 /** The hidden options that a member acts on. */
@@ -24,6 +27,7 @@ export interface HiddenOptions {
   readonly observeLead: ObserveLead | undefined;
   readonly secretSource: SecretSource | undefined;
   readonly onLeave: LeaveListener | undefined;
+  readonly stake: Stake | undefined;
 }
 
 /** Returns the hidden options among those that were given to a member. */
@@ -33,5 +37,6 @@ export function hiddenOptionsOf(options: { readonly secret?: unknown }): HiddenO
     observeLead: observeLeadOf(options),
     secretSource: secretSourceOf(options),
     onLeave: leaveListenerOf(options),
+    stake: fixedStakeOf(options),
   };
 }

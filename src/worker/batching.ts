@@ -49,12 +49,17 @@ function inBatches(handler: Handler): (command: LoopCommand) => void {
     }
     if (last === undefined) builtin("node:timers").setImmediate(next);
     if (
-      last?.type === "batch" && last.commands[0]!.type === command.type &&
+      last?.type === "batch" && batchTypeOf(last.commands[0]!) === batchTypeOf(command) &&
       last.commands.length < LIMITS.electionsPerStep
     ) {
       last.commands.push(command);
     } else waiting.push({ type: "batch", commands: [command] });
   };
+}
+
+/** A stake usually follows its `enter` at once. In one step, the two change the election list only once. */
+function batchTypeOf({ type }: ElectionCommand): string {
+  return type === "stake" ? "enter" : type;
 }
 
 function isBatchable(command: LoopCommand): command is ElectionCommand {

@@ -1,19 +1,17 @@
 /** What ordinary programs rely on in their handlers of `resigned` and `elected`. */
 
 import { once } from "node:events";
-import { assertEquals, assertLess, assertMatch, assertRejects } from "@std/assert";
-import { PrometheusText } from "../../src/metrics/prometheus.ts";
+import { assertEquals, assertLess, assertRejects } from "@std/assert";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 import { Child } from "../support/harness/child.ts";
 import { logged } from "../support/harness/logged.ts";
 import { NPM_IMPORTS } from "../../scripts/base/process.ts";
 
 /** Three members, of which the first has led for a while. Disposal fails on a warning that is left. */
-async function trio(beforeLead?) {
+async function trio() {
   const network = memoryNetwork();
   const { warnings, logger } = logged();
   const [member, next, third] = network.cluster(3, { logger });
-  beforeLead?.(member);
   await network.advance(3000);
   const dispose = () => network.close().then(() => assertEquals(left, []));
   let left: string[];
@@ -91,43 +89,13 @@ for (const [ending, code] of EXITS) {
   });
 }
 
-for (const name of [undefined, "feed"]) {
-  Deno.test(`late handlers of elected in ${name ?? "the default election"} get one warning and no event`, async () => {
-    const electionOf = (member) => name ? member.election(name) : member;
-    let metrics;
-    await using scene = await trio((member) => [electionOf(member), metrics = new PrometheusText(member)]);
-    let calls = 0;
-    for (const each of [electionOf(scene.member), scene.next]) {
-      each.on("elected", () => calls++).on("elected", () => {});
-    }
-    await scene.network.advance(12_000);
-    metrics.stop();
-    assertEquals(calls, 0);
-    assertMatch(scene.warnings.pop(), /handler of "elected" was added after/u);
-  });
-}
-
-const AWARE = {
-  "an early handler": { early: (member) => member.once("elected", () => {}) },
-  "an early handler of leader": { early: (member) => member.on("leader", () => {}) },
-  "a shared view": { early: (member) => member.share() },
-  "isLeader()": { late: (member) => member.isLeader() },
-  "the token": { late: (member) => member.token },
-  "leader()": { late: (member) => member.leader() },
-  "whileLeading()": { late: (member) => member.whileLeading(() => {}) },
-  "shards": { late: (member) => member.spread(["a"], { start() {} }) },
-};
-
-for (const [name, { early, late }] of Object.entries(AWARE)) {
-  Deno.test(`a late handler of elected beside ${name} gets no warning`, async () => {
-    await using scene = await trio(early);
-    scene.member.on("elected", () => {});
-    await scene.network.advance(1000);
-    late?.(scene.member);
-    await scene.network.advance(6000);
-    assertEquals(scene.warnings, []);
-  });
-}
+Deno.test("a late handler of elected gets no past event", async () => {
+  await using scene = await trio();
+  let calls = 0;
+  scene.member.on("elected", () => calls++);
+  await scene.network.advance(6000);
+  assertEquals([scene.member.isLeader(), calls], [true, 0]);
+});
 
 Deno.test("a throw in a lead() that was called on the leader slows no later hand-over", async () => {
   await using scene = await trio();

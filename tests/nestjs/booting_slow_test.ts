@@ -2,7 +2,6 @@
 
 import { Test } from "@nestjs/testing";
 import { assert, assertEquals } from "@std/assert";
-import { once } from "node:events";
 import { Democracy } from "../../mod.ts";
 import { DemocracyModule, RunOnce, WhileLeading } from "../../src/nestjs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
@@ -91,15 +90,15 @@ Deno.test("a booting replica leads if no other can, and hands over to the first 
   assertEquals(cluster.starts, ["old", follower.member.id]);
 });
 
-Deno.test("the winner of the first election keeps the lead through its boot", async () => {
+Deno.test("the winner of the first election hands over to a replica that is up sooner", async () => {
   await using cluster = deployment();
   const first = await cluster.boot("first");
-  const { token } = first.member;
+  assert(first.member.isLeader());
   await cluster.up("second");
   first.finish();
   await first.started;
-  await cluster.network.advance(1000);
-  assertEquals([cluster.starts, first.member.token], [["first"], token]);
+  await cluster.network.advance(5000);
+  assertEquals(cluster.starts, ["second"]);
 });
 
 Deno.test("a replica without work in the default election stands as usual while it boots", async () => {
@@ -133,49 +132,30 @@ Deno.test("a standby that calls lead() in its boot gets the lead, and keeps it",
   assertEquals([member.token, cluster.starts], [await elected, ["old"]]);
 });
 
-const ONE_TIME_WAITS = {
-  "once": (member) => new Promise((resolve) => member.once("elected", resolve)),
-  "events.once": (member) => once(member, "elected"),
-  "{ once: true }": (member) => new Promise((resolve) => member.addEventListener("elected", resolve, { once: true })),
-};
 const HAND_OVERS = {
   "close()": (old) => old.close(),
   "resign()": (old) => old.resign(),
   "preempt": () => {},
 };
 
-for (const [wait, awaitLead] of Object.entries(ONE_TIME_WAITS)) {
-  for (const [cause, handOver] of Object.entries(HAND_OVERS)) {
-    Deno.test(`a standby that awaits elected with ${wait} leads after ${cause}, and through its boot`, async () => {
-      await using cluster = deployment({ preempt: cause === "preempt" });
-      await cluster.up("old");
-      await cluster.up("up");
-      const { member, finish, started } = await cluster.boot("standby");
-      const leader = cluster.members.find((each) => each.isLeader());
-      const elected = awaitLead(member);
-      await cluster.network.advance(5000);
-      void handOver(leader);
-      await cluster.network.advance(1000);
-      assert(member.isLeader());
-      const { token } = member;
-      await elected;
-      await cluster.network.advance(30_000);
-      finish();
-      await started;
-      await cluster.network.advance(1000);
-      assertEquals([cluster.starts.at(-1), member.token], ["standby", token]);
-    });
-  }
+for (const [cause, handOver] of Object.entries(HAND_OVERS)) {
+  Deno.test(`a standby that waits in lead() leads after ${cause}, and through its boot`, async () => {
+    await using cluster = deployment({ preempt: cause === "preempt" });
+    await cluster.up("old");
+    await cluster.up("up");
+    const { member, finish, started } = await cluster.boot("standby");
+    const leader = cluster.members.find((each) => each.isLeader());
+    const elected = member.lead(() => {});
+    await cluster.network.advance(5000);
+    void handOver(leader);
+    await cluster.network.advance(1000);
+    assert(member.isLeader());
+    const { token } = member;
+    await elected;
+    await cluster.network.advance(30_000);
+    finish();
+    await started;
+    await cluster.network.advance(1000);
+    assertEquals([cluster.starts.at(-1), member.token], ["standby", token]);
+  });
 }
-
-Deno.test("a lasting listener, or a one-time listener for another event, leaves a booting replica a last resort", async () => {
-  await using cluster = deployment();
-  const old = await cluster.up("old");
-  await cluster.up("up");
-  const { member } = await cluster.boot("new");
-  member.on("elected", () => {}).once("leader", () => {}).addEventListener("elected", () => {});
-  await cluster.network.advance(1000);
-  await old.close();
-  await cluster.network.advance(1000);
-  assertEquals(cluster.starts, ["old", "up"]);
-});

@@ -133,7 +133,7 @@ Deno.test("versions 2.3 and 2.4 each add only a flag, which earlier versions ign
   const withFlags = (flags) => hexOf({}).replace(`02${STATUS.lineage}`, `${flags}${STATUS.lineage}`);
   assertEquals(hexOf({ acceptsFewer: true }), withFlags("0a"));
   assertEquals(hexOf({ followsPlatform: true }), withFlags("12"));
-  assertEquals(hexOf({}).slice(4, 8), "0205");
+  assertEquals(hexOf({}).slice(4, 8), "0206");
 });
 
 Deno.test("the longest metadata of a member with a witness fits the smallest datagram that the options allow", () => {

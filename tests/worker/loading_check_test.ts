@@ -27,6 +27,7 @@ Deno.test("the application's thread loads no loop, and only single helpers of th
     "core/membership/swim.ts",
     "core/message/metadata.ts",
     "core/message/size.ts",
+    "core/message/stake.ts",
     "core/util/nonce.ts",
     // Deno has these in memory already. Any other, such as node:fs, is loaded with `builtin` when it is needed.
     ...["node:events", "node:path", "node:process", "node:timers", "node:util"],

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { standsLast } from "./participation.ts";
 import type { ElectionState } from "./state.ts";
 
 /** Whether this member may begin to lead any election. */
@@ -18,9 +17,10 @@ export function isEligible(self: ElectionState): boolean {
 }
 
 /**
- * Whether peers should wait for this member to stand in the default election, and hand over to it. Its status sends
- * this as `eligible`.
+ * Whether this member asks to be considered in the default election. Its status sends this as `eligible`. A member that
+ * yields to a higher stake remains willing, because it takes over as soon as no such peer is left.
  */
 export function isWilling(self: ElectionState): boolean {
-  return isEligible(self) && !standsLast(self.default);
+  const { isLastResort, yields } = self.default;
+  return isEligible(self) && !isLastResort && !(yields && self.membership.listing.isUnlisted);
 }

@@ -1,10 +1,11 @@
 /** The split into web and worker processes, the small programs with jobs, and the Compose file. */
 
-import { assertEquals } from "@std/assert";
+import { assert } from "@std/assert";
 import { docBlock } from "../../doc_pages.ts";
 import { copyExample } from "../../examples.ts";
 import { mustRun, ROOT } from "../../../scripts/base/process.ts";
 import { freePort } from "../../support/harness/servers.ts";
+import { sleep } from "../../support/harness/waiting.ts";
 import { toolTest } from "../../tools.ts";
 import { assertExitsOnFailure } from "./failure.ts";
 import { Project, withPattern } from "./project.ts";
@@ -17,7 +18,8 @@ Deno.test("examples/web-and-worker: each worker leads, despite an earlier web pr
   const PORT = `${await freePort()}`;
   const web = project.start(["node", "web.mjs"], { HOST: "127.0.0.1", PORT });
   await project.until("the web process listens", () => project.output.includes("Listening on"));
-  assertEquals(await (await fetch(`http://127.0.0.1:${PORT}`)).json(), { worker: null });
+  const leader = async () => (await (await fetch(`http://127.0.0.1:${PORT}`)).json()).leader;
+  for (let tries = 0; await leader() === null; await sleep(100)) assert(++tries < 600, "the web process should lead");
   for (const count of [1, 2]) {
     const worker = project.start(["node", "worker.mjs"]);
     await project.until("the worker relays", () => new Set(project.output.match(/outbox on \S+ /gu)).size === count);

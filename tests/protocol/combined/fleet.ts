@@ -1,9 +1,8 @@
 /** Replicas of the program with a witness in memory, and the things that happen to them in production. */
 
 import { nextRandom } from "../../../src/core/util/random.ts";
-import { collecting } from "../../support/harness/logged.ts";
 import { Ledger } from "./ledger.ts";
-import { ELECTIONS, startProgram } from "./program.ts";
+import { ELECTIONS, SHARDS, startProgram } from "./program.ts";
 
 /**
  * The least ms between two crashes, in which the members replace a crashed voter. Two at once can be a majority of the
@@ -14,7 +13,6 @@ const BETWEEN_CRASHES = 5000;
 export class Fleet {
   /** The replicas that have neither crashed nor begun to close. */
   live = [];
-  warnings = [];
   release = 1;
   #started = 0;
   #nextCrashAt = 0;
@@ -29,6 +27,7 @@ export class Fleet {
     this.#witness.set({ delay: 2 });
     this.ledger = new Ledger(network);
     for (let count = this.between(3, 5); count > 0; count--) this.#add();
+    this.#addWatcher();
   }
 
   between = (least, most) => least + Math.floor(nextRandom(this.#random) * (most - least + 1));
@@ -91,14 +90,7 @@ export class Fleet {
 
   #add() {
     const id = `replica-${++this.#started}`;
-    const member = this.#network.join({
-      id,
-      source: `127.0.0.${this.#started}:7000`,
-      cluster: "shop",
-      witness: this.#witness,
-      adaptiveOutage: true,
-      logger: collecting(this.warnings),
-    });
+    const member = this.#join(id, this.#started);
     const replica = { id, member, release: this.release, migrated: 0 };
     member.on("error", (error) => {
       this.ledger.expect(replica.isLeaving, `${id} failed with ${error}`);
@@ -106,6 +98,23 @@ export class Fleet {
     });
     replica.routes = startProgram(replica, this);
     this.live.push(replica);
+  }
+
+  /** Adds a member that enters every election without any work. It has the highest weight, and never leaves. */
+  #addWatcher() {
+    const member = this.#join("watcher", 250, { weight: 2 });
+    for (const name of [...ELECTIONS, ...SHARDS]) if (name !== "default") member.election(name);
+  }
+
+  #join(id, host, more = {}) {
+    return this.#network.join({
+      id,
+      source: `127.0.0.${host}:7000`,
+      cluster: "shop",
+      witness: this.#witness,
+      adaptiveOutage: true,
+      ...more,
+    });
   }
 
   /** Returns false if the replica has already left. */

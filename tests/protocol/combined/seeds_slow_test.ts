@@ -1,5 +1,6 @@
 /**
  * One program runs jobs, shards, named elections and routes through random deploys, cordons, resignations and crashes.
+ * A watcher without work stands in all its elections.
  * To replay a seed, add `--filter "seed 3:"`. To try others, change `SEEDS`.
  */
 
@@ -117,7 +118,6 @@ for (const seed of SEEDS) {
     assertJobsRanOnce(fleet, network.now - CALM / 3);
     await assertAllWorkRuns(network, fleet);
     assertEquals(fleet.ledger.faults, []);
-    assertEquals(fleet.warnings.filter((text) => text.includes("may run nowhere")), []);
     assertEventful(fleet.ledger);
   });
 }

@@ -1,9 +1,7 @@
 /** Work that would run nowhere moves to another member, or is reported. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { LeaderChanges } from "../../../src/metrics/leader_changes.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
-import { MemberPage } from "../../../src/ui/member_page.ts";
 import { collecting } from "../../support/harness/logged.ts";
 import { aborted, TIMEOUT } from "./kinds.ts";
 
@@ -50,21 +48,10 @@ for (const kind of ["default", "named"]) {
     assertEquals(await scene.winsAgain(), true);
   });
 
-  const AROUND_A_FAILURE = {
-    "nothing else": [false, fail],
-    "a lead() that ends with it": [false, (election) => (void election.lead(untilAborted), fail(election))],
-    "a listener for another event": [false, (election) => fail(election.on("leader", () => {}))],
-    "a whileLeading": [true, (election) => (void election.whileLeading(() => {}), fail(election))],
-    "a later call": [true, (election) => fail(election).then(() => void election.lead(() => {}))],
-    "a listener for elected": [true, (election) => fail(election.on("elected", () => {}))],
-    "a later listener": [true, (election) => fail(election).then(() => election.once("elected", () => {}))],
-  };
-  for (const [what, [wins, play]] of Object.entries(AROUND_A_FAILURE)) {
-    Deno.test(`${kind}: a failed lead() with ${what} ${wins ? "wins again" : "is a last resort"}`, async () => {
-      await using scene = await favourite(kind, play);
-      assertEquals(await scene.winsAgain(), wins);
-    });
-  }
+  Deno.test(`${kind}: a member whose lead() has failed wins again while no peer has work`, async () => {
+    await using scene = await favourite(kind, fail);
+    assertEquals(await scene.winsAgain(), true);
+  });
 
   const ABORTS = {
     "a hand-over": [/may overlap/, ({ election }) => election.resign()],
@@ -92,13 +79,6 @@ for (const kind of ["default", "named"]) {
     }
   }
 }
-
-Deno.test("the listeners of the metrics and the web page do not count as a use for the lead", async () => {
-  await using scene = await favourite("default", (member) => (new LeaderChanges(member), fail(member)));
-  const page = new MemberPage({ democracy: scene.member, cluster: "shop", timeout: TIMEOUT });
-  assertEquals(await scene.winsAgain(), false);
-  page.stop();
-});
 
 Deno.test("slow calls of lead() that are cancelled one after the other share a warning", async () => {
   await using scene = await favourite("default");

@@ -27,7 +27,7 @@ export function testPart(from: number, count: number): void {
     const kinds = [
       ...["crash", "close", "pause", "suspend", "wall-step", "clock-rate", "partition", "one-way partition"],
       ...["link", "link heal", "voter rollout", "timeout rollout", "anew", "advance-term"],
-      ...["peers", "update", "failed work", "last-resort", "step-down", "cpu-limit", "finished"],
+      ...["peers", "update", "failed work", "last-resort", "stake", "step-down", "cpu-limit", "finished"],
     ];
     for (const kind of kinds) assert((totals.faults[kind] ?? 0) > 0, `no ${kind} in ${count} seeds`);
     assert(totals.elections > count, `${totals.elections} elections`);

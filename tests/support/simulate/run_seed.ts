@@ -15,6 +15,7 @@ import type { Core } from "./world/core.ts";
 import { type Check, Failure } from "./checkers/failure.ts";
 import type { Agreement } from "./checkers/judge.ts";
 import { Liveness } from "./checkers/liveness.ts";
+import { followsWork } from "./checkers/stakes.ts";
 import type { Machine } from "./world/machine.ts";
 import { Random } from "./world/random.ts";
 import { bearsQueue, planOf, type SeedPlan } from "./faults/seed_plan.ts";
@@ -93,16 +94,22 @@ function runChaos<MemberState>(world: World<MemberState>, plan: SeedPlan, livene
   world.disks?.setFaulty(false);
   makePeace(world, plan, random);
   const staysAtRest = plan.witness && recovers(world);
-  const [peace, end] = [world.now, plan.end + (world.now - plan.faultsEnd)];
-  world.timeline.runUntil(peace + REUNION * plan.timeout);
+  const healedAt = world.now;
+  world.timeline.runUntil(healedAt + REUNION * plan.timeout);
   world.judge.settled = true;
-  world.timeline.runUntil(peace + AGREEMENT * plan.timeout);
+  world.timeline.runUntil(healedAt + AGREEMENT * plan.timeout);
+  const agreedAt = world.now;
+  if (hasQuorum(world)) followsWork(world);
+  // The other checks begin once the work is in its place.
+  const peace = healedAt + (world.now - agreedAt);
+  const end = plan.end + (peace - plan.faultsEnd);
   if (hasQuorum(world) && world.candidatesIn(DEFAULT_ELECTION).length > 0) stays(world, end);
   else remainsLeaderless(world, end);
   world.judge.complete(world.now);
   if (!hasQuorum(world)) return;
   agreesOnAll(world);
   balances(world, peace + BALANCE * plan.timeout);
+  followsWork(world);
   staysAtRest?.();
 }
 

@@ -1,17 +1,18 @@
 /**
- * Named elections in a partial partition. A member that only some peers reach stays alive for all, because those peers
+ * Elections in a partial partition. A member that only some peers reach stays alive for all, because those peers
  * vouch for it. Two states deal with that:
  *
  * - A peer is _out of touch_ if it has not heard this member for a while. It is handed no leads, and its election list
  *   may be stale.
  * - This member is _cut off_ if it has reached no quorum for a timeout while only its peers lead. It then lists itself
- *   as standing in no election.
+ *   as standing in no named election, and shows no stake in the default one.
  *
  * @module
  */
 
 import type { Peer } from "../../membership/peer.ts";
 import { isMeshed } from "../../membership/state.ts";
+import { STAKE } from "../../message/stake.ts";
 import { updateEntry } from "../announce/lists.ts";
 import { reachesQuorum } from "../standing.ts";
 import { type ElectionState, namedCandidacies } from "../state.ts";
@@ -34,13 +35,16 @@ export function isInTouch({ membership, context: { now, config } }: ElectionStat
  */
 export function reviewReach(self: ElectionState): void {
   const { named, named: { reach }, membership, context: { now, config } } = self;
-  if (named.participations.size === 0 || reachesQuorum(self)) reach.missedSince = undefined;
+  const hasStake = named.participations.size > 0 || self.default.stakes.shown > STAKE.nothing;
+  if (!hasStake || reachesQuorum(self)) reach.missedSince = undefined;
   // In a large cluster, a member pings the voters only when it wants their votes. Without a candidacy, a missing quorum
   // therefore shows no fault.
   else if (isMeshed(membership) || named.candidates > 0) reach.missedSince ??= now;
   // If no member has a quorum, nobody leads and nobody counts as cut off. All then stay candidates, so that they agree
   // on where the shards belong when the quorum returns.
-  const isCutOff = now - (reach.missedSince ?? now) >= config.timeout && leadOnlyPeers(self);
+  const missesQuorum = now - (reach.missedSince ?? now) >= config.timeout;
+  reach.isLeftBehind = missesQuorum && self.leader !== undefined && self.leader.boot !== config.boot;
+  const isCutOff = missesQuorum && leadOnlyPeers(self);
   if (isCutOff === reach.isCutOff) return;
   reach.isCutOff = isCutOff;
   for (const participation of named.participations.values()) updateEntry(self, participation);

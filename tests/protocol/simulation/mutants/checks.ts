@@ -15,6 +15,11 @@ export const CHECKS: readonly Mutant[] = [
     search: { only: "seeds", check: "balance" },
   },
   {
+    bug: "no member yields to a peer with work",
+    changes: [{ of: "goesBefore", instead: "() => false" }],
+    search: { only: "seeds", check: "stakes" },
+  },
+  {
     bug: "a member with a disk starts without its votes and its term",
     changes: [
       { of: "restoreVote", instead: "() => {}" },

@@ -8,6 +8,7 @@ import { affinity } from "../../../../src/core/election/named/rank.ts";
 import type { ElectionName } from "../../../../src/core/message/message.ts";
 import type { Machine } from "../world/machine.ts";
 import type { World } from "../world/world.ts";
+import { keenIn } from "./stakes.ts";
 
 /** Describes the first named election that is led by another member than it should, or shards that are uneven. */
 export function imbalanceOf<MemberState>(world: World<MemberState>): string | undefined {
@@ -17,7 +18,7 @@ export function imbalanceOf<MemberState>(world: World<MemberState>): string | un
   for (const election of world.plan.elections ?? []) {
     const leader = world.machines.find((machine) => machine.leads(election, world.now));
     const stance = leader?.intent.stances.get(election);
-    const keen = world.candidatesIn(election).filter(({ intent }) => !intent.stances.get(election)!.isLastResort);
+    const keen = keenIn(world, election);
     if (keen.length === 0) continue;
     if (leader === undefined || stance === undefined) return `nobody leads "${election}"`;
     if (keen.every(({ intent }) => intent.stances.get(election)!.isShard)) {

@@ -26,6 +26,8 @@ export type Check =
   | "liveness"
   /** A lead does not move to the member that should have it. */
   | "balance"
+  /** A member leads although another has more work in that election. */
+  | "stakes"
   /** A member that was removed from the list leads. */
   | "delisted"
   /** The witness's record no longer lists the set that a lease was counted with. */

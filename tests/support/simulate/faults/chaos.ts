@@ -4,6 +4,7 @@
  * @module
  */
 
+import { STAKE } from "../../../../src/core/message/stake.ts";
 import { Applications } from "../world/application.ts";
 import { Fleet } from "../world/fleet.ts";
 import { fleetFaultsOf, restoreFleet } from "./fleet_faults.ts";
@@ -30,6 +31,8 @@ export function unleash<MemberState>(world: World<MemberState>, plan: SeedPlan, 
   const named = { world, plan, random: new Random(plan.seed ^ 0xe1ec7) };
   if ((plan.elections ?? []).length > 0) repeat(named, plan.machinePace, () => troubleElection(named));
   if (plan.witness !== undefined) troubleFleet({ world, plan, random: new Random(plan.seed ^ 0xf1e) });
+  const staked = { world, plan, random: new Random(plan.seed ^ 0x57a4e) };
+  if (staked.random.chance(0.4)) repeat(staked, plan.timeout / 2, () => declareStake(staked));
   if (plan.work === undefined) return;
   const own = { world, plan, random: new Random(plan.seed ^ 0xa991) };
   const applications = new Applications(world, own.random, plan.faultsEnd);
@@ -76,6 +79,16 @@ function troubleFleet<MemberState>(scene: Scene<MemberState>): void {
   const { world, plan, random } = scene;
   const [fleet, faults] = [new Fleet(world, random), fleetFaultsOf(plan, random)];
   repeat(scene, random.pick([0.5, 2, 4]) * plan.timeout, () => random.pick(faults)({ world, fleet, random }));
+}
+
+/** Gives a member work, routes or nothing in one of its elections. It keeps that stake until it restarts. */
+function declareStake<MemberState>({ world, random }: Scene<MemberState>): void {
+  const machine = random.pick(world.machines);
+  if (!machine.alive) return;
+  const [election, { isShard }] = random.pick([...machine.intent.stances]);
+  if (isShard) return;
+  const shown = random.pick(Object.values(STAKE));
+  world.command(machine, { kind: "stake", election, shown, own: random.chance(0.1) ? STAKE.work : shown });
 }
 
 function troubleElection<MemberState>({ world, plan, random }: Scene<MemberState>): void {

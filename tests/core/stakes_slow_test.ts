@@ -1,0 +1,126 @@
+/** Members without work, beside workers that cannot keep the lead. */
+
+import { assert, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
+import { DEFAULT_ELECTION } from "../../src/core/message/message.ts";
+import { STAKE } from "../../src/core/message/stake.ts";
+import { nextRandom } from "../../src/core/util/random.ts";
+import { Cluster } from "./cluster.ts";
+import { INTERVAL, TIMEOUT } from "./harness.ts";
+
+const VOTERS = [1, 2, 3];
+const WORKER = 4;
+
+/** Three voters that never lead, a worker that leads, and `webs` heavier members without work. */
+function shopOf(election, webs = 1) {
+  const members = [...VOTERS.map(() => ({ eligible: false })), { weight: 1 }];
+  const cluster = new Cluster([...members, ...Array.from({ length: webs }, (_, n) => ({ weight: 9 + n }))], {
+    voters: VOTERS,
+  });
+  const join = (n, stake) => {
+    cluster.start(n);
+    if (election !== DEFAULT_ELECTION) {
+      cluster.command(n, { kind: "enter", election, byWeight: true, rebalances: true });
+    }
+    cluster.command(n, { kind: "stake", election, own: stake, shown: stake });
+  };
+  const leader = () =>
+    election === DEFAULT_ELECTION
+      ? cluster.configs.findIndex(({ id }) => id === cluster.leaders[0]) + 1
+      : cluster.leadersOf(election)[0] ?? 0;
+  /** Runs for some timeouts. Returns the hand-overs to the worker, and the longest vacancy. */
+  const watch = (timeouts) => {
+    const changes = [{ at: cluster.now, leader: leader() }];
+    for (const end = cluster.now + timeouts * TIMEOUT; cluster.now < end;) {
+      cluster.run(INTERVAL / 10);
+      if (leader() !== changes.at(-1).leader) changes.push({ at: cluster.now, leader: leader() });
+    }
+    const lengths = changes.map(({ at, leader }, n) => leader > 0 ? 0 : (changes[n + 1]?.at ?? cluster.now) - at);
+    // A move between two members without work is ordinary rebalancing.
+    const handOvers = changes.filter(({ leader }, n) => changes[n - 1]?.leader > WORKER && leader <= WORKER);
+    return { handOvers, longestVacancy: Math.max(...lengths) };
+  };
+  cluster.start(...VOTERS);
+  join(WORKER, STAKE.work);
+  for (let n = 1; n <= webs; n++) join(WORKER + n, STAKE.nothing);
+  cluster.run(20 * TIMEOUT);
+  assertEquals(leader(), WORKER);
+  return { cluster, join, leader, watch };
+}
+
+const isToVoter = (from, to) => Math.min(from, to) <= VOTERS.length && Math.max(from, to) === WORKER;
+
+for (const election of [DEFAULT_ELECTION, "outbox"]) {
+  const kind = election || "default";
+
+  Deno.test(`${kind}: a worker that is cut off from the voters gets no lead, and has it back once the cut heals`, () => {
+    const { cluster, leader, watch } = shopOf(election, 3);
+    for (const voter of VOTERS) cluster.cut(voter, WORKER);
+    const { handOvers, longestVacancy } = watch(200);
+    assertEquals(handOvers, []);
+    assertLess(longestVacancy, 5 * TIMEOUT);
+    cluster.heal();
+    cluster.runUntil(() => leader() === WORKER, 3 * TIMEOUT);
+  });
+
+  for (const loss of [0.6, 0.85]) {
+    Deno.test(`${kind}: a worker that loses ${loss * 100} % of its datagrams to the voters leaves no long vacancy, and no flapping`, () => {
+      const { cluster, leader, watch } = shopOf(election, 3);
+      const random = { word: 7 };
+      cluster.passes = (from, to) => !isToVoter(from, to) || nextRandom(random) >= loss;
+      const early = watch(300);
+      const late = watch(300);
+      assertLess(Math.max(early.longestVacancy, late.longestVacancy), 5 * TIMEOUT);
+      // At the lower loss, the worker often proves itself, and so earns prompt hand-overs.
+      if (loss > 0.8) assertLessOrEqual(late.handOvers.length, 300 / 64 + 1);
+      cluster.passes = () => true;
+      cluster.runUntil(() => leader() === WORKER, 67 * TIMEOUT);
+    });
+  }
+
+  Deno.test(`${kind}: each hand-over that comes back quadruples the wait, up to 64 timeouts`, () => {
+    const { cluster, leader } = shopOf(election);
+    const waits = [];
+    for (let round = 0; round < 6; round++) {
+      for (const voter of VOTERS) cluster.cut(voter, WORKER);
+      cluster.runUntil(() => leader() > WORKER, 5 * TIMEOUT);
+      cluster.heal();
+      waits.push(cluster.runUntil(() => leader() === WORKER, 70 * TIMEOUT) / TIMEOUT);
+      // A lead that lasts wipes the count.
+      if (round === 4) cluster.run(11 * TIMEOUT);
+    }
+    const expected = [4, 16, 64, 64, 64, 4];
+    assert(waits.every((wait, n) => wait >= expected[n] && wait < expected[n] + 1.5), `${waits}`);
+  });
+
+  for (
+    const [ending, end] of Object.entries({
+      "fails": ({ cluster }) => cluster.command(WORKER, { kind: "resign", election, reason: "failed" }),
+      "crashes and restarts": ({ cluster, join, leader }) => {
+        cluster.crash(WORKER);
+        cluster.runUntil(() => leader() > WORKER, 2 * TIMEOUT);
+        join(WORKER, STAKE.work);
+      },
+    })
+  ) {
+    Deno.test(`${kind}: a worker that ${ending} again and again gets the lead back without a growing wait`, () => {
+      const shop = shopOf(election);
+      for (let round = 0; round < 6; round++) {
+        end(shop);
+        shop.cluster.runUntil(() => shop.leader() === WORKER, 3.5 * TIMEOUT);
+      }
+    });
+  }
+}
+
+Deno.test("the heaviest member without work replaces the only worker as fast as any other leader", () => {
+  for (let phase = 0; phase < INTERVAL; phase += 7) {
+    for (const hasCrashed of [true, false]) {
+      const { cluster, leader } = shopOf(DEFAULT_ELECTION, 3);
+      cluster.run(phase);
+      if (hasCrashed) cluster.crash(WORKER);
+      else cluster.command(WORKER, { kind: "close" });
+      cluster.runUntil(() => leader() > WORKER, (hasCrashed ? TIMEOUT : 0) + 4 * cluster.delay);
+      assertEquals(leader(), WORKER + 3);
+    }
+  }
+});
