@@ -27,7 +27,7 @@ Writes tmp/bench_peers/peers.json. Exits with 1 if a system fails or a target is
   --smoke       ${SMOKE_HELP}
   --only TEXT   only systems whose name and timing contain this, such as "raft" or "Node 200/"
   --scene NAME  only this scene: ${ALL_SCENES.join(", ")}
-  --members N   the cluster size (3; for the steady state also 10)
+  --members N   the cluster size (3; for the steady state of this library and memberlist also 10)
   --jobs N      systems that take their turn at once (1); more would distort times below 100 ms`;
 
 /** Parsed command-line arguments. */

@@ -19,7 +19,7 @@ import { playOutage } from "./outage.ts";
 import { tableOf } from "./report.ts";
 import { play, SCENES } from "./scenes.ts";
 import { measureSteady, settle } from "./steady.ts";
-import { targetsOf } from "./targets.ts";
+import { isInCostTarget, targetsOf } from "./targets.ts";
 import { UnavailableError } from "../unavailable.ts";
 
 /** In ms. */
@@ -27,8 +27,6 @@ const WINDOW = 3_000;
 
 const SMALL = 3;
 const LARGE = 10;
-/** A large cluster with a shorter interval, in ms, would take the CPU from the clusters beside it. */
-const LARGE_INTERVAL = 100;
 
 /** Runs the scenes, and carries on if a system is missing or fails. */
 class Comparison {
@@ -46,7 +44,8 @@ class Comparison {
     const all: Row[] = [];
     for (const members of sizes ?? this.#effort.variants([SMALL, LARGE])) {
       const steadyOnly = sizes === undefined && members === LARGE;
-      const rows = contenders.filter(({ interval }) => !steadyOnly || interval >= LARGE_INTERVAL)
+      // All systems together would overload two cores, and a follower that gets late answers leaves its slower pace.
+      const rows = contenders.filter((contender) => !steadyOnly || isInCostTarget(contender))
         .map((contender) => ({ contender, members, outcome: emptyOutcome() }));
       if (!steadyOnly) await this.#inTurns(rows);
       if (!steadyOnly && scenes.includes("outage")) await this.#outages(rows);

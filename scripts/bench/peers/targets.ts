@@ -6,6 +6,7 @@
 
 import { DEFAULT_TIMING } from "../../../tests/support/harness/stand.ts";
 import { bounded, type Figure } from "../figure.ts";
+import type { Contender } from "./contender.ts";
 import { DEMOCRACY, LOCAL, MEMBERLIST, OURS, WITNESSED } from "./contenders.ts";
 import type { Row } from "./outcome.ts";
 
@@ -36,10 +37,20 @@ function* figuresOf({ contender, members, outcome }: Row, rows: readonly Row[], 
   yield figure("close() to another leader", "ms", outcome.stop, HAND_OVER);
 }
 
-/** Returns the measured figures that have a target. Targets apply to the default timing. */
+/** Targets apply to this library at the default timing. */
+function isJudged({ name, interval }: Contender): boolean {
+  return name.startsWith(OURS) && interval === DEFAULT_TIMING.interval;
+}
+
+/** Whether the targets for an idle cluster's cost need this system. */
+export function isInCostTarget(contender: Contender): boolean {
+  return (isJudged(contender) && !WITNESSED.includes(contender)) || COSTS.some(({ peer }) => peer === contender);
+}
+
+/** Returns the measured figures that have a target. */
 export function targetsOf(rows: readonly Row[], isWarm = true): Figure[] {
   return rows
-    .filter(({ contender }) => contender.name.startsWith(OURS) && contender.interval === DEFAULT_TIMING.interval)
+    .filter(({ contender }) => isJudged(contender))
     .flatMap((row) => [...figuresOf(row, rows, isWarm)])
     .filter(({ values }) => values.length > 0);
 }
