@@ -124,3 +124,30 @@ Deno.test("the heaviest member without work replaces the only worker as fast as 
     }
   }
 });
+
+/** Starts 50 members together, of which the first five vote. */
+function crowd(options = {}) {
+  const members = Array.from({ length: 50 }, (_, weight) => ({ weight }));
+  const cluster = new Cluster(members, { voters: [1, 2, 3, 4, 5], ...options });
+  cluster.start();
+  return cluster;
+}
+const WORK = { kind: "stake", own: STAKE.work, shown: STAKE.work };
+const winners = (cluster, what, from) =>
+  cluster.happenings.filter((each) => each.at >= from && each.what === what).map(({ member }) => member);
+
+Deno.test("the lead reaches the only worker of a large cluster that starts together", () => {
+  const cluster = crowd();
+  cluster.command(23, WORK);
+  cluster.runUntil(() => cluster.leaders[0] === "m23", 10 * TIMEOUT);
+});
+
+Deno.test("in a large cluster, neither preempt nor rebalancing takes a lead from the only worker", () => {
+  const cluster = crowd({ preemptAfter: TIMEOUT });
+  for (let n = 6; n <= 50; n++) cluster.command(n, { kind: "enter", election: "x", byWeight: true, rebalances: true });
+  cluster.run(8 * TIMEOUT);
+  const from = cluster.now;
+  for (const election of [DEFAULT_ELECTION, "x"]) cluster.command(6, { ...WORK, election });
+  cluster.run(12 * TIMEOUT);
+  assertEquals([winners(cluster, "elected", from), winners(cluster, "elected x", from)], [["m6"], ["m6"]]);
+});

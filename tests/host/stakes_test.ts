@@ -125,6 +125,14 @@ Deno.test("a member that yields stays eligible to its peers, and causes no event
   assertEquals([eligible, updates], [Array(9).fill(true), []]);
 });
 
+Deno.test("a lead() that is called once a hand-over has begun has to wait, and so is work", async () => {
+  await using scene = await trio();
+  const [first] = scene.members;
+  void first.resign({ to: "member-1" });
+  void first.lead(nothing);
+  assertEquals([await scene.leaderAfter(1000), await scene.leaderAfter(3000)], [1, 0]);
+});
+
 Deno.test("a scrape of the metrics does not change who leads", async () => {
   await using scene = await trio();
   const metrics = new PrometheusText(scene.members[0]);

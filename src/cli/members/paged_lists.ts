@@ -78,9 +78,9 @@ export class ElectionPages {
     if (since === 0) this.entries.clear();
     this.known = through;
     for (const entry of entries) {
-      const { election, stands, term, isShard } = entry;
+      const { election, stands, yields, term, isShard } = entry;
       this.entries.delete(election);
-      const isEntered = election !== DEFAULT_ELECTION && (stands || term > 0 || isShard === true);
+      const isEntered = election !== DEFAULT_ELECTION && (stands || yields || term > 0 || isShard === true);
       if (isEntered && this.entries.size < LIMITS.elections) this.entries.set(election, { ...entry });
     }
     return true;

@@ -23,6 +23,16 @@ export function stakeOf(self: ElectionState, boot: Boot, election: ElectionName)
   return entryOf(self, boot, election)?.stake ?? STAKE.nothing;
 }
 
+/** Whether the entry says that its member has less than this member shows. An entry of 0.15.0 says nothing. */
+export function showsLess(entry: ListEntry | undefined, { stakes }: Participation): boolean {
+  return entry?.stake !== undefined && entry.stake < stakes.shown;
+}
+
+/** Whether the peer may lead named elections. Its status speaks only of the default one. */
+export function mayLeadNamed(self: ElectionState, { boot, eligible }: Peer): boolean {
+  return eligible || entryOf(self, boot, DEFAULT_ELECTION)?.stands === true;
+}
+
 /** Whether the peer would stand in the election, if no member had a higher stake. */
 export function isYielding(self: ElectionState, { boot }: Peer, election: ElectionName): boolean {
   return entryOf(self, boot, election)?.yields === true;

@@ -55,6 +55,24 @@ test("today's worker can hand over to a member of the last release", async () =>
   assertEquals(leaderOf(cluster), 2);
 });
 
+test("a member of today whose work keeps failing is held down beside the last release", async () => {
+  const failuresBeside = async (code) => {
+    await using cluster = clusterOf(today, code, code);
+    const names = ["a", "b", "c", "d", "e", "f"];
+    let [broken, failures] = [undefined, 0];
+    const work = (name, index) => async () => {
+      if (index > 0 || (broken ??= name) !== name) return;
+      await cluster.failAfter(10_000).finally(() => failures++);
+    };
+    for (const [index, member] of cluster.members.entries()) {
+      for (const name of names) void member.election(name).whileLeading(work(name, index));
+    }
+    await cluster.advance(120_000);
+    return failures;
+  };
+  assertEquals([await failuresBeside(release), await failuresBeside(today)], [3, 3]);
+});
+
 // The programs that the changelog names. Each returns whether it has got what it wants.
 const HARMED = {
   async "a leader that works in a handler of elected"({ members: [first, , last], advance }, hasTakenStep) {

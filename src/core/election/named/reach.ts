@@ -5,7 +5,7 @@
  * - A peer is _out of touch_ if it has not heard this member for a while. It is handed no leads, and its election list
  *   may be stale.
  * - This member is _cut off_ if it has reached no quorum for a timeout while only its peers lead. It then lists itself
- *   as standing in no named election, and shows no stake in the default one.
+ *   as standing in no named election, and in a small cluster shows no stake in the default one.
  *
  * @module
  */
@@ -35,15 +35,16 @@ export function isInTouch({ membership, context: { now, config } }: ElectionStat
  */
 export function reviewReach(self: ElectionState): void {
   const { named, named: { reach }, membership, context: { now, config } } = self;
-  const hasStake = named.participations.size > 0 || self.default.stakes.shown > STAKE.nothing;
-  if (!hasStake || reachesQuorum(self)) reach.missedSince = undefined;
+  // A large cluster's members rarely meet the voters, so one that hid its stake there might never show it again.
+  const mayHide = isMeshed(membership) && self.default.stakes.shown > STAKE.nothing;
+  if ((named.participations.size === 0 && !mayHide) || reachesQuorum(self)) reach.missedSince = undefined;
   // In a large cluster, a member pings the voters only when it wants their votes. Without a candidacy, a missing quorum
   // therefore shows no fault.
   else if (isMeshed(membership) || named.candidates > 0) reach.missedSince ??= now;
   // If no member has a quorum, nobody leads and nobody counts as cut off. All then stay candidates, so that they agree
   // on where the shards belong when the quorum returns.
   const missesQuorum = now - (reach.missedSince ?? now) >= config.timeout;
-  reach.isLeftBehind = missesQuorum && self.leader !== undefined && self.leader.boot !== config.boot;
+  reach.isLeftBehind = mayHide && missesQuorum && self.leader !== undefined && self.leader.boot !== config.boot;
   const isCutOff = missesQuorum && leadOnlyPeers(self);
   if (isCutOff === reach.isCutOff) return;
   reach.isCutOff = isCutOff;
