@@ -86,7 +86,7 @@ for (const election of [DEFAULT_ELECTION, "outbox"]) {
       cluster.heal();
       waits.push(cluster.runUntil(() => leader() === WORKER, 70 * TIMEOUT) / TIMEOUT);
       // A lead that lasts wipes the count.
-      if (round === 4) cluster.run(11 * TIMEOUT);
+      if (round === 4) cluster.run(4 * TIMEOUT);
     }
     const expected = [4, 16, 64, 64, 64, 4];
     assert(waits.every((wait, n) => wait >= expected[n] && wait < expected[n] + 1.5), `${waits}`);

@@ -5,6 +5,7 @@ import { HandOverError } from "../../mod.ts";
 import { STAKE } from "../../src/core/message/stake.ts";
 import { withStake } from "../../src/host/fixed_stake.ts";
 import { leaderMiddleware } from "../../src/http/mod.ts";
+import { schedule } from "../../src/jobs/mod.ts";
 import { PrometheusText } from "../../src/metrics/prometheus.ts";
 import { observedBy } from "../../src/options/lead_observer.ts";
 import { Sidecar } from "../../src/sidecar/sidecar.ts";
@@ -103,6 +104,17 @@ for (const name of [undefined, "outbox"]) {
     assertEquals(await scene.leaderAfter(20), 2);
   });
 
+  Deno.test(`${kind}: a worker that gives the lead up after each short task never waits long for the next`, async () => {
+    await using scene = await trio(name);
+    for (let task = 0; task < 6; task++) {
+      let hasRun = false;
+      void scene.elections[2].lead(() => hasRun = true).then(() => scene.elections[2].resign());
+      await scene.network.advance(3000);
+      assert(hasRun, `task ${task}`);
+      await scene.network.advance(2000);
+    }
+  });
+
   Deno.test(`${kind}: nobody yields to a worker that is not eligible`, async () => {
     await using scene = await trio(name);
     await scene.members[2].update({ eligible: false });
@@ -148,6 +160,17 @@ Deno.test("a member that only enters a shard's election leaves the shard to thos
   const shards = scene.members[2].spread(["s0"], { start: nothing });
   await scene.network.advance(3000);
   assertEquals(shards.owned(), ["s0"]);
+});
+
+Deno.test("a member that only enters a job's election leaves it to those that run the job", async () => {
+  await using network = memoryNetwork();
+  const [watcher, runner] = network.cluster(3);
+  const election = watcher.election("job:report");
+  await network.until(() => election.isLeader());
+  let runs = 0;
+  schedule(runner, "report", "* * * * * *", () => void runs++, { store: network.witness() });
+  await network.advance(3000);
+  assertEquals([election.leader().id, runs > 0], [runner.id, true]);
 });
 
 /** The options of the leader and of the lightest member, what the latter does, and whether it gets the lead. */

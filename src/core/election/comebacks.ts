@@ -17,7 +17,7 @@ import { stakeOf } from "./stakes.ts";
 import type { ElectionState } from "./state.ts";
 
 /** Timeouts in office by which a peer proves that it can keep the lead. */
-const PROVING_TIMEOUTS = 10;
+const PROVING_TIMEOUTS = 3;
 /** The longest wait of a listed member, in timeouts. It is limited because the work runs nowhere meanwhile. */
 const MAX_WAIT_TIMEOUTS = 64;
 /** Timeouts for which a new member keeps its leads although discovery does not list it. The list may just be late. */
@@ -35,9 +35,12 @@ export function handsOverFrom(self: ElectionState, { comebacks }: Participation,
   return Math.max(lease.startedAt + TIME_TO_LIST * timeout, wonAt + 4 ** count * timeout);
 }
 
-/** Notes that this member hands over to a peer that goes before it. */
-export function noteYielded({ comebacks }: Participation): void {
-  if (comebacks !== undefined) comebacks.isOnTrial = true;
+/** Notes that this member hands over to the member with the id `to`, which goes before it. */
+export function noteYielded({ membership }: ElectionState, { comebacks }: Participation, to: string | undefined): void {
+  const peer = to === undefined ? undefined : membership.byId.get(to);
+  if (comebacks === undefined || peer === undefined) return;
+  comebacks.peer = peer.boot;
+  comebacks.isOnTrial = true;
 }
 
 /** Counts a win of this member if it is a comeback. */
@@ -45,9 +48,11 @@ export function noteWin(self: ElectionState, participation: Participation, { suc
   const { election, stakes, comebacks, yields } = participation;
   // A peer behind a lossy link is in doubt half of the time, so `yields` alone would miss most comebacks.
   if (comebacks === undefined || !(yields || comebacks.isOnTrial)) return;
-  const isGiven = succeeds !== undefined && stakeOf(self, succeeds.boot, election) > stakes.own;
+  // A peer that gives the lead up because its work is done no longer shows a stake.
+  const giver = succeeds?.boot;
+  const isGiven = giver !== undefined && (giver === comebacks.peer || stakeOf(self, giver, election) > stakes.own);
   if (isGiven) comebacks.count = 0;
-  else if (succeeds === undefined || comebacks.isOnTrial) comebacks.count += 1;
+  else if (giver === undefined || comebacks.isOnTrial) comebacks.count += 1;
   comebacks.wonAt = self.context.now;
   comebacks.isOnTrial = false;
 }

@@ -21,7 +21,7 @@ export interface Stakes {
   readonly shown: Stake;
 }
 
-/** The stakes with which a member enters any election but a shard. */
+/** The stakes with which a member enters an election before it has declared work there. */
 export const NO_STAKES: Stakes = { own: STAKE.nothing, shown: STAKE.nothing };
-/** The stakes of each candidate for a shard. */
-export const SHARD_STAKES: Stakes = { own: STAKE.work, shown: STAKE.work };
+/** The stakes of a member that enters an election for a shard or a job. */
+export const WORK_STAKES: Stakes = { own: STAKE.work, shown: STAKE.work };
