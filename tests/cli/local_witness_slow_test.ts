@@ -69,16 +69,28 @@ Deno.test(
   },
 );
 
-Deno.test("exec --election hands the default election to a sidecar, but not to join --http", UNIX, async () => {
+Deno.test(
+  "the default election goes from exec --election to join, and on to a sidecar that was started for it",
+  UNIX,
+  async () => {
+    using folder = temporaryFolder();
+    await using commands = commandsIn(folder.cwd, { DEMOCRACY_TIMEOUT: `${QUICK.timeout}ms` });
+    const named = commands.start("exec", "--election", "nightly", "--", "sh", "-c", "echo runs; exec sleep 600");
+    await commands.until("the named command runs", () => named.stdout !== "");
+    const observer = commands.start("join", "--http", "127.0.0.1:0");
+    await commands.until("join leads", () => eventOf(observer, "elected"));
+    const sidecar = commands.start("sidecar", "--http", "127.0.0.1:0");
+    await commands.until("the sidecar leads", () => eventOf(sidecar, "elected"));
+  },
+);
+
+Deno.test("a sidecar with --elections leaves the default election to a plain exec", UNIX, async () => {
   using folder = temporaryFolder();
   await using commands = commandsIn(folder.cwd, { DEMOCRACY_TIMEOUT: `${QUICK.timeout}ms` });
-  const named = commands.start("exec", "--election", "nightly", "--", "sh", "-c", "echo runs; exec sleep 600");
-  await commands.until("the named command runs", () => named.stdout !== "");
-  const observer = commands.start("join", "--http", "127.0.0.1:0");
-  await commands.until("join knows the leader", () => eventOf(observer, "leader"));
-  const sidecar = commands.start("sidecar", "--http", "127.0.0.1:0");
+  const sidecar = commands.start("sidecar", "--http", "127.0.0.1:0", "--elections", "reports");
   await commands.until("the sidecar leads", () => eventOf(sidecar, "elected"));
-  assertEquals(eventOf(observer, "elected"), undefined);
+  const plain = commands.start("exec", "--", "sh", "-c", "echo runs; exec sleep 600");
+  await commands.until("the command runs", () => plain.stdout !== "");
 });
 
 Deno.test("with --peers, a member has its listed address", async () => {
