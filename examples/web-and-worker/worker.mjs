@@ -5,7 +5,7 @@ import { options } from "./options.mjs";
 const democracy = new Democracy(options);
 await democracy.ready;
 
-// With several kinds of worker, give each kind a named election, as in `democracy.election("outbox").whileLeading(...)`.
+// With several kinds of worker, give each kind a named election: `democracy.election("outbox").whileLeading(...)`.
 await democracy.whileLeading(async ({ token, signal }) => {
   while (!signal.aborted) {
     console.log(`Relaying the outbox on ${democracy.id} under token ${token}`);
