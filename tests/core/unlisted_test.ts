@@ -57,6 +57,16 @@ Deno.test("unlisted members share the elections that no listed member may lead",
   assertEquals([one, other].map((pod) => pods.leadsOf(pod, SHARDS).length), [2, 2]);
 });
 
+Deno.test("an unlisted member with shards accepts another as its successor", () => {
+  const pods = ledByUnlisted({ sealed: true });
+  const [first, second, web] = pods.all;
+  pods.list([web]);
+  pods.start(web);
+  pods.start(second, SHARDS);
+  pods.run(8 * TIMEOUT);
+  assertEquals(first.whyNotSuccessor(second.plan.name, pods.leadsOf(first, SHARDS)[0]), undefined);
+});
+
 Deno.test("an unlisted member takes over at once from the last listed one", () => {
   const pods = ledByUnlisted({ sealed: true }, 2);
   const listed = pods.all[2];

@@ -23,9 +23,9 @@ export function stakeOf(self: ElectionState, boot: Boot, election: ElectionName)
   return entryOf(self, boot, election)?.stake ?? STAKE.nothing;
 }
 
-/** Whether the entry says that its member has less than this member shows. An entry of 0.15.0 says nothing. */
-export function showsLess(entry: ListEntry | undefined, { stakes }: Participation): boolean {
-  return entry?.stake !== undefined && entry.stake < stakes.shown;
+/** Whether the entry shows less than this member does. A stake that is hidden, as in 0.15.0, is not less. */
+export function showsLess(self: ElectionState, entry: ListEntry | undefined, participation: Participation): boolean {
+  return (entry?.stake ?? Infinity) < (shownStake(self, participation) ?? -Infinity);
 }
 
 /** Whether the peer may lead named elections. Its status speaks only of the default one. */
@@ -49,10 +49,10 @@ export function foremost(self: ElectionState, election: ElectionName, peers: rea
 }
 
 /**
- * Returns the stake that this member shows. One that discovery does not list should not lead, and one that is cut off
- * from the voters cannot, so neither asks its peers to yield.
+ * Returns the stake that this member shows, or undefined if it hides it. A member that discovery does not list should
+ * not lead, and one that is cut off from the voters cannot, so neither asks its peers to yield.
  */
-export function shownStake(self: ElectionState, { election, stakes: { shown } }: Participation): Stake {
+export function shownStake(self: ElectionState, { election, stakes: { shown } }: Participation): Stake | undefined {
   const hides = self.membership.listing.isUnlisted || (election === DEFAULT_ELECTION && self.named.reach.isLeftBehind);
-  return hides && shown > STAKE.nothing ? STAKE.nothing : shown;
+  return hides && shown > STAKE.nothing ? undefined : shown;
 }

@@ -58,7 +58,7 @@ export function entryTo({ elections = [], shards }: WorldPlan, election: string,
   const place = elections.indexOf(election);
   const [byWeight, rebalances] = [place % 4 === 1, place % 5 !== 2];
   const isShard = !byWeight && rebalances && (shards === "all" || (shards === "mixed" && index > 0));
-  return { kind: "enter", election, byWeight, rebalances, ...(isShard && { isShard, hasWork: true }) };
+  return { kind: "enter", election, byWeight, rebalances, ...(isShard && { isShard }) };
 }
 
 /** Returns the named elections that a member enters: the first, and two thirds of the rest. */
