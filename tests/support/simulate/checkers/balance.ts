@@ -33,7 +33,11 @@ export function imbalanceOf<MemberState>(world: World<MemberState>): string | un
       continue;
     }
     if (!stance.isLastResort && (!stance.rebalances || leader.intent.chosen.has(election))) continue;
-    const standing = keen.filter((machine) => machine === leader || !machine.declines(election));
+    // A member can be keen although it shows less than the leader, if it has work that it does not show.
+    const isRival = (machine: Machine<MemberState>): boolean =>
+      !machine.declines(election) &&
+      (stance.isLastResort || machine.intent.stances.get(election)!.stakes.shown >= stance.stakes.shown);
+    const standing = keen.filter((machine) => machine === leader || isRival(machine));
     if (standing.length === 0) continue;
     const first = standing.reduce((best, next) => ranksAbove(election, next, best) ? next : best);
     if (leader !== first) return `${leader.plan.name} leads "${election}" instead of ${first.plan.name}`;
