@@ -151,3 +151,14 @@ Deno.test("in a large cluster, neither preempt nor rebalancing takes a lead from
   cluster.run(12 * TIMEOUT);
   assertEquals([winners(cluster, "elected", from), winners(cluster, "elected x", from)], [["m6"], ["m6"]]);
 });
+
+Deno.test("workers that take the vote of a member that yields, but never win, do not restart its wait", () => {
+  const cluster = new Cluster([{}, {}, {}, {}], { voters: [1] });
+  let hasVotes = false;
+  cluster.onSend = (_from, _to, message) => hasVotes = message.answer !== undefined;
+  cluster.passes = () => !hasVotes;
+  cluster.start();
+  for (const n of [2, 3, 4]) cluster.command(n, WORK);
+  // The first timeout is the voter's quarantine.
+  cluster.runUntil(() => cluster.leaders[0] === "m1", (1 + 4) * TIMEOUT);
+});
