@@ -171,7 +171,7 @@ export function closedError(action: string, id: string, cause?: CloseCause): Clo
   }
   return new ClosedError(
     `${text}, because the process got ${cause}. ` +
-      "If a server needs the member for its last requests, set signals: [], and call drain() of ./http",
+      "If a server needs the member for its last requests, call drain() of ./http as soon as the signal comes",
   );
 }
 

@@ -146,7 +146,7 @@ export class Life {
     let begin = (_: Promise<void>): void => {};
     const done = new Promise<void>((resolve) => begin = resolve);
     this.#close = { done, cause, graceful };
-    // A string names a signal to the process, such as SIGTERM. With that cause, `closedError` advises `signals: []`,
+    // A string names a signal to the process, such as SIGTERM. With that cause, `closedError` advises a drain,
     // which is meant for an application that calls the member after the close. Calls that were already waiting, such
     // as `lead()`, end in every ordinary shutdown, so their error leaves the cause and the advice out.
     begin(this.#run(typeof cause === "string" ? undefined : cause));

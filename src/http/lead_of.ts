@@ -48,7 +48,7 @@ export function leadOf<Given extends ShardRequest>(request: Given): 0 extends 1 
 /**
  * Returns the leadership under which a request runs. You can pass the result to `fence`.
  *
- * The signal aborts when the leadership ends. A hand-over first waits up to `patience` for all requests to finish. The
+ * The signal aborts when the leadership ends. A hand-over first lets the running requests finish. The
  * signal does not abort when the client disconnects. Requests may share the signal, so remove your abort listener when
  * a request is done.
  *

@@ -24,7 +24,7 @@ const SHARD = new Checks("find the shard");
  * after `start` has returned and before `stop` is called. Other members forward it to the `url` in the owner's
  * `metadata`.
  *
- * A hand-over waits up to `patience` for the running handlers, and then for `stop`. If a handler responds after `stop`
+ * A hand-over lets the running handlers finish, and then waits for `stop`. If a handler responds after `stop`
  * was called, the client gets a 502 in place of any status below 500.
  *
  * @param spread The result of `democracy.spread()`.

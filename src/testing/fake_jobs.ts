@@ -9,7 +9,7 @@ import type { JobHost } from "../host/job_host.ts";
 import { MemoryWitness } from "./memory_witness.ts";
 
 /** Returns the properties that a fake assigns over those of its real `JobHost`. */
-export function fakeJobs({ enter, log, patience }: JobHost, clock: Clock): Partial<JobHost> {
+export function fakeJobs({ enter, log }: JobHost, clock: Clock, patience: number): Partial<JobHost> {
   return {
     isFake: true,
     clock,

@@ -5,7 +5,8 @@
  */
 
 import { env } from "node:process";
-import { DEFAULTS, TIMEOUTS_TO_CLOSE } from "../base/limits.ts";
+import { timeToClose } from "../base/hand_over_times.ts";
+import { DEFAULTS } from "../base/limits.ts";
 import { isGranted } from "../base/permission.ts";
 import type { Attachment } from "../contracts/attachment.ts";
 
@@ -35,12 +36,13 @@ export function killTimeoutToWarnOf(settings: object, needed: number): number | 
  * starts jobs later is not warned again.
  */
 export function warnOfKillTimeout({ settings = {}, timeout, warn }: Attachment): void {
-  const needed = Math.ceil(TIMEOUTS_TO_CLOSE.witness * timeout);
+  const needed = timeToClose({ timeout }, "witness");
+  const withJobs = timeToClose({ timeout, jobPatience: DEFAULTS.jobPatience }, "witness");
   const allowed = killTimeoutToWarnOf(settings, needed);
   if (allowed === undefined) return;
   warn(
     `PM2 kills this process ${allowed} ms after it asks it to stop, but closing can take ${needed} ms, so its ` +
       `successors may wait for one "outage". Set PM2's kill_timeout (--kill-timeout) to at least ${needed}, or to ` +
-      `${needed + DEFAULTS.jobPatience} if this member runs jobs, and more if you have raised "patience".`,
+      `${withJobs} if this member runs jobs, and more if you have raised "patience".`,
   );
 }

@@ -67,7 +67,7 @@ Deno.test("a lost lease ends the wait for a start", async () => {
   assertMatch(scene.log.join(), /^stop \d+$/u);
 });
 
-for (const [patience, wait] of [[1000, 1000], [20_000, 5000]]) {
+for (const [patience, wait] of [[undefined, 2500], [1000, 1000], [20_000, 5000]]) {
   Deno.test(`with a patience of ${patience}, a slower start is stopped at ${wait} ms, with one warning`, async () => {
     await using scene = await starting(wait + 500, { patience });
     await remove(scene);
@@ -93,7 +93,7 @@ const SAFE = {
 
 for (const [name, handlers] of Object.entries(SAFE)) {
   Deno.test(`an older start that ${name} is stopped at once, in silence`, async () => {
-    await using scene = await starting(0, {}, handlers);
+    await using scene = await starting(0, { patience: 1000 }, handlers);
     await scene.network.advance(1200);
     await remove(scene);
     await scene.network.advance(2000);

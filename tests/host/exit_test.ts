@@ -47,7 +47,7 @@ async function exitInRun({ isAnswered, lastWrite }) {
     Atomics.wait = (cells, index, value, ms) => cells[index] !== value ? "not-equal" : (now += ms, "timed-out");
     const nothing = () => {};
     const post = ({ mayLeave }) => ${isAnswered} && new Latch(mayLeave).open();
-    const run = { view: { silence: nothing }, isRunWorking: () => true, lastWrite: () => (${
+    const run = { abort: nothing, view: { silence: nothing }, isRunWorking: () => true, lastWrite: () => (${
     JSON.stringify(lastWrite)
   }) };
     closeWithProcess({

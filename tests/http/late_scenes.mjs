@@ -1,6 +1,7 @@
 /** Each way to respond on a shard, in time and after its `stop`. Prints a line for each that fails. */
 
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import http2 from "node:http2";
@@ -10,7 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { leadOf, onOwner, ownerMiddleware } from "@polis/democracy/http";
 import express from "express";
 import { Hono } from "hono";
-import { ask, bytesOf, ignore, listen, Replica, serveFetch, serveNode, until } from "./replicas.mjs";
+import { ask, bytesOf, ignore, listen, open, Replica, serveFetch, serveNode, until } from "./replicas.mjs";
 
 const LOST = /may be lost/;
 
@@ -36,7 +37,7 @@ const RESPONSES = {
   pipe: (response) => Readable.from(["sav", "ed"]).pipe(response),
 };
 
-async function inExpress(isLate, respond, begin = ignore) {
+async function inExpress(isLate, respond, begin = ignore, method = "POST") {
   const { shards, pause } = await owner(isLate);
   let hasReturned = false;
   const earlier = (_, response, next) => {
@@ -50,7 +51,7 @@ async function inExpress(isLate, respond, begin = ignore) {
     await respond(response);
     hasReturned = true;
   });
-  const answer = await ask(await serveNode(app)).catch(() => ({ status: "cut" }));
+  const answer = await ask(await serveNode(app), { method }).catch(() => ({ status: "cut" }));
   await until(() => hasReturned);
   return answer;
 }
@@ -61,13 +62,53 @@ const SCENES = {
     assert.deepEqual([status, text], [500, "own"]);
   },
 
-  async "a response that has begun goes on"() {
-    const { status, text } = await inExpress(
-      true,
-      (response) => response.end("ed"),
-      (response) => response.write("sav"),
+  async "a response that has begun goes on for a GET, and is cut for a POST"() {
+    const [end, begin] = [(response) => response.end("ed"), (response) => response.write("sav")];
+    assert.equal((await inExpress(true, end, begin, "GET")).text, "saved");
+    assert.equal((await inExpress(true, end, begin, "POST")).status, "cut");
+  },
+
+  async "the streamed Response to a POST is whole in time, and cut when late"() {
+    for (const [isLate, expected] of [[false, "saved"], [true, "cut"]]) {
+      const { shards, pause } = await owner(isLate);
+      const start = async (stream) => {
+        stream.enqueue(Buffer.from("sav"));
+        await sleep(50).then(pause);
+        stream.enqueue(Buffer.from("ed"));
+        stream.close();
+      };
+      const port = await serveFetch(onOwner(shards, () => "a", () => new Response(new ReadableStream({ start }))));
+      assert.equal(await ask(port).then(({ text }) => text, () => "cut"), expected);
+    }
+  },
+
+  async "a complete Response to a POST keeps its headers"() {
+    const { shards } = await owner(false);
+    for (const handler of [() => new Response("saved"), () => Response.json({}), () => new Response()]) {
+      const [direct, wrapped] = await Promise.all([handler, onOwner(shards, () => "a", handler)].map(async (each) => {
+        const { headers, text } = await ask(await serveFetch(each));
+        return [headers["content-length"], headers["content-type"]?.toLowerCase().replace(" ", ""), text];
+      }));
+      assert.deepEqual(wrapped, direct);
+    }
+  },
+
+  async "a client that leaves cancels the streamed Response to its POST, which then holds up no move"() {
+    const { member, shards } = await owner(false);
+    let isCancelled = false;
+    const source = {
+      pull: (stream) => sleep(5).then(() => stream.enqueue(Buffer.from("x"))),
+      cancel: () => isCancelled = true,
+    };
+    const { call, head } = open(
+      await serveFetch(onOwner(shards, () => "a", () => new Response(new ReadableStream(source)))),
     );
-    assert.deepEqual([status, text], [200, "saved"]);
+    call.end();
+    await head;
+    call.destroy();
+    await until(() => isCancelled);
+    await shards.close();
+    assert.deepEqual(member.warnings, []);
   },
 
   async "a late response whose head was only prepared is cut"() {
@@ -84,7 +125,7 @@ const SCENES = {
     await assert.rejects(bytesOf(http2.connect(`http://127.0.0.1:${await listen(server)}`).request()));
   },
 
-  async "a stream that ends at the abort is whole, and was waited for"() {
+  async "a stream that ends at the abort is whole, and holds up no move"() {
     const { member, shards } = await owner(true);
     const middleware = ownerMiddleware(shards, () => "a");
     const port = await serveNode((request, response) =>
@@ -94,7 +135,7 @@ const SCENES = {
         void shards.close();
       })
     );
-    assert.deepEqual([(await ask(port, { method: "GET" })).text, member.warnings.length], ["data: moved", 1]);
+    assert.deepEqual([(await ask(port, { method: "GET" })).text, member.warnings.length], ["data: moved", 0]);
   },
 
   async "in HTTP/2, a late response is a 502"() {

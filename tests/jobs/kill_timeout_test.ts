@@ -13,7 +13,7 @@ const needed = (warnings: string[]): number[] => warnings.map((text) => Number(/
 
 Deno.test("under PM2, each member warns once, and names a kill_timeout that suffices for its jobs", async () => {
   const { fixed, witness, brief } = await warningsWith({});
-  assertEquals([fixed, witness, brief].map(needed), [[28_000], [6000], [3100]]);
+  assertEquals([fixed, witness, brief].map(needed), [[28_000], [10_000], [3100]]);
   assertMatch(witness[0], /31000 if this member runs jobs/u);
 });
 

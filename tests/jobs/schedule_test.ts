@@ -140,7 +140,9 @@ Deno.test("a job can stop its schedule and close its member", async () => {
     await member.close();
     steps.push("closed");
   });
-  await scene.until(() => steps.length === 2, 3 * SECOND);
+  await scene.until(() => steps.length === 1, 3 * SECOND);
+  // A close() inside the work is held for 5 s.
+  await scene.until(() => steps.length === 2, 5 * SECOND + 1);
 });
 
 Deno.test("a recorded firing in the future causes a warning, and nothing runs twice", async () => {

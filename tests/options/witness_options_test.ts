@@ -21,9 +21,10 @@ Deno.test("a member waits for silent peers before it founds only if a discovery 
   ]);
 });
 
-Deno.test("a witness makes SIGTERM and SIGINT close the member, unless signals are given", () => {
-  assertEquals([{}, { signals: [] }, { witness: undefined }].map((options) => resolve(options).signals), [
-    ...[["SIGTERM", "SIGINT"], [], []],
+Deno.test("SIGTERM and SIGINT close the member by default, but a fixed voter only if they would end the process", () => {
+  const given = [{}, { signals: [] }, { witness: undefined }, { witness: undefined, signals: ["SIGTERM"] }];
+  assertEquals(given.map(resolve).map(({ signals, yieldsSignals }) => [signals.join(), yieldsSignals]), [
+    ...[["SIGTERM,SIGINT", false], ["", false], ["SIGTERM,SIGINT", true], ["SIGTERM", false]],
   ]);
 });
 

@@ -5,7 +5,8 @@
  */
 
 import { describe } from "../../base/errors.ts";
-import { BOUNDS, DEFAULTS, TIMEOUTS_TO_CLOSE } from "../../base/limits.ts";
+import { timeToClose } from "../../base/hand_over_times.ts";
+import { BOUNDS, DEFAULTS } from "../../base/limits.ts";
 import {
   isElsewhere,
   type ManifestOptions,
@@ -259,14 +260,16 @@ function paceOf({ interval, timeout }: ManifestValues): Pick<ManifestOptions, "i
   );
 }
 
-/** Refuses less time than a member needs without any jobs. */
-function shutdownTimeOf({ shutdownTime, timeout, witness }: ManifestValues): number | undefined {
-  const timeouts = witness ? TIMEOUTS_TO_CLOSE.witness : TIMEOUTS_TO_CLOSE.fixedVoters;
-  const least = timeouts * (ms("timeout", timeout) ?? DEFAULTS.timeout);
+/** Refuses less time than a member needs whose work ends within one `timeout`. */
+function shutdownTimeOf({ shutdownTime, timeout: given, witness }: ManifestValues): number | undefined {
+  const timeout = ms("timeout", given) ?? DEFAULTS.timeout;
+  const least = timeToClose({ timeout, patience: timeout }, witness ? "witness" : "fixedVoters");
   const time = shutdownTime as number | undefined;
   if (time === undefined || (time >= least && time <= MAX_SHUTDOWN_TIME)) return time;
   throw new UsageError(
-    `--shutdown-time must be from ${least / 1000}s to 24h, got ${time / 1000}s. A member needs ${timeouts} times ` +
+    `--shutdown-time must be from ${least / 1000}s to 24h, got ${time / 1000}s. A member needs ${
+      Math.round(least / timeout)
+    } times ` +
       "--timeout to close",
   );
 }

@@ -1,5 +1,5 @@
 /**
- * Adds and removes this library's listeners for a signal, and counts those of the application.
+ * Adds and removes this library's listener for a signal, and counts those of the application.
  *
  * @module
  */
@@ -17,14 +17,9 @@ const events: EventEmitter = process;
 export interface SignalHandlers {
   /**
    * Called before the application's listeners, which may exit at once. Deno cannot put a listener first, so there it is
-   * called just before `onTurn`.
+   * called after those that the application added before it created the member.
    */
   onArrival(): void;
-  /**
-   * Called in the usual order: after the listeners that the application added before it created the member, and before
-   * those that it added later.
-   */
-  onTurn(): void;
   /**
    * Deno only: called when the application has removed a listener. That may mean that a signal is being delivered,
    * because a `once` listener is removed just before it is called.
@@ -32,39 +27,33 @@ export interface SignalHandlers {
   onRemoval(): void;
 }
 
-/**
- * The library's two listeners for one signal: `onArrival` at the front of the list, and `onTurn` at the place where it
- * was added. Both can be removed from `process` and added again.
- */
-export class OurListeners {
+/** The library's listener for one signal, at the front of the list. It can be removed from `process` and added again. */
+export class OurListener {
   readonly #name: NodeJS.Signals;
-  readonly #first: () => void;
-  readonly #inTurn: () => void;
+  readonly #listener: () => void;
   readonly #stopFollowing: () => void;
 
-  constructor(name: NodeJS.Signals, { onArrival, onTurn, onRemoval }: SignalHandlers) {
+  constructor(name: NodeJS.Signals, { onArrival, onRemoval }: SignalHandlers) {
     this.#name = name;
-    this.#first = Object.assign(() => onArrival(), { [OURS]: true });
-    this.#inTurn = Object.assign(() => onTurn(), { [OURS]: true });
-    // Outside Deno, `#first` moves back to the front whenever the application adds a listener. Deno calls listeners in
+    this.#listener = Object.assign(() => onArrival(), { [OURS]: true });
+    // Outside Deno, `#listener` moves back to the front whenever the application adds a listener. Deno calls listeners in
     // the order in which they were added, even prepended ones, so there the removals are reported instead.
     this.#stopFollowing = "Deno" in globalThis
       ? follow("removeListener", name, onRemoval)
       : follow("newListener", name, () => soon(() => this.#comeFirst()));
   }
 
-  /** Adds both listeners, unless they are in place. */
+  /** Adds the listener, unless it is in place. */
   add(): void {
-    if (this.#isListening()) return;
-    process.prependListener(this.#name, this.#first).on(this.#name, this.#inTurn);
+    if (!this.#isListening()) process.prependListener(this.#name, this.#listener);
   }
 
   /** Stops listening until the next {@linkcode add}. */
   remove(): void {
-    if (this.#isListening()) process.off(this.#name, this.#first).off(this.#name, this.#inTurn);
+    if (this.#isListening()) process.off(this.#name, this.#listener);
   }
 
-  /** Removes both listeners, and stops watching the application's. */
+  /** Removes the listener, and stops watching the application's. */
   close(): void {
     this.#stopFollowing();
     this.remove();
@@ -72,11 +61,13 @@ export class OurListeners {
 
   /** The application may have called `removeAllListeners`, so `process` is asked each time. */
   #isListening(): boolean {
-    return process.listeners(this.#name).includes(this.#first);
+    return process.listeners(this.#name).includes(this.#listener);
   }
 
   #comeFirst(): void {
-    if (this.#isListening()) process.off(this.#name, this.#first).prependListener(this.#name, this.#first);
+    if (process.listeners(this.#name).indexOf(this.#listener) > 0) {
+      process.off(this.#name, this.#listener).prependListener(this.#name, this.#listener);
+    }
   }
 }
 

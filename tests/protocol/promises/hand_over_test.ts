@@ -1,6 +1,14 @@
 /** A voluntary hand-over aborts the work, keeps the lease until the work has ended, and then hands over. */
 
-import { assert, assertEquals, assertGreaterOrEqual, assertLess, assertMatch, assertRejects } from "@std/assert";
+import {
+  assert,
+  assertAlmostEquals,
+  assertEquals,
+  assertGreaterOrEqual,
+  assertLess,
+  assertMatch,
+  assertRejects,
+} from "@std/assert";
 import { ClosedError, HandOverError } from "../../../mod.ts";
 import { FakeDemocracy, memoryNetwork } from "../../../src/testing/mod.ts";
 import { collecting } from "../../support/harness/logged.ts";
@@ -8,6 +16,8 @@ import { aborted, INTERVAL, KINDS, serve, TIMEOUT, working } from "./kinds.ts";
 
 /** A few round trips of the network in memory, in ms. */
 const AT_ONCE = 20;
+/** The default wait for aborted work, and the longest for which a `close()` inside the work is held, in ms. */
+const PATIENCE = 5000;
 
 const WAYS = {
   close: [KINDS, ({ member }) => member.close()],
@@ -30,6 +40,7 @@ function assertFollows(first, next) {
 }
 
 for (const [way, [kinds, handOver]] of Object.entries(WAYS)) {
+  const isHeld = way.endsWith("close");
   for (const kind of kinds) {
     Deno.test(`${way} waits for the work of a ${kind} election, also beyond a lease`, async () => {
       await using scene = await working(kind, { windDown: 2500, options: { patience: 3000 } });
@@ -39,15 +50,15 @@ for (const [way, [kinds, handOver]] of Object.entries(WAYS)) {
       assertEquals(scene.warnings, []);
     });
 
-    Deno.test(`${way} in a ${kind} election runs out of patience after a timeout, and says so`, async () => {
+    Deno.test(`${way} in a ${kind} election runs out of patience after 5 s, and says so`, async () => {
       await using scene = await working(kind, { windDown: 60_000 });
       void handOver(scene);
       const waited = (await scene.next()).began - scene.first.aborted;
-      assert(waited >= TIMEOUT && waited < TIMEOUT + AT_ONCE, `waited ${waited} ms`);
+      assert(waited >= PATIENCE && waited < PATIENCE + AT_ONCE, `waited ${waited} ms`);
       assertEquals(scene.warnings.filter((text) => text.includes('raise "patience"')).length, 1);
     });
 
-    Deno.test(`work of a ${kind} election that awaits ${way} does not wait for itself`, async () => {
+    Deno.test(`work of a ${kind} election that awaits ${way} ${isHeld ? "goes on after 5 s" : "does not wait for itself"}`, async () => {
       await using network = memoryNetwork();
       const warnings = [];
       const members = network.cluster(3, { logger: collecting(warnings) });
@@ -63,16 +74,16 @@ for (const [way, [kinds, handOver]] of Object.entries(WAYS)) {
         });
       }
       await network.until(() => took < Infinity);
-      assertLess(took, AT_ONCE);
-      assertEquals(warnings, []);
+      assertAlmostEquals(took, isHeld ? PATIENCE : 0, AT_ONCE);
+      assertEquals(warnings.map((text) => text.includes("close() was called inside the work")), isHeld ? [true] : []);
     });
   }
 }
 
-Deno.test("work that closes the member while it is being closed does not wait for itself", async () => {
+Deno.test("work that closes the member while it is being closed waits for itself for only 5 s", async () => {
   await using scene = await working("default", { windDown: 0, afterAbort: (member) => member.close() });
   void scene.member.close();
-  assertLess((await scene.next()).began - scene.first.aborted, AT_ONCE);
+  assertAlmostEquals((await scene.next()).began - scene.first.aborted, PATIENCE, AT_ONCE);
 });
 
 Deno.test("work that asks for a hand-over keeps the lease until it ends, whether or not it awaits the call", async () => {
@@ -90,9 +101,9 @@ Deno.test("work that asks for a hand-over keeps the lease until it ends, whether
 });
 
 Deno.test("a close() in one work returns after the other work, and its lead() after the member has closed", async () => {
-  await using scene = await working("default");
+  await using scene = await working("default", { windDown: 6000, options: { patience: 10_000 } });
   const { network, member, first } = scene;
-  assertEquals(await member.lead(() => member.close().then(() => network.now)), first.aborted + 400);
+  assertEquals(await member.lead(() => member.close().then(() => network.now)), first.aborted + 6000);
   assertEquals(Object.keys(member.nodes()).filter((id) => id !== member.id), []);
 });
 

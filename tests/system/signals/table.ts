@@ -197,7 +197,7 @@ export function testRows(project: Folder, runtime: Runtime, rows = ROWS): void {
       await Promise.all(kinds.map(async (kind) => {
         const seen = await play(project, runtime, row, kind);
         const hasMemberInDeno = kind !== "none" && runtime.name === "Deno";
-        // A member with a witness lets Deno exit with the signal's code, unless the signal comes after its close.
+        // A member lets Deno exit with the signal's code, unless the signal comes after its close.
         const ends = hasMemberInDeno && row.ends === "SIGTERM" && seen.ends === 143 ? "SIGTERM" : seen.ends;
         assertEquals({ kind, ends, prints: seen.prints }, { kind, ends: row.ends, prints }, seen.stderr);
         if (kind === "none" || row.exitsEarly) return;

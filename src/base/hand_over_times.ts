@@ -1,0 +1,63 @@
+/**
+ * The time limits of a hand-over, and those that follow from them. A hand-over lets requests or a job's run finish,
+ * aborts the work, and waits for it. `RunningWork.windDown` takes those steps.
+ *
+ * The two waits do not share a deadline, or one slow client could use up the time that the work needs to save.
+ *
+ * @module
+ */
+
+import { DEFAULTS } from "./limits.ts";
+
+/**
+ * How many times its `timeout` a member may need to close once its work has ended. With a witness, it stays up to three
+ * until another member has replaced it, and takes up to two for its last write. A fixed voter stays up to two while the
+ * others need its vote.
+ */
+const TIMEOUTS_TO_LEAVE = { witness: 5, fixedVoters: 2 } as const;
+
+/** The two waits of a hand-over, in ms. */
+export interface HandOverTimes {
+  /** How long requests, a shard's `start` or a job's run may go on before the abort. */
+  readonly finishTime: number;
+  /** How long the aborted work may take to end. */
+  readonly patience: number;
+}
+
+/** The options that decide the waits, in ms. */
+export interface HandOverOptions {
+  readonly timeout: number;
+  /** The `patience` of the member, election or spread, if the application has set it. */
+  readonly patience?: number;
+  /** Set for the election of a job. */
+  readonly jobPatience?: number;
+}
+
+/** Returns the waits of one election. */
+export function handOverTimesOf({ timeout, patience, jobPatience }: HandOverOptions): HandOverTimes {
+  // A job's run has had most of the platform's time before its abort.
+  if (jobPatience !== undefined) return { finishTime: jobPatience, patience: patience ?? timeout };
+  return {
+    finishTime: patience ?? Math.max(DEFAULTS.finishTime, timeout),
+    patience: patience ?? Math.max(DEFAULTS.patience, timeout),
+  };
+}
+
+/**
+ * Returns the ms of a hand-over that `hold` and a drain allow for. Both waits rarely run out, and the margin of `hold`
+ * covers that under the defaults. A longer default `hold` would pass the 10 s after which Bun drops a connection.
+ */
+export function usualHandOverTime(
+  { times, isSpread }: { readonly times: HandOverTimes; readonly isSpread?: true },
+): number {
+  return isSpread ? 2 * times.finishTime : times.patience;
+}
+
+/**
+ * Returns the ms that a platform must allow between SIGTERM and SIGKILL. Without a job, the wait for requests has no
+ * share of its own: it takes that of the last write, which is quick while the store answers.
+ */
+export function timeToClose(options: HandOverOptions, setUp: keyof typeof TIMEOUTS_TO_LEAVE): number {
+  const { jobPatience = 0, timeout } = options;
+  return Math.ceil(jobPatience + handOverTimesOf(options).patience + TIMEOUTS_TO_LEAVE[setUp] * timeout);
+}
