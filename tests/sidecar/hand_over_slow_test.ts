@@ -82,8 +82,30 @@ for (const [name, cause] of Object.entries(CAUSES)) {
   });
 }
 
+const POLLS = [["/leader"], ["/"], ["/elections/x/leader", "x"], ["/elections", "x"]];
+
+for (const [path, election] of POLLS) {
+  Deno.test(`a hand-over waits until the client that polls ${path} has asked again, whoever else asks`, async () => {
+    await using scene = stage("3s");
+    const a = await scene.start("a", "--patience", "10m", ...election ? ["--elections", election] : []);
+    const prefix = election ? `/elections/${election}` : "";
+    const probe = () => a.json(`${prefix}/leader`, { headers: { "user-agent": "probe" } });
+    for (let polls = 0; polls < 1000 && !(await probe()).leading; polls++) await sleep(50);
+    await a.text(path);
+    await sleep(3000);
+    await a.text(path);
+    const order = [];
+    const resigned = a.json(`${prefix}/resign`, POST).then(() => order.push("resigned"));
+    while ((await probe()).leading) await sleep(50);
+    await sleep(500);
+    order.push("asks");
+    await Promise.all([a.text(path), resigned]);
+    assertEquals(order, ["asks", "resigned"]);
+  });
+}
+
 const WATCHERS = {
-  "no answer without a time delays a hand-over": [["--ui"], "/leader"],
+  "no single answer without a time delays a hand-over": [["--ui"], "/leader"],
   "--patience bounds the wait, without a warning": [["--patience", "300ms"], "/state"],
 } as const;
 

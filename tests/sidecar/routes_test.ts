@@ -29,10 +29,12 @@ function leader() {
 
 Deno.test("each route answers from its own source, and an unknown one with the leader's name", async () => {
   const lead = (leading, token) => ({ leading, token, leader: null });
+  const polled = [];
   const ask = asking({
     lead: () => lead(true, 7),
     election: (name) => lead(false, name),
-    elections: () => "elections",
+    notePoll: (_client, name = "default") => polled.push(name),
+    elections: () => [{ name: "listed" }],
     state: () => ({ members: "members" }),
     heldState: () => "held",
     metrics: () => "metrics",
@@ -42,12 +44,14 @@ Deno.test("each route answers from its own source, and an unknown one with the l
   });
   assertEquals(await ask("/leader"), [200, lead(true, 7)]);
   assertEquals(await ask("/elections/a/b/leader"), [503, lead(false, "a/b")]);
-  for (const name of ["elections", "members", "metrics"]) assertEquals(await ask(`/${name}`), [200, name]);
+  assertEquals(await ask("/elections"), [200, [{ name: "listed" }]]);
+  for (const name of ["members", "metrics"]) assertEquals(await ask(`/${name}`), [200, name]);
   assertEquals(await ask("/state"), [200, "held"]);
   assertEquals(await ask("/state", { headers: { [WATCHER_HEADER]: "1" } }), [200, { members: "members" }]);
   assertEquals(await ask("/events", { headers: { "last-event-id": "5" } }), [200, "5c"]);
   assertEquals([(await ask("/sse"))[0], (await ask("/elections/a"))[0]], [503, 404]);
   assertEquals(await ask("/other"), [200, '{"name":"a"}']);
+  assertEquals(polled, ["default", "a/b", "listed", "default"]);
 });
 
 Deno.test("a member is healthy while its loop is alive, and ready only if it is healthy too", async () => {
