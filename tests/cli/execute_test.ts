@@ -153,6 +153,16 @@ test("before the command starts, a reload is dropped and a request to stop stand
   await trial.endsWith(130, "");
 });
 
+test("a lease that never leaves time for the grace period ends the lead, with the reason", async () => {
+  await using trial = new Trial(LOOP, 300);
+  trial.remaining = 200;
+  await trial.endsWith(LOST, "");
+  assertMatch(
+    trial.told.join("\n"),
+    /lease leaves no time for the command's grace period.*shorter --timeout\nLost the lead/u,
+  );
+});
+
 /** Signals are forwarded in order, so once the command has logged a later one, no copy of an earlier one is to come. */
 const COUNTS = `for name in INT QUIT; do trap "echo $name" $name; done; ${CLEANS_UP}`;
 

@@ -74,6 +74,9 @@ export function hasLeaseRunLow(
   return !signal.aborted && remaining > 0 && remaining <= margin;
 }
 
+const LEASE_TOO_SHORT = "Gives up the lead, because the lease leaves no time for the command's grace period. That " +
+  "happens while most voters have a shorter --timeout";
+
 /** One run of a command under a lease. */
 interface Supervised {
   readonly signal: AbortSignal;
@@ -102,9 +105,20 @@ export async function supervise(
   const kill = (): void => guarded.kill();
   process.prependListener("exit", kill);
   let timer: ReturnType<typeof setTimeout> | undefined;
-  // The member also kills the command shortly before the lease ends, in case the guard has been stopped, as by SIGSTOP.
+  // The guard starts the command only once the lease leaves time to stop it. A lease that is shorter must have been
+  // renewed within that same time.
+  const needed = timing.margin + timing.grace;
+  let givesUpAt = performance.now() + needed;
   const watch = (): void => {
-    const left = renewals().remaining - timing.margin / 2;
+    const { remaining } = renewals();
+    if (remaining >= needed || signal.aborted) givesUpAt = Infinity;
+    else if (remaining > timing.margin && performance.now() > givesUpAt) {
+      givesUpAt = Infinity;
+      tell(LEASE_TOO_SHORT);
+      void guarded.terminate();
+    }
+    // The member also kills the command shortly before the lease ends, in case the guard is stopped, as by SIGSTOP.
+    const left = remaining - timing.margin / 2;
     if (left <= 0) guarded.kill();
     else timer = setTimeout(watch, Math.min(left, timing.period));
   };
