@@ -14,8 +14,6 @@ const url = `http://${isIPv6(ip) ? `[${ip}]` : ip}:${PORT}`;
 const democracy = new Democracy({
   ...(inPod ? kubernetes() : local("orders")), // local() elects within one machine or container
   metadata: { url }, // followers forward to the leader's url
-  patience: 4000, // ms; above your slowest request
-  signals: [], // drain() closes the member
 });
 democracy.on("elected", () => console.log(`${url} leads`));
 democracy.on("error", (error) => {
@@ -24,8 +22,8 @@ democracy.on("error", (error) => {
 });
 await democracy.ready;
 
-async function saveOrder(item, { token, signal }) {
-  await sleep(200, undefined, { signal }); // your write, fenced with the token
+async function saveOrder(item, { token }) {
+  await sleep(200); // your write, fenced with the token
   return { item, savedBy: url, token };
 }
 

@@ -43,7 +43,7 @@ Deno.test("examples/http in two terminals", async (t) => {
   await using project = new Project();
   copyExample("http", project.folder);
   // A busy machine must not end the lease.
-  project.write("main.mjs", readExample("http/main.mjs").replace("signals: [],", "timeout: 3000, $&"));
+  project.write("main.mjs", readExample("http/main.mjs").replace("metadata: {", "timeout: 3000, $&"));
   await project.install([`express@${JSON.parse(readExample("http/package.json")).dependencies.express}`]);
   const first = await startReplica(project);
   await project.until("the first leads", () => project.output.includes(`${first.url} leads`));

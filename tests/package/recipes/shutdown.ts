@@ -21,7 +21,7 @@ export async function terminateInReport(project: Project, processes: readonly Ch
   // In Deno, `runner.kill()` would set `signalCode` before the process has ended.
   Deno.kill(held.pid, "SIGTERM");
   // Longer than a lease and the member's default patience.
-  await sleep(2500);
+  await sleep(6500);
   await Deno.remove(`${project.folder}/steps.log.hold`);
   await project.until("the runner has exited", () => runner.exitCode !== null || runner.signalCode !== null);
   const steps = project.steps().filter(({ type }) => ["began", "held", "ended"].includes(type));

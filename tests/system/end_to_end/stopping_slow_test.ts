@@ -58,9 +58,9 @@ async function answerOf(child) {
   return await (await fetch(url.exec(child.stdout + child.stderr)[1])).text();
 }
 
-async function assertEnds(child, signal) {
+async function assertEnds(child, signal, code = 0) {
   child.signal(signal);
-  assertEquals((await child.overWithin(WAIT)).code, 0, child.stderr);
+  assertEquals((await child.overWithin(WAIT)).code, code, child.stderr);
 }
 
 /** The README's member.mjs, with these `peers`. */
@@ -68,7 +68,7 @@ async function memberProgram(addresses) {
   return (await docBlock("js", "// member.mjs")).replace(/(?<=peers: )\[.*\]/u, JSON.stringify(addresses));
 }
 
-/** Gives a program a task that fails once. Its next run outlasts the lead by more than the default `patience`. */
+/** Gives a program a task that fails once. Its next run outlasts the lead by more than one `timeout`. */
 function withRealWork(text) {
   return `let runs = 0;
     async function realWork() {
@@ -126,10 +126,10 @@ for (const [runtime, command] of Object.entries({ Node: NODE, Deno: DENO })) {
     const children = addresses.map((address) => program.start(command, address));
     await Promise.all(children.map((child) => printed(child, /^Up$/mu)));
     const works = (child) => !child.isOver && child.stdout.includes("I work");
-    for (const signal of ["SIGTERM", "SIGINT"]) {
+    for (const [signal, code] of [["SIGTERM", 143], ["SIGINT", 130]]) {
       await until("one works", () => children.some(works), WAIT);
       const leader = children.find(works);
-      await assertEnds(leader, signal);
+      await assertEnds(leader, signal, code);
       assertMatch(leader.stdout, /I lead no longer: failed\n[^]*I have worked\n[^]*I lead no longer: closed\n/u);
       assertMatch(leader.stderr, /The database restarts/u);
     }
@@ -155,7 +155,7 @@ Deno.test("a program that uses its member after a signal has closed it is told a
   await printed(child, /^Up$/mu);
   child.signal("SIGTERM");
   await child.overWithin(WAIT);
-  assertMatch(child.stderr, /Cannot publish: .* the process got SIGTERM.* set signals: \[\], and call drain/u);
+  assertMatch(child.stderr, /Cannot publish: .* the process got SIGTERM.* call drain\(\) of \.\/http as soon as/u);
 });
 
 /** Runs a pod's program, which must answer the probes of the README's manifests. */
@@ -193,9 +193,10 @@ Deno.test("the printed pods answer their probes, outlive a failure, finish their
   await assertPodWorks(readExample("kubernetes/main.mjs"));
 });
 
-Deno.test("the README's member.mjs ends with the server of deno serve, also without its exit", async () => {
+Deno.test("with the listener of signals.md, member.mjs ends with the server of deno serve, also without an exit", async () => {
   const addresses = await freeAddresses(1);
-  const whole = await memberProgram(addresses);
+  const listener = 'process.on("SIGTERM", () => democracy.close({ graceful: true }).then(() => process.exit()));\n';
+  const whole = await memberProgram(addresses) + listener;
   for (const text of [whole, whole.replace(".then(() => process.exit())", "")]) {
     await using program = saved("member.mjs", text + HANDLER);
     const child = program.start(DENO_SERVE, addresses[0]);

@@ -34,7 +34,7 @@ const MODULE = `// app.module.ts
   }
 
   const metadata = { url: "http://127.0.0.1:" + process.env.PORT };
-  @Module({ imports: [DemocracyModule.forRoot({ ${LOCAL}, metadata, signals: [] })], controllers: [Orders] })
+  @Module({ imports: [DemocracyModule.forRoot({ ${LOCAL}, metadata })], controllers: [Orders] })
   export class AppModule {
     constructor(readonly democracy: Democracy) {}
     configure(consumer: MiddlewareConsumer) {

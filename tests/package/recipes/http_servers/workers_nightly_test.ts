@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { docBlock } from "../../../doc_pages.ts";
 import { sleep } from "../../../support/harness/waiting.ts";
 import { assertExits, assertUsual } from "./scenes.ts";
-import { LISTEN, LOCAL, OBSERVE, Service, USUAL } from "./service.ts";
+import { LISTEN, OBSERVE, Service, USUAL } from "./service.ts";
 
 const WORKER = "server_worker.mjs";
 const PRIMARY = `// primary.mjs
@@ -60,7 +60,7 @@ Deno.test("the worker snippet of docs/http-servers.md", async (t) => {
     service.add(snippet + OBSERVE);
     service.edit(WORKER, ...LISTEN);
     service.edit(WORKER, "express()", `$&.use(${USUAL.middleware})`);
-    service.edit(WORKER, '...local("shop")', LOCAL);
+    service.edit(WORKER, '...local("shop")', "$&, timeout: 4000");
   }
   writeWorker();
 
