@@ -1,5 +1,5 @@
 /**
- * The floor for Bun.
+ * The floor for Bun, and what only Bun can tell.
  *
  * @module
  */
@@ -13,10 +13,23 @@ export const SAFE_BUN = "1.4.5";
 interface BunGlobal {
   readonly version: string;
   readonly semver: { order(one: string, other: string): number };
+  inspect(value: unknown, options: { depth: number }): string;
+}
+
+function bunGlobal(): BunGlobal | undefined {
+  return Reflect.get(globalThis, "Bun");
+}
+
+/**
+ * Whether a `Response` was given a stream, or undefined outside Bun. There, a mere look at `body` makes a stream of a
+ * string or a file, which then loses its `Content-Type` and `Content-Length`.
+ */
+export function hasStreamInBun(response: Response): boolean | undefined {
+  return bunGlobal()?.inspect(response, { depth: 0 }).includes("\n  ReadableStream {");
 }
 
 /** Returns the version of Bun if this process runs in one before {@linkcode SAFE_BUN}. */
 export function earlyBun(): string | undefined {
-  const bun: BunGlobal | undefined = Reflect.get(globalThis, "Bun");
+  const bun = bunGlobal();
   return bun !== undefined && bun.semver.order(bun.version, SAFE_BUN) < 0 ? bun.version : undefined;
 }

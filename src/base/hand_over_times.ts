@@ -44,13 +44,11 @@ export function handOverTimesOf({ timeout, patience, jobPatience }: HandOverOpti
 }
 
 /**
- * Returns the ms of a hand-over that `hold` and a drain allow for. Both waits rarely run out, and the margin of `hold`
- * covers that under the defaults. A longer default `hold` would pass the 10 s after which Bun drops a connection.
+ * Returns how long a request waits for a leader by default, in ms. That outlasts both waits, because `patience` exceeds
+ * `finishTime` by less than `holdMargin`. Under the defaults, it stays below the 10 s after which Bun drops a connection.
  */
-export function usualHandOverTime(
-  { times, isSpread }: { readonly times: HandOverTimes; readonly isSpread?: true },
-): number {
-  return isSpread ? 2 * times.finishTime : times.patience;
+export function defaultHoldOf({ finishTime }: HandOverTimes, settle: number): number {
+  return Math.min(Math.max(2 * finishTime + settle + DEFAULTS.holdMargin, DEFAULTS.hold), DEFAULTS.longestHold);
 }
 
 /**

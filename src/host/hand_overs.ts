@@ -55,7 +55,7 @@ export interface Closing {
 }
 
 /**
- * Aborts all work, because the member closes. If some work has not ended yet, returns a promise for its end, until
+ * Winds all work down, because the member closes. If some work has not ended yet, returns a promise for its end, until
  * which the member has to stay in the cluster.
  */
 export function quitAll(

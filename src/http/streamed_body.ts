@@ -5,52 +5,71 @@
  */
 
 import { clearImmediate, setImmediate } from "node:timers";
+import { hasStreamInBun } from "../base/bun.ts";
+import { SYSTEM_CLOCK } from "../base/clock.ts";
+
+/** A short body is read ahead to its end, so that it does not count as running until somebody reads it. */
+const READ_AHEAD: QueuingStrategy<Uint8Array> = { highWaterMark: 65_536, size: (part) => part?.length || 1 };
 
 /** Who is told of a body's progress. */
 export interface BodyFollower {
   /** Called before each part of a streamed body, and before its end. If it throws, the body breaks off. */
   check(): void;
-  /** Called once the body has ended, failed or been cancelled. It may be called again. */
+  /** Called once the body has ended, failed or been cancelled, or has lain unread for `patience`. It may be called again. */
   onEnd(): void;
+  /** In ms. Middleware that replaces a response neither reads nor cancels its body. */
+  readonly patience: number;
 }
 
-/** Returns the response to send. One whose body is complete stays as it is, or it would lose its `Content-Length`. */
-export async function followBody(response: Response, { check, onEnd }: BodyFollower): Promise<Response> {
-  if (await isComplete(response)) {
+/** Returns the response to send. One that the handler does not stream stays as it is, with its implicit headers. */
+export async function followBody(response: Response, { check, onEnd, patience }: BodyFollower): Promise<Response> {
+  if (!await isStreamed(response)) {
     onEnd();
     return response;
   }
   const reader = response.body!.getReader();
+  let cancelTimer: (() => void) | undefined;
   const cancel = (reason: unknown): Promise<void> => {
+    cancelTimer?.();
     onEnd();
     return reader.cancel(reason);
   };
   const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+    cancelTimer?.();
     try {
       const { done, value } = await reader.read();
       check();
-      if (!done) return controller.enqueue(value);
-      onEnd();
-      controller.close();
+      if (done) {
+        onEnd();
+        controller.close();
+      } else {
+        cancelTimer = SYSTEM_CLOCK.after(patience, onEnd);
+        controller.enqueue(value);
+      }
     } catch (error) {
       cancel(error).catch(() => {});
       throw error;
     }
   };
-  return new Response(new ReadableStream({ pull, cancel }), response);
+  return new Response(new ReadableStream({ pull, cancel }, READ_AHEAD), response);
 }
 
-/** A `Response` does not say whether it was given a stream. A complete body yields one part and its end at once. */
-function isComplete(response: Response): boolean | Promise<boolean> {
-  // Bun's handlers may return nothing, and a framework may accept plain values.
-  const copy = response?.clone?.().body?.getReader();
-  if (copy === undefined) return true;
+function isStreamed(response: Response): boolean | Promise<boolean> {
+  // Bun's handlers may return nothing, and a framework may accept plain values. The body of a result of `fetch` is
+  // another server's work, and only that very object tells the runtime that its `Content-Encoding` is out of date.
+  if (typeof response?.clone !== "function" || response.url !== "") return false;
+  return hasStreamInBun(response) ?? goesOn(response.clone().body?.getReader());
+}
+
+/** A `Response` does not say whether it was given a stream. A copy of any other body yields one part and its end. */
+function goesOn(copy: ReadableStreamDefaultReader | undefined): boolean | Promise<boolean> {
+  if (copy === undefined) return false;
   return new Promise((resolve) => {
     const end = (isDone: boolean): void => {
       clearImmediate(timer);
       // Otherwise the copy would collect the whole body, and keep the server from cancelling it.
       if (!isDone) copy.cancel().catch(() => {});
-      resolve(isDone);
+      resolve(!isDone);
     };
     const timer = setImmediate(end, false);
     copy.read().then(() => copy.read()).then(({ done }) => end(done), () => end(false));

@@ -18,6 +18,11 @@ interface Poller {
   readonly longestPause: number;
   /** Whether its last answer said that this member leads. */
   readonly mayWork: boolean;
+  /**
+   * What its pauses show. A `"new"` client has asked only once, as a person does. The pauses of a `"standby"` were all
+   * without the lead, and say nothing of how long a step of its work takes.
+   */
+  readonly state: "new" | "standby" | "worker";
 }
 
 /** The pollers of one election. */
@@ -31,8 +36,9 @@ export class Pollers {
     const askedAt = SYSTEM_CLOCK.now();
     const last = this.#pollers.get(client);
     const longestPause = last === undefined ? 0 : Math.max(last.longestPause, askedAt - last.askedAt);
+    const state = last === undefined ? "new" : last.mayWork || last.state === "worker" ? "worker" : "standby";
     this.#pollers.delete(client);
-    this.#pollers.set(client, { askedAt, longestPause, mayWork });
+    this.#pollers.set(client, { askedAt, longestPause, mayWork, state });
     if (this.#pollers.size > MAX_POLLERS) this.#pollers.delete(this.#pollers.keys().next().value!);
     this.#polled?.abort();
   }
@@ -41,7 +47,9 @@ export class Pollers {
   async done(limit: number): Promise<void> {
     for (;;) {
       const ends = [...this.#pollers.values()].filter(({ mayWork }) => mayWork)
-        .map(({ askedAt, longestPause }) => askedAt + Math.min(PAUSES_UNTIL_GONE * longestPause, limit));
+        .map(({ askedAt, longestPause, state }) =>
+          askedAt + (state === "standby" ? limit : Math.min(PAUSES_UNTIL_GONE * longestPause, limit))
+        );
       const left = Math.max(...ends) - SYSTEM_CLOCK.now();
       if (left <= 0) return;
       this.#polled = new AbortController();

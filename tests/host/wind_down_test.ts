@@ -1,13 +1,15 @@
 /** How a hand-over ends requests, work and abort listeners under the default options. In virtual time. */
 
-import { assertAlmostEquals, assertEquals, assertLess, assertMatch } from "@std/assert";
+import { assertAlmostEquals, assertEquals, assertGreater, assertLess, assertMatch } from "@std/assert";
 import { EventEmitter } from "node:events";
+import { SYSTEM_CLOCK } from "../../src/base/clock.ts";
 import { drain, onLeader, onOwner } from "../../src/http/mod.ts";
 import { runOnce } from "../../src/jobs/mod.ts";
 import { memoryNetwork } from "../../src/testing/mod.ts";
 
 const never = () => new Promise(() => {});
 const aborted = ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve));
+const stuck = (member) => onOwner(member.spread(["room"], { start() {}, stop: never }), () => "room", never);
 const request = (method = "POST") => new Request("http://app.example/", { method });
 
 /** Runs `program` on each member, and returns the one whose work runs. `at` notes the time of a named step. */
@@ -77,10 +79,11 @@ for (const [options, requestTime, workTime, abort, next] of WAITS) {
   });
 }
 
-Deno.test("a request without work beside it gets 5 s, and is answered even if it is late", async () => {
-  await using scene = await stage((member, { sleep }) =>
-    onLeader(member, () => sleep(6000).then(() => new Response()))
-  );
+Deno.test("a request gets 5 s if the only work is a lead() that has ended, and is answered even if late", async () => {
+  await using scene = await stage((member, { sleep }) => {
+    member.lead(() => {}).catch(() => {});
+    return onLeader(member, () => sleep(6000).then(() => new Response()));
+  });
   const response = scene.result(request());
   await scene.leader.resign();
   scene.at("resigned");
@@ -96,6 +99,10 @@ const STATEFUL = {
   },
   "onLeader beside an abort listener"(member, start, stop, handler) {
     void member.whileLeading(({ signal }) => (start(), signal.addEventListener("abort", stop)));
+    return onLeader(member, handler);
+  },
+  "onLeader beside the listener of a lead() that has returned"(member, start, stop, handler) {
+    member.lead(({ signal }) => (start(), signal.addEventListener("abort", stop))).catch(() => {});
     return onLeader(member, handler);
   },
   onOwner: (member, start, stop, handler) => onOwner(member.spread(["room"], { start, stop }), () => "room", handler),
@@ -163,6 +170,8 @@ const LISTENERS = {
     member.lead(({ signal }) => signal.addEventListener("abort", end)).catch(() => {}),
   "a listener of a shard": (member, end) =>
     member.spread(["room"], { start: ({ signal }) => signal.addEventListener("abort", end) }),
+  "a listener that first turns its member ineligible": (member, end) =>
+    LISTENERS["a listener"](member, () => member.update({ eligible: false }).then(end)),
   "a listener that first leaves another election": (member, end) =>
     member.whileLeading(({ signal }) => {
       const other = member.election("other");
@@ -211,17 +220,21 @@ Deno.test("a listener that never ends is given up after 5 s, with a warning", as
 });
 
 for (const call of ["close", "resign", "lead", "whileLeading"]) {
-  Deno.test(`a listener that calls ${call} is not awaited`, async () => {
-    await using scene = await stage((member, { at }) => {
-      member.on("elected", () => at("next"));
-      const listener = () => (/^(close|resign)$/u.test(call) ? member[call]() : member[call](() => {})).catch(() => {});
-      member.lead(({ signal }) => signal.addEventListener("abort", listener)).catch(() => {});
+  for (const form of ["a listener", "onabort"]) {
+    Deno.test(`${form} that calls ${call} is not awaited`, async () => {
+      await using scene = await stage((member, { at }) => {
+        member.on("elected", () => at("next"));
+        const listener = () => member[call](/lead/iu.test(call) ? () => {} : undefined).catch(() => {});
+        const listen = ({ signal }) =>
+          void (form === "onabort" ? signal.onabort = listener : signal.addEventListener("abort", listener));
+        member.lead(listen).catch(() => {});
+      });
+      await scene.leader.resign();
+      await scene.network.advance(100);
+      assertTimes(scene.times, { next: 0 });
+      assertEquals(scene.warnings, []);
     });
-    await scene.leader.resign();
-    await scene.network.advance(100);
-    assertTimes(scene.times, { next: 0 });
-    assertEquals(scene.warnings, []);
-  });
+  }
 }
 
 Deno.test("the work's signal treats listeners as any other signal does", async () => {
@@ -296,14 +309,52 @@ Deno.test("a job that awaits close() runs once, even with a short patience", asy
   assertEquals(runs, 1);
 });
 
-Deno.test("a drain with shards ends within 30 s, although a request and the work are stuck", async () => {
-  await using scene = await stage((member) =>
-    onOwner(member.spread(["room"], { start() {}, stop: never }), () => "room", never)
-  );
-  void scene.result(request());
-  await drain(scene.leader, { shutdown() {} });
+Deno.test("a drain with shards ends within 30 s, although a connection, a request and the work are stuck", async () => {
+  await using scene = await stage(stuck, {}, 1);
+  // The drain's wait for its connections is on the system's clock.
+  const { after } = SYSTEM_CLOCK;
+  SYSTEM_CLOCK.after = (ms, run) => (void scene.network.sleep(ms).then(run), () => {});
+  try {
+    void scene.result(request());
+    await drain(scene.leader, { shutdown: never });
+  } finally {
+    SYSTEM_CLOCK.after = after;
+  }
   scene.at("drained");
+  assertMatch(scene.warnings[0], /"timeLimit" of 17000 ms/u);
+  assertGreater(scene.times.drained, 17_000 + 7500 - 1);
   assertLess(scene.times.drained, 30_000);
+});
+
+Deno.test("work that calls close() and then hangs beside a stuck request still closes within 10 s", async () => {
+  await using scene = await stage((member) => {
+    void member.whileLeading((lead) => aborted(lead).then(() => member.close()).then(never));
+    return onLeader(member, never);
+  });
+  void scene.result(request());
+  await scene.leader.close();
+  scene.at("closed");
+  assertLess(scene.times.closed, 10_000);
+});
+
+Deno.test("a short streamed write that is complete holds up no hand-over, even if it is read only afterwards", async () => {
+  const parts = ["sa", "v", "ed"].map((text) => new TextEncoder().encode(text));
+  await using scene = await stage((member) => {
+    void member.whileLeading(aborted);
+    return onLeader(member, () => new Response(ReadableStream.from(parts)));
+  });
+  const response = await scene.result(request());
+  await scene.leader.resign();
+  assertEquals([await response.text(), scene.warnings], ["saved", []]);
+});
+
+Deno.test("a streamed write whose body nobody reads stops counting after patience", async () => {
+  const respond = () => new Response(new ReadableStream({ pull: (stream) => stream.enqueue(new Uint8Array(1024)) }));
+  await using scene = await stage((member) => onLeader(member, respond), { patience: 20 });
+  await scene.result(request());
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  await scene.leader.resign();
+  assertEquals(scene.warnings, []);
 });
 
 const STOPS = {
@@ -315,7 +366,6 @@ const STOPS = {
 };
 for (const [name, [count, prepare]] of Object.entries(STOPS)) {
   for (const setUp of [{}, { witness: undefined }]) {
-    const stuck = (member) => onOwner(member.spread(["room"], { start() {}, stop: never }), () => "room", never);
     const where = `${"witness" in setUp ? "a fixed voter" : "a member with a witness"} ${name}`;
     Deno.test(`${where} closes within 10 s, although a request and the work are stuck`, async () => {
       await using scene = await stage(stuck, setUp, count);

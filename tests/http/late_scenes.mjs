@@ -8,6 +8,7 @@ import http2 from "node:http2";
 import process from "node:process";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { gzipSync } from "node:zlib";
 import { leadOf, onOwner, ownerMiddleware } from "@polis/democracy/http";
 import express from "express";
 import { Hono } from "hono";
@@ -84,10 +85,26 @@ const SCENES = {
 
   async "a complete Response to a POST keeps its headers"() {
     const { shards } = await owner(false);
-    for (const handler of [() => new Response("saved"), () => Response.json({}), () => new Response()]) {
+    const zipped = await serveNode((_, response) => {
+      response.writeHead(200, { "content-encoding": "gzip" }).flushHeaders();
+      setTimeout(() => response.end(gzipSync("saved")), 20);
+    });
+    const handlers = [
+      () => new Response(),
+      () => new Response("saved".repeat(20_000)),
+      () => Response.json({}),
+      () => new Response(new Blob(["saved".repeat(20_000)], { type: "application/pdf" })),
+      () => fetch(`http://127.0.0.1:${zipped}`),
+    ];
+    for (const handler of handlers) {
       const [direct, wrapped] = await Promise.all([handler, onOwner(shards, () => "a", handler)].map(async (each) => {
         const { headers, text } = await ask(await serveFetch(each));
-        return [headers["content-length"], headers["content-type"]?.toLowerCase().replace(" ", ""), text];
+        return [
+          headers["content-length"],
+          headers["content-encoding"],
+          headers["content-type"]?.toLowerCase().replace(" ", ""),
+          text,
+        ];
       }));
       assert.deepEqual(wrapped, direct);
     }

@@ -28,6 +28,7 @@ for (
     ["the client asks again", 1100, [[0, "a"], [1000, "a"], [2200, "a"]], 2200],
     ["the client is silent for twice its longest pause", 1200, [[0, "a"], [1000, "a"], [1100, "a"]], 3100],
     ["the client is silent for the limit", 4100, [[0, "a"], [4000, "a"]], 9000],
+    ["a former standby is silent in its first step", 300, [[0, "a", false], [200, "a"]], 5200],
     ["another client asks first", 1100, [[0, "a"], [900, "b"], [1000, "a"], [1200, "b"], [2000, "a"]], 2000],
     ["64 newer clients have displaced it", 1100, [[0, "a"], [1000, "a"], ...CROWD], 1100],
   ]

@@ -53,7 +53,9 @@ const WRAPPING: PropertyDescriptorMap = {
     },
     set(this: AbortSignal, handler: EventListener): void {
       handlers.set(this, handler);
-      Reflect.set(Object.getPrototypeOf(this), "onabort", wrapperOf(handler), this);
+      // Some runtimes add the handler through `addEventListener`, which must not follow its promise a second time.
+      const call = (event: Event): void => void (wrapperOf(handler) as EventListener).call(this, event);
+      Reflect.set(Object.getPrototypeOf(this), "onabort", typeof handler === "function" ? call : null, this);
     },
   },
 };

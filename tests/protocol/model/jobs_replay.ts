@@ -116,7 +116,10 @@ class Process {
         return this.#call.promise.finally(() => this.#call = undefined);
       },
     };
-    const handle = { view: { remaining: () => this.#leftOfLead() }, running: { run: (act: () => unknown) => act() } };
+    const handle = {
+      view: { remaining: () => this.#leftOfLead() },
+      running: { run: (act: () => unknown) => act(), followListeners(): void {} },
+    };
     Object.defineProperty(handle, "token", { get: () => this.#token() });
     this.#job = {
       host: this.#host,

@@ -65,11 +65,11 @@ for (const kind of ["default", "named"]) {
           await using scene = await favourite(kind);
           const { election, network } = scene;
           const cancel = new AbortController();
-          const work = hangs ? hang : (lead) => untilAborted(lead).then(() => network.sleep(0.9 * TIMEOUT));
+          const work = hangs ? hang : (lead) => untilAborted(lead).then(() => network.sleep(4900));
           for (const each of [work, work]) void election[method](each, cancel);
           await network.advance(1);
           void abort(scene, cancel);
-          await network.advance(5 * TIMEOUT);
+          await network.advance(9 * TIMEOUT);
           assertEquals(scene.aboutWork().map((line) => text.test(line)), hangs ? [true] : []);
           if (hangs && cause === "a cancel") assert(election.isLeader(), "nobody may begin beside that work");
           await network.close();
@@ -84,8 +84,8 @@ Deno.test("slow calls of lead() that are cancelled one after the other share a w
   await using scene = await favourite("default");
   for (let call = 0; call < 3; call++) {
     const cancel = new AbortController();
-    void scene.member.lead(() => (cancel.abort(), scene.network.sleep(2 * TIMEOUT)), cancel);
-    await scene.network.advance(3 * TIMEOUT);
+    void scene.member.lead(() => (cancel.abort(), scene.network.sleep(6 * TIMEOUT)), cancel);
+    await scene.network.advance(7 * TIMEOUT);
   }
   assertEquals(scene.aboutWork().length, 1);
 });

@@ -17,12 +17,14 @@ const democracy = new Democracy({
   quarantine: place.startsWith("127.") ? "until-idle" : undefined,
   ...setUp,
 });
-const waitForLead = () => democracy.election("never", { settle: 600_000 }).lead(() => {});
+const never = democracy.election("never", { settle: 600_000 });
+const waitForLead = () => never.lead(() => {});
 
 await new Promise((begun) =>
   democracy.whileLeading(({ signal }) => {
     signal.onabort = () => (say("aborted"), sleep(300).then(() => say("saved")));
     begun();
+    return once(signal, "abort");
   })
 );
 
@@ -45,6 +47,13 @@ const HABITS = {
       "SIGTERM",
       () => sleep(200).then(() => (say(democracy.isLeader() ? "leads" : "has closed"), democracy.close())),
     );
+  },
+  async "retries lead() at once"() {
+    for (;;) await waitForLead().catch(() => {});
+  },
+  "publishes all the time": () => void setInterval(() => democracy.publish("news", 1), 1),
+  "exits if its listener is alone"() {
+    process.once("SIGTERM", () => process.listenerCount("SIGTERM") === 0 && process.exit(7));
   },
   "exits during a request"() {
     void onLeader(democracy, () => new Promise(() => {}))(new Request("http://app.example/"));

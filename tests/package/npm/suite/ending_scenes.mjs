@@ -137,7 +137,8 @@ export function describeSignals(name, start) {
       it(`${signal} closes the member, and then ends the process`, async () => {
         const alone = await member({ signals: ["SIGTERM", "SIGINT"] });
         alone.child.kill(signal);
-        assert.deepEqual(await alone.exited, { code: null, signal });
+        const exits = name === "Deno" && signal === "SIGTERM";
+        assert.deepEqual(await alone.exited, exits ? { code: 143, signal: null } : { code: null, signal });
         assert.equal(alone.last("resigned")?.reason, "closed");
         assert.equal(alone.stderr, "");
       });
