@@ -79,11 +79,10 @@ for (const [options, requestTime, workTime, abort, next] of WAITS) {
   });
 }
 
-Deno.test("a request gets 5 s if the only work is a lead() that has ended, and is answered even if late", async () => {
-  await using scene = await stage((member, { sleep }) => {
-    member.lead(() => {}).catch(() => {});
-    return onLeader(member, () => sleep(6000).then(() => new Response()));
-  });
+Deno.test("a request without work beside it gets 5 s, and is answered even if it is late", async () => {
+  await using scene = await stage((member, { sleep }) =>
+    onLeader(member, () => sleep(6000).then(() => new Response()))
+  );
   const response = scene.result(request());
   await scene.leader.resign();
   scene.at("resigned");
@@ -102,7 +101,8 @@ const STATEFUL = {
     return onLeader(member, handler);
   },
   "onLeader beside the listener of a lead() that has returned"(member, start, stop, handler) {
-    member.lead(({ signal }) => (start(), signal.addEventListener("abort", stop))).catch(() => {});
+    const listen = ({ signal }) => signal.addEventListener("abort", stop);
+    member.lead((lead) => (start(), lead)).then(listen, () => {});
     return onLeader(member, handler);
   },
   onOwner: (member, start, stop, handler) => onOwner(member.spread(["room"], { start, stop }), () => "room", handler),

@@ -51,6 +51,9 @@ const HABITS = {
   async "retries lead() at once"() {
     for (;;) await waitForLead().catch(() => {});
   },
+  async "retries whileLeading() at once"() {
+    for (;;) await never.whileLeading(() => {});
+  },
   "publishes all the time": () => void setInterval(() => democracy.publish("news", 1), 1),
   "exits if its listener is alone"() {
     process.once("SIGTERM", () => process.listenerCount("SIGTERM") === 0 && process.exit(7));
