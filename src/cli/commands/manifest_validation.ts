@@ -267,10 +267,8 @@ function shutdownTimeOf({ shutdownTime, timeout: given, witness }: ManifestValue
   const time = shutdownTime as number | undefined;
   if (time === undefined || (time >= least && time <= MAX_SHUTDOWN_TIME)) return time;
   throw new UsageError(
-    `--shutdown-time must be from ${least / 1000}s to 24h, got ${time / 1000}s. A member needs ${
-      Math.round(least / timeout)
-    } times ` +
-      "--timeout to close",
+    `--shutdown-time must be from ${least / 1000}s to 24h, got ${time / 1000}s. A member needs at least ` +
+      "that long to close with this --timeout",
   );
 }
 
