@@ -82,8 +82,8 @@ export class Life {
   readonly #actions: CloseActions;
   readonly #over = new AbortController();
   #phase: Phase = "joining";
-  /** The first request to close. `graceful` turns false if any later request says so. */
-  #close: { readonly done: Promise<void>; readonly cause?: CloseCause; graceful: boolean } | undefined;
+  /** The first request to close. `graceful` turns false if any later request says so, and a signal adds its cause. */
+  #close: { readonly done: Promise<void>; cause?: CloseCause; graceful: boolean } | undefined;
   #settle: { resolve(): void; reject(error: Error): void } = { resolve: () => {}, reject: () => {} };
 
   constructor(id: string, actions: CloseActions) {
@@ -137,6 +137,7 @@ export class Life {
   close({ graceful, cause }: CloseRequest): Promise<void> {
     if (this.#close !== undefined) {
       this.#close.graceful &&= graceful;
+      this.#close.cause ??= cause;
       // If the work has ended, the member may be staying only to vote for its peers, and this makes it leave at once.
       // Work that is still ending is not cut short.
       if (!graceful && this.over.aborted) void this.leave();
