@@ -58,10 +58,22 @@ export async function followBody(response: Response, { check, onEnd, patience }:
 }
 
 function isStreamed(response: Response): boolean | Promise<boolean> {
-  // Bun's handlers may return nothing, and a framework may accept plain values. The body of a result of `fetch` is
-  // another server's work, and only that very object tells the runtime that its `Content-Encoding` is out of date.
-  if (typeof response?.clone !== "function" || response.url !== "") return false;
+  // Bun's handlers may return nothing, and a framework may accept plain values.
+  if (typeof response?.clone !== "function" || isTextInHono(response)) return false;
+  // The body of a result of `fetch` is another server's work, and only that very object tells the runtime that its
+  // `Content-Encoding` is out of date.
+  if (response.url !== "") return false;
   return hasStreamInBun(response) ?? goesOn(response);
+}
+
+/**
+ * Whether this is a response of Hono's Node adapter with a text or no body. The adapter keeps the body aside, and any
+ * other look makes it build a real `Response`, at four times the cost of a small request.
+ */
+function isTextInHono(response: Response): boolean {
+  const key = Object.getOwnPropertySymbols(response).find(({ description }) => description === "cache");
+  const body = key && Reflect.get(response, key)?.[1];
+  return body === null || typeof body === "string";
 }
 
 /** A `Response` does not say whether it was given a stream. A copy of any other body yields one part and its end. */
