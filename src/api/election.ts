@@ -8,7 +8,8 @@ import type { LeaderInfo } from "../core/effect.ts";
 import type { LifecycleHandler } from "../host/events/events.ts";
 import type { ElectionEvents } from "../host/election_handle.ts";
 import type { ViewHandle } from "../ipc/view_handle.ts";
-import type { LeadWork, WhileLeadingOptions } from "../host/work/work.ts";
+import type { WhileLeadingOptions } from "../host/work/leading_options.ts";
+import type { LeadWork } from "../host/work/work.ts";
 
 /**
  * An election in which this process is a candidate. {@linkcode Democracy} itself is the default election, and

@@ -5,7 +5,7 @@
  */
 
 import type { LeadContext } from "../host/work/lead_tasks.ts";
-import type { WhileLeadingOptions } from "../host/work/work.ts";
+import type { WhileLeadingOptions } from "../host/work/leading_options.ts";
 import type { JobContext } from "../jobs/context.ts";
 import type { JobOptions } from "../jobs/options.ts";
 import type { FiringContext, ScheduleOptions } from "../jobs/schedule.ts";
