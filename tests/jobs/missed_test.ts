@@ -35,15 +35,18 @@ Deno.test("skipped and missed firings are counted outside pauses, and only up to
   assertEquals(job.counts.skipped, 5 + LIMITS.missedFirings);
 });
 
-Deno.test("a skipped firing is blamed only on what lasted until it was too late", () => {
+Deno.test("a skipped firing is blamed only on what lasted until it was too late, or on a run that nearly did", () => {
   const tooLate = minute(1) + MISSED_AFTER;
+  const halfway = minute(1) + MISSED_AFTER / 2;
   const ranUntil = (end) => ({ at: minute(0), startedAt: minute(0), duration: end - minute(0), attempt: 1 });
   const NOBODY = "no member could begin it";
   for (
     const [{ trouble, last = null, control = {}, ...settings }, cause] of [
       [{}, NOBODY],
       [{ last: ranUntil(tooLate) }, timeText(tooLate)],
-      [{ last: ranUntil(tooLate - 1) }, NOBODY],
+      [{ last: ranUntil(tooLate - 1), trouble: { at: MINUTE, what: "was down" } }, "was down"],
+      [{ last: ranUntil(halfway) }, timeText(halfway)],
+      [{ last: ranUntil(halfway - 1) }, NOBODY],
       [{ last: ranUntil(tooLate), catchUp: "last" }, NOBODY],
       [{ last: ranUntil(minute(2)), catchUp: "last" }, timeText(minute(2))],
       [{ last: { at: minute(0), duration: null, outcome: "running" } }, "lost"],

@@ -140,10 +140,8 @@ function causeOf({ health: { trouble }, host: { clock } }: Job, span: Span, skip
   const limit = catchUp === "none" ? Math.min(next, start + MISSED_AFTER) : next;
   const [pausedAt = 0, resumedAt = -Infinity] = pausesIn(control).findLast(([from]) => from < limit) ?? [];
   if (resumedAt >= limit) return `it was paused at ${timeText(pausedAt)}, before that could begin`;
-  if (last?.at && last.duration !== null && last.startedAt + last.duration >= limit) {
-    const attempts = last.attempt > 1 ? `took ${last.attempt} attempts, and ` : "";
-    return `its run for ${timeText(last.at)} ${attempts}lasted until ${timeText(last.startedAt + last.duration)}`;
-  }
+  const overrun = overrunPast(limit, last);
+  if (overrun !== undefined) return overrun;
   const hadTrouble = trouble !== undefined && clock.wall() - (clock.now() - trouble.at) >= start;
   if (hadTrouble && declaredAt <= start) return `its store ${trouble.what}`;
   if (last?.at && last.outcome === "running") return `its run for ${timeText(last.at)} was lost, and held up the job`;
@@ -156,8 +154,17 @@ function causeOf({ health: { trouble }, host: { clock } }: Job, span: Span, skip
   if (resumedAt + poll >= limit && starts.of(firings.last(...span)!) <= resumedAt + poll + MISSED_AFTER) {
     return `it was paused until ${timeText(resumedAt)}, and the members can take ${poll / 1000} s to learn of that`;
   }
-  return "no member could begin it in time: none was eligible, the election had no winner, or the member that led the " +
-    "job was stalled or could not use its store";
+  // A run that has taken most of the time leaves too little for the move of the lead that may have waited for it.
+  return overrunPast((start + limit) / 2, last) ??
+    "no member could begin it in time: none was eligible, the election had no winner, or the member that led the " +
+      "job was stalled or could not use its store";
+}
+
+/** Names the last run as the cause, if it has lasted until `time`. */
+function overrunPast(time: number, last: Skip["last"]): string | undefined {
+  if (!last?.at || last.duration === null || last.startedAt + last.duration < time) return undefined;
+  const attempts = last.attempt > 1 ? `took ${last.attempt} attempts, and ` : "";
+  return `its run for ${timeText(last.at)} ${attempts}lasted until ${timeText(last.startedAt + last.duration)}`;
 }
 
 /** Warns that a run that was lost or has failed gets no further attempt, and counts it. */
