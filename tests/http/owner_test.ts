@@ -222,12 +222,23 @@ Deno.test("the shards share one limit and one warning, and invented names have a
   const send = (count, nameOf) => Array.from({ length: count }, (_, n) => ask(nameOf(n)));
   const invented = send(LIMITS.heldForUnknown, (n) => `nope-${n}`);
   assertEquals(await ask("nope"), 503);
-  const listed = send(LIMITS.heldRequests, (n) => names[n % names.length]);
+  const listed = send(2 * LIMITS.heldRequests, (n) => names[n % names.length]);
   assertEquals([await ask(names[0]), await ask(names[1]), warnings.length], [503, 503, 2]);
   await Promise.all(names.map((election) => member.elect({ election })));
-  assertEquals(new Set(await Promise.all(listed)), new Set([200]));
+  // Each shard leaves as many places free as it has, here eight.
+  assertEquals((await Promise.all(listed)).filter((status) => status === 200).length, 2 * LIMITS.heldRequests - 8);
   await member.close();
   assertEquals(new Set(await Promise.all(invented)), new Set([503]));
+});
+
+Deno.test("requests for stuck shards leave places for the others", async () => {
+  const { member, ask } = fakeService({ names: ["a", "b", "c", "healthy"] });
+  const stuck = ["a", "b", "c"].map((name) => Array.from({ length: 5000 }, () => ask(name)));
+  const healthy = Array.from({ length: 512 }, () => ask("healthy"));
+  await Promise.all(["a", "b", "c", "healthy"].map((election) => member.elect({ election })));
+  const served = async (calls) => (await Promise.all(calls)).filter((status) => status === 200).length;
+  assertEquals(await Promise.all([...stuck, healthy].map(served)), [4096, 2048, 1024, 512]);
+  await member.close();
 });
 
 Deno.test("slow requests on many shards give one warning", async () => {
