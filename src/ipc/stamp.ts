@@ -2,25 +2,49 @@
  * The time at which the application's thread last ran, in shared memory. From its age, the worker that runs the
  * election knows for how long that thread has been blocked.
  *
+ * It has two times. A thread that makes _progress_ within one long _turn_ of its event loop is not stalled, but it
+ * makes no calls to the witness.
+ *
  * @module
  */
 
-/** A time in ms on the application thread's monotonic clock, with a precision of one microsecond. */
+const [TURN, PROGRESS] = [0, 1];
+
+/** Times in ms on the application thread's monotonic clock, with a precision of one microsecond. */
 export class Stamp {
   /** The shared memory to pass to the other thread. */
   readonly buffer: SharedArrayBuffer;
-  readonly #cell: BigInt64Array;
+  readonly #cells: BigInt64Array;
 
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT)) {
+  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT)) {
     this.buffer = buffer;
-    this.#cell = new BigInt64Array(buffer);
+    this.#cells = new BigInt64Array(buffer);
   }
 
+  /** Notes a turn, which is progress too. */
   write(now: number): void {
-    Atomics.store(this.#cell, 0, BigInt(Math.floor(now * 1000)));
+    this.#store(TURN, now);
+    this.#store(PROGRESS, now);
   }
 
+  writeProgress(now: number): void {
+    this.#store(PROGRESS, now);
+  }
+
+  /** Returns the time of the last turn. */
   read(): number {
-    return Number(Atomics.load(this.#cell, 0)) / 1000;
+    return this.#load(TURN);
+  }
+
+  readProgress(): number {
+    return this.#load(PROGRESS);
+  }
+
+  #store(cell: number, now: number): void {
+    Atomics.store(this.#cells, cell, BigInt(Math.floor(now * 1000)));
+  }
+
+  #load(cell: number): number {
+    return Number(Atomics.load(this.#cells, cell)) / 1000;
   }
 }

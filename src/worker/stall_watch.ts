@@ -29,7 +29,7 @@ export class StallWatch {
 
   #age(): number {
     // Read the stamp first. A stamp that is newer than `now` would make the offset too large, and so prolong leases.
-    const stamped = this.stamp.read();
+    const stamped = this.stamp.readProgress();
     const now = this.clock.now();
     this.offset.observe(stamped, now);
     return this.offset.translate(now) - stamped;

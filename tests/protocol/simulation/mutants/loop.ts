@@ -121,7 +121,7 @@ export const LOOP: readonly Mutant[] = [
     changes: [{
       of: "StallWatch.#age",
       under: "worker",
-      swap: ["this.offset.observe(stamped, now)", "this.offset.observe(this.stamp.read(), now)"],
+      swap: ["this.offset.observe(stamped, now)", "this.offset.observe(this.stamp.readProgress(), now)"],
     }],
     byTests: "tests/worker/loop_test.ts",
   },

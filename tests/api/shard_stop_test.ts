@@ -1,0 +1,273 @@
+/** A shard's `stop` when its database is away. In virtual time, with the real statements of `fence`. */
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { Session } from "../fence/stand_in.ts";
+import { logged } from "../support/harness/logged.ts";
+
+const NAMES = [..."abcdef"];
+const AWAY = "The database is away";
+
+/**
+ * Three members with six shards, each of which has one unsaved write. The database is the witness too. `own` returns
+ * handlers that replace those of the manual.
+ */
+async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = true } = {}) {
+  const network = memoryNetwork({ delay: [1, 3] });
+  const witness = network.witness();
+  const session = new Session("postgres");
+  const { warnings, logger } = logged();
+  let isAway = false;
+  let queue = Promise.resolve();
+  const connect = async () => {
+    await network.sleep(5);
+    if (isAway) throw new Error(AWAY);
+  };
+  const transaction = (work) => {
+    const done = queue.then(() => session.transaction(work));
+    queue = done.catch(() => {});
+    return done;
+  };
+  const fenced = (shard, work = () => {}) =>
+    connect().then(() => transaction(() => session.fence(shard).then(() => work())));
+  const save = (shard) => fenced(shard, () => session.write(shard.name));
+  const scene = {
+    ...{ network, witness, session, warnings, connect, transaction, fenced, save },
+    errors: [],
+    /** The times of the calls of `stop` for the shards with a write, by name. */
+    calls: Object.fromEntries(NAMES.map((name) => [name, []])),
+    /** The latest load of each shard: when it ended, and how often it found the write. */
+    loads: {},
+    setAway(away, { alsoWitness = true } = {}) {
+      isAway = away;
+      if (alsoWitness) witness.set({ away });
+    },
+    async outage(ms, how) {
+      scene.setAway(true, how);
+      await network.advance(ms);
+      scene.setAway(false, how);
+      scene.backAt = network.now;
+    },
+    found: (names = NAMES) => names.map((name) => scene.loads[name].found),
+    counts: (names = NAMES) => names.map((name) => scene.calls[name].length),
+    losses: () => warnings.filter((text) => text.includes("is given up")),
+    async [Symbol.asyncDispose]() {
+      dirty.clear();
+      scene.setAway(false);
+      await network.close();
+      session[Symbol.dispose]();
+    },
+  };
+  const { start = fenced, stop = save } = own(scene);
+  const [serving, dirty] = [new Map(), new Set()];
+  const all = { logger, onWorkError: (error) => scene.errors.push(error.message), ...options };
+  scene.members = hasWitness
+    ? Array.from(
+      { length: size },
+      (_, n) => network.join({ cluster: "app", source: `10.0.0.${n + 1}:7000`, witness, outage: 15_000, ...all }),
+    )
+    : network.cluster(size, all);
+  scene.spreads = scene.members.map((member) =>
+    member.spread(NAMES, {
+      async start(shard) {
+        await start(shard);
+        const found = session.writes().filter((text) => text === shard.name).length;
+        scene.loads[shard.name] = { at: network.now, found };
+        serving.set(shard.name, shard);
+      },
+      stop(shard) {
+        if (!dirty.has(shard)) return;
+        return stop(shard, scene.calls[shard.name].push(network.now));
+      },
+    })
+  );
+  await network.advance(30_000);
+  for (const shard of serving.values()) dirty.add(shard);
+  scene.loads = {};
+  assertEquals(dirty.size, NAMES.length);
+  return scene;
+}
+
+const all = (value, length = NAMES.length) => Array(length).fill(value);
+
+/** Drains the first member while the database alone is away for `ms`. Returns its shards, and the drain's time. */
+async function drain(scene, ms) {
+  const { network, members: [member], spreads: [spread] } = scene;
+  const [names, since] = [spread.owned(), network.now];
+  scene.setAway(ms > 0, { alsoWitness: false });
+  void network.sleep(ms).then(() => scene.setAway(false));
+  await member.update({ eligible: false });
+  const took = network.now - since;
+  await network.advance(60_000);
+  assertEquals(names.length, 2);
+  return { names, took };
+}
+
+for (const size of [1, 2, 3, 10]) {
+  for (const ms of [20_000, 300_000]) {
+    Deno.test(`${size} members save once after an outage of ${ms / 1000} s, before anybody loads`, async () => {
+      await using scene = await stage(undefined, { size });
+      await scene.outage(size === 10 ? Math.min(ms, 40_000) : ms);
+      await scene.network.advance(20_000);
+      assertEquals([scene.found(), scene.counts(), scene.errors, scene.losses()], [all(1), all(2), all(AWAY), []]);
+    });
+  }
+}
+
+Deno.test("a stop that still runs after an outage is awaited, even without the fence", async () => {
+  await using scene = await stage(({ network, connect, session }) => ({
+    start() {},
+    async stop({ name }) {
+      while (!await connect().then(() => true, () => false)) await network.sleep(1000);
+      await network.sleep(10_000);
+      await session.write(name);
+    },
+  }));
+  await scene.outage(30_000);
+  await scene.network.advance(30_000);
+  assertEquals([scene.found(), scene.counts()], [all(1), all(1)]);
+});
+
+for (const [patience, wait] of [[undefined, 15_000], [40_000, 40_000]]) {
+  Deno.test(`with a patience of ${patience}, a stop that hangs delays its shard by ${wait} ms`, async () => {
+    const hangsOnce = ({ save }) => ({ stop: (shard) => shard.name === "a" ? new Promise(() => {}) : save(shard) });
+    await using scene = await stage(hangsOnce, { options: { patience } });
+    await scene.outage(90_000);
+    await scene.network.advance(60_000);
+    const delay = scene.loads.a.at - scene.loads.b.at;
+    assert(delay > wait - 1500 && delay < wait + 500, `${delay} ms`);
+  });
+}
+
+Deno.test("after an outage, nobody waits for a start that hangs", async () => {
+  let hangs = false;
+  await using scene = await stage(({ fenced }) => ({
+    start: (shard) => hangs ? new Promise(() => {}) : fenced(shard),
+  }));
+  hangs = true;
+  await scene.members[0].update({ eligible: false });
+  hangs = false;
+  await scene.outage(30_000);
+  scene.loads = {};
+  await scene.network.advance(12_000);
+  assertEquals(Object.keys(scene.loads).sort(), NAMES);
+});
+
+for (const [ms, calls] of [[50, 2], [1000, 3], [2900, 4]]) {
+  Deno.test(`a drain outlasts a database that is away for ${ms} ms`, async () => {
+    await using scene = await stage();
+    const { names } = await drain(scene, ms);
+    assertEquals([scene.found(names), scene.counts(names), scene.errors], [[1, 1], [calls, calls], [AWAY, AWAY]]);
+  });
+}
+
+Deno.test("a close outlasts a database that is away for a second", async () => {
+  await using scene = await stage();
+  const names = scene.spreads[0].owned();
+  await Promise.all([scene.members[0].close(), scene.outage(1000)]);
+  await scene.network.advance(10_000);
+  assertEquals(scene.found(names), [1, 1]);
+});
+
+Deno.test("a joint restart of fixed voters waits for the repeats", async () => {
+  await using scene = await stage(undefined, { hasWitness: false });
+  const { network, members: [, ...others], spreads: [spread] } = scene;
+  const names = spread.owned();
+  await Promise.all(others.map((member) => member.close()));
+  const outage = scene.outage(2500);
+  await outage;
+  await network.advance(5000);
+  assert(names.every((name) => scene.calls[name].length > 1), JSON.stringify(scene.calls));
+  assertEquals(names.map((name) => scene.session.writes().filter((text) => text === name).length), [1, 1]);
+});
+
+Deno.test("a stop that always fails is called four times, within patience, and its loss is logged", async () => {
+  await using scene = await stage();
+  const { names, took } = await drain(scene, 4000);
+  assertEquals([scene.counts(names), scene.errors.slice(0, 2), scene.losses().length], [[4, 4], [AWAY, AWAY], 1]);
+  assert(took < 3500, `${took} ms`);
+});
+
+const fails = (error) => () => Promise.reject(error);
+const NOT_REPEATED = {
+  "never uses the fence": () => ({ start() {}, stop: fails(new Error(AWAY)) }),
+  "has got past the fence": ({ save }) => ({ stop: (shard) => save(shard).then(fails(new Error("No reply"))) }),
+  "checks its signal": () => ({ stop: ({ signal }) => signal.throwIfAborted() }),
+  "throws a TypeError": () => ({ stop: fails(new TypeError("state is undefined")) }),
+};
+
+for (const [name, handlers] of Object.entries(NOT_REPEATED)) {
+  Deno.test(`a stop that ${name} is not repeated, and delays no drain`, async () => {
+    await using scene = await stage(handlers);
+    const { names, took } = await drain(scene, 0);
+    assertEquals(scene.counts(names), [1, 1]);
+    assert(took < 80, `${took} ms`);
+  });
+}
+
+Deno.test("a shard that fences only in stop is repeated if that fails inside the fence", async () => {
+  await using scene = await stage(({ session, save }) => ({
+    start() {},
+    stop: (shard, call) => call > 1 ? save(shard) : session.fence.call(session, shard),
+  }));
+  const { session } = scene;
+  session.before = (sql) => {
+    if (sql.includes("json_build_array") && scene.counts().every((count) => count < 2)) throw new Error(AWAY);
+  };
+  const { names } = await drain(scene, 0);
+  assertEquals([scene.found(names), scene.counts(names)], [[1, 1], [2, 2]]);
+});
+
+Deno.test("a shard that fences only in stop is repeated once another shard's stop has shown that", async () => {
+  await using scene = await stage(() => ({ start() {} }), { size: 1 });
+  await scene.spreads[0].update(NAMES.slice(1));
+  await scene.outage(20_000);
+  await scene.network.advance(20_000);
+  assertEquals(scene.found(NAMES.slice(1)), all(1, 5));
+});
+
+for (const [when, lag, found, calls] of [["before", 50, ["late"], 1], ["during", 110, ["early", "late"], 2]]) {
+  Deno.test(`a branch of a failed call that writes ${when} the repeat writes nothing twice`, async () => {
+    const refusals = [];
+    await using scene = await stage(({ network, fenced, session }) => ({
+      stop(shard, call) {
+        const write = (text) => fenced(shard, () => session.write(`${shard.name} ${text}`));
+        if (call > 1) return network.sleep(50).then(() => write("early")).then(() => write("late"));
+        const late = network.sleep(lag).then(() => write("late"));
+        late.catch((error) => refusals.push(error.message));
+        return Promise.all([Promise.reject(new Error(AWAY)), late]);
+      },
+    }));
+    const { names: [name] } = await drain(scene, 0);
+    const writes = scene.session.writes().filter((text) => text.startsWith(name));
+    assertEquals([writes, scene.counts([name])], [found.map((text) => `${name} ${text}`), [calls]]);
+    assertEquals(refusals.filter((text) => text.includes("is left over")).length, 2 * (calls - 1));
+  });
+}
+
+Deno.test("a stop is not repeated after a partition, in which a successor has begun", async () => {
+  await using scene = await stage(() => ({ stop: fails(new Error(AWAY)) }));
+  const names = scene.spreads[0].owned();
+  scene.network.partition([scene.members[0]]);
+  await scene.network.advance(30_000);
+  assertEquals([scene.counts(names), scene.found(names), scene.losses()], [[1, 1], [0, 0], []]);
+  scene.network.heal();
+  await scene.network.advance(2000);
+  assertEquals(scene.counts(names), [1, 1]);
+  assertMatch(scene.losses().join(), /^The shard "." is given up/u);
+});
+
+Deno.test("a fake member repeats a stop in real time", async () => {
+  using session = new Session("postgres");
+  await using member = new FakeDemocracy();
+  const started = Promise.withResolvers();
+  let calls = 0;
+  const spread = member.spread(["a"], {
+    start: (shard) => session.commit(shard).then(started.resolve),
+    stop: () => ++calls < 2 && Promise.reject(new Error(AWAY)),
+  }, { patience: 3000 });
+  await member.elect({ election: "a" });
+  await started.promise;
+  await spread.close();
+  assertEquals(calls, 2);
+});
