@@ -1,8 +1,8 @@
 /**
  * Calls a shard's `stop`, and repeats a call that has failed before it could save.
  *
- * A repeat comes only while no successor can begin: in a hand-over, which keeps the lease, or while the member is
- * finishing the shard (`src/core/election/finishing.ts`). Only `fence()` can show that a call has saved nothing, so the
+ * A repeat comes in a hand-over, which keeps the lease, while the member is finishing the shard
+ * (`src/core/election/finishing.ts`), or as a last try before it leaves or loads the shard again. None comes once another owner is known. Only `fence()` can show that a call has saved nothing, so the
  * shard must be known to use it, and no call of it may have reached the row since the first call of `stop`.
  *
  * An unfenced write in a `stop` cannot be seen. To this module, a `stop` that throws after one looks like a `stop` that
@@ -14,17 +14,19 @@
 
 import type { Clock } from "../base/clock.ts";
 import { sleep } from "../base/waits.ts";
-import type { ElectionHandle } from "../host/election_handle.ts";
+import type { ElectionHandle, ShardStop } from "../host/election_handle.ts";
 import { type FenceWatcher, holderOf } from "../host/holder.ts";
 import { isAbort } from "../host/work/clean_up.ts";
 import type { LeadContext } from "../host/work/lead_tasks.ts";
+import type { StopTally } from "./stop_tally.ts";
 
-/**
- * When the repeats come, as shares of the time that the shard has. The first cures a dead connection of a pool, and the
- * last leaves time for the save.
- */
-const REPEATS: readonly number[] = [0.02, 0.25, 0.6];
-const SUPERSEDED = 'this transaction is left over from a call of "stop" that has failed, and "stop" was called again';
+/** When the repeats come, as shares of their time. The first cures a dead connection, and the last leaves time to save. */
+const REPEATS = {
+  inHandOver: [0.02, 0.25, 0.6],
+  /** A driver can pause for many seconds between its attempts to connect. */
+  afterExpiry: [0.02, 0.3, 0.87],
+} as const;
+const WRITES_TWICE = 'its "stop" was called again, and another of those calls has already got past the fence';
 
 /** What the calls of one spread's `stop` share. */
 export interface Stops {
@@ -33,6 +35,7 @@ export interface Stops {
   readonly timers: Pick<Clock, "after">;
   /** Aborts once the member has closed or failed. */
   readonly over: AbortSignal;
+  readonly tally: StopTally;
   /** Whether a call has used `fence()`, which shows that the others do too. */
   areFenced: boolean;
 }
@@ -41,36 +44,40 @@ export interface Stops {
 export interface StopHandler {
   call(): Promise<void>;
   onFailure(error: unknown, isFirst: boolean): void;
-  /** Called if the store may be to blame for the last failure, and no call follows. */
-  onLoss(): void;
 }
 
-/** A time in which no successor begins. */
+/** A time in which `stop` may be repeated. */
 interface Respite {
   /** In monotonic ms. */
   readonly since: number;
   readonly ms: number;
+  readonly repeats: readonly number[];
   holds(): boolean;
 }
 
 /** The calls of `stop` that belong to one call of `start`. */
-export class Stop implements FenceWatcher {
+export class Stop implements FenceWatcher, ShardStop {
   readonly token: number;
   readonly #lead: LeadContext;
   readonly #handle: ElectionHandle;
   readonly #shared: Stops;
   /** It keeps the shard's state in memory, so it is dropped once no further call can come. */
   #handler: StopHandler | undefined;
-  /** The label of the latest call's task. A failed call can leave branches behind, as of a `Promise.all`. */
+  /** The label of the latest call's task. */
   #latest: object | undefined;
+  /** The label of the first caller that has reached the row since a repeat began. */
+  #writer: object | undefined;
+  #hasRepeated = false;
   /** Set if the latest call has failed, and the store may be to blame. */
   #isCurable = false;
-  #repeatsLeft = REPEATS.length;
+  #repeatsLeft: number = REPEATS.inHandOver.length;
   #isFenced = false;
   /** Whether the latest call has called `fence()`. */
   #isCallFenced = false;
-  /** Resolves once no call runs, and none is planned. */
-  #rested: Promise<void> | undefined;
+  /** Set while a call runs or is planned. */
+  #calls: Promise<void> | undefined;
+  /** Set from the first failure that may lie with the store, until the tally has the outcome. */
+  #settle: ((hasSucceeded: boolean) => void) | undefined;
 
   constructor(lead: LeadContext, handler: StopHandler, handle: ElectionHandle, shared: Stops) {
     this.token = lead.token;
@@ -87,32 +94,61 @@ export class Stop implements FenceWatcher {
     if (label !== undefined && label === this.#latest) this.#isCallFenced = this.#shared.areFenced = true;
   }
 
+  /**
+   * A failed call can go on beside its repeat, as in a branch of `Promise.all` or after a time limit of its own. So only
+   * the first of them that reaches the row may write. Code that has lost its async context counts as a call of its own.
+   */
   onRow(): string | undefined {
-    if (this.#latest === undefined) return undefined;
-    if ((this.#handle.running.callersLabel ?? this.#latest) !== this.#latest) return SUPERSEDED;
-    this.#repeatsLeft = 0;
-    return undefined;
+    if (this.#latest !== undefined) this.#repeatsLeft = 0;
+    if (!this.#hasRepeated) return undefined;
+    const caller = this.#handle.running.callersLabel ?? {};
+    return (this.#writer ??= caller) === caller ? undefined : WRITES_TWICE;
   }
 
   /** Makes the first call. In a hand-over, the repeats follow within `patience`. */
   begin(): void {
     const holds = (): boolean => this.#handle.token === this.token;
-    this.#rested = this.#attempt({ since: this.#shared.clock.now(), ms: this.#handle.times.patience, holds });
+    this.#follow(this.#attempt({ ...this.#respite(), holds }));
   }
 
   /** Called when nobody takes the shard for `ms`, although its lease has expired. Resolves once `stop` is done. */
   async finish(ms: number): Promise<void> {
-    const since = this.#shared.clock.now();
-    await this.#rested;
-    await this.#repeat({ since, ms, holds: () => !this.#handle.hasWithdrawn });
+    const respite = { ...this.#respite(), ms, repeats: REPEATS.afterExpiry };
+    await this.#calls;
+    this.#resume(respite);
+    await this.#calls;
     this.giveUp();
+  }
+
+  /** Makes the repeats that wait for an outage to end now, because the member leaves or has won the shard again. */
+  hurry(): void {
+    this.#resume(this.#respite());
   }
 
   /** Makes no further call. One that runs goes on. */
   giveUp(): void {
-    if (this.#isCurable && this.#usesFence) this.#handler?.onLoss();
     this.#repeatsLeft = 0;
-    if (this.#isCurable) this.#handler = undefined;
+    this.#end(false);
+  }
+
+  /** Returns `patience` from now on. */
+  #respite(): Respite {
+    const { patience } = this.#handle.times;
+    return { since: this.#shared.clock.now(), ms: patience, repeats: REPEATS.inHandOver, holds: () => true };
+  }
+
+  #resume(respite: Respite): void {
+    if (this.#calls === undefined) this.#follow(this.#repeat(respite));
+  }
+
+  #follow(calls: Promise<void> | undefined): void {
+    this.#calls = calls?.then(() => this.#calls = undefined);
+  }
+
+  #end(hasSucceeded: boolean): void {
+    this.#settle?.(hasSucceeded);
+    this.#settle = undefined;
+    if (this.#latest !== undefined) this.#handler = undefined;
   }
 
   get #usesFence(): boolean {
@@ -128,6 +164,7 @@ export class Stop implements FenceWatcher {
         await pause;
         if (!this.#mayRepeat(respite)) return;
         this.#repeatsLeft -= 1;
+        this.#hasRepeated = true;
       }
       await this.#call(label);
       next = this.#repeat(respite);
@@ -138,25 +175,26 @@ export class Stop implements FenceWatcher {
 
   async #call(label: object): Promise<void> {
     const handler = this.#handler!;
-    const isFirst = this.#latest === undefined;
+    const isFirst = !this.#hasRepeated;
     this.#latest = label;
     this.#isCurable = this.#isCallFenced = false;
     try {
       await handler.call();
+      this.#end(true);
     } catch (error) {
       // The fence itself rejects with the signal's reason if it has to wait for its row.
       const isAborted = isAbort(error, this.#lead) && !this.#isCallFenced;
       this.#isCurable = !isAborted && !(error instanceof TypeError || error instanceof ReferenceError);
       handler.onFailure(error, isFirst);
+      if (isFirst && this.#isCurable && this.#usesFence) this.#settle = this.#shared.tally.open(this.#handle.election!);
+      if (!this.#isCurable || this.#repeatsLeft === 0) this.giveUp();
     }
-    if (!this.#isCurable) this.#handler = undefined;
-    else if (this.#repeatsLeft === 0) this.giveUp();
   }
 
   #repeat(respite: Respite): Promise<void> | undefined {
     if (!this.#mayRepeat(respite)) return undefined;
     const { clock, timers, over } = this.#shared;
-    const due = respite.since + REPEATS.at(-this.#repeatsLeft)! * respite.ms;
+    const due = respite.since + respite.repeats.at(-this.#repeatsLeft)! * respite.ms;
     return this.#attempt(respite, sleep(Math.max(0, due - clock.now()), over, timers));
   }
 

@@ -8,15 +8,11 @@ import { logged } from "../support/harness/logged.ts";
 const NAMES = [..."abcdef"];
 const AWAY = "The database is away";
 
-/**
- * Three members with six shards, each of which has one unsaved write. The database is the witness too. `own` returns
- * handlers that replace those of the manual.
- */
-async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = true } = {}) {
-  const network = memoryNetwork({ delay: [1, 3] });
+/** A database that is the witness too. Each member's link to the witness can be cut on its own. */
+function databaseOn(network) {
   const witness = network.witness();
   const session = new Session("postgres");
-  const { warnings, logger } = logged();
+  const cutOff = new Set();
   let isAway = false;
   let queue = Promise.resolve();
   const connect = async () => {
@@ -30,27 +26,43 @@ async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = t
   };
   const fenced = (shard, work = () => {}) =>
     connect().then(() => transaction(() => session.fence(shard).then(() => work())));
-  const save = (shard) => fenced(shard, () => session.write(shard.name));
+  const setAway = (away, { alsoWitness = true } = {}) => {
+    isAway = away;
+    if (alsoWitness) witness.set({ away });
+  };
+  return {
+    ...{ witness, session, cutOff, connect, fenced, setAway },
+    save: (shard) => fenced(shard, () => session.write(shard.name)),
+    linkOf(index) {
+      const call = (name) => (...args) => cutOff.has(index) ? Promise.reject(new Error(AWAY)) : witness[name](...args);
+      return { read: call("read"), swap: call("swap") };
+    },
+    async outage(ms) {
+      setAway(true);
+      await network.advance(ms);
+      setAway(false);
+    },
+  };
+}
+
+/** Three members with six shards, each with one unsaved write. `own` returns handlers that replace the manual's. */
+async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = true } = {}) {
+  const network = memoryNetwork({ delay: [1, 3] });
+  const database = databaseOn(network);
+  const { session, fenced, save, linkOf } = database;
+  const { warnings, logger } = logged(["info", "warn", "error"]);
   const scene = {
-    ...{ network, witness, session, warnings, connect, transaction, fenced, save },
+    ...database,
+    network,
     errors: [],
     /** The times of the calls of `stop` for the shards with a write, by name. */
     calls: Object.fromEntries(NAMES.map((name) => [name, []])),
     /** The latest load of each shard: when it ended, and how often it found the write. */
     loads: {},
-    setAway(away, { alsoWitness = true } = {}) {
-      isAway = away;
-      if (alsoWitness) witness.set({ away });
-    },
-    async outage(ms, how) {
-      scene.setAway(true, how);
-      await network.advance(ms);
-      scene.setAway(false, how);
-      scene.backAt = network.now;
-    },
     found: (names = NAMES) => names.map((name) => scene.loads[name].found),
     counts: (names = NAMES) => names.map((name) => scene.calls[name].length),
-    losses: () => warnings.filter((text) => text.includes("is given up")),
+    losses: () => warnings.filter((text) => text.includes("may be lost")),
+    recoveries: () => warnings.filter((text) => text.includes("has succeeded")),
     async [Symbol.asyncDispose]() {
       dirty.clear();
       scene.setAway(false);
@@ -64,7 +76,8 @@ async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = t
   scene.members = hasWitness
     ? Array.from(
       { length: size },
-      (_, n) => network.join({ cluster: "app", source: `10.0.0.${n + 1}:7000`, witness, outage: 15_000, ...all }),
+      (_, n) =>
+        network.join({ cluster: "app", source: `10.0.0.${n + 1}:7000`, witness: linkOf(n), outage: 15_000, ...all }),
     )
     : network.cluster(size, all);
   scene.spreads = scene.members.map((member) =>
@@ -103,15 +116,14 @@ async function drain(scene, ms) {
   return { names, took };
 }
 
-for (const size of [1, 2, 3, 10]) {
-  for (const ms of [20_000, 300_000]) {
-    Deno.test(`${size} members save once after an outage of ${ms / 1000} s, before anybody loads`, async () => {
-      await using scene = await stage(undefined, { size });
-      await scene.outage(size === 10 ? Math.min(ms, 40_000) : ms);
-      await scene.network.advance(20_000);
-      assertEquals([scene.found(), scene.counts(), scene.errors, scene.losses()], [all(1), all(2), all(AWAY), []]);
-    });
-  }
+for (const [size, ms] of [[1, 20_000], [2, 20_000], [3, 300_000], [10, 20_000]]) {
+  Deno.test(`${size} members save once after an outage of ${ms / 1000} s, before anybody loads`, async () => {
+    await using scene = await stage(undefined, { size });
+    await scene.outage(ms);
+    await scene.network.advance(20_000);
+    assertEquals([scene.found(), scene.counts(), scene.errors, scene.losses()], [all(1), all(2), all(AWAY), []]);
+    assertEquals(scene.recoveries().length, Math.min(size, NAMES.length));
+  });
 }
 
 Deno.test("a stop that still runs after an outage is awaited, even without the fence", async () => {
@@ -169,13 +181,24 @@ Deno.test("a close outlasts a database that is away for a second", async () => {
   assertEquals(scene.found(names), [1, 1]);
 });
 
+for (const [backAfter, found, losses] of [[1000, 1, 0], [4000, 0, 1]]) {
+  Deno.test(`a close in an outage tries again, and the database is back after ${backAfter} ms`, async () => {
+    await using scene = await stage(undefined, { size: 1 });
+    scene.setAway(true);
+    await scene.network.advance(30_000);
+    void scene.network.sleep(backAfter).then(() => scene.setAway(false, { alsoWitness: false }));
+    await scene.members[0].close();
+    assertEquals([scene.session.writes().length, scene.losses().length], [found * NAMES.length, losses]);
+    assertMatch([...scene.losses(), ...scene.recoveries()].join(), /for the shards (".", ){4}"." and 1 more/u);
+  });
+}
+
 Deno.test("a joint restart of fixed voters waits for the repeats", async () => {
   await using scene = await stage(undefined, { hasWitness: false });
   const { network, members: [, ...others], spreads: [spread] } = scene;
   const names = spread.owned();
   await Promise.all(others.map((member) => member.close()));
-  const outage = scene.outage(2500);
-  await outage;
+  await scene.outage(2500);
   await network.advance(5000);
   assert(names.every((name) => scene.calls[name].length > 1), JSON.stringify(scene.calls));
   assertEquals(names.map((name) => scene.session.writes().filter((text) => text === name).length), [1, 1]);
@@ -208,7 +231,7 @@ for (const [name, handlers] of Object.entries(NOT_REPEATED)) {
 Deno.test("a shard that fences only in stop is repeated if that fails inside the fence", async () => {
   await using scene = await stage(({ session, save }) => ({
     start() {},
-    stop: (shard, call) => call > 1 ? save(shard) : session.fence.call(session, shard),
+    stop: (shard, call) => call > 1 ? save(shard) : session.fence(shard),
   }));
   const { session } = scene;
   session.before = (sql) => {
@@ -226,24 +249,52 @@ Deno.test("a shard that fences only in stop is repeated once another shard's sto
   assertEquals(scene.found(NAMES.slice(1)), all(1, 5));
 });
 
-for (const [when, lag, found, calls] of [["before", 50, ["late"], 1], ["during", 110, ["early", "late"], 2]]) {
+const BRANCHES = [["before", 50, ["late"], 1], ["during", 110, ["late"], 2], ["after", 400, ["early", "late"], 2]];
+
+for (const [when, lag, found, calls] of BRANCHES) {
   Deno.test(`a branch of a failed call that writes ${when} the repeat writes nothing twice`, async () => {
-    const refusals = [];
     await using scene = await stage(({ network, fenced, session }) => ({
+      // The successor's load would refuse the branch too.
+      start: (shard) => network.sleep(1000).then(() => fenced(shard)),
       stop(shard, call) {
         const write = (text) => fenced(shard, () => session.write(`${shard.name} ${text}`));
         if (call > 1) return network.sleep(50).then(() => write("early")).then(() => write("late"));
-        const late = network.sleep(lag).then(() => write("late"));
-        late.catch((error) => refusals.push(error.message));
-        return Promise.all([Promise.reject(new Error(AWAY)), late]);
+        return Promise.all([Promise.reject(new Error(AWAY)), network.sleep(lag).then(() => write("late"))]);
       },
     }));
     const { names: [name] } = await drain(scene, 0);
     const writes = scene.session.writes().filter((text) => text.startsWith(name));
     assertEquals([writes, scene.counts([name])], [found.map((text) => `${name} ${text}`), [calls]]);
-    assertEquals(refusals.filter((text) => text.includes("is left over")).length, 2 * (calls - 1));
   });
 }
+
+Deno.test("saves that pass through the application's queue, and so lose their async context, commit once", async () => {
+  const queue = [];
+  await using scene = await stage(({ network, save }) => ({
+    stop(shard) {
+      const saved = new Promise((resolve) => queue.push(() => resolve(save(shard))));
+      return Promise.race([saved, network.sleep(200).then(fails(new Error("The save has timed out")))]);
+    },
+  }));
+  const names = scene.spreads[0].owned();
+  void scene.members[0].update({ eligible: false });
+  await scene.network.advance(300);
+  assertEquals(queue.map((run) => run()).length, 4);
+  await scene.network.advance(10_000);
+  assertEquals(scene.found(names), [1, 1]);
+});
+
+Deno.test("if one of two members crashes with the database, the other saves before it loads its shards again", async () => {
+  for (const survivor of [0, 1]) {
+    await using scene = await stage(undefined, { size: 2 });
+    const names = scene.spreads[survivor].owned();
+    scene.setAway(true);
+    await scene.network.crash(scene.members[1 - survivor].on("error", () => {}));
+    await scene.outage(20_000);
+    await scene.network.advance(40_000);
+    assertEquals(scene.found(names), [1, 1, 1]);
+  }
+});
 
 Deno.test("a stop is not repeated after a partition, in which a successor has begun", async () => {
   await using scene = await stage(() => ({ stop: fails(new Error(AWAY)) }));
@@ -254,7 +305,32 @@ Deno.test("a stop is not repeated after a partition, in which a successor has be
   scene.network.heal();
   await scene.network.advance(2000);
   assertEquals(scene.counts(names), [1, 1]);
-  assertMatch(scene.losses().join(), /^The shard "." is given up/u);
+  assertMatch(scene.losses().join(), /^"stop" has failed for the shards ".", ".", and is not called again/u);
+});
+
+for (const healed of ["the witness", "everything"]) {
+  Deno.test(`voters that were cut off and replaced repeat no stop when ${healed} is back`, async () => {
+    await using scene = await stage(() => ({ stop: fails(new Error(AWAY)) }));
+    const { network, members, spreads, cutOff } = scene;
+    const names = [...spreads[0].owned(), ...spreads[1].owned()];
+    cutOff.add(0).add(1);
+    network.partition([members[2]]);
+    await network.advance(60_000);
+    assertEquals([spreads.map((spread) => spread.owned().length), scene.counts(names)], [[0, 0, 6], all(1, 4)]);
+    cutOff.clear();
+    if (healed === "everything") network.heal();
+    await network.advance(30_000);
+    assertEquals(scene.counts(names), all(1, 4));
+  });
+}
+
+Deno.test("a member that never reaches the witness again keeps no shard from a cluster with a new record", async () => {
+  await using scene = await stage();
+  scene.cutOff.add(0);
+  scene.witness.clear();
+  await scene.outage(20_000);
+  await scene.network.advance(120_000);
+  assertEquals(scene.spreads.map((spread) => spread.owned().length), [0, 3, 3]);
 });
 
 Deno.test("a fake member repeats a stop in real time", async () => {

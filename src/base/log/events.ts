@@ -50,6 +50,8 @@ export type LogEvent =
   | "fence-old-progress"
   | "work-failed"
   | "work-stuck"
+  | "stop-recovered"
+  | "stop-given-up"
   | "request-failed"
   | "job-paused"
   | "job-resumed"

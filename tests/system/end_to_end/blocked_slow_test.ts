@@ -87,6 +87,24 @@ Deno.test("a series of short blocks costs no lead and no warning, while a voter 
   assertEquals(/could not read/.test(keeper.said() + leader.said()), false);
 });
 
+Deno.test("loads and saves that fill one turn of the event loop cause no stall, and keep the witness in use", async () => {
+  await using scene = stage();
+  const member = scene.join("rooms", scene.witness(), { ...BLOCKED, stallTimeout: 2 * BLOCKED.timeout });
+  // Each is shorter than a check of the thread's lag, and together they outlast the outage.
+  const names = Array.from({ length: 200 }, (_, n) => `room-${n}`);
+  const step = () => block(50);
+  const { promise, resolve } = Promise.withResolvers();
+  let [loads, starts] = [promise, 0];
+  const shards = member.spread(names, { start: () => (starts++, loads = loads.then(step)), stop: step });
+  await until("all shards load", () => starts === names.length && member.isLeader());
+  const { token } = member;
+  resolve();
+  await loads;
+  assertEquals([shards.owned().length, member.token], [names.length, token]);
+  await shards.close();
+  assertEquals([starts, member.token], [names.length, token]);
+});
+
 Deno.test("where no thread can confirm the record, a block ends the lead and is named as the cause", async () => {
   await using scene = stage();
   const inner = scene.witness();

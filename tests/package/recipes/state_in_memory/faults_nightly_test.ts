@@ -1,18 +1,20 @@
-/** The programs of docs/state-in-memory.md when an owner crashes or freezes, and with a year's data. */
+/** The programs of docs/state-in-memory.md when an owner crashes or freezes, when connections die, and with a year's data. */
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { once } from "node:events";
 import process from "node:process";
 import { docBlock } from "../../../doc_pages.ts";
 import { missingServer, startPostgres } from "../../../support/harness/servers.ts";
 import { sleep } from "../../../support/harness/waiting.ts";
 import { skipIf } from "../../../tools.ts";
+import { TcpRelay } from "../../../witness/faults/tcp_relay.ts";
 import { ask, CLIENTS, ROOMS, Rooms, shardOfSql } from "./rooms.ts";
 
 Deno.test(skipIf(await missingServer("postgres"), "the manual's rooms under faults"), async (t) => {
   await using postgres = await startPostgres();
   await using rooms = new Rooms();
-  await rooms.prepareFor(postgres.url);
+  using relay = new TcpRelay(postgres.port);
+  await rooms.prepareFor(postgres.url.replace(`:${postgres.port}/`, `:${await relay.listen()}/`));
   /** Waits until the fence's rows show that `count` replicas have loaded equal shares. */
   async function untilOwners(count) {
     const statement = `SELECT count(*) FROM (SELECT FROM _democracy.democracy_fence GROUP BY member
@@ -41,6 +43,18 @@ Deno.test(skipIf(await missingServer("postgres"), "the manual's rooms under faul
       assertEquals(await rooms.stopAndFindLosses(), [], rooms.output);
     });
   }
+
+  await t.step("shards whose loads get dead connections come up again", async () => {
+    await rooms.begin("stores", "Express");
+    await untilOwners(3);
+    // The writes leave idle connections in each pool.
+    await Promise.all(ROOMS.map((room) => ask(rooms.route[0], "POST", `/rooms/${room}`)));
+    relay.silence();
+    process.kill(rooms.route.pop().pid, "SIGTERM");
+    await untilOwners(2);
+    assertMatch(rooms.output, /Query read timeout/u);
+    for (const room of ROOMS) assertEquals((await ask(rooms.route[0], "GET", `/rooms/${room}`)).text, "1");
+  });
 
   await t.step("a deploy with a million rooms loses nothing, and neither does a change to 16 shards", async () => {
     await rooms.begin(

@@ -16,8 +16,26 @@ const BUGS: Readonly<Record<string, Change>> = {
   "the default election does not wait": { of: "isVacant", in: "election/standing", without: ["finishingMember"] },
 };
 
-export const FINISHING: readonly Mutant[] = Object.entries(BUGS).map(([bug, change]) => ({
-  bug,
-  changes: [change],
-  byTests: "tests/core/finishing_test.ts",
-}));
+const STOP = { under: "api" };
+const OUTAGE_BUGS: Readonly<Record<string, Change>> = {
+  "a shard's time to save begins in the outage": { of: "isWitnessBack", without: ["isInOutage"] },
+  "a member that was replaced repeats a stop": { of: "endOutage", swap: ["inTouch", "true"] },
+  "a member waits for the witness beside another lineage": {
+    of: "hear",
+    in: "witness/exchange",
+    without: ["endOutage"],
+  },
+  "a stop is repeated without the fence": { ...STOP, of: "Stop.#mayRepeat", without: ["#usesFence"] },
+  "a stop is repeated without its lease": { ...STOP, of: "Stop.#mayRepeat", without: ["holds"] },
+  "a stop is repeated after it got past the fence": { ...STOP, of: "Stop.onRow", without: ["#repeatsLeft"] },
+  "a failed stop writes beside its repeat": { ...STOP, of: "Stop.onRow", swap: ["WRITES_TWICE", "undefined"] },
+};
+
+function foundBy(byTests: string, bugs: Readonly<Record<string, Change>>): Mutant[] {
+  return Object.entries(bugs).map(([bug, change]) => ({ bug, changes: [change], byTests }));
+}
+
+export const FINISHING: readonly Mutant[] = [
+  ...foundBy("tests/core/finishing_test.ts", BUGS),
+  ...foundBy("tests/api/shard_stop_test.ts", OUTAGE_BUGS),
+];
