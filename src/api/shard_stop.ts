@@ -1,9 +1,11 @@
 /**
  * Calls a shard's `stop`, and repeats a call that has failed before it could save.
  *
- * A repeat comes in a hand-over, which keeps the lease, while the member is finishing the shard
- * (`src/core/election/finishing.ts`), or as a last try before it leaves or loads the shard again. None comes once another owner is known. Only `fence()` can show that a call has saved nothing, so the
- * shard must be known to use it, and no call of it may have reached the row since the first call of `stop`.
+ * A repeat comes in a hand-over, while the member is finishing the shard (`src/core/election/finishing.ts`), or as a
+ * last try before the member leaves or loads the shard again. None comes once another owner is known.
+ *
+ * Only `fence()` can show that a call has saved nothing. So the shard must be known to use it, and no transaction may
+ * have reached the fence's row since the first call.
  *
  * An unfenced write in a `stop` cannot be seen. To this module, a `stop` that throws after one looks like a `stop` that
  * got no connection. The error does not tell them apart either, because a proxy turns a refused connection into a lost
@@ -15,9 +17,7 @@
 import type { Clock } from "../base/clock.ts";
 import { sleep } from "../base/waits.ts";
 import type { ElectionHandle, ShardStop } from "../host/election_handle.ts";
-import { type FenceWatcher, holderOf } from "../host/holder.ts";
-import { isAbort } from "../host/work/clean_up.ts";
-import type { LeadContext } from "../host/work/lead_tasks.ts";
+import type { FenceHolder, FenceWatcher } from "../host/holder.ts";
 import type { StopTally } from "./stop_tally.ts";
 
 /** When the repeats come, as shares of their time. The first cures a dead connection, and the last leaves time to save. */
@@ -43,6 +43,8 @@ export interface Stops {
 /** The application's `stop` for one shard, and where its failures go. */
 export interface StopHandler {
   call(): Promise<void>;
+  /** Whether an error only says that the shard's signal has aborted. */
+  isAbort(error: unknown): boolean;
   onFailure(error: unknown, isFirst: boolean): void;
 }
 
@@ -52,13 +54,13 @@ interface Respite {
   readonly since: number;
   readonly ms: number;
   readonly repeats: readonly number[];
-  holds(): boolean;
+  /** Whether it ends with the lease. */
+  readonly needsLease: boolean;
 }
 
 /** The calls of `stop` that belong to one call of `start`. */
 export class Stop implements FenceWatcher, ShardStop {
   readonly token: number;
-  readonly #lead: LeadContext;
   readonly #handle: ElectionHandle;
   readonly #shared: Stops;
   /** It keeps the shard's state in memory, so it is dropped once no further call can come. */
@@ -74,18 +76,20 @@ export class Stop implements FenceWatcher, ShardStop {
   #isFenced = false;
   /** Whether the latest call has called `fence()`. */
   #isCallFenced = false;
+  #respite: Respite | undefined;
+  /** Ends the pause before the next call. */
+  #pause: AbortController | undefined;
   /** Set while a call runs or is planned. */
   #calls: Promise<void> | undefined;
   /** Set from the first failure that may lie with the store, until the tally has the outcome. */
   #settle: ((hasSucceeded: boolean) => void) | undefined;
 
-  constructor(lead: LeadContext, handler: StopHandler, handle: ElectionHandle, shared: Stops) {
-    this.token = lead.token;
-    this.#lead = lead;
+  constructor(holder: FenceHolder, handler: StopHandler, handle: ElectionHandle, shared: Stops) {
+    this.token = holder.token;
     this.#handler = handler;
     this.#handle = handle;
     this.#shared = shared;
-    holderOf(lead)!.watcher = this;
+    holder.watcher = this;
   }
 
   onCall(): void {
@@ -107,67 +111,63 @@ export class Stop implements FenceWatcher, ShardStop {
 
   /** Makes the first call. In a hand-over, the repeats follow within `patience`. */
   begin(): void {
-    const holds = (): boolean => this.#handle.token === this.token;
-    this.#follow(this.#attempt({ ...this.#respite(), holds }));
+    this.#allow({ needsLease: true });
+    this.#follow(this.#attempt());
   }
 
   /** Called when nobody takes the shard for `ms`, although its lease has expired. Resolves once `stop` is done. */
   async finish(ms: number): Promise<void> {
-    const respite = { ...this.#respite(), ms, repeats: REPEATS.afterExpiry };
-    await this.#calls;
-    this.#resume(respite);
+    this.#allow({ ms, repeats: REPEATS.afterExpiry });
     await this.#calls;
     this.giveUp();
   }
 
-  /** Makes the repeats that wait for an outage to end now, because the member leaves or has won the shard again. */
+  /** Makes the repeats of an expired lease within `patience`, because the member leaves or has won the shard again. */
   hurry(): void {
-    this.#resume(this.#respite());
+    if (this.#isLeased) return;
+    this.#pause?.abort();
+    this.#allow({});
   }
 
   /** Makes no further call. One that runs goes on. */
   giveUp(): void {
     this.#repeatsLeft = 0;
+    this.#pause?.abort();
     this.#end(false);
   }
 
-  /** Returns `patience` from now on. */
-  #respite(): Respite {
-    const { patience } = this.#handle.times;
-    return { since: this.#shared.clock.now(), ms: patience, repeats: REPEATS.inHandOver, holds: () => true };
-  }
-
-  #resume(respite: Respite): void {
-    if (this.#calls === undefined) this.#follow(this.#repeat(respite));
-  }
-
-  #follow(calls: Promise<void> | undefined): void {
-    this.#calls = calls?.then(() => this.#calls = undefined);
-  }
-
-  #end(hasSucceeded: boolean): void {
-    this.#settle?.(hasSucceeded);
-    this.#settle = undefined;
-    if (this.#latest !== undefined) this.#handler = undefined;
+  get #isLeased(): boolean {
+    return this.#handle.token === this.token;
   }
 
   get #usesFence(): boolean {
     return this.#isFenced || this.#shared.areFenced;
   }
 
+  /** Begins a respite, by default of `patience`, and plans the next repeat if one is waiting. */
+  #allow(terms: Partial<Respite>): void {
+    const [since, ms] = [this.#shared.clock.now(), this.#handle.times.patience];
+    this.#respite = { since, ms, repeats: REPEATS.inHandOver, needsLease: false, ...terms };
+    if (this.#calls === undefined) this.#follow(this.#repeat());
+  }
+
+  #follow(calls: Promise<void> | undefined): void {
+    this.#calls = calls?.then(() => this.#calls = undefined);
+  }
+
   /** Each call is a task of its own. It includes the pause before it, so that a hand-over waits through that too. */
-  async #attempt(respite: Respite, pause?: Promise<void>): Promise<void> {
+  async #attempt(pause?: Promise<void>): Promise<void> {
     const label = {};
     let next: Promise<void> | undefined;
     const attempt = async (): Promise<void> => {
       if (pause !== undefined) {
         await pause;
-        if (!this.#mayRepeat(respite)) return;
+        if (!this.#mayRepeat()) return;
         this.#repeatsLeft -= 1;
         this.#hasRepeated = true;
       }
       await this.#call(label);
-      next = this.#repeat(respite);
+      next = this.#repeat();
     };
     await this.#handle.running.run(attempt, undefined, label);
     await next;
@@ -183,24 +183,33 @@ export class Stop implements FenceWatcher, ShardStop {
       this.#end(true);
     } catch (error) {
       // The fence itself rejects with the signal's reason if it has to wait for its row.
-      const isAborted = isAbort(error, this.#lead) && !this.#isCallFenced;
+      const isAborted = handler.isAbort(error) && !this.#isCallFenced;
       this.#isCurable = !isAborted && !(error instanceof TypeError || error instanceof ReferenceError);
-      handler.onFailure(error, isFirst);
       if (isFirst && this.#isCurable && this.#usesFence) this.#settle = this.#shared.tally.open(this.#handle.election!);
+      handler.onFailure(error, isFirst);
       if (!this.#isCurable || this.#repeatsLeft === 0) this.giveUp();
     }
   }
 
-  #repeat(respite: Respite): Promise<void> | undefined {
-    if (!this.#mayRepeat(respite)) return undefined;
+  #repeat(): Promise<void> | undefined {
+    if (!this.#mayRepeat()) return undefined;
     const { clock, timers, over } = this.#shared;
-    const due = respite.since + respite.repeats.at(-this.#repeatsLeft)! * respite.ms;
-    return this.#attempt(respite, sleep(Math.max(0, due - clock.now()), over, timers));
+    const { since, ms, repeats } = this.#respite!;
+    const { signal } = this.#pause = new AbortController();
+    const left = since + repeats.at(-this.#repeatsLeft)! * ms - clock.now();
+    return this.#attempt(sleep(Math.max(0, left), [over, signal], timers));
   }
 
-  #mayRepeat({ since, ms, holds }: Respite): boolean {
+  #mayRepeat(): boolean {
     const { clock, over } = this.#shared;
-    const isInTime = clock.now() < since + ms && holds() && !over.aborted;
+    const { since, ms, needsLease } = this.#respite!;
+    const isInTime = clock.now() < since + ms && (this.#isLeased || !needsLease) && !over.aborted;
     return this.#isCurable && this.#usesFence && this.#repeatsLeft > 0 && isInTime;
+  }
+
+  #end(hasSucceeded: boolean): void {
+    this.#settle?.(hasSucceeded);
+    this.#settle = undefined;
+    if (this.#latest !== undefined) this.#handler = undefined;
   }
 }

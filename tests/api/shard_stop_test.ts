@@ -7,6 +7,7 @@ import { logged } from "../support/harness/logged.ts";
 
 const NAMES = [..."abcdef"];
 const AWAY = "The database is away";
+const fails = (error) => () => Promise.reject(error);
 
 /** A database that is the witness too. Each member's link to the witness can be cut on its own. */
 function databaseOn(network) {
@@ -46,8 +47,8 @@ function databaseOn(network) {
 }
 
 /** Three members with six shards, each with one unsaved write. `own` returns handlers that replace the manual's. */
-async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = true } = {}) {
-  const network = memoryNetwork({ delay: [1, 3] });
+async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = true, seed = 1 } = {}) {
+  const network = memoryNetwork({ seed, delay: [1, 3] });
   const database = databaseOn(network);
   const { session, fenced, save, linkOf } = database;
   const { warnings, logger } = logged(["info", "warn", "error"]);
@@ -73,27 +74,20 @@ async function stage(own = (_) => ({}), { size = 3, options = {}, hasWitness = t
   const { start = fenced, stop = save } = own(scene);
   const [serving, dirty] = [new Map(), new Set()];
   const all = { logger, onWorkError: (error) => scene.errors.push(error.message), ...options };
-  scene.members = hasWitness
-    ? Array.from(
-      { length: size },
-      (_, n) =>
-        network.join({ cluster: "app", source: `10.0.0.${n + 1}:7000`, witness: linkOf(n), outage: 15_000, ...all }),
-    )
-    : network.cluster(size, all);
-  scene.spreads = scene.members.map((member) =>
-    member.spread(NAMES, {
-      async start(shard) {
-        await start(shard);
-        const found = session.writes().filter((text) => text === shard.name).length;
-        scene.loads[shard.name] = { at: network.now, found };
-        serving.set(shard.name, shard);
-      },
-      stop(shard) {
-        if (!dirty.has(shard)) return;
-        return stop(shard, scene.calls[shard.name].push(network.now));
-      },
-    })
-  );
+  const handlers = {
+    async start(shard) {
+      await start(shard);
+      const found = session.writes().filter((text) => text === shard.name).length;
+      scene.loads[shard.name] = { at: network.now, found };
+      serving.set(shard.name, shard);
+    },
+    stop: (shard) => dirty.has(shard) && stop(shard, scene.calls[shard.name].push(network.now)),
+  };
+  const join = (n) =>
+    network.join({ cluster: "app", source: `10.0.0.${n + 1}:7000`, witness: linkOf(n), outage: 15_000, ...all });
+  scene.members = hasWitness ? Array.from({ length: size }, (_, n) => join(n)) : network.cluster(size, all);
+  scene.spreads = scene.members.map((member) => member.spread(NAMES, handlers));
+  scene.addMember = () => join(size).spread(NAMES, handlers);
   await network.advance(30_000);
   for (const shard of serving.values()) dirty.add(shard);
   scene.loads = {};
@@ -125,6 +119,16 @@ for (const [size, ms] of [[1, 20_000], [2, 20_000], [3, 300_000], [10, 20_000]])
     assertEquals(scene.recoveries().length, Math.min(size, NAMES.length));
   });
 }
+
+Deno.test("a member that has started in the outage takes no shard from an owner that it has yet to meet", async () => {
+  for (let seed = 1; seed <= 6; seed++) {
+    await using scene = await stage(undefined, { size: 5, seed });
+    void scene.network.sleep(seed * 3000).then(scene.addMember);
+    await scene.outage(20_000);
+    await scene.network.advance(5000);
+    assertEquals(scene.found(), all(1), `seed ${seed}`);
+  }
+});
 
 Deno.test("a stop that still runs after an outage is awaited, even without the fence", async () => {
   await using scene = await stage(({ network, connect, session }) => ({
@@ -193,6 +197,17 @@ for (const [backAfter, found, losses] of [[1000, 1, 0], [4000, 0, 1]]) {
   });
 }
 
+Deno.test("a close ends the pause between two repeats after an outage", async () => {
+  await using scene = await stage(undefined, { size: 1 });
+  await scene.outage(20_000);
+  scene.setAway(true, { alsoWitness: false });
+  await scene.network.until(() => scene.counts().every((count) => count === 3));
+  await scene.network.advance(100);
+  scene.setAway(false);
+  await scene.members[0].close();
+  assertEquals(scene.session.writes().sort(), NAMES);
+});
+
 Deno.test("a joint restart of fixed voters waits for the repeats", async () => {
   await using scene = await stage(undefined, { hasWitness: false });
   const { network, members: [, ...others], spreads: [spread] } = scene;
@@ -211,7 +226,6 @@ Deno.test("a stop that always fails is called four times, within patience, and i
   assert(took < 3500, `${took} ms`);
 });
 
-const fails = (error) => () => Promise.reject(error);
 const NOT_REPEATED = {
   "never uses the fence": () => ({ start() {}, stop: fails(new Error(AWAY)) }),
   "has got past the fence": ({ save }) => ({ stop: (shard) => save(shard).then(fails(new Error("No reply"))) }),

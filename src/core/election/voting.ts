@@ -36,6 +36,7 @@ import {
   type Vote,
 } from "../message/message.ts";
 import { stepBack } from "./candidacy.ts";
+import { objectsTo } from "./finishing.ts";
 import { precedesSelf } from "./named/rank.ts";
 import { outranks } from "./rank.ts";
 import { remindHolders } from "./reminders.ts";
@@ -96,7 +97,7 @@ function takeClaim(self: ElectionState, claim: PeerClaim, asker: Asker): Vote {
   // This member gives up its own candidacy only for a claim that it could then grant. Otherwise both would fail.
   const isWorthIt = own?.elected === false && (inOffice || term > stateIn(lease, election).promisedTerm);
   if (isWorthIt && prevails(self, claim, asker)) stepBack(self, own);
-  if (election !== DEFAULT_ELECTION) return vote(lease, claim);
+  if (election !== DEFAULT_ELECTION) return vote(lease, claim, objectsTo(self, claim, peer) ? "held" : undefined);
   const answer = voteByDefault(self, peer, claim);
   const isLater = answer.refusal === "held" || answer.refusal === "quarantined";
   if (isLater && status !== undefined) deferClaim(self, peer, claim, nonce);

@@ -25,8 +25,9 @@ const OUTAGE_BUGS: Readonly<Record<string, Change>> = {
     in: "witness/exchange",
     without: ["endOutage"],
   },
+  "a voter elects a newcomer beside a finishing member": { of: "objectsTo", instead: "() => false" },
   "a stop is repeated without the fence": { ...STOP, of: "Stop.#mayRepeat", without: ["#usesFence"] },
-  "a stop is repeated without its lease": { ...STOP, of: "Stop.#mayRepeat", without: ["holds"] },
+  "a stop is repeated without its lease": { ...STOP, of: "Stop.#mayRepeat", swap: ["this.#isLeased", "true"] },
   "a stop is repeated after it got past the fence": { ...STOP, of: "Stop.onRow", without: ["#repeatsLeft"] },
   "a failed stop writes beside its repeat": { ...STOP, of: "Stop.onRow", swap: ["WRITES_TWICE", "undefined"] },
 };
