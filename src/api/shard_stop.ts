@@ -26,7 +26,7 @@ const REPEATS = {
   /** A driver can pause for many seconds between its attempts to connect. */
   afterExpiry: [0.02, 0.3, 0.87],
 } as const;
-const WRITES_TWICE = 'its "stop" was called again, and another of those calls has already got past the fence';
+const WRITES_TWICE = 'its "stop" was called again, and this transaction could repeat one that has got past the fence';
 
 /** What the calls of one spread's `stop` share. */
 export interface Stops {
@@ -67,8 +67,8 @@ export class Stop implements FenceWatcher, ShardStop {
   #handler: StopHandler | undefined;
   /** The label of the latest call's task. */
   #latest: object | undefined;
-  /** The label of the first caller that has reached the row since a repeat began. */
-  #writer: object | undefined;
+  /** Who may still write, once a transaction has reached the row after a repeat began. */
+  #writer: "repeat" | "nobody" | undefined;
   #hasRepeated = false;
   /** Set if the latest call has failed, and the store may be to blame. */
   #isCurable = false;
@@ -81,7 +81,7 @@ export class Stop implements FenceWatcher, ShardStop {
   #pause: AbortController | undefined;
   /** Set while a call runs or is planned. */
   #calls: Promise<void> | undefined;
-  /** Set from the first failure that may lie with the store, until the tally has the outcome. */
+  /** Set from the first failure until the tally has the outcome. */
   #settle: ((hasSucceeded: boolean) => void) | undefined;
 
   constructor(holder: FenceHolder, handler: StopHandler, handle: ElectionHandle, shared: Stops) {
@@ -94,19 +94,20 @@ export class Stop implements FenceWatcher, ShardStop {
 
   onCall(): void {
     this.#isFenced = true;
-    const label = this.#handle.running.callersLabel;
-    if (label !== undefined && label === this.#latest) this.#isCallFenced = this.#shared.areFenced = true;
+    if (this.#isInLatest) this.#isCallFenced = this.#shared.areFenced = true;
   }
 
   /**
-   * A failed call can go on beside its repeat, as in a branch of `Promise.all` or after a time limit of its own. So only
-   * the first of them that reaches the row may write. Code that has lost its async context counts as a call of its own.
+   * A failed call can go on beside its repeat, as in a branch of `Promise.all` or after a time limit of its own. So the
+   * first transaction to reach the row is the only one, unless its async context shows that it belongs to the repeat.
+   * Any other context proves nothing, because a queue can lose a context, or pass it on to later saves.
    */
   onRow(): string | undefined {
     if (this.#latest !== undefined) this.#repeatsLeft = 0;
     if (!this.#hasRepeated) return undefined;
-    const caller = this.#handle.running.callersLabel ?? {};
-    return (this.#writer ??= caller) === caller ? undefined : WRITES_TWICE;
+    const mayWrite = this.#writer === undefined || (this.#writer === "repeat" && this.#isInLatest);
+    this.#writer ??= this.#isInLatest ? "repeat" : "nobody";
+    return mayWrite ? undefined : WRITES_TWICE;
   }
 
   /** Makes the first call. In a hand-over, the repeats follow within `patience`. */
@@ -138,6 +139,11 @@ export class Stop implements FenceWatcher, ShardStop {
 
   get #isLeased(): boolean {
     return this.#handle.token === this.token;
+  }
+
+  /** Whether the calling code belongs to the latest call. */
+  get #isInLatest(): boolean {
+    return this.#latest !== undefined && this.#handle.running.callersLabel === this.#latest;
   }
 
   get #usesFence(): boolean {
@@ -185,7 +191,7 @@ export class Stop implements FenceWatcher, ShardStop {
       // The fence itself rejects with the signal's reason if it has to wait for its row.
       const isAborted = handler.isAbort(error) && !this.#isCallFenced;
       this.#isCurable = !isAborted && !(error instanceof TypeError || error instanceof ReferenceError);
-      if (isFirst && this.#isCurable && this.#usesFence) this.#settle = this.#shared.tally.open(this.#handle.election!);
+      if (isFirst && !isAborted && this.#usesFence) this.#settle = this.#shared.tally.open(this.#handle.election!);
       handler.onFailure(error, isFirst);
       if (!this.#isCurable || this.#repeatsLeft === 0) this.giveUp();
     }

@@ -1,6 +1,7 @@
 /** A shard's `stop` when its database is away. In virtual time, with the real statements of `fence`. */
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import { AsyncResource } from "node:async_hooks";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { Session } from "../fence/stand_in.ts";
 import { logged } from "../support/harness/logged.ts";
@@ -282,20 +283,34 @@ for (const [when, lag, found, calls] of BRANCHES) {
   });
 }
 
-Deno.test("saves that pass through the application's queue, and so lose their async context, commit once", async () => {
-  const queue = [];
-  await using scene = await stage(({ network, save }) => ({
-    stop(shard) {
-      const saved = new Promise((resolve) => queue.push(() => resolve(save(shard))));
-      return Promise.race([saved, network.sleep(200).then(fails(new Error("The save has timed out")))]);
-    },
-  }));
-  const names = scene.spreads[0].owned();
-  void scene.members[0].update({ eligible: false });
-  await scene.network.advance(300);
-  assertEquals(queue.map((run) => run()).length, 4);
-  await scene.network.advance(10_000);
-  assertEquals(scene.found(names), [1, 1]);
+for (const context of ["loses", "passes on"]) {
+  Deno.test(`saves in a queue that ${context} their async context commit once`, async () => {
+    const [queue, runners] = [[], {}];
+    await using scene = await stage(({ network, save }) => ({
+      stop(shard) {
+        const runner = runners[shard.name] ??= context === "loses"
+          ? (run) => run()
+          : AsyncResource.bind((run) => run());
+        const saved = new Promise((resolve) => queue.push(() => runner(() => resolve(save(shard)))));
+        return Promise.race([saved, network.sleep(200).then(fails(new Error("The save has timed out")))]);
+      },
+    }));
+    const names = scene.spreads[0].owned();
+    void scene.members[0].update({ eligible: false });
+    await scene.network.advance(300);
+    assertEquals(queue.map((run) => run()).length, 4);
+    await scene.network.advance(10_000);
+    assertEquals(scene.found(names), [1, 1]);
+  });
+}
+
+Deno.test("a witness that comes back slow ends the wait, if its answers allow a lease", async () => {
+  await using scene = await stage(undefined, { options: { timeout: 5000 } });
+  await scene.outage(30_000);
+  scene.witness.set({ delay: 4000 });
+  await scene.network.advance(40_000);
+  scene.witness.set({ delay: 0 });
+  assertEquals(scene.found(), all(1));
 });
 
 Deno.test("if one of two members crashes with the database, the other saves before it loads its shards again", async () => {
@@ -320,6 +335,15 @@ Deno.test("a stop is not repeated after a partition, in which a successor has be
   await scene.network.advance(2000);
   assertEquals(scene.counts(names), [1, 1]);
   assertMatch(scene.losses().join(), /^"stop" has failed for the shards ".", ".", and is not called again/u);
+});
+
+Deno.test("a member that is cut off repeats no stop when it closes", async () => {
+  await using scene = await stage(() => ({ stop: fails(new Error(AWAY)) }));
+  const names = scene.spreads[0].owned();
+  scene.network.partition([scene.members[0]]);
+  await scene.network.advance(30_000);
+  await scene.members[0].close();
+  assertEquals([scene.counts(names), scene.losses().length], [[1, 1], 1]);
 });
 
 for (const healed of ["the witness", "everything"]) {

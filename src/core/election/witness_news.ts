@@ -7,6 +7,7 @@
 
 import type { Context } from "../context.ts";
 import type { Instant } from "../input.ts";
+import { leaseLength } from "../lease/mod.ts";
 import { ageOf } from "../voters/mod.ts";
 
 /** The witness's policy writes these fields. Without a witness, they keep their initial values. */
@@ -45,6 +46,12 @@ export function noteReport(self: WitnessNews, age: number, at: Instant): void {
 /** Returns the ms since the witness last confirmed the record, to this member or a peer. */
 export function reportedAge({ reportedAt }: WitnessNews, context: Context): number {
   return Math.min(ageOf(context.voters.recorded?.confirmedAt, context), ageOf(reportedAt, context));
+}
+
+/** Whether the witness, if there is one, has answered this member or a peer recently enough for a lease of `ms`. */
+export function isConfirmed(self: WitnessNews, context: Context, ms: number = context.config.interval): boolean {
+  const { config, voters: { set: { bounds: { outage } } } } = context;
+  return outage === Infinity || reportedAge(self, context) + ms < leaseLength(outage, config.drift);
 }
 
 /** Records that the request sent at `sentAt` has found the former lock held by a pod of the previous version. */

@@ -18,7 +18,10 @@ const BUGS: Readonly<Record<string, Change>> = {
 
 const STOP = { under: "api" };
 const OUTAGE_BUGS: Readonly<Record<string, Change>> = {
-  "a shard's time to save begins in the outage": { of: "isWitnessBack", without: ["isInOutage"] },
+  "a shard's time to save begins in the outage": {
+    of: "isWitnessBack",
+    instead: "(_, { named }) => named.awaitingWitness.size > 0",
+  },
   "a member that was replaced repeats a stop": { of: "endOutage", swap: ["inTouch", "true"] },
   "a member waits for the witness beside another lineage": {
     of: "hear",
