@@ -11,7 +11,7 @@ import type { JobContext } from "./context.ts";
 import { Job } from "./runs/job.ts";
 import { Once } from "./runs/once.ts";
 import { DECLARE, type JobOptions, readJob } from "./options.ts";
-import { unlessAborted } from "../base/waits.ts";
+import { nextTask, unlessAborted } from "../base/waits.ts";
 import { MemberJobs } from "./member/member_jobs.ts";
 import type { Declared, JobStatus } from "./status.ts";
 
@@ -69,7 +69,9 @@ export function runOnce(
   }
   const job = new Job(settings);
   const stopListening = signal && onAbort(signal, () => void job.stop(signal.reason));
-  const explain = (cause: unknown): never => {
+  const hasEnded = settings.host.over.aborted;
+  const explain = async (cause: unknown): Promise<never> => {
+    if (hasEnded) await nextTask();
     if (cause !== settings.host.over.reason || Object(cause).code !== "closed") throw cause;
     throw new ClosedError(`Cannot wait for the job ${describe(name)}: its member was closed, as by a signal`, {
       cause,

@@ -7,6 +7,7 @@ import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Democracy } from "@polis/democracy";
 import { drain, onLeader } from "@polis/democracy/http";
+import { runOnce } from "@polis/democracy/jobs";
 import { local } from "@polis/democracy/witness";
 
 const [habit, place] = process.argv.slice(2);
@@ -53,6 +54,9 @@ const HABITS = {
   },
   async "retries whileLeading() at once"() {
     for (;;) await never.whileLeading(() => {});
+  },
+  async "retries runOnce() at once"() {
+    for (;;) await runOnce(democracy, "job", () => Promise.reject(new Error("No"))).catch(() => {});
   },
   "publishes all the time": () => void setInterval(() => democracy.publish("news", 1), 1),
   "exits if its listener is alone"() {

@@ -27,6 +27,7 @@ const ROWS = [
   ["goes on in a listener", ["fixed voters"], "leads aborted saved", 0],
   ["retries lead() at once", ["fixed voters"], "aborted saved", "SIGTERM"],
   ["retries whileLeading() at once", ["fixed voters"], "aborted saved", "SIGTERM"],
+  ["retries runOnce() at once", ["a witness"], "aborted saved", "SIGTERM"],
   ["publishes all the time", ["fixed voters"], "aborted saved", "SIGTERM"],
   ["exits if its listener is alone", ["fixed voters"], "aborted", 7],
   ["exits during a request", ["fixed voters"], "aborted", 7],
