@@ -241,13 +241,15 @@ Deno.test("requests for stuck shards leave places for the others", async () => {
   await member.close();
 });
 
-Deno.test("slow requests on many shards give one warning", async () => {
+Deno.test("slow requests on many shards give one warning, which advises no higher patience", async () => {
   const names = namesOf(100);
   const { member, ask, warnings } = fakeService({ names, patience: 20, handler: () => new Promise(() => {}) });
   await Promise.all(names.map((election) => member.elect({ election })));
   names.forEach(ask);
   await member.close();
-  assertEquals(warnings.length, 1);
+  assertEquals(warnings.map((text) => /patience|no request to another shard/u.exec(text)[0]), [
+    "no request to another shard",
+  ]);
 });
 
 Deno.test("the server gets what choose throws, and a TypeError for a result of the wrong type", async () => {
