@@ -14,3 +14,11 @@ export const REAL_TIMERS: Pick<Clock, "after"> = {
     return () => clearTimeout(timer);
   },
 };
+
+/**
+ * Delays a call that can only end at once, as on a closed member. A loop that retries it would otherwise starve the
+ * close, and keep a signal from ending the process.
+ */
+export function nextTask(): Promise<void> {
+  return new Promise((resolve) => REAL_TIMERS.after(0, resolve));
+}

@@ -6,7 +6,6 @@
 
 import { onAbort } from "./abort.ts";
 import { type Clock, SYSTEM_CLOCK } from "./clock.ts";
-import { REAL_TIMERS } from "./real_timers.ts";
 
 const RUNNING_STEP = 100;
 
@@ -49,14 +48,6 @@ export function sleep(
     };
     const cleanups = [clock.after(ms, end), ...signals.map((each) => onAbort(each, end))];
   });
-}
-
-/**
- * Delays a call that can only end at once, as on a closed member. A loop that retries it would otherwise starve the
- * close, and keep a signal from ending the process.
- */
-export function nextTask(): Promise<void> {
-  return sleep(0, [], REAL_TIMERS);
 }
 
 /**

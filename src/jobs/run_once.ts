@@ -11,7 +11,8 @@ import type { JobContext } from "./context.ts";
 import { Job } from "./runs/job.ts";
 import { Once } from "./runs/once.ts";
 import { DECLARE, type JobOptions, readJob } from "./options.ts";
-import { nextTask, unlessAborted } from "../base/waits.ts";
+import { nextTask } from "../base/real_timers.ts";
+import { unlessAborted } from "../base/waits.ts";
 import { MemberJobs } from "./member/member_jobs.ts";
 import type { Declared, JobStatus } from "./status.ts";
 
