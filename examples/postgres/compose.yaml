@@ -11,6 +11,7 @@ services:
     environment:
       - DATABASE_URL=postgres://postgres:${POSTGRES_PASSWORD:-trial}@postgres/postgres
       - DEMOCRACY_SECRET
+      - OPEN_PAGE=true # the page has no login, so publish the port only on 127.0.0.1
     ports: ["127.0.0.1::4040"] # `docker compose ps` shows each replica's port
     deploy:
       replicas: 2

@@ -1,12 +1,14 @@
 /** Runs `examples/postgres`, the service of docs/production.md, against a real Postgres. */
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { once } from "node:events";
+import { get } from "node:http";
 import { currentNpm } from "../../scripts/build_npm.ts";
 import { INSTALL, NPM } from "../../scripts/npm/runtimes.ts";
 import { mustRun } from "../../scripts/base/process.ts";
 import { freePort, startPostgres } from "../support/harness/servers.ts";
 import { until } from "../support/harness/waiting.ts";
-import { copyExample } from "../examples.ts";
+import { copyExample, readExample } from "../examples.ts";
 import { FRAGILE_NODE } from "../package/recipes/failure.ts";
 import { temporaryFolder } from "../repository_copy.ts";
 import { administer, openClient } from "./postgres_clients.ts";
@@ -20,7 +22,7 @@ const LIMIT = 60_000;
 class Replica extends Child {
   readonly #port: number;
 
-  constructor(cwd: string, url: string, port: number) {
+  constructor(cwd: string, url: string, port: number, variables: Record<string, string>) {
     super([...FRAGILE_NODE, "billing.mjs"], {
       cwd,
       env: {
@@ -30,6 +32,7 @@ class Replica extends Child {
         DEMOCRACY_SECRET: "a secret of enough bytes",
         HOST: "127.0.0.1",
         PORT: String(port),
+        ...variables,
       },
     });
     this.#port = port;
@@ -54,6 +57,13 @@ class Replica extends Child {
     });
   }
 
+  /** Returns the status that a client gets. Another address of the loopback range stands in for another machine. */
+  async statusFor(path: string, localAddress: string, host = "localhost"): Promise<number> {
+    const call = get({ host: "127.0.0.1", port: this.#port, path, localAddress, headers: { host }, agent: false });
+    const [response] = await once(call, "response");
+    return response.resume().statusCode;
+  }
+
   /** Sends SIGTERM, after which the process must exit by itself and without an error. */
   async stop(): Promise<void> {
     this.signal("SIGTERM");
@@ -69,7 +79,7 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
   copyExample("postgres", cwd);
   await mustRun(NPM, [...INSTALL, await currentNpm()], { cwd });
   await using server = await startPostgres({ settings: { fsync: "off" } });
-  const start = async (): Promise<Replica> => new Replica(cwd, server.url, await freePort());
+  const start = async (variables = {}): Promise<Replica> => new Replica(cwd, server.url, await freePort(), variables);
 
   // An open transaction that creates the same table holds the migration up.
   await using blocker = await openClient(server.url);
@@ -90,6 +100,9 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
   const [page] = second.output.match(/(?<=The page is at )\S+/u)!;
   assertStringIncludes(await (await fetch(page)).text(), "<html");
   await second.answers("/cluster?part=jobs", 200);
+  const paths = ["/cluster", "/cluster?part=jobs", "/readyz", "/metrics"];
+  assertEquals(await Promise.all(paths.map((path) => second.statusFor(path, "127.0.0.9"))), [403, 403, 200, 200]);
+  assertEquals(await second.statusFor("/cluster", "127.0.0.1", "localhost.example"), 403);
 
   await until("an invoice is written", () => first.invoices.length + second.invoices.length > 0, LIMIT);
   const [runner, successor] = first.invoices.length > 0 ? [first, second] : [second, first];
@@ -120,8 +133,10 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
   const written = [...new Set([...first.invoices, ...second.invoices])].sort();
   assertEquals(stored, written, "each write that passed, and no refused one");
 
-  const failing = stack.use(await start());
+  const failing = stack.use(await start({ OPEN_PAGE: "true" }));
   await failing.answers("/readyz", 200);
+  assertStringIncludes(readExample("postgres/compose.yaml"), "- OPEN_PAGE=true ");
+  assertEquals(await failing.statusFor("/cluster", "127.0.0.9", "billing.example"), 200);
   failing.signal("SIGUSR2");
   await until("the replica exits after its member has failed", () => failing.isOver, LIMIT);
   assertEquals((await failing.over).code, 1, failing.output);
