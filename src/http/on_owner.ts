@@ -36,7 +36,7 @@ const SHARD = new Checks("find the shard");
  * @param options `hold` is the longest wait for an owner, in ms.
  * @returns The handler for the server, with the parameters of `choose` or `handler`, whichever has more. If routing
  * fails, it responds with 503 if the request has not run, or 502 if it may have.
- * @throws {TypeError | RangeError} If an argument is invalid, or Deno is older than 2.8.
+ * @throws {TypeError | RangeError} If an argument is invalid, or in Deno before 2.8 or Bun before 1.4.5.
  */
 export function onOwner<Given extends Request, Chosen extends unknown[], Rest extends unknown[] = Chosen>(
   spread: Spread,
@@ -69,7 +69,7 @@ export function onOwner<Given extends Request, Chosen extends unknown[], Rest ex
  * returns anything else, the middleware throws.
  * @param options `hold` is the longest wait for an owner, in ms.
  * @returns The middleware. If routing fails, it responds with 503 if the request has not run, or 502 if it may have.
- * @throws {TypeError | RangeError} If an argument is invalid, or Deno is older than 2.8.
+ * @throws {TypeError | RangeError} If an argument is invalid, or in Deno before 2.8 or Bun before 1.4.5.
  */
 // deno-lint-ignore no-explicit-any -- TypeScript cannot infer these from a call like Express's `app.post(path, ...)`.
 export function ownerMiddleware<Given extends object = Record<string, any>, Reply extends object = Record<string, any>>(

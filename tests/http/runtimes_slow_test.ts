@@ -21,7 +21,8 @@ Deno.test("requests pass through a follower, and a late response is withheld", a
   for (const name of [...SCENES, "replicas.mjs"]) {
     project.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
   }
-  project.write("hono_ending.txt", await docBlock("js", "const response = await forward"));
+  const [ending] = (await docBlock("js", "// server_hono.mjs")).match(/const response = await forward[^}]*/u);
+  project.write("hono_ending.txt", ending);
   const authority = makeAuthority("shop");
   const { certificate, key } = makeCertificate(1, authority);
   project.write("authority.pem", authority.certificate);

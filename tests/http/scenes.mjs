@@ -47,6 +47,16 @@ async function follower(form, listener, options) {
   return { member, leader, port: await form(member, options) };
 }
 
+function inHttp2(member) {
+  const middleware = leaderMiddleware(member);
+  return listen(http2.createServer((request, response) => middleware(request, response, ignore)));
+}
+
+/** Begins a POST in HTTP/2, whose body has no length. */
+function postInHttp2(port) {
+  return http2.connect(`http://127.0.0.1:${port}`).request({ ":method": "POST" }).on("error", ignore);
+}
+
 /** Writes until nothing is taken for a while, and returns the MiB that were. */
 async function fill(stream) {
   for (let count = 1; count < 256; count++) {
@@ -276,11 +286,31 @@ const ALONE = {
     await member.follow(
       await serveNode(({ url }, response) => response.setHeader("etag", url.slice(1).split(",")).end("ok")),
     );
-    const middleware = leaderMiddleware(member);
-    const port = await listen(http2.createServer((request, response) => middleware(request, response, ignore)));
-    const session = http2.connect(`http://127.0.0.1:${port}`);
+    const session = http2.connect(`http://127.0.0.1:${await inHttp2(member)}`);
     await assert.rejects(bytesOf(session.request({ ":path": "/a,b" })));
     assert.equal(String(await bytesOf(session.request({ ":path": "/a" }))), "ok");
+  },
+
+  async "an upload in HTTP/2 that breaks off does so on the leader too"() {
+    for (const leave of [(call) => call.destroy(new Error("No")), (call) => call.session.destroy()]) {
+      let upload;
+      const call = postInHttp2((await follower(inHttp2, (request) => upload = bytesOf(request))).port);
+      call.write("a");
+      await until(() => upload);
+      leave(call);
+      await assert.rejects(upload);
+    }
+  },
+
+  async "a client in HTTP/2 may wait for the response before it sends its body"() {
+    const call = postInHttp2(
+      (await follower(inHttp2, (request, response) => {
+        response.write("a");
+        request.pipe(response);
+      })).port,
+    );
+    await once(call, "response");
+    assert.equal(String(await bytesOf(call.end("b"))), "ab");
   },
 
   async "a body that a parser has read gets a 503 at once"() {
@@ -367,6 +397,33 @@ const ALONE = {
   },
 };
 
+const IN_BUN = {
+  async "a handler that lifts the idle limit finishes through a follower, and another does not"() {
+    // Bun checks its limit every 4 s.
+    const later = (text) => sleep(6000, Buffer.from(text));
+    async function* quietStream() {
+      yield Buffer.from("be");
+      yield later("gun");
+    }
+    const serve = (member) => {
+      const fetch = onLeader(member, async (request, server) => {
+        if (request.url.endsWith("/limited")) return new Promise(ignore);
+        server.timeout(request, 0);
+        return new Response(request.url.endsWith("/stream") ? quietStream() : await later("done"));
+      });
+      return Bun.serve({ hostname: "127.0.0.1", port: 0, idleTimeout: 2, fetch }).port;
+    };
+    const [leader, member] = [new Replica(), new Replica()];
+    await leader.elect();
+    await member.follow(serve(leader));
+    const port = serve(member);
+    const answers = await Promise.all(
+      ["/slow", "/stream", "/limited"].map((path) => ask(port, { path, method: "GET" })),
+    );
+    assert.deepEqual([answers[0].text, answers[1].text, answers[2].status], ["done", "begun", 502]);
+  },
+};
+
 async function abandonedRequest(patience) {
   const member = new Replica({ patience });
   await member.elect();
@@ -379,7 +436,7 @@ async function abandonedRequest(patience) {
   return { member, response };
 }
 
-const scenes = Object.entries(ALONE);
+const scenes = Object.entries({ ...ALONE, ...globalThis.Bun && IN_BUN });
 for (const [wrapper, form] of Object.entries(FORMS)) {
   for (const [name, scene] of Object.entries(WITH_BOTH)) scenes.push([`${wrapper}: ${name}`, () => scene(form)]);
 }

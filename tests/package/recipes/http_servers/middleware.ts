@@ -56,11 +56,11 @@ export const WITH_MIDDLEWARE = {
   Hono: [
     [
       "new Hono()",
-      `$&.use((await import("hono/compress")).compress(), (await import("hono/cors")).cors({ origin: "${ORIGIN}" }))`,
+      `$&.use((await import("hono/cors")).cors({ origin: "${ORIGIN}" }))`,
     ],
     [
-      "toLeader,",
-      '$& ...["language=en", "theme=dark"].map((text) => (c, next) => (c.header("set-cookie", text, { append: true }), next())),',
+      "compress()",
+      '$&, ...["language=en", "theme=dark"].map((text) => (c, next) => (c.header("set-cookie", text, { append: true }), next()))',
     ],
   ],
   Koa: [[
@@ -71,12 +71,17 @@ export const WITH_MIDDLEWARE = {
   "trust proxy": IN_EXPRESS,
 };
 
-/** Starts two replicas of a snippet. Each change is a text and its replacement. */
-export function startSnippet(service, name, ...changes) {
+/** Writes a snippet to `server.mjs`. Each change is a text and its replacement. */
+export function writeSnippet(service, name, ...changes) {
   const { text, edits, client = { path: "/orders" } } = SNIPPETS[name];
   service.client = client;
   service.write("accounts.mjs", 'export { saveOrder as logIn } from "./orders.mjs";');
   service.write("server.mjs", text);
   for (const [from, to] of [GATED, ...edits, ...changes]) service.edit("server.mjs", from, to);
+}
+
+/** Starts two replicas of a snippet in Node. */
+export function startSnippet(service, name, ...changes) {
+  writeSnippet(service, name, ...changes);
   return service.startPair(["node", "server.mjs"], { SESSION_SECRET: "for the test" });
 }

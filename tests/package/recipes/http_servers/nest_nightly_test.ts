@@ -8,18 +8,20 @@ import {
   assertExits,
   assertForwards,
   assertOnlyFollowerFails,
+  assertSameBothWays,
   assertSkipsDrain,
   assertUsual,
 } from "./scenes.ts";
 import { GATED, LISTEN, LOCAL, OBSERVE, Service, USUAL } from "./service.ts";
 
 const MODULE = `// app.module.ts
-  import type { IncomingMessage } from "node:http";
-  import { Body, Controller, HttpCode, type MiddlewareConsumer, Module, Post, Req } from "@nestjs/common";
+  import type { IncomingMessage, ServerResponse } from "node:http";
+  import { All, Body, Controller, HttpCode, type MiddlewareConsumer, Module, Post, Req, Res } from "@nestjs/common";
   import { Democracy } from "@polis/democracy";
   import { leaderMiddleware, leadOf } from "@polis/democracy/http";
   import { DemocracyModule } from "@polis/democracy/nestjs";
   import { local } from "@polis/democracy/witness";
+  import { nodeMirror } from "./mirror.mjs";
   import { log, saveOrder } from "./orders.mjs";
 
   @Controller("orders")
@@ -27,6 +29,10 @@ const MODULE = `// app.module.ts
     @Post() @HttpCode(200)
     save(@Body() order: { kind: string }, @Req() request: IncomingMessage) {
       return saveOrder(order, leadOf(request));
+    }
+    @All("mirror/{*path}")
+    mirror(@Req() request: IncomingMessage, @Res() response: ServerResponse) {
+      return nodeMirror(request, response);
     }
     onApplicationShutdown() {
       log("shut down");
@@ -62,6 +68,8 @@ Deno.test("the NestJS snippet of docs/http-servers.md", async (t) => {
     await assertDrains(service, pair);
     await service.logged("shut down", pair.leader);
   });
+
+  await t.step("gives the same results both ways", async () => await assertSameBothWays(service, await start()));
 
   await t.step("exits although a request hangs", async () => {
     const { leader, follower } = await start({ TIME_LIMIT: "4000" });

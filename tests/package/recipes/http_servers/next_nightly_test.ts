@@ -3,7 +3,14 @@
 import { assertEquals } from "@std/assert";
 import { docBlock } from "../../../doc_pages.ts";
 import { readExample } from "../../../examples.ts";
-import { assertExits, assertForwards, assertHandsOver, assertOnlyFollowerFails, assertSkipsDrain } from "./scenes.ts";
+import {
+  assertExits,
+  assertForwards,
+  assertHandsOver,
+  assertOnlyFollowerFails,
+  assertSameBothWays,
+  assertSkipsDrain,
+} from "./scenes.ts";
 import { GATED, ORIGIN, Service } from "./service.ts";
 
 Deno.test("the Next.js snippets of docs/http-servers.md", async (t) => {
@@ -21,6 +28,10 @@ Deno.test("the Next.js snippets of docs/http-servers.md", async (t) => {
   service.edit("app/orders/route.js", "leadOf(order))", `$&, ${JSON.stringify({ headers })}`);
   service.write("app/stripped/route.js", route);
   service.edit("app/stripped/route.js", "new NextRequest(url, { method, headers, body, signal })", "request");
+  const mirror = "app/orders/mirror/[[...path]]/route.js";
+  service.write(mirror, `${route}export { POST as DELETE, POST as GET, POST as PATCH, POST as PUT };`);
+  service.edit(mirror, '{ saveOrder } from "../../orders.mjs"', '{ fetchMirror } from "../../../../mirror.mjs"');
+  service.edit(mirror, "Response.json(await saveOrder(await order.json(), leadOf(order)))", "fetchMirror(order)");
   await service.node("node_modules/next/dist/bin/next", "build");
   assertEquals(service.steps(), [], "the build should elect no member");
 
@@ -36,6 +47,12 @@ Deno.test("the Next.js snippets of docs/http-servers.md", async (t) => {
     await assertHandsOver(service, pair);
     service.open("close");
     await assertExits(service, pair.leader);
+  });
+
+  await t.step("give the same results both ways", async () => {
+    // Next.js encodes a response header that is not ASCII on each replica, and itself redirects a double slash.
+    const options = { base: "/shop", except: "^(GET|HEAD|POST) (file|redirect)|a//b" };
+    await assertSameBothWays(service, await service.startPair(command, variables), options);
   });
 
   await t.step("fail on a follower if the URL lacks the basePath", async () => {

@@ -16,6 +16,12 @@ export async function assertForwards(service, { leader, follower }) {
   return direct;
 }
 
+/** Asserts that no request of `both_ways.mjs`, which takes the `options`, differs through a follower. Kills the leader. */
+export async function assertSameBothWays(service, { leader: { port, pid }, follower }, options) {
+  const replicas = { leader: { port, pid }, follower: { port: follower.port } };
+  await service.node("both_ways.mjs", JSON.stringify({ ...replicas, ...options }));
+}
+
 /** Asserts that a response has passed through compression, CORS and the middleware that sets cookies. */
 export function assertUsual({ cookies, origin, encoding }, moreCookies = []) {
   assertEquals([cookies, origin], [["language", "theme", ...moreCookies], ORIGIN]);

@@ -18,6 +18,12 @@ export const LISTEN = ["listen(8080)", 'listen(Number(process.env.PORT), "127.0.
 
 /** Makes a snippet use the `drain` of orders.mjs. */
 export const GATED = ["import { drain", 'import { drain } from "./orders.mjs";\nimport { drain as ungated'];
+/** Lets a snippet use `mirror.mjs`. */
+export const MIRROR = ["import ", 'import * as mirror from "./mirror.mjs";\n$&'];
+export const MIRROR_IN_EXPRESS = [
+  "app.post(",
+  'app.use("/orders/mirror", leaderMiddleware(democracy), mirror.nodeMirror);\n$&',
+];
 export const ORIGIN = "https://shop.example";
 /** The usual middleware of Express, and two cookies, as arguments of `app.use`. */
 export const USUAL = {
@@ -47,7 +53,9 @@ export class Service extends Project {
   /** Installs `packages`, and writes the files that all snippets import. */
   async prepare(packages) {
     await this.install(packages);
-    this.write("orders.mjs", await Deno.readTextFile(new URL("orders.mjs", import.meta.url)));
+    for (const name of ["orders.mjs", "mirror.mjs", "both_ways.mjs"]) {
+      this.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
+    }
     this.add(await docBlock("js", "// democracy.mjs") + OBSERVE);
     this.edit("democracy.mjs", "{ kubernetes }", "{ local }");
     this.edit("democracy.mjs", "democracy/kubernetes", "democracy/witness");

@@ -3,8 +3,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { docBlock } from "../../../doc_pages.ts";
 import { sleep } from "../../../support/harness/waiting.ts";
-import { assertExits, assertUsual } from "./scenes.ts";
-import { LISTEN, OBSERVE, Service, USUAL } from "./service.ts";
+import { assertExits, assertSameBothWays, assertUsual } from "./scenes.ts";
+import { LISTEN, MIRROR, MIRROR_IN_EXPRESS, OBSERVE, Service, USUAL } from "./service.ts";
 
 const WORKER = "server_worker.mjs";
 const PRIMARY = `// primary.mjs
@@ -82,6 +82,11 @@ Deno.test("the worker snippet of docs/http-servers.md", async (t) => {
     await assertDeploys(service, server, () => {
       return assertExits(service, { child: service.start([...PM2, "reload", "server_worker"], env) });
     });
+  });
+
+  await t.step("gives the same results both ways", async () => {
+    for (const change of [MIRROR, MIRROR_IN_EXPRESS]) service.edit(WORKER, ...change);
+    await assertSameBothWays(service, await service.startPair(["node", WORKER]));
   });
 
   const mistakes = {

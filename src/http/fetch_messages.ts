@@ -1,0 +1,92 @@
+/**
+ * Converts a `Request` for forwarding, and the answer into a `Response`.
+ *
+ * @module
+ */
+
+import type { Readable } from "node:stream";
+import { builtin } from "../base/builtin.ts";
+import { type Answer, byName, type HeaderList, type Incoming, mayHaveBody } from "./message.ts";
+
+/** The highest `idleTimeout` that Bun accepts, in seconds. */
+const MAX_IDLE_SECONDS = 255;
+
+/**
+ * The time for which `Bun.serve` lets a client's connection idle. Only the leader's handler knows whether it lifts that
+ * limit. So a follower has none while it waits for the leader, whose own limit ends the upstream connection.
+ */
+export interface IdleLimit {
+  lift(): void;
+  /** Sets a limit again, or Bun would keep a silent client for ever. It is the highest, as Bun does not tell its own. */
+  restore(): void;
+}
+
+/** Returns the request's idle limit, if Bun's server is among the handler's further arguments. */
+export function idleLimitOf(request: Request, rest: readonly unknown[]): IdleLimit | undefined {
+  const server = rest.map(Object).find((given) => "requestIP" in given && typeof given.timeout === "function");
+  return server && { lift: () => server.timeout(request, 0), restore: () => server.timeout(request, MAX_IDLE_SECONDS) };
+}
+
+export function incomingOf(request: Request, idleLimit?: IdleLimit): Incoming {
+  const { url } = request;
+  const headers: HeaderList = [];
+  request.headers.forEach((value, name) => headers.push([name, value]));
+  if (!request.headers.has("host")) headers.push(["host", new URL(url).host]);
+  return {
+    method: request.method,
+    // `URL` would normalize the target, which breaks a signature over it. Deno lets raw UTF-8 through.
+    target: url.replace(/^[^/]*\/\/[^/]*/u, "").replace(/\P{ASCII}+/gu, encodeURI),
+    headers,
+    // Deno prints a warning when `request.signal` is read.
+    left: "Deno" in globalThis ? new AbortController().signal : request.signal,
+    isBodyUsed: () => request.bodyUsed,
+    takeBody(): Readable | undefined {
+      idleLimit?.lift();
+      return request.body === null ? undefined : readableOf(request.body);
+    },
+  };
+}
+
+export function responseOf({ body, ...head }: Answer, method: string, idleLimit?: IdleLimit): Response {
+  idleLimit?.restore();
+  if (typeof body === "string") return new Response(body, head);
+  if (byName(head.headers)["content-length"] === "0" || !mayHaveBody(method, head.status)) {
+    body.resume();
+    return new Response(null, head);
+  }
+  if (!head.headers.some(([, value]) => /\P{ASCII}/u.test(value))) return new Response(streamOf(body, idleLimit), head);
+  // Hono's Node adapter calls `flushHeaders`, which changes the bytes above 127. It does not if `body` has been read
+  // from the response, and has a chunk ready.
+  const response = new Response(streamOf(body, idleLimit, new Uint8Array()), head);
+  void response.body;
+  return response;
+}
+
+function readableOf(stream: ReadableStream<Uint8Array>): Readable {
+  const reader = stream.getReader();
+  return new (builtin("node:stream").Readable)({
+    read(): void {
+      reader.read().then(({ done, value }) => this.push(done ? null : value), (error) => this.destroy(error));
+    },
+  });
+}
+
+/** Reads only on demand. In some runtimes, `Readable.toWeb` buffers thousands of chunks for a slow client. */
+function streamOf(readable: Readable, idleLimit?: IdleLimit, first?: Uint8Array): ReadableStream<Uint8Array> {
+  const chunks = readable[Symbol.asyncIterator]();
+  return new ReadableStream({
+    start(controller): void {
+      if (first !== undefined) controller.enqueue(first);
+    },
+    async pull(controller): Promise<void> {
+      idleLimit?.lift();
+      const { done, value } = await chunks.next();
+      idleLimit?.restore();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel(): void {
+      readable.destroy();
+    },
+  });
+}
