@@ -62,6 +62,19 @@ export function responseOf({ body, ...head }: Answer, method: string, idleLimit?
   return response;
 }
 
+/**
+ * Hides the encodings that the client accepts from this member's middleware, once the request has been forwarded. The
+ * same middleware has run on the leader. Here Hono's `compress()` would hold back a stream that it has let pass there,
+ * because the handler's `Transfer-Encoding` does not outlast the hop.
+ */
+export function skipCompression(request: Request): void {
+  if (!request.headers.has("accept-encoding")) return;
+  // In Deno, a request's own headers are immutable.
+  const headers = new Headers(request.headers);
+  headers.delete("accept-encoding");
+  Reflect.defineProperty(request, "headers", { value: headers, configurable: true });
+}
+
 function readableOf(stream: ReadableStream<Uint8Array>): Readable {
   const reader = stream.getReader();
   return new (builtin("node:stream").Readable)({

@@ -21,10 +21,7 @@ const FASTIFY = [...WITH_MIDDLEWARE.Fastify, [
   "leaderRoutes.post(",
   "leaderRoutes.register(mirror.fastifyMirror).post(",
 ]];
-const HONO = [
-  ['app.post("/orders", toLeader)', 'app.all("/orders/*", toLeader)'],
-  ["const server", 'app.all("/orders/mirror/*", (c) => mirror.fetchMirror(c.req.raw));\n$&'],
-];
+const HONO = ["const server", 'app.all("/orders/mirror/*", toLeader, (c) => mirror.fetchMirror(c.req.raw));\n$&'];
 /** Only this helper's stream passes `compress()` at once. Hono's Node adapter cannot send it in HTTP/2. */
 const STREAM_TEXT = [
   "mirror.fetchMirror(",
@@ -32,7 +29,7 @@ const STREAM_TEXT = [
     ? import("hono/streaming").then(({ streamText }) => streamText(c, (text) => new Promise(() => text.write("begun"))))
     : $&`,
 ];
-const UNCOMPRESSED = ["app.use(compress());", ""];
+const USUAL_HONO = [...WITH_MIDDLEWARE.Hono, HONO, STREAM_TEXT];
 const BARE = "onLeader(democracy, mirror.fetchMirror)";
 const inDeno = (handler) => ["serve({ fetch", `Deno.serve(${ADDRESS}, ${handler}); // `];
 const inBun = (handler) => ["serve({ fetch", `Bun.serve({ ...${ADDRESS}, fetch: ${handler} }); // `];
@@ -72,19 +69,18 @@ const SERVERS = {
       '$&"/orders/mirror", (ctx) => (ctx.respond = false, mirror.nodeMirror(ctx.req, ctx.res)))).use(mount(',
     ]],
   },
-  "Hono": { snippet: "Hono", changes: [...HONO, STREAM_TEXT] },
+  "Hono": { snippet: "Hono", changes: USUAL_HONO },
   "Hono in HTTP/2": {
     snippet: "Hono",
     changes: [
-      ...HONO,
-      UNCOMPRESSED,
+      HONO,
       ["serve({", `$& createServer: (await import("node:http2")).createSecureServer, serverOptions: ${TLS},`],
     ],
     http2: "https",
     except: "file name.*stream",
   },
-  "Hono in Deno": { snippet: "Hono", changes: [...HONO, STREAM_TEXT, inDeno("app.fetch")], command: DENO },
-  "Hono in Bun": { snippet: "Hono", changes: [...HONO, STREAM_TEXT, inBun("app.fetch")], command: BUN },
+  "Hono in Deno": { snippet: "Hono", changes: [...USUAL_HONO, inDeno("app.fetch")], command: DENO },
+  "Hono in Bun": { snippet: "Hono", changes: [...USUAL_HONO, inBun("app.fetch")], command: BUN },
   "Deno.serve": { snippet: "Hono", changes: [inDeno(BARE)], command: DENO },
   // The leader itself sends a body in response to HEAD, which the client refuses.
   "Deno.serve in HTTP/2": { snippet: "Hono", changes: [inDeno(BARE)], command: DENO, http2: "http", except: "^HEAD" },

@@ -56,11 +56,11 @@ export const WITH_MIDDLEWARE = {
   Hono: [
     [
       "new Hono()",
-      `$&.use((await import("hono/cors")).cors({ origin: "${ORIGIN}" }))`,
+      `$&.use((await import("hono/compress")).compress(), (await import("hono/cors")).cors({ origin: "${ORIGIN}" }))`,
     ],
     [
-      "compress()",
-      '$&, ...["language=en", "theme=dark"].map((text) => (c, next) => (c.header("set-cookie", text, { append: true }), next()))',
+      "toLeader,",
+      '$& ...["language=en", "theme=dark"].map((text) => (c, next) => (c.header("set-cookie", text, { append: true }), next())),',
     ],
   ],
   Koa: [[

@@ -25,7 +25,7 @@ Deno.test("the mistakes of docs/http-servers.md show only through a follower", a
   const earlyReads = {
     Express: ["express()", "express().use(express.json())"],
     Fastify: ["onRequest", "preHandler"],
-    Hono: ["toLeader)", 'validator("json", checkOrder), toLeader)'],
+    Hono: ["toLeader,", 'validator("json", checkOrder), toLeader,'],
   };
   for (const [name, change] of Object.entries(earlyReads)) {
     await t.step(`${name} reads the body first`, async () => {
@@ -35,10 +35,10 @@ Deno.test("the mistakes of docs/http-servers.md show only through a follower", a
 
   await t.step("Hono sets a cookie first", async () => {
     const setUp = ["const app = new Hono();", HONO_WITH_COOKIES];
-    const right = await start("Hono", setUp, ["toLeader)", 'toLeader, cookie("language"), cookie("session"))']);
+    const right = await start("Hono", setUp, ["toLeader,", 'toLeader, cookie("language"), cookie("session"),']);
     assertEquals(await cookiesOf(right), [["language", "session"], ["language", "session"]]);
     assertEquals((await service.order(right.follower, "invalid")).status, 422);
-    const wrong = await start("Hono", setUp, ["toLeader)", 'cookie("language"), toLeader, cookie("session"))']);
+    const wrong = await start("Hono", setUp, ["toLeader,", 'cookie("language"), toLeader, cookie("session"),']);
     assertEquals(await cookiesOf(wrong), [["language", "session"], ["language"]]);
   });
 
