@@ -18,6 +18,8 @@ const { leader, follower, base = "", http2: scheme, trustsProxies, except = "^$"
 const BYTES = { "content-type": "application/octet-stream" };
 const FORGED = { "x-forwarded-for": "192.0.2.1", "x-forwarded-proto": "https", "x-forwarded-host": "other.test" };
 const upload = (body, headers) => ({ method: "POST", body, headers: { ...BYTES, ...headers } });
+/** In HTTP/1.1, Node's client decodes a file name that follows the length. */
+const named = (name) => attachment(scheme ? name : utf8(name));
 
 /** A `body` is sent with its length, and `parts` without. */
 const SHAPES = {
@@ -27,9 +29,9 @@ const SHAPES = {
   "upload in parts": { method: "POST", headers: BYTES, parts: ["a", LONG] },
   "upload of no parts": { method: "POST", parts: [] },
   "encoded upload": upload(gzipSync(LONG), { "content-encoding": "gzip" }),
-  "upload with a name in UTF-8": upload("a", attachment(utf8("报告.csv"))),
-  "large upload with a name in UTF-8": upload(LONG.repeat(3), attachment(utf8("报告.csv"))),
-  "upload with a name in Latin-1": upload("a", attachment("résumé.csv")),
+  "upload with a name in UTF-8": upload("a", named(utf8("报告.csv"))),
+  "large upload with a name in UTF-8": upload(LONG.repeat(3), named(utf8("报告.csv"))),
+  "upload with a name in Latin-1": upload("a", named("résumé.csv")),
   "DELETE with a body": { ...upload("a"), method: "DELETE" },
   "DELETE in parts": { method: "DELETE", headers: BYTES, parts: ["a", "b"] },
   "cookies": { headers: { cookie: ["a=1", utf8("name=José€")] } },
@@ -53,7 +55,7 @@ for (const [client, from] of Object.entries({ "the proxy": "127.0.0.5", "a stran
 
 /** Resolves with the status, the headers and the stream of the response. */
 async function send({ port }, { method = "GET", path = "a", headers, body, parts, from: localAddress }) {
-  const all = { ...headers, ...body !== undefined && { "content-length": Buffer.byteLength(body) } };
+  const all = { ...body !== undefined && { "content-length": Buffer.byteLength(body) }, ...headers };
   const chunks = (parts ?? (body === undefined ? undefined : [body]))?.map((part) => Buffer.from(part));
   path = `${base}/orders/mirror/${path}`;
   let call;
