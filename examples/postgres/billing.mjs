@@ -49,11 +49,11 @@ async function writeInvoice(run) {
 // 4. Readiness, the page and the metrics
 const clusterPage = page(democracy);
 function showPage(request, response) {
-  // The page has no login, so only this machine gets it. The check of Host keeps out a website in your browser.
-  const isLocal = ["127.0.0.1", "::ffff:127.0.0.1", "::1"].includes(request.socket.remoteAddress) &&
-    /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/.test(request.headers.host);
-  if (isLocal || process.env.OPEN_PAGE === "true") clusterPage(request, response);
-  else response.writeHead(403).end("Open this page at localhost, or set OPEN_PAGE=true behind a login.\n");
+  // The page has no login, so only this machine gets it. Under a name of its own, a website could read it.
+  const isLocal = ["127.0.0.1", "::ffff:127.0.0.1", "::1"].includes(request.socket.remoteAddress);
+  const hasNoName = /^(localhost|[\d.]+|\[.+\])(:\d+)?$/.test(request.headers.host);
+  if (hasNoName && (isLocal || process.env.OPEN_PAGE === "true")) clusterPage(request, response);
+  else response.writeHead(403).end("Open this page at localhost. For other machines, set OPEN_PAGE=true.\n");
 }
 const metrics = new PrometheusText(democracy, { "democracy.cluster": "billing" });
 const server = createServer((request, response) => {
@@ -63,7 +63,7 @@ const server = createServer((request, response) => {
   else if (path === "/cluster") showPage(request, response);
   else response.writeHead(404).end();
 }).listen(PORT, HOST, () => {
-  console.log(`The page is at http://localhost:${PORT}/cluster (in Compose, see "docker compose ps")`);
+  console.log(`The page is at http://${HOST ?? "localhost"}:${PORT}/cluster (in Compose, see "docker compose ps")`);
 });
 
 // 5. Shutdown

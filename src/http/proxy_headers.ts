@@ -13,30 +13,30 @@ import type { HeaderList } from "./message.ts";
 /** What Express and Fastify say about a request. Each works it out from the headers only for a client that it trusts. */
 interface FrameworkRequest {
   readonly socket?: { readonly remoteAddress?: string };
-  readonly ip?: string;
-  readonly protocol?: string;
-  readonly host?: string;
-  /** Fastify has it only with `trustProxy`. */
+  /** The addresses that it believes. Fastify includes the connection's, and has the list only with `trustProxy`. */
   readonly ips?: readonly string[];
+  readonly protocol?: string;
+  readonly hostname?: string;
   /** Only Express has it. */
   readonly app?: { enabled?(setting: string): boolean };
 }
-
-const PROXY_HEADER = /^x-forwarded-(?:for|proto|host)$/iu;
 
 /** Returns the headers from which the leader's framework gets the same address, scheme and host as this member's. */
 export function withTrustedProxyHeaders(headers: HeaderList, request: FrameworkRequest): HeaderList {
   // Without that setting, the framework ignores the headers on the leader too, and other code may need them.
   const trustsProxies = request.app?.enabled?.("trust proxy") ?? request.ips !== undefined;
   if (!trustsProxies) return headers;
-  const { ip, protocol } = request;
-  // The address comes from a header, so the client is a trusted proxy.
-  if (ip !== request.socket?.remoteAddress) return headers;
-  // Express 4 prints a warning when `host` is read.
-  const host = headers.some(([name]) => name.toLowerCase() === "x-forwarded-host") ? request.host : undefined;
-  const trusted = headers.filter(([name]) => !PROXY_HEADER.test(name));
-  for (const [name, value] of Object.entries({ for: ip, proto: protocol, host })) {
-    if (value !== undefined) trusted.push([`x-forwarded-${name}`, value]);
-  }
+  const address = request.socket?.remoteAddress;
+  // An address comes from the header, so the client is a trusted proxy. Applications may redefine `ip`.
+  if (request.ips?.some((believed) => believed !== address)) return headers;
+  const { protocol, hostname } = request;
+  const trusted = headers.filter(([name, value]) => {
+    if (/^x-forwarded-host$/iu.test(name)) return value.replace(/:\d+$/u, "") === hostname;
+    return !/^x-forwarded-(?:for|proto)$/iu.test(name);
+  });
+  if (address !== undefined) trusted.push(["x-forwarded-for", address]);
+  // An application may redirect on "http", but serve a caller that sends no such header.
+  const needsScheme = protocol !== "http" || headers.some(([name]) => /^x-forwarded-proto$/iu.test(name));
+  if (needsScheme && protocol !== undefined) trusted.push(["x-forwarded-proto", protocol]);
   return trusted;
 }

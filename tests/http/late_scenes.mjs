@@ -12,6 +12,7 @@ import { gzipSync } from "node:zlib";
 import { leadOf, onOwner, ownerMiddleware } from "@polis/democracy/http";
 import express from "express";
 import { Hono } from "hono";
+import { cors } from "hono/cors";
 import { ask, bytesOf, ignore, listen, open, Replica, serveFetch, serveNode, until } from "./replicas.mjs";
 
 const LOST = /may be lost/;
@@ -170,10 +171,13 @@ const SCENES = {
     const finish = new (async () => {}).constructor("c", "forward", readFileSync("hono_ending.txt", "utf8"));
     for (const [isLate, expected] of [[false, [200, "max-age=600"]], [true, [502, undefined]]]) {
       const { shards, pause } = await owner(isLate);
-      const app = new Hono().use((c, next) => finish(c, onOwner(shards, () => "a", () => next().then(() => c.res))));
+      const app = new Hono().use(
+        cors(),
+        (c, next) => finish(c, onOwner(shards, () => "a", () => next().then(() => c.res))),
+      );
       app.post("/shop", (c) => pause().then(() => c.json("saved", 200, { "cache-control": "max-age=600" })));
       const { status, headers } = await ask(await serveFetch(app.fetch));
-      assert.deepEqual([status, headers["cache-control"]], expected);
+      assert.deepEqual([status, headers["cache-control"], headers["access-control-allow-origin"]], [...expected, "*"]);
     }
   },
 

@@ -21,7 +21,9 @@ Deno.test("requests pass through a follower, and a late response is withheld", a
   for (const name of [...SCENES, "replicas.mjs"]) {
     project.write(name, await Deno.readTextFile(new URL(name, import.meta.url)));
   }
-  const [ending] = (await docBlock("js", "// server_hono.mjs")).match(/const response = await forward[^}]*/u);
+  const [ending] = (await docBlock("js", "// server_hono.mjs")).match(
+    /const response = await forward.*c\.res = response;/su,
+  );
   project.write("hono_ending.txt", ending);
   const authority = makeAuthority("shop");
   const { certificate, key } = makeCertificate(1, authority);

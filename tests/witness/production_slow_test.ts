@@ -136,7 +136,8 @@ await serverTest(["postgres"], "docs/production.md: the service migrates, hands 
   const failing = stack.use(await start({ OPEN_PAGE: "true" }));
   await failing.answers("/readyz", 200);
   assertStringIncludes(readExample("postgres/compose.yaml"), "- OPEN_PAGE=true ");
-  assertEquals(await failing.statusFor("/cluster", "127.0.0.9", "billing.example"), 200);
+  assertEquals(await failing.statusFor("/cluster", "127.0.0.9", "10.0.0.7:4040"), 200);
+  assertEquals(await failing.statusFor("/cluster", "127.0.0.9", "other.example"), 403);
   failing.signal("SIGUSR2");
   await until("the replica exits after its member has failed", () => failing.isOver, LIMIT);
   assertEquals((await failing.over).code, 1, failing.output);

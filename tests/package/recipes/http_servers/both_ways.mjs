@@ -105,8 +105,9 @@ async function view(replica, shape) {
   if (!body.startsWith('{"pid"')) return { status, headers, body };
   const seen = JSON.parse(Buffer.from(body, "latin1"));
   seen.headers = without(OF_REQUEST, { host: seen.headers[":authority"], ...seen.headers });
-  // The framework's conclusions from these are in `client`.
-  if (trustsProxies) seen.headers = without(/^x-forwarded-/u, seen.headers);
+  // The framework's conclusions from these are in `client`. Without TLS, no request may gain a scheme.
+  if (trustsProxies) seen.headers = without(/^x-forwarded-(for|host)/u, seen.headers);
+  if (trustsProxies && (scheme || shape.headers?.["x-forwarded-proto"])) delete seen.headers["x-forwarded-proto"];
   return { status, headers, seen };
 }
 
