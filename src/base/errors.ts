@@ -58,6 +58,12 @@ export class DemocracyError extends Error {
  */
 export class JobError extends DemocracyError {
   /**
+   * Whether a command of `jobAdmin` may take effect although it has rejected, as when the store fails during a write.
+   * Check the job before you repeat such a command.
+   */
+  readonly mayBeStored: boolean = false;
+
+  /**
    * Creates the error.
    *
    * @param message The error message.

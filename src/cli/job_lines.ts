@@ -85,9 +85,15 @@ function factsOf(job: JobStatus, now: number): string[] {
   return [
     ...marksOf(job, now),
     last === null ? "has not run" : runOf(last, now),
+    ...latestFailure(job),
     ...(failures > 1 ? [`${failures} failed attempts in a row`] : []),
     pattern === null ? "runs once" : `${firing} (${pattern}, ${timezone ?? "UTC"})`,
   ];
+}
+
+/** Returns a remark if the last run is a retry that hides the failure of a later firing. */
+export function latestFailure({ latestEnding }: JobStatus): string[] {
+  return latestEnding === "failed" ? ["the latest firing has failed"] : [];
 }
 
 /** Returns a run's outcome, or which attempt it is if it is a retry in progress. */

@@ -17,8 +17,9 @@ import {
 import type { Timetable } from "./rules/calendar.ts";
 import { Firings } from "./rules/firings.ts";
 import { readNames } from "./records/names.ts";
-import { offeredIn, roomForRetries, waitingIn } from "./records/firing.ts";
+import { lastRunOf, offeredIn, roomForRetries, runOf, waitingIn } from "./records/firing.ts";
 import { isFinished, isRunning, jobKey, type JobRecord, MISSED_AFTER, parseJob } from "./records/record.ts";
+import { excusedUntil, latestEnding } from "./rules/latest_ending.ts";
 import { pastPauses } from "./rules/pauses.ts";
 import { Starts } from "./rules/starts.ts";
 import { countUndone } from "./rules/undone.ts";
@@ -29,7 +30,8 @@ const LISTING_READS = 8;
 
 /** Returns a job's status without the fields of a schedule. `room` is how many given-up firings can be retried. */
 export function statusFrom(name: string, record: JobRecord | undefined, control: Control, room: number = 0): JobStatus {
-  const { failures = 0, last = null } = record ?? {};
+  const failures = record?.failures ?? 0;
+  const last = lastRunOf(record);
   const [waiting] = waitingIn(record);
   const retried = pendingRetries(control, record).map(({ id }) => id);
   const givenUp = offeredIn(record, room, retried).map(({ id, at, isTriggered }) => ({
@@ -48,7 +50,7 @@ export function statusFrom(name: string, record: JobRecord | undefined, control:
     isPaused: control.isPaused === true && !isFinished(record),
     isTriggered: pendingTrigger(control, record) !== undefined,
     ...isRunning(record) && (last!.isCancelled || runIdOf(last!) === control.cancelled) && { isCancelling: true },
-    ...waiting && { waiting: waiting.run },
+    ...waiting && { waiting: runOf(waiting) },
     ...givenUp.length > 0 && { givenUp },
   };
 }
@@ -73,15 +75,17 @@ export function scheduleStatus(
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
   const undone = countUndone(record, control, { firings, needsEachFiring: catchUp === "all" }, now);
+  const ending = latestEnding(record, control, firings);
   const status: JobStatus = {
     ...statusFrom(name, record, control, room),
     pattern,
     timezone,
+    ...ending && { latestEnding: ending },
     ...undone > 0 && { undone },
     ...catchUp === "all" && { catchUp },
   };
   if (control.isPaused) return status;
-  const oldest = firings.after(pastPauses(firings, control, since));
+  const oldest = firings.after(pastPauses(firings, control, Math.max(since, excusedUntil(record, control, now))));
   const next = firings.after(Math.max(since, now));
   const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
   return { ...status, next: next === Infinity ? null : next, overdueSince };

@@ -25,10 +25,12 @@ import { isRunning, isSameRun, type JobRecord, type RunInfo } from "./records/re
 /** The failure of a method of `JobAdmin`. The command line turns its reason into an exit code. */
 export class AdminError extends JobError {
   readonly reason: "unknown" | "refused" | "unreadable" | "store";
+  override readonly mayBeStored: boolean;
 
-  constructor(reason: AdminError["reason"], message: string, options?: ErrorOptions) {
+  constructor(reason: AdminError["reason"], message: string, options?: ErrorOptions & { mayBeStored?: boolean }) {
     super(message, options);
     this.reason = reason;
+    this.mayBeStored = options?.mayBeStored ?? false;
   }
 }
 
@@ -130,6 +132,7 @@ export function checkRetryIsKept(record: JobRecord | undefined, { at }: Retriabl
     `later firings have just taken the place of its firing of ${
       timeText(at)
     }, which may not run. Check the job's history`,
+    { mayBeStored: true },
   );
 }
 

@@ -19,6 +19,7 @@ import { LIMITS } from "../base/limits.ts";
 import { type StoreTraits, withTraits } from "../contracts/store_traits.ts";
 import type { Witness } from "../contracts/witness.ts";
 import type { ApiClient } from "./api_client.ts";
+import { hasStatus } from "./api_error.ts";
 import type { JsonObject } from "./json.ts";
 import { LeaseDraft } from "./lease_draft.ts";
 import { STORE_LIMITS } from "./limits.ts";
@@ -60,6 +61,7 @@ export class LeaseStore implements Witness {
   static {
     withTraits(this.prototype, {
       ...LEASE_TRAITS,
+      isDenial: (error) => [error, Object(error).cause].some((each) => hasStatus(each, 401, 403)),
       snapshotOf: (store) => withTraits((store as LeaseStore).#lease.snapshot(textIn), LEASE_TRAITS),
     });
   }

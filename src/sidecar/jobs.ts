@@ -8,7 +8,11 @@ import type { JobStatus } from "../jobs/status.ts";
 import { timeOf, unixTimeOf } from "./iso_time.ts";
 
 type LastRun = NonNullable<JobStatus["last"]>;
-type SidecarRun = Omit<LastRun, "at" | "startedAt"> & { readonly at: string | null; readonly startedAt: string | null };
+type SidecarRun = Omit<LastRun, "at" | "startedAt" | "lostAt"> & {
+  readonly at: string | null;
+  readonly startedAt: string | null;
+  readonly lostAt?: string | null;
+};
 type SidecarFiring = Omit<NonNullable<JobStatus["givenUp"]>[number], "at"> & { readonly at: string | null };
 
 /** A job in `GET /state`, with ISO 8601 times. */
@@ -47,10 +51,12 @@ export function jobStatusOf({ waiting, givenUp, ...job }: SidecarJob): JobStatus
 }
 
 /** Gives a run ISO 8601 times. */
-export function sidecarRunOf(run: LastRun): SidecarRun {
-  return { ...run, at: timeOf(run.at), startedAt: timeOf(run.startedAt) };
+export function sidecarRunOf({ lostAt, ...run }: LastRun): SidecarRun {
+  const loss = lostAt !== undefined && { lostAt: timeOf(lostAt) };
+  return { ...run, at: timeOf(run.at), startedAt: timeOf(run.startedAt), ...loss };
 }
 
-function runInfoOf(run: SidecarRun): LastRun {
-  return { ...run, at: unixTimeOf(run.at), startedAt: unixTimeOf(run.startedAt) ?? NaN };
+function runInfoOf({ lostAt, ...run }: SidecarRun): LastRun {
+  const loss = lostAt !== undefined && { lostAt: unixTimeOf(lostAt) ?? NaN };
+  return { ...run, at: unixTimeOf(run.at), startedAt: unixTimeOf(run.startedAt) ?? NaN, ...loss };
 }

@@ -47,8 +47,10 @@ function commandNote({ name, verb, at }: LoggedCommand): Note {
 }
 
 function failureNote(name: string, run: RunReport): Note {
-  const { startedAt, duration, outcome, attempt, runner, error, isCancelled } = run;
-  const what = isCancelled ? "was cancelled" : outcome === "lost" ? "lost a run" : `failed on ${runner}`;
+  const { startedAt, duration, lostAt, outcome, attempt, runner, error, isCancelled } = run;
+  const end = duration === null ? lostAt : startedAt + duration;
+  const loss = end === undefined ? "began a run that was later lost" : "lost a run";
+  const what = isCancelled ? "was cancelled" : outcome === "lost" ? loss : `failed on ${runner}`;
   const text = `${what}${attempt > 1 ? ` in attempt ${attempt}` : ""}${error && !isCancelled ? `: ${error}` : ""}`;
-  return { kind: "note", at: startedAt + (duration ?? 0), id: name, text, tone: isCancelled ? "plain" : "bad" };
+  return { kind: "note", at: end ?? startedAt, id: name, text, tone: isCancelled ? "plain" : "bad" };
 }

@@ -21,7 +21,7 @@ const BY_NAME = new Intl.Collator("en", { numeric: true });
 
 /** Returns the states that a job is in, beginning with the one to show. */
 function statesOf(job: JobStatus): [JobState, ...JobState[]] {
-  const { isPaused, pattern, overdueSince, last, waiting } = job;
+  const { isPaused, pattern, overdueSince, last, waiting, latestEnding } = job;
   const isRunning = last?.outcome === "running";
   const isOverdue = overdueSince !== null;
   const conditions: [JobState, boolean][] = [
@@ -30,6 +30,8 @@ function statesOf(job: JobStatus): [JobState, ...JobState[]] {
     // A failed firing that holds up later ones is the cause, so it comes before "overdue".
     ["failing", isOverdue && isHeldUp(job)],
     ["overdue", isOverdue],
+    // The retry of an older firing must not hide that the latest has failed.
+    ["failing", latestEnding === "failed" && isFailing(job)],
     ["retrying", isRetry(last)],
     ["failing", isFailing(job)],
     ["undone", owedFirings(job) > 0],

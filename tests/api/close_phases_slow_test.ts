@@ -4,7 +4,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ClosedError, Democracy, NamedElection, Spread } from "../../mod.ts";
 import { ROOT } from "../../scripts/base/process.ts";
 import { jobHostOf } from "../../src/host/job_host.ts";
-import { listWithCommands } from "../../src/jobs/admin.ts";
+import { Admin } from "../../src/jobs/admin.ts";
 import { jobAdmin, runOnce, schedule } from "../../src/jobs/mod.ts";
 import { attach } from "../../src/view/mod.ts";
 import { busyMember, PHASES } from "./closing_member.ts";
@@ -112,7 +112,8 @@ function logs(verb) {
   return async (admin, { member }) => {
     const since = jobHostOf(member).clock.wall();
     await admin[verb]("failing");
-    return (await listWithCommands(member)).commands.some((command) => command.verb === verb && command.at >= since);
+    const { log } = await new Admin(member).list();
+    return (await log()).some((command) => command.verb === verb && command.at >= since);
   };
 }
 

@@ -97,6 +97,17 @@ Deno.test("whatever is thrown is recorded as a short, printable text", () => {
   }
 });
 
+Deno.test("a recorded error shows where it was cut, and is never empty", () => {
+  const texts = ["x".repeat(298), "x".repeat(299), `a${"\n".repeat(5000)}b`, "", " "];
+  assertEquals(texts.map((text) => recordedError(new Error(text))), [
+    "x".repeat(298),
+    `${"x".repeat(295)}…`,
+    "a…",
+    "an error without a message",
+    "an error without a message",
+  ]);
+});
+
 Deno.test("an invalid argument throws at once, and declares nothing", async () => {
   await using fake = new FakeDemocracy();
   const wrong = [

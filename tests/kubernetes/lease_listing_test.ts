@@ -1,7 +1,7 @@
 /** What a listing of the jobs costs the API server. */
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { listWithCommands } from "../../src/jobs/admin.ts";
+import { Admin } from "../../src/jobs/admin.ts";
 import { listJobs, readJobs } from "../../src/jobs/listing.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
@@ -50,8 +50,8 @@ Deno.test("each listing takes one request, and sees the commands before it", asy
 Deno.test("a Lease whose jobs were all removed still shows the commands, in one request", async () => {
   const { server, store, admin } = await leaseWithJobs();
   for (const { name } of await admin.list()) await admin.remove(name);
-  const { jobs, commands } = await listWithCommands({ cluster: "shop", store });
-  assertEquals([jobs, commands.at(-1).verb, server.requests], [[], "remove", 1]);
+  const { jobs, log } = await new Admin({ cluster: "shop", store }).list();
+  assertEquals([jobs, (await log()).at(-1).verb, server.requests], [[], "remove", 1]);
 });
 
 Deno.test("a slow answer makes no job overdue", async () => {

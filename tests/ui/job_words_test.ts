@@ -1,8 +1,8 @@
 /** What the page says of a job and its runs. */
 
 import { assertEquals, assertMatch } from "@std/assert";
+import { questionOf, receiptOf } from "../../src/ui/page/command_words.ts";
 import {
-  cancelQuestion,
   dateOf,
   givenUpTextOf,
   jobTextsOf,
@@ -57,10 +57,12 @@ Deno.test("a failing job shows its latest error, with the runner if that was ano
     "2 failed attempts in a row: down (on a)",
   ]);
   assertEquals(textsOf({ state: "retrying", runs: [retry] }).badge, "Retrying, attempt 3");
-  assertEquals(runTextsOf(failed), [dateOf(RUN.startedAt), "failed", "1.5 s", "a", "down"]);
+  assertEquals(runTextsOf(failed), [dateOf(RUN.startedAt), "failed", "1.5 s", `due ${dateOf(5000)}`, "a", "down"]);
+  assertEquals(runTextsOf({ ...failed, isTriggered: true })[3], `triggered ${dateOf(5000)}`);
+  assertEquals(runTextsOf({ ...failed, at: null, error: "" }).slice(3), ["", "a", "No message was recorded"]);
   assertMatch(
     runTextsOf(runOf({ outcome: "lost", attempt: 2, duration: null })).join("|"),
-    /\|lost, attempt 2\|\|a\|./u,
+    /\|lost, attempt 2\|\|due [^|]+\|a\|./u,
   );
 });
 
@@ -73,9 +75,29 @@ Deno.test("a job lists what is pending, and a cancel asks about the right firing
   assertMatch(textsOf({ state: "paused", givenUp }).pending, /resumed$/u);
   assertMatch(textsOf({ isRunnerAbsent: true, isCancelling: true, runs: [RUN] }).pending, /runner a .*\nCancelling/u);
   assertEquals(givenUp.map(givenUpTextOf), [`${dateOf(1000)} · triggered`, `${dateOf(2000)} · retry pending`]);
-  const questions = [{ outcome: "running" }, {}, { at: null }].map((fields) => cancelQuestion("a", runOf(fields)));
+  const questions = [{ outcome: "running" }, {}, { at: null }].map((fields) => questionOf({ action: "cancel", job: "a", run: runOf(fields) }, false));
   assertEquals(
     questions.map((text) => [dateOf(RUN.startedAt), dateOf(5000), "next call"].map((part) => text.includes(part))),
     [[true, false, false], [false, true, false], [false, false, true]],
   );
+});
+
+Deno.test("a receipt says what delays a command, or why it adds nothing", () => {
+  const firing = `firing of a for ${dateOf(5000)}`;
+  const rows = [
+    ["trigger", undefined, "a is triggered."],
+    ["trigger", "running", "a is triggered. It waits until the run in progress has ended."],
+    ["trigger", "lost run", "a is triggered. It may wait until a lost run has been made up."],
+    ["trigger", "already asked", "A run of a is already waiting, so no further run is added."],
+    ["retry", "paused", `The ${firing} will run again. It waits until the job is resumed.`],
+    ["retry", "already asked", `A retry of the ${firing} is already waiting.`],
+    ["pause", "running", "a is paused. Its run in progress goes on."],
+    ["resume", undefined, "a is resumed."],
+    ["resume", "idle", "a was not paused."],
+    ["cancel", undefined, "a is told to stop its run."],
+    ["cancel", "idle", "a makes no further attempt."],
+  ];
+  for (const [action, caveat, text] of rows) {
+    assertEquals(receiptOf({ action, job: "a", firing: { at: 5000 } }, caveat), text);
+  }
 });

@@ -118,6 +118,7 @@ export class Tab {
       clientWidth: { value: 440, writable: true },
       getBoundingClientRect: { value: () => ({ left: 100, width: 440 }) },
     });
+    Object.defineProperties(document.documentElement, { scrollLeft: { value: 0 }, scrollTop: { value: 0 } });
     for (const menu of this.all("select")) {
       let chosen;
       const initial = () => (menu.querySelector("[selected]") ?? menu.firstElementChild)?.getAttribute("value");

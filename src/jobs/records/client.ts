@@ -34,6 +34,9 @@ const CONFLICT_WAIT = { growth: 4, longest: 5000 } as const;
 /** Returns the text that is to replace a stored one, or undefined to leave it. */
 type Change = (text: string | undefined) => string | undefined | Promise<string | undefined>;
 
+/** What is known of a swap once it has ended. A swap whose answer was lost can reach the store even after a read. */
+export type SwapOutcome = "stored" | "not stored" | "unknown";
+
 /** On whose behalf a call is made. */
 export interface Caller {
   /** The call rejects once this aborts. */
@@ -47,6 +50,8 @@ export interface Caller {
    * repeats, as for an operator's request, which must see the store as it is now.
    */
   readonly skipsBackoff?: true;
+  /** Called once for each swap that was sent. */
+  readonly onSwap?: (outcome: SwapOutcome) => void;
 }
 
 /** One read or swap. Times are in monotonic ms. */
@@ -236,7 +241,12 @@ export class StoreClient {
     } catch (error) {
       failure = { error };
     }
-    text ??= await this.#read(key, caller);
+    try {
+      text ??= await this.#read(key, caller);
+    } finally {
+      const isRefused = failure === undefined || this.traits.isDenial?.(failure.error);
+      caller.onSwap?.(text === next ? "stored" : isRefused ? "not stored" : "unknown");
+    }
     const isUnchanged = text === expected && text !== next;
     if (isUnchanged) failure ??= { error: new Error("its swap() returns false, although the record is unchanged") };
     if (health !== undefined) {

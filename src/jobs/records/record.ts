@@ -33,6 +33,7 @@ const LEASED_FORMAT = 2;
 /** The most that an error's message takes in a record, in bytes. */
 const ERROR_BYTES = 300;
 const RECORDED_CAUSES = 3;
+const NO_MESSAGE = "an error without a message";
 const OUTCOMES: readonly unknown[] = ["running", "succeeded", "failed", "lost"];
 /**
  * A firing that has not begun after this many ms counts as missed. That allows for a failover and for clocks that
@@ -56,10 +57,14 @@ export interface RunInfo {
   readonly token: number;
   /** `"lost"` means that its runner died or lost its lease. It stays `"running"` until another member notices that. */
   readonly outcome: "running" | "succeeded" | "failed" | "lost";
-  /** The start of the error's message, or `null`. */
+  /** The error's message, with `…` where it was cut, or `null`. */
   readonly error: string | null;
   /** Set if an operator has cancelled it, or the attempts that would have followed it. */
   readonly isCancelled?: true;
+  /** Set if its firing was triggered by an operator. */
+  readonly isTriggered?: true;
+  /** When another member found it lost, by that member's clock. Set only if its runner has recorded no end. */
+  readonly lostAt?: number;
 }
 
 /** A schedule, and the time up to which its firings have begun or are skipped. */
@@ -223,6 +228,8 @@ export const isRun: Check = shaped({
   outcome: (value) => OUTCOMES.includes(value),
   error: orNull(isText),
   isCancelled: optional(isTrue),
+  isTriggered: optional(isTrue),
+  lostAt: optional(isTime),
 });
 
 const isBlocked: Check = (value) => Array.isArray(value) && isWhole(value[0]) && isWhole(value[1]);
@@ -284,12 +291,17 @@ export function errorWithin(error: unknown, bytes: number): string {
   const { message = error } = Object(error);
   const text = typeof message === "object" && message !== null ? "an object was thrown" : String(message);
   const causes = messagesIn(error).filter((each) => each !== text).slice(-RECORDED_CAUSES);
-  const parts = [text, ...causes].map(withoutPasswords).filter((part) => part !== "")
-    .map((part) => [...asLogLine(part.slice(0, READ_ERROR_LENGTH)).slice(0, bytes)]);
+  const parts = [text, ...causes].map(withoutPasswords).filter((part) => part.trim() !== "").map((part) => {
+    const line = asLogLine(part.slice(0, READ_ERROR_LENGTH));
+    return { kept: [...line.slice(0, bytes)], isCut: part.length > READ_ERROR_LENGTH || line.length > bytes };
+  });
+  if (parts.length === 0) return NO_MESSAGE;
   for (;;) {
-    const whole = parts.map((part) => part.join("")).join(": ");
+    const whole = parts.map(({ kept, isCut }) => kept.join("") + (isCut ? "…" : "")).join(": ");
     if (textBytes(JSON.stringify(whole)) <= bytes) return whole;
     // A long message, such as a failed query, must not push out its cause.
-    parts.reduce((longest, part) => part.length > longest.length ? part : longest).pop();
+    const longest = parts.reduce((longest, part) => part.kept.length > longest.kept.length ? part : longest);
+    longest.kept.pop();
+    longest.isCut = true;
   }
 }

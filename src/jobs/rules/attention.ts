@@ -18,6 +18,7 @@ interface JobHealth {
   readonly last: ShownRun | null;
   readonly waiting?: ShownRun;
   readonly isPaused: boolean;
+  readonly latestEnding?: "failed" | "cancelled";
 }
 
 /** Whether the run is in progress, and is a second or later attempt. */
@@ -33,9 +34,14 @@ export function shownOutcome({ outcome, isCancelled }: ShownRun): string {
   return isCancelled && (outcome === "failed" || outcome === "lost") ? "cancelled" : outcome;
 }
 
-/** Whether the job has failed, and neither another attempt nor an operator's cancel or pause has followed. */
-export function isFailing({ failures, last, isPaused }: JobHealth): boolean {
-  return failures > 0 && !isPaused && !isRetry(last) && !last?.isCancelled;
+/**
+ * Whether the job has failed, and neither another attempt nor an operator's cancel or pause has followed. An attempt at
+ * an older firing does not make up for the latest.
+ */
+export function isFailing({ failures, last, isPaused, latestEnding }: JobHealth): boolean {
+  if (isPaused) return false;
+  if (latestEnding !== undefined) return latestEnding === "failed";
+  return failures > 0 && !isRetry(last) && !last?.isCancelled;
 }
 
 /**

@@ -58,19 +58,25 @@ function succeededTrigger(record: JobRecord): number | undefined {
 
 /** Whether a later firing has succeeded since the firing `at` was given up. */
 function hasSucceededAfter(at: number, record: JobRecord, control: Control, firings: Firings): boolean {
-  const { failures, last, plan, givenUp = [] } = record;
+  const { failures, last } = record;
   // `failures` is 0 only if some run has succeeded since. The last run's outcome would not do, because the next claim
   // replaces it with "running".
   if (failures !== 0) return false;
   const isOlderRetry = last !== null && last.attempt > 1 && last.at! < at;
   if (!isOlderRetry) return true;
   // That retry has reset `failures` too, so only a later firing that the plan has passed shows a success.
+  return hasUnlistedAfter(at, record, control, firings);
+}
+
+/** Whether the plan has passed a firing after `at` that has succeeded. A firing that was skipped looks the same. */
+export function hasUnlistedAfter(at: number, record: JobRecord, control: Control, firings: Firings): boolean {
+  const { plan, givenUp = [] } = record;
   return outsidePauses(firings, control, [at, plan?.since ?? at])
-    .some((span) => firings.within(...span, givenUp.length).some((later) => !isListed(record, later, false)));
+    .some((span) => firings.within(...span, givenUp.length + 1).some((later) => !isListed(record, later, false)));
 }
 
 /** Whether a firing has ended badly or is unfinished. The record stores no success, but lists every other firing. */
-function isListed(record: JobRecord, at: number | undefined, isTriggered: boolean): boolean {
+export function isListed(record: JobRecord, at: number | undefined, isTriggered: boolean): boolean {
   const unfinished = unfinishedIn(record).map(({ run, isTriggered }) => ({ at: run.at, isTriggered }));
   return [...endedIn(record), ...unfinished].some((firing) => firing.at === at && firing.isTriggered === isTriggered);
 }

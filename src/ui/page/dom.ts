@@ -12,6 +12,9 @@ export interface Element extends EventTarget {
   readonly style: { setProperty(name: string, value: string): void };
   readonly dataset: Record<string, string | undefined>;
   readonly clientWidth: number;
+  readonly scrollLeft: number;
+  readonly scrollTop: number;
+  readonly isConnected: boolean;
   append(...nodes: readonly (Element | string)[]): void;
   prepend(...nodes: readonly (Element | string)[]): void;
   replaceChildren(...nodes: readonly (Element | string)[]): void;
@@ -20,7 +23,10 @@ export interface Element extends EventTarget {
   getAttribute(name: string): string | null;
   setAttribute(name: string, value: string): void;
   removeAttribute(name: string): void;
-  getBoundingClientRect(): { readonly left: number; readonly width: number };
+  getBoundingClientRect(): Readonly<Record<"left" | "top" | "width" | "height", number>>;
+  scrollIntoView(): void;
+  contains(other: Element | null): boolean;
+  closest(selector: string): Element | null;
   readonly lastElementChild: Element | null;
   readonly childElementCount: number;
 }
@@ -31,6 +37,7 @@ interface Document extends EventTarget {
   readonly documentElement: Element;
   title: string;
   getElementById(id: string): Element | null;
+  querySelectorAll(selector: string): Iterable<Element>;
   createElement(tag: string): Element;
   createElementNS(namespace: string, tag: string): Element;
 }
@@ -101,12 +108,12 @@ export function isConfirmed(question: string): boolean {
  * `work` runs. The button is marked with `aria-disabled` meanwhile, because `disabled` would take the focus away from
  * it.
  */
-export function onPress(button: Element, work: () => Promise<void>): void {
+export function onPress(button: Element, work: (click: Event) => Promise<void>): void {
   button.addEventListener("click", async (event) => {
     const isRepeat = Number(Reflect.get(event, "detail")) > 1;
     if (isRepeat || button.getAttribute("aria-disabled") === "true") return;
     setAttribute(button, "aria-disabled", "true");
-    await work();
+    await work(event);
     setAttribute(button, "aria-disabled", undefined);
   });
 }

@@ -28,13 +28,7 @@ export function jobTextsOf(
   job: JobReport,
   at: number,
 ): Readonly<Record<"badge" | "next" | "nextDate" | "trigger" | "last" | "runner" | "pending" | "error", string>> {
-  const { state, next, overdueSince, failures, runs } = job;
-  const failed = failures > 0 && state !== "cancelled"
-    ? runs.find((run) => ["failed", "lost"].includes(shownOutcome(run)))
-    : undefined;
-  const streak = failures > 1 ? `${failures} failed attempts in a row: ` : "";
-  // The row names the runner of the latest run, which may be another member than the one whose log has the error.
-  const elsewhere = failed?.runner === runs[0]?.runner ? "" : ` (on ${failed?.runner})`;
+  const { state, next, overdueSince, runs } = job;
   const date = state === "paused" ? null : overdueSince ?? next;
   return {
     badge: state === "retrying" ? `${STATE_LABELS[state]}, attempt ${runs[0]?.attempt}` : STATE_LABELS[state],
@@ -44,8 +38,22 @@ export function jobTextsOf(
     last: lastOf(runs[0], at),
     runner: runs[0] === undefined ? "" : `on ${runs[0].runner}`,
     pending: pendingOf(job).join("\n"),
-    error: failed === undefined ? "" : `${streak}${errorOf(failed)}${elsewhere}`,
+    error: troubleOf(job),
   };
+}
+
+/** Returns the error that explains why a job is failing, or "". */
+function troubleOf({ state, failures, latestEnding, runs }: JobReport): string {
+  const failed = runs.filter((run) => ["failed", "lost"].includes(shownOutcome(run)));
+  // The row names the runner of the latest run, which may be another member than the one whose log has the error.
+  const explained = (run: RunReport): string =>
+    `${errorOf(run)}${run.runner === runs[0]?.runner ? "" : ` (on ${run.runner})`}`;
+  if (latestEnding === "failed") {
+    const [latest] = failed.filter(({ at }) => at! > runs[0]!.at!).sort((one, other) => other.at! - one.at!);
+    return `The latest firing has failed${latest === undefined ? "" : `: ${explained(latest)}`}`;
+  }
+  if (failures === 0 || state === "cancelled" || latestEnding === "cancelled" || failed[0] === undefined) return "";
+  return `${failures > 1 ? `${failures} failed attempts in a row: ` : ""}${explained(failed[0])}`;
 }
 
 function pendingOf({ state, runs, isRunnerAbsent, isCancelling, waiting, givenUp = [] }: JobReport): string[] {
@@ -62,17 +70,6 @@ function pendingOf({ state, runs, isRunnerAbsent, isCancelling, waiting, givenUp
 /** Returns the label of a firing that was given up, for the list of firings that can be retried. */
 export function givenUpTextOf({ at, isTriggered, isRetried }: FiringReport): string {
   return `${dateOf(at)}${isTriggered ? " · triggered" : ""}${isRetried ? " · retry pending" : ""}`;
-}
-
-/** What the page asks before it cancels a run, or the attempts that would follow it. */
-export function cancelQuestion(name: string, { at, startedAt, outcome }: RunReport): string {
-  const what = outcome === "running"
-    ? `the run of ${name} that began ${dateOf(startedAt)}`
-    : `the remaining attempts of ${name}${at === null ? "" : ` for ${dateOf(at)}`}`;
-  const sequel = at === null
-    ? "Its next call runs it again, unless it is paused."
-    : "That firing runs again only if you retry it.";
-  return `Cancel ${what}?\n\nIts work so far is not undone. ${sequel}`;
 }
 
 function firingOf({ state, pattern, next, overdueSince }: JobReport, at: number): string {
@@ -92,7 +89,8 @@ function lastOf(run: RunReport | undefined, at: number): string {
 }
 
 function errorOf({ outcome, error }: RunReport): string {
-  return error ?? (outcome === "lost" ? "Its runner died or lost its lease" : "");
+  if (error) return error;
+  return { lost: "Its runner died or lost its lease", failed: "No message was recorded" }[outcome] ?? "";
 }
 
 /** Returns how long a run has taken up to time `at`, or null if that is unknown. */
@@ -100,12 +98,13 @@ export function lengthOf({ outcome, startedAt, duration }: RunReport, at: number
   return outcome === "running" ? Math.max(0, at - startedAt) : duration;
 }
 
-/** Returns a run's start, outcome, duration, runner and error. */
+/** Returns a run's start, outcome, duration, firing, runner and error. */
 export function runTextsOf(run: RunReport): readonly string[] {
-  const { startedAt, attempt, duration, runner } = run;
+  const { at, startedAt, attempt, duration, runner, isTriggered } = run;
   const outcome = shownOutcome(run);
   const ending = attempt > 1 ? `${outcome}, attempt ${attempt}` : outcome;
-  return [dateOf(startedAt), ending, duration === null ? "" : formatDuration(duration), runner, errorOf(run)];
+  const firing = at === null ? "" : `${isTriggered ? "triggered" : "due"} ${dateOf(at)}`;
+  return [dateOf(startedAt), ending, duration === null ? "" : formatDuration(duration), firing, runner, errorOf(run)];
 }
 
 /** Formats a duration without fractions of a second. It is for durations that keep changing while they are shown. */

@@ -25,6 +25,12 @@ export const ACTION_TIMES: Readonly<Partial<Record<PageAction, { readonly field:
     retry: { field: "at", meaning: "the time of its firing" },
   };
 
+/**
+ * The headers of a command's response. `outcome` is "refused" or "unknown", and tells this server's failures from those
+ * of a proxy. `caveat` is the `Caveat` of a stored command.
+ */
+export const ANSWER_HEADERS = { outcome: "x-democracy-outcome", caveat: "x-democracy-caveat" } as const;
+
 /** The states of a job that need attention, the worst first. */
 export const FAULTS = ["hung", "overdue", "failing"] as const;
 
@@ -44,6 +50,8 @@ export interface RunReport {
   readonly outcome: string;
   readonly error: string | null;
   readonly isCancelled?: true;
+  readonly isTriggered?: true;
+  readonly lostAt?: number;
 }
 
 /** What the page shows of a firing that was given up and can be retried. See `GivenUpFiring`. */
@@ -63,6 +71,7 @@ export interface JobReport {
   readonly next: number | null;
   readonly overdueSince: number | null;
   readonly failures: number;
+  readonly latestEnding?: "failed" | "cancelled";
   readonly isTriggered: boolean;
   readonly isCancelling?: true;
   /**

@@ -4,9 +4,13 @@
  * @module
  */
 
-import { type Element, html, onPress, rearrange, setText } from "./dom.ts";
+import type { Command } from "./command_words.ts";
+import { type Element, html, rearrange, setText } from "./dom.ts";
 import { dateOf, givenUpTextOf } from "./job_words.ts";
-import type { JobReport } from "./overview.ts";
+import type { FiringReport, JobReport } from "./overview.ts";
+
+/** Makes a button give the command that `commandOf` returns at the time of a press. */
+export type Bind = (button: Element, commandOf: () => Command | undefined) => void;
 
 interface FiringLine {
   readonly item: Element;
@@ -18,11 +22,11 @@ export class RetryList {
   readonly #summary = html("summary", { class: "quiet" });
   readonly #list = html("ul", { class: "numbers" });
   readonly element: Element = html("details", { class: "job-retries" }, this.#summary, this.#list);
-  readonly #retry: (at: number) => Promise<void>;
+  readonly #bind: Bind;
   #lines = new Map<number, FiringLine>();
 
-  constructor(retry: (at: number) => Promise<void>) {
-    this.#retry = retry;
+  constructor(bind: Bind) {
+    this.#bind = bind;
   }
 
   show({ name, givenUp = [] }: JobReport, hasActions: boolean): void {
@@ -30,7 +34,7 @@ export class RetryList {
     setText(this.#summary, `${givenUp.length} ${givenUp.length === 1 ? "firing" : "firings"} can be retried`);
     const times = givenUp.map(({ at }) => at);
     if (String(times) !== String([...this.#lines.keys()])) {
-      this.#lines = new Map(times.map((at) => [at, this.#lines.get(at) ?? this.#lineFor(name, at)]));
+      this.#lines = new Map(givenUp.map((each) => [each.at, this.#lines.get(each.at) ?? this.#lineFor(name, each)]));
       rearrange(this.#list, [...this.#lines.values()].map(({ item }) => item));
     }
     for (const firing of givenUp) {
@@ -40,10 +44,11 @@ export class RetryList {
     }
   }
 
-  #lineFor(name: string, at: number): FiringLine {
+  #lineFor(name: string, firing: FiringReport): FiringLine {
+    const { at } = firing;
     const text = html("span", { title: new Date(at).toJSON() });
     const button = html("button", { type: "button", "aria-label": `Retry: ${name}, ${dateOf(at)}` }, "Retry");
-    onPress(button, () => this.#retry(at));
+    this.#bind(button, () => ({ action: "retry", job: name, firing }));
     return { item: html("li", {}, button, text), text, button };
   }
 }

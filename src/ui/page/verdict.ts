@@ -40,7 +40,7 @@ interface Problem {
 const FAULT_LABELS: Readonly<Record<Fault, string>> = {
   hung: "Still running past the next firing",
   overdue: "Due, and not begun",
-  failing: "The last run has failed",
+  failing: "The latest run or firing has failed",
 };
 
 function amount(count: number, noun: string): string {

@@ -207,7 +207,7 @@ Deno.test("a recorded error keeps its causes", () => {
   assertEquals(caused("Cannot: 502", new Error("502")), "Cannot: 502");
   assertEquals(caused("Cannot", { code: "EPIPE" }), "Cannot: EPIPE");
   assertEquals(caused("Cannot", "redis://u:secret@host"), "Cannot: redis://u:***@host");
-  assertMatch(caused(`Failed query: ${"x".repeat(999)}`, new Error("deadlock")), /^Failed query: x{274}: deadlock$/u);
+  assertMatch(caused(`Failed query: ${"x".repeat(999)}`, new Error("deadlock")), /^Failed query: x{271}…: deadlock$/u);
 });
 
 Deno.test("the manual lists every event", async () => {
