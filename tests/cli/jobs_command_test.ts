@@ -207,6 +207,7 @@ Deno.test("an overdue job has a hint, and each receipt says what follows", async
   const cases = [
     ["list", "may no longer be declared by any member"],
     ["trigger report", "member that declares the job begins it"],
+    ["trigger report", "no further run is added"],
     ["resume report", "is not paused"],
     ["pause report", "is paused"],
     ["resume report", "is resumed"],

@@ -2,13 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { questionOf, receiptOf } from "../../src/ui/page/command_words.ts";
-import {
-  dateOf,
-  givenUpTextOf,
-  jobTextsOf,
-  lengthOf,
-  runTextsOf,
-} from "../../src/ui/page/job_words.ts";
+import { dateOf, givenUpTextOf, jobTextsOf, lengthOf, runTextsOf } from "../../src/ui/page/job_words.ts";
 
 const NOW = 1_000_000;
 const RUN = { at: 5000, startedAt: NOW - 200_000, duration: 1500, runner: "a", attempt: 1, outcome: "succeeded" };
@@ -75,7 +69,9 @@ Deno.test("a job lists what is pending, and a cancel asks about the right firing
   assertMatch(textsOf({ state: "paused", givenUp }).pending, /resumed$/u);
   assertMatch(textsOf({ isRunnerAbsent: true, isCancelling: true, runs: [RUN] }).pending, /runner a .*\nCancelling/u);
   assertEquals(givenUp.map(givenUpTextOf), [`${dateOf(1000)} · triggered`, `${dateOf(2000)} · retry pending`]);
-  const questions = [{ outcome: "running" }, {}, { at: null }].map((fields) => questionOf({ action: "cancel", job: "a", run: runOf(fields) }, false));
+  const questions = [{ outcome: "running" }, {}, { at: null }].map((fields) =>
+    questionOf({ action: "cancel", job: "a", run: runOf(fields) }, false)
+  );
   assertEquals(
     questions.map((text) => [dateOf(RUN.startedAt), dateOf(5000), "next call"].map((part) => text.includes(part))),
     [[true, false, false], [false, true, false], [false, false, true]],

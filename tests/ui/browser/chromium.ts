@@ -5,6 +5,7 @@
  */
 
 import type { Browser, Page } from "playwright-core";
+import { skipIf } from "../../tools.ts";
 
 /** Paths to search for Chromium if none is configured. */
 const PLACES = [
@@ -62,11 +63,13 @@ export async function openBrowser(): Promise<Browser> {
 
 const missing = await whyMissing();
 
-/** Registers a test with its own browser. If none is available, skips the test and adds the reason to its name. */
-export function browserTest(name: string, run: (browser: Browser) => Promise<void>): void {
+/**
+ * Registers a test with its own browser. If none is available, or `lacks` names something else that is missing, skips
+ * the test and adds the reason to its name.
+ */
+export function browserTest(name: string, run: (browser: Browser) => Promise<void>, lacks?: string): void {
   Deno.test({
-    name: missing === undefined ? `browser: ${name}` : `browser: ${name} (skipped: ${missing})`,
-    ignore: missing !== undefined,
+    ...skipIf(missing ?? lacks, `browser: ${name}`),
     // The driver's timers and pipes outlive the browser.
     sanitizeOps: false,
     sanitizeResources: false,

@@ -1,0 +1,140 @@
+/** What the page and the command line say of a job after a cancel, a retry or a crash. */
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { jobLines } from "../../src/cli/job_lines.ts";
+import { runTable } from "../../src/cli/jobs/tables.ts";
+import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
+import { jobStatusOf, sidecarJobOf } from "../../src/sidecar/jobs.ts";
+import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
+import { JobNotes } from "../../src/ui/job_notes.ts";
+import { page } from "../../src/ui/mod.ts";
+import { jobTextsOf } from "../../src/ui/page/job_words.ts";
+import { quiet } from "../support/harness/members.ts";
+import { overviewFrom } from "./troubled_cluster.ts";
+
+const MINUTE = 60_000;
+/** When the clock of a fake member begins. */
+const START = Date.UTC(2100, 0);
+const fail = ({ at }) => Promise.reject(new Error(`no ${at.getUTCMinutes()}`));
+const hang = ({ signal }) => new Promise((end) => signal.addEventListener("abort", end));
+
+/** A member with the job "a", which calls `job.work`. */
+function jobThat(work, { pattern = "* * * * *", ...options } = {}) {
+  const fake = new FakeDemocracy({ logger: quiet });
+  const admin = jobAdmin(fake);
+  const job = {
+    work,
+    admin,
+    fake,
+    stop: schedule(fake, "a", pattern, (run) => job.work(run), { patience: 1000, ...options }).stop,
+    /** Returns the row's state and error, and the faults in the top line. */
+    async shown() {
+      const { jobs: [row], faults, now } = await overviewFrom(page(fake));
+      return [row.state, jobTextsOf(row, now).error, ...faults.map(({ fault }) => fault)];
+    },
+    [Symbol.asyncDispose]: () => Promise.all([fake.close(), fake.advance(MINUTE)]),
+  };
+  return job;
+}
+
+Deno.test("the firings that a cancelled run has held up are not overdue, but a later one is", async () => {
+  await using job = jobThat(hang, { catchUp: "none" });
+  await job.fake.advance(3 * MINUTE + 15_000);
+  assertEquals(await job.shown(), ["hung", "", "hung"]);
+  await job.admin.cancel("a");
+  for (const ms of [2000, 40_000]) {
+    await job.fake.advance(ms);
+    assertEquals(await job.shown(), ["cancelled", ""]);
+  }
+  await job.stop();
+  await job.fake.advance(MINUTE);
+  assertEquals(await job.shown(), ["overdue", "", "overdue"]);
+});
+
+Deno.test("firings behind a cancelled wait are not overdue while the command travels", async () => {
+  await using job = jobThat(fail, { pattern: "*/20 * * * * *", catchUp: "all", retries: 9, backoff: MINUTE });
+  await job.fake.advance(55_000);
+  await job.stop();
+  await job.admin.cancel("a");
+  assertEquals(await job.shown(), ["cancelled", ""]);
+  await job.fake.advance(36_000);
+  assertEquals(await job.shown(), ["overdue", "", "overdue"]);
+});
+
+Deno.test("a job is not failing while the run after a cancel is in progress", async () => {
+  await using job = jobThat(fail);
+  await job.fake.advance(MINUTE + 5000);
+  job.work = hang;
+  await job.fake.advance(MINUTE);
+  assertEquals(await job.shown(), ["failing", "no 1", "failing"]);
+  await job.admin.cancel("a");
+  await job.fake.advance(MINUTE);
+  assertEquals(await job.shown(), ["running", ""]);
+});
+
+Deno.test("the retry of an old firing leaves a job failing until a later firing succeeds", async () => {
+  const ways = {
+    retry: (job) => job.admin.retry("a"),
+    trigger: (job) => job.admin.trigger("a"),
+    firing: (job) => job.fake.advance(MINUTE),
+  };
+  for (const [way, succeed] of Object.entries(ways)) {
+    await using job = jobThat(fail);
+    await job.fake.advance(3 * MINUTE + 5000);
+    const end = Promise.withResolvers();
+    job.work = () => end.promise;
+    await job.admin.retry("a", { at: START + MINUTE });
+    for (const outcome of ["running", "succeeded"]) {
+      await job.fake.advance(2000);
+      const [status] = await job.admin.list();
+      assertEquals([status.last.at, status.last.outcome], [START + MINUTE, outcome]);
+      assertEquals(await job.shown(), ["failing", "The latest firing has failed: no 3", "failing"]);
+      assertMatch(jobLines([status], 0).join("\n"), /failing: 1\n.*the latest firing has failed/u);
+      end.resolve();
+    }
+    await succeed(job);
+    await job.fake.advance(2000);
+    assertEquals(await job.shown(), ["ok", ""], way);
+    await job.admin.retry("a", { at: START + 2 * MINUTE });
+    await job.fake.advance(2000);
+    assertEquals(await job.shown(), ["ok", ""], `another old retry after the ${way}`);
+  }
+});
+
+Deno.test("the history says which runs were triggered", async () => {
+  await using job = jobThat(() => {});
+  await job.admin.trigger("a");
+  await job.fake.advance(MINUTE + 5000);
+  await job.admin.trigger("a");
+  await job.fake.advance(2000);
+  const runs = await job.admin.history("a");
+  assertEquals(runs.map(({ isTriggered }) => isTriggered), [true, undefined, true]);
+  assertEquals(runTable(runs, 0).map((line) => line.includes("Z (triggered)")), [false, true, false, true]);
+});
+
+Deno.test("the log dates a crashed run's loss at the time when it was found", async () => {
+  await using network = memoryNetwork();
+  const members = network.cluster(3, { cluster: "shop", witness: network.witness(), logger: quiet });
+  let runner;
+  for (const member of members) {
+    schedule(member, "a", "1 0 * * *", (run) => run.attempt === 1 && (runner = member, hang(run)));
+  }
+  await network.advance(10 * MINUTE);
+  const crashedAt = network.now;
+  await network.crash(runner);
+  await network.advance(MINUTE);
+  const viewer = members.find((member) => member !== runner);
+  const asked = Promise.all([overviewFrom(page(viewer)), jobAdmin(viewer).list()]);
+  await network.advance(1000);
+  const [{ notes: [note], jobs: [{ runs: [repeated, lost] }] }, [status]] = await asked;
+  assertMatch(note.text, /^lost a run/u);
+  assert(note.at >= crashedAt && note.at <= repeated.startedAt, `${note.at} after ${crashedAt}`);
+
+  const withLoss = { ...status, last: lost };
+  assertEquals(sidecarJobOf(withLoss).last.lostAt, new Date(note.at).toJSON());
+  assertEquals(jobStatusOf(sidecarJobOf(withLoss)), withLoss);
+
+  const notes = new JobNotes();
+  notes.see([{ name: "a", runs: [{ ...lost, lostAt: undefined, error: null }] }]);
+  assertEquals(notes.with([]).map(({ at, text }) => [at, text]), [[lost.startedAt, "began a run that was later lost"]]);
+});
