@@ -23,6 +23,7 @@ export interface Element extends EventTarget {
   getAttribute(name: string): string | null;
   setAttribute(name: string, value: string): void;
   removeAttribute(name: string): void;
+  toggleAttribute(name: string): void;
   getBoundingClientRect(): Readonly<Record<"left" | "top" | "width" | "height", number>>;
   scrollIntoView(): void;
   contains(other: Element | null): boolean;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Aim } from "./aim.ts";
 import type { Command } from "./command_words.ts";
 import { type Element, html, rearrange, setText } from "./dom.ts";
 import { dateOf, givenUpTextOf } from "./job_words.ts";
@@ -25,8 +26,12 @@ export class RetryList {
   readonly #bind: Bind;
   #lines = new Map<number, FiringLine>();
 
-  constructor(bind: Bind) {
+  constructor(bind: Bind, aim: Aim) {
     this.#bind = bind;
+    this.#summary.addEventListener("click", (click) => {
+      click.preventDefault();
+      aim.expect(() => this.element.toggleAttribute("open"));
+    });
   }
 
   show({ name, givenUp = [] }: JobReport, hasActions: boolean): void {

@@ -14,7 +14,7 @@ const doubt = (command) => `The page has changed where you pressed.\n\nDo you me
 async function pushDown(stage) {
   const { page } = stage;
   const [, target] = await stage.placeOf(stage.button("Pause: c"));
-  stage.set("a", FAILED(1));
+  stage.set("a", FAILED);
   await stage.shows(page.getByText("1 job is failing"));
   const [, y] = await stage.placeOf(stage.button("Pause: b"));
   await page.locator(".job-error").first().evaluate((line, px) => line.style.marginBottom = `${px}px`, target - y);
@@ -62,10 +62,10 @@ browserTest("a button asks first if the rows have swapped, or if it has changed 
 browserTest("Retry names its firing, and warns if another has taken its place", async (browser) => {
   await using stage = await openStage(browser, NAMES);
   const { page } = stage;
-  const fail = (...times) => stage.set("a", { ...FAILED(1), givenUp: times.map((at) => [at, 1, at]) });
+  const fail = (...times) => stage.set("a", { ...FAILED, givenUp: times.map((at) => [at, 1, at]) });
   fail(1000);
   await stage.shows(page.getByText("1 job is failing"));
-  await page.getByText("1 firing can be retried").click();
+  await page.getByText("1 firing can be retried").press("Enter");
   const place = await stage.placeOf(page.getByRole("button", { name: "Retry" }));
   await page.mouse.move(...place);
   const meant = await stage.labelAt(place);

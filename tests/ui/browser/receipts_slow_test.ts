@@ -124,7 +124,7 @@ browserTest("the top line and the log are true after a cancel, a crash and an ol
   stage.agrees = true;
   await stage.button("Cancel run: a").click();
   await stage.shows(page.getByText("a is told to stop its run."));
-  const last = { ...FAILED(1).last, duration: Date.now() - at, isCancelled: true };
+  const last = { ...FAILED.last, duration: Date.now() - at, isCancelled: true };
   const cancelled = { givenUp: [[at, 1, at, 0, 1]], failures: 1 };
   stage.set("a", { ...cancelled, last, plan: { pattern: "*/20 * * * * *", timezone: "UTC", since: at } });
   await stage.shows(page.locator(".job[data-state=cancelled]"));

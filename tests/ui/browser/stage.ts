@@ -17,9 +17,9 @@ export const PHONE = { viewport: { width: 390, height: 1400 }, hasTouch: true, i
 const STARTED = Date.now() - 60_000;
 const RUN = { at: STARTED, startedAt: STARTED, duration: 5, runner: "m", attempt: 1, token: 1, error: null };
 
-/** Fields of a job's record. `FAILED` takes the length of the error, which sets the height of the row. */
+/** Fields of a job's record. */
 export const RUNNING = { last: { ...RUN, duration: null, outcome: "running" } };
-export const FAILED = (words) => ({ last: { ...RUN, outcome: "failed", error: "full ".repeat(words) }, failures: 1 });
+export const FAILED = { last: { ...RUN, outcome: "failed", error: "full" }, failures: 1 };
 
 /** Opens the page of a cluster with these healthy jobs. Dispose of the result before the browser closes. */
 export async function openStage(browser, names, device = DESKTOP) {
