@@ -43,7 +43,8 @@ function failingAfterWrite(store, fault) {
     read: (key, ...rest) => isAway && isCommands(key) ? (isAway = false, away()) : store.read(key, ...rest),
     async swap(key, ...rest) {
       const isStored = await store.swap(key, ...rest);
-      return (isAway = fault.isOn && isStored && isCommands(key)) ? await away() : isStored;
+      isAway = fault.isOn && isStored && isCommands(key);
+      return isAway ? await away() : isStored;
     },
   };
 }
