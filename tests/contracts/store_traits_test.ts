@@ -49,13 +49,13 @@ const WRAPPINGS = [
 for (const [name, wrap, keepsCalls, keepsOthers, keepsLease] of WRAPPINGS) {
   Deno.test(`the traits that are left after ${name}`, () => {
     const expected = (ofCalls, others) => [...keepsCalls ? ofCalls : [], ...keepsOthers ? others : []].sort();
-    assertEquals(namesOf(wrap(byUrl())), expected(["hasOwnDeadline", "thread"], ["attach", "location"]));
+    assertEquals(namesOf(wrap(byUrl())), expected(["hasOwnDeadline", "thread"], ["attach", "isDenial", "location"]));
     assertEquals(
       namesOf(wrap(byUrl({ proofs: false }))),
-      expected(["hasOwnDeadline", "thread"], ["attach", "location"]),
+      expected(["hasOwnDeadline", "thread"], ["attach", "isDenial", "location"]),
     );
     assertEquals(namesOf(wrap(inPod())), expected(["thread"], ["formerLock"]));
-    const ofLease = [...OF_THE_LEASE, ...keepsCalls ? ["snapshotOf"] : []].sort();
+    const ofLease = [...OF_THE_LEASE, "isDenial", ...keepsCalls ? ["snapshotOf"] : []].sort();
     assertEquals(namesOf(wrap(inPod().jobs)), keepsLease ? ofLease : []);
   });
 }

@@ -5,6 +5,7 @@ import { Admin } from "../../src/jobs/admin.ts";
 import { listJobs, readJobs } from "../../src/jobs/listing.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
 import { StoreClient } from "../../src/jobs/records/client.ts";
+import { ApiError } from "../../src/kubernetes/api_error.ts";
 import { LeaseStore } from "../../src/kubernetes/lease_store.ts";
 import { FakeDemocracy } from "../../src/testing/mod.ts";
 import { Board } from "../../src/ui/board.ts";
@@ -22,9 +23,9 @@ async function leaseWithJobs() {
   for (let n = 0; n < JOBS; n++) schedule(fake, `job-${n}`, "* * * * *", () => {}, { store: writable });
   await fake.advance(1000);
   const server = { requests: 0, onRequest() {} };
-  const request = () => {
+  const request = (call) => {
     server.requests++;
-    server.onRequest();
+    server.onRequest(call);
     return Promise.resolve({ metadata: { annotations: { ...annotations } } });
   };
   const store = new LeaseStore({ request }, "shop", "app.jobs");
@@ -74,4 +75,15 @@ Deno.test("a listing reports a failed request, and the next one asks again", asy
   };
   await assertRejects(() => admin.list(), Error, "Cannot list the jobs: its store fails: connection refused");
   assertEquals((await admin.list()).length, JOBS);
+});
+
+Deno.test("a command that the API server forbids is not stored, and one that times out there may be", async () => {
+  const { server, store } = await leaseWithJobs();
+  for (const [status, mayBeStored] of [[403, false], [504, true]]) {
+    server.onRequest = ({ method }) => {
+      if (method === "PUT") throw new ApiError(status, "", "no");
+    };
+    const error = await assertRejects(() => jobAdmin({ cluster: "shop", store }).pause("job-0"));
+    assertEquals(error.mayBeStored, mayBeStored, error.message);
+  }
 });
