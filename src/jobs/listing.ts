@@ -74,7 +74,8 @@ export function scheduleStatus(
   now: number,
 ): JobStatus {
   const { firings, firings: { pattern, timezone } } = starts;
-  const undone = countUndone(record, control, { firings, needsEachFiring: catchUp === "all" }, now);
+  const needsEachFiring = catchUp === "all";
+  const undone = countUndone(record, control, { firings, needsEachFiring }, now);
   const ending = latestEnding(record, control, firings);
   const status: JobStatus = {
     ...statusFrom(name, record, control, room),
@@ -85,7 +86,8 @@ export function scheduleStatus(
     ...catchUp === "all" && { catchUp },
   };
   if (control.isPaused) return status;
-  const oldest = firings.after(pastPauses(firings, control, Math.max(since, excusedUntil(record, control, now))));
+  const excused = excusedUntil(record, control, needsEachFiring, now);
+  const oldest = firings.after(pastPauses(firings, control, Math.max(since, excused)));
   const next = firings.after(Math.max(since, now));
   const overdueSince = now - starts.of(oldest) > MISSED_AFTER ? oldest : null;
   return { ...status, next: next === Infinity ? null : next, overdueSince };

@@ -39,3 +39,6 @@ export const BOARD_LIMITS = {
   /** The time after which a read of the store counts as failed. */
   timeout: 10_000,
 } as const;
+
+/** How many of the latest commands a page remembers, so that it carries out none of them twice. */
+export const MAX_REMEMBERED_COMMANDS = 100;

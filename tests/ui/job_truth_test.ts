@@ -61,6 +61,59 @@ Deno.test("firings behind a cancelled wait are not overdue while the command tra
   assertEquals(await job.shown(), ["overdue", "", "overdue"]);
 });
 
+Deno.test("no other command hides an overdue job after a cancel", async () => {
+  await using job = jobThat(hang);
+  await job.fake.advance(MINUTE + 5000);
+  await job.admin.cancel("a");
+  await job.fake.advance(2000);
+  await job.stop();
+  await job.fake.advance(2 * MINUTE);
+  await job.admin.trigger("a");
+  assertEquals(await job.shown(), ["overdue", "", "overdue"]);
+});
+
+Deno.test("firings that must all run are not overdue while they catch up after a cancel, but if nobody runs them", async () => {
+  for (const isStopped of [false, true]) {
+    await using job = jobThat(hang, { pattern: "0 * * * *", catchUp: "all" });
+    await job.fake.advance(190 * MINUTE);
+    const end = Promise.withResolvers();
+    job.work = () => end.promise;
+    const cancelled = job.admin.cancel("a");
+    // The pause keeps the next run from beginning before the schedule has stopped.
+    if (isStopped) await job.admin.pause("a");
+    await cancelled;
+    await job.fake.advance(2000);
+    if (isStopped) await job.stop().then(() => job.admin.resume("a"));
+    assertEquals(await job.shown(), [isStopped ? "cancelled" : "running", ""]);
+    end.resolve();
+    await job.fake.advance(MINUTE);
+    assertEquals((await job.shown())[0], isStopped ? "overdue" : "ok");
+  }
+});
+
+Deno.test("an old cancel does not hide the errors of a later firing", async () => {
+  await using job = jobThat(hang, { retries: 5, backoff: 1000 });
+  await job.fake.advance(MINUTE + 5000);
+  await job.admin.cancel("a");
+  const end = Promise.withResolvers();
+  job.work = (run) => run.attempt < 3 ? fail(run) : end.promise;
+  await job.fake.advance(MINUTE + 10_000);
+  assertEquals(await job.shown(), ["retrying", "2 failed attempts in a row: no 2"]);
+  end.resolve();
+});
+
+Deno.test("a command that the browser sends again is carried out once", async () => {
+  let runs = 0;
+  await using job = jobThat(() => void runs++, { pattern: "0 3 29 2 *" });
+  const handler = page(job.fake, { actions: true });
+  for (const [key, expected] of [["first", 1], ["first", 1], ["second", 2]]) {
+    const init = { method: "POST", headers: { "x-democracy-page": "1", "idempotency-key": key } };
+    const response = await handler(new Request("http://app.example/?part=command&deed=trigger&job=a", init));
+    await job.fake.advance(2000);
+    assertEquals([(await response.text()).trim(), runs], ["Stored", expected]);
+  }
+});
+
 Deno.test("a job is not failing while the run after a cancel is in progress", async () => {
   await using job = jobThat(fail);
   await job.fake.advance(MINUTE + 5000);

@@ -119,6 +119,12 @@ export class Tab {
       getBoundingClientRect: { value: () => ({ left: 100, width: 440 }) },
     });
     Object.defineProperties(document.documentElement, { scrollLeft: { value: 0 }, scrollTop: { value: 0 } });
+    // Nor does it know whether the keyboard is in use.
+    const { prototype } = document.defaultView.Element;
+    const { matches } = prototype;
+    this.#replace(prototype, "matches", function (selector) {
+      return selector !== ":focus-visible" && matches.call(this, selector);
+    });
     for (const menu of this.all("select")) {
       let chosen;
       const initial = () => (menu.querySelector("[selected]") ?? menu.firstElementChild)?.getAttribute("value");

@@ -44,6 +44,8 @@ export interface Control {
   readonly exempt?: number;
   /** The {@linkcode runIdOf} of the last run that was cancelled. */
   readonly cancelled?: string;
+  /** When a run or its further attempts were last cancelled. */
+  readonly cancelledAt?: number;
   /**
    * The ids of the firings that an operator has retried. An id has an effect only while the job's record lists that
    * firing as given up or cancelled.
@@ -177,6 +179,7 @@ export class CommandStore {
         trigger,
         exempt,
         cancelled,
+        cancelledAt: control.cancelledAt,
         lastTrigger: control.lastTrigger,
         retries: control.retries,
         dismissed: control.dismissed,
@@ -266,6 +269,7 @@ function parseCommands(text: string | undefined, key: string): Commands {
     lastTrigger: optional(isTime),
     exempt: optional(isTime),
     cancelled: optional(isText),
+    cancelledAt: optional(isTime),
     retries: optional(listOf(isText)),
     dismissed: optional(listOf(isTime)),
   });

@@ -11,8 +11,8 @@ import type { JobStatus } from "../status.ts";
 import type { Firings } from "./firings.ts";
 import { hasUnlistedAfter, isListed } from "./undone.ts";
 
-/** By default, every member has read a command after this many ms. */
-const COMMAND_TRAVEL = 35_000;
+/** How long a schedule may take to go on after a cancel, in ms. By default, every member has read a command by then. */
+const RECOVERY = 35_000;
 
 /** Returns the status's `latestEnding`. */
 export function latestEnding(
@@ -29,7 +29,9 @@ export function latestEnding(
   const isOlderRetry = last.attempt > 1 && last.at! < latest.at;
   if (isOlderRetry && !latest.isCancelled && !hasSuccessAfter(latest.at, record, control, firings)) return "failed";
   const [previous] = unsuccessful.sort((one, other) => other.startedAt - one.startedAt);
-  return isRunning(record) && failures > 0 && previous!.isCancelled ? "cancelled" : undefined;
+  // A further attempt at another firing follows a failure of its own.
+  const followsCancel = previous!.isCancelled && (last.attempt === 1 || last.at === previous!.at);
+  return isRunning(record) && failures > 0 && followsCancel ? "cancelled" : undefined;
 }
 
 function hasSuccessAfter(at: number, record: JobRecord, control: Control, firings: Firings): boolean {
@@ -40,11 +42,19 @@ function hasSuccessAfter(at: number, record: JobRecord, control: Control, firing
 }
 
 /**
- * Returns the time up to which no firing counts as overdue, because the last run was cancelled. The operator has dealt
- * with what held those firings up, and the members need a while to learn of a cancel between two attempts.
+ * Returns the time up to which no firing counts as overdue, because an operator has cancelled what held them up. If
+ * each firing must run, they count again once the members have had time to go on.
  */
-export function excusedUntil(record: JobRecord | undefined, { serial = 0 }: Control, now: number): number {
-  if (!record?.last?.isCancelled || isRunning(record)) return 0;
-  const { startedAt, duration, lostAt } = lastRunOf(record)!;
-  return now - serial < COMMAND_TRAVEL ? now : lostAt ?? startedAt + (duration ?? 0);
+export function excusedUntil(
+  record: JobRecord | undefined,
+  { cancelledAt = 0 }: Control,
+  needsEachFiring: boolean,
+  now: number,
+): number {
+  const last = lastRunOf(record);
+  if (last?.isCancelled && last.outcome === "running") return 0;
+  const endedAt = last?.isCancelled ? last.lostAt ?? last.startedAt + (last.duration ?? 0) : 0;
+  const freedAt = Math.max(cancelledAt, endedAt);
+  if (now - freedAt < RECOVERY) return now;
+  return needsEachFiring ? 0 : freedAt;
 }

@@ -18,6 +18,7 @@ export interface Element extends EventTarget {
   append(...nodes: readonly (Element | string)[]): void;
   prepend(...nodes: readonly (Element | string)[]): void;
   replaceChildren(...nodes: readonly (Element | string)[]): void;
+  insertBefore(child: Element, next: Element | null): void;
   remove(): void;
   focus(options: { readonly preventScroll: boolean }): void;
   getAttribute(name: string): string | null;
@@ -25,9 +26,11 @@ export interface Element extends EventTarget {
   removeAttribute(name: string): void;
   toggleAttribute(name: string): void;
   getBoundingClientRect(): Readonly<Record<"left" | "top" | "width" | "height", number>>;
-  scrollIntoView(): void;
+  scrollIntoView(options?: { readonly block: "center" }): void;
+  matches(selector: string): boolean;
   contains(other: Element | null): boolean;
   closest(selector: string): Element | null;
+  readonly children: ArrayLike<Element>;
   readonly lastElementChild: Element | null;
   readonly childElementCount: number;
 }
@@ -91,12 +94,23 @@ export function setAttribute(element: Element, name: string, value: string | und
 }
 
 /**
- * Replaces the children of `parent`. An element loses the focus when it is moved, so the focus is restored afterwards.
+ * Replaces the children of `parent`. It is never empty meanwhile, because the browser would scroll to follow what lies
+ * below it. An element loses the focus when it is moved, so the focus is restored afterwards.
  */
 export function rearrange(parent: Element, children: readonly Element[]): void {
   const focused = page().activeElement;
-  parent.replaceChildren(...children);
+  for (const [index, child] of children.entries()) {
+    const present = parent.children[index];
+    if (present !== child) parent.insertBefore(child, present ?? null);
+  }
+  while (parent.childElementCount > children.length) parent.lastElementChild!.remove();
   focused?.focus({ preventScroll: true });
+}
+
+/** Whether the top of an element is between the window's top and bottom. */
+export function isInWindow(element: Element): boolean {
+  const { top } = element.getBoundingClientRect();
+  return top >= 0 && top < Reflect.get(globalThis, "innerHeight");
 }
 
 /** Asks the user a question in the browser's `confirm` dialog, and returns whether they agreed. */

@@ -131,3 +131,6 @@ export interface Overview {
   /** The latest failed runs and commands, the oldest first. */
   readonly notes: readonly Note[];
 }
+
+/** The header of a command that identifies the press of its button. */
+export const PRESS_HEADER = "idempotency-key";

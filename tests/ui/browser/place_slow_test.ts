@@ -1,6 +1,7 @@
 /** The user stays in place: the list stays in view, the focus in the list, and every column on the screen. */
 
 import { assert, assertEquals } from "@std/assert";
+import { schedule } from "../../../src/jobs/mod.ts";
 import { FakeDemocracy } from "../../../src/testing/mod.ts";
 import { page as pageOf } from "../../../src/ui/mod.ts";
 import { browserTest, openPage } from "./chromium.ts";
@@ -50,22 +51,51 @@ browserTest("the focus stays in the list when its button or its row goes", async
   assertEquals(await focusAfter("Resume: job-54"), "Runs of job-10");
 });
 
-browserTest("a phone shows every column of the elections", async (browser) => {
-  await using democracy = new FakeDemocracy({ id: "worker-7f9c6d5b8-x2x4k" });
-  const handler = pageOf(democracy);
-  democracy.election("invoices-of-the-month");
-  await democracy.elect({ election: "invoices-of-the-month", token: 1_800_000_000_000 });
+/** Calls `act` with the page of a member, which has more sections below its jobs. */
+async function withPageOf(democracy, browser, width, act) {
+  const handler = pageOf(democracy, { actions: true });
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, (request) => handler(request));
   try {
-    const { page } = await openPage(browser, `http://127.0.0.1:${server.addr.port}/`, { width: 360 });
-    await page.locator("#elections-rows tr").waitFor();
-    const frame = page.locator(".elections-frame");
-    assertEquals(await frame.evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth), 0);
-    await frame.scrollIntoViewIfNeeded();
-    for (const cell of await frame.locator("thead th").all()) assert(await isSeen(cell), await cell.innerText());
+    await act((await openPage(browser, `http://127.0.0.1:${server.addr.port}/`, { width })).page);
   } finally {
     handler.close();
     for (const context of browser.contexts()) await context.close();
     await server.shutdown();
   }
+}
+
+browserTest("the view stays when a job leaves the list of a member's page", async (browser) => {
+  await using democracy = new FakeDemocracy();
+  await democracy.elect();
+  for (const name of NAMES) schedule(democracy, name, "0 3 29 2 *", () => {});
+  await democracy.advance(1000);
+  await withPageOf(democracy, browser, 1280, async (page) => {
+    page.on("dialog", (dialog) => dialog.accept());
+    await page.getByRole("button", { name: "Next" }).click();
+    const pause = page.getByRole("button", { name: "Pause: job-45" });
+    await pause.evaluate((button) => button.scrollIntoView({ block: "center" }));
+    await pause.click();
+    await pause.waitFor({ state: "detached" });
+    assert(await isSeen(page.locator(".job h3", { hasText: "job-46" })));
+  });
+});
+
+browserTest("the view follows the keyboard's focus when its row moves", async (browser) => {
+  await using stage = await openStage(browser, NAMES.slice(0, 20));
+  await stage.button("Pause: job-29").press("Enter");
+  await stage.shows(stage.page.locator(".job:first-child h3", { hasText: "job-29" }));
+  assert(await isSeen(stage.button("Resume: job-29")));
+});
+
+browserTest("a phone shows every column of the elections", async (browser) => {
+  await using democracy = new FakeDemocracy({ id: "worker-7f9c6d5b8-x2x4k" });
+  democracy.election("invoices-of-the-month");
+  await democracy.elect({ election: "invoices-of-the-month", token: 1_800_000_000_000 });
+  await withPageOf(democracy, browser, 360, async (page) => {
+    await page.locator("#elections-rows tr").waitFor();
+    const frame = page.locator(".elections-frame");
+    assertEquals(await frame.evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth), 0);
+    await frame.scrollIntoViewIfNeeded();
+    for (const cell of await frame.locator("thead th").all()) assert(await isSeen(cell), await cell.innerText());
+  });
 });
