@@ -53,7 +53,7 @@ function showPage(request, response) {
   const isLocal = ["127.0.0.1", "::ffff:127.0.0.1", "::1"].includes(request.socket.remoteAddress);
   const hasNoName = /^(localhost|[\d.]+|\[.+\])(:\d+)?$/.test(request.headers.host);
   if (hasNoName && (isLocal || process.env.OPEN_PAGE === "true")) clusterPage(request, response);
-  else response.writeHead(403).end("Open this page at localhost. For other machines, set OPEN_PAGE=true.\n");
+  else response.writeHead(403).end("Open this page at localhost, or with OPEN_PAGE=true by IP address.\n");
 }
 const metrics = new PrometheusText(democracy, { "democracy.cluster": "billing" });
 const server = createServer((request, response) => {
@@ -63,7 +63,7 @@ const server = createServer((request, response) => {
   else if (path === "/cluster") showPage(request, response);
   else response.writeHead(404).end();
 }).listen(PORT, HOST, () => {
-  console.log(`The page is at http://${HOST ?? "localhost"}:${PORT}/cluster (in Compose, see "docker compose ps")`);
+  console.log(`The page is at http://localhost:${PORT}/cluster (in Compose, see "docker compose ps")`);
 });
 
 // 5. Shutdown

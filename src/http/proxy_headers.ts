@@ -8,7 +8,7 @@
  * @module
  */
 
-import type { HeaderList } from "./message.ts";
+import type { HeaderList, Incoming } from "./message.ts";
 
 /** What Express and Fastify say about a request. Each works it out from the headers only for a client that it trusts. */
 interface FrameworkRequest {
@@ -17,26 +17,36 @@ interface FrameworkRequest {
   readonly ips?: readonly string[];
   readonly protocol?: string;
   readonly hostname?: string;
+  /** With the port. NestJS on Fastify lacks it, and Express 4 prints a warning when it is read. */
+  readonly host?: string;
   /** Only Express has it. */
   readonly app?: { enabled?(setting: string): boolean };
 }
 
-/** Returns the headers from which the leader's framework gets the same address, scheme and host as this member's. */
-export function withTrustedProxyHeaders(headers: HeaderList, request: FrameworkRequest): HeaderList {
+/** Returns what the leader's framework needs to get the same address, scheme and host as this member's. */
+export function asBelieved(headers: HeaderList, request: FrameworkRequest): Pick<Incoming, "headers" | "scheme"> {
   // Without that setting, the framework ignores the headers on the leader too, and other code may need them.
   const trustsProxies = request.app?.enabled?.("trust proxy") ?? request.ips !== undefined;
-  if (!trustsProxies) return headers;
-  const address = request.socket?.remoteAddress;
+  if (!trustsProxies) return { headers };
+  const { protocol: scheme, socket: { remoteAddress: address } = {} } = request;
   // An address comes from the header, so the client is a trusted proxy. Applications may redefine `ip`.
-  if (request.ips?.some((believed) => believed !== address)) return headers;
-  const { protocol, hostname } = request;
-  const trusted = headers.filter(([name, value]) => {
-    if (/^x-forwarded-host$/iu.test(name)) return value.replace(/:\d+$/u, "") === hostname;
-    return !/^x-forwarded-(?:for|proto)$/iu.test(name);
-  });
-  if (address !== undefined) trusted.push(["x-forwarded-for", address]);
-  // An application may redirect on "http", but serve a caller that sends no such header.
-  const needsScheme = protocol !== "http" || headers.some(([name]) => /^x-forwarded-proto$/iu.test(name));
-  if (needsScheme && protocol !== undefined) trusted.push(["x-forwarded-proto", protocol]);
-  return trusted;
+  if (request.ips?.some((believed) => believed !== address)) return { headers, scheme };
+  const valueOf = (wanted: string): string | undefined => headers.find(([name]) => name.toLowerCase() === wanted)?.[1];
+  const host = valueOf("x-forwarded-host");
+  const values = {
+    for: address,
+    proto: valueOf("x-forwarded-proto") && scheme,
+    host: host !== undefined && believesHost(request, host, valueOf("host")) ? host : undefined,
+  };
+  const believed = headers.filter(([name]) => !/^x-forwarded-(?:for|proto|host)$/iu.test(name));
+  for (const [name, value] of Object.entries(values)) if (value) believed.push([`x-forwarded-${name}`, value]);
+  return { headers: believed, scheme };
+}
+
+/** Whether the framework takes the host from `X-Forwarded-Host`, or would get the same from `Host`. */
+function believesHost(request: FrameworkRequest, forwarded: string, direct: string | undefined): boolean {
+  const hasName = (host: string | undefined): boolean => `${host}:`.startsWith(`${request.hostname}:`);
+  if (!request.hostname) return false;
+  if (forwarded === direct || !hasName(direct)) return true;
+  return hasName(forwarded) && request.host === forwarded;
 }

@@ -276,6 +276,15 @@ const ALONE = {
     assert.match(member.warnings[0], /On a follower.*503.*body parsers/);
   },
 
+  async "a client without TLS does not count as secure because the leader's url is"() {
+    const keys = { cert: readFileSync("certificate.pem"), key: readFileSync("key.pem") };
+    const trusting = () => express().set("trust proxy", "loopback");
+    const leader = https.createServer(keys, trusting().use((request, response) => response.end(request.protocol)));
+    const member = new Replica();
+    await member.follow(0, `https://127.0.0.1:${await listen(leader)}`);
+    assert.equal((await ask(await serveNode(trusting().use(leaderMiddleware(member))))).text, "http");
+  },
+
   async "of a repeated Host, the leader gets the first"() {
     const { port } = await follower(FORMS.leaderMiddleware, echo);
     assert.match(await askRaw(port, "GET / HTTP/1.1", "Host: first.test", "Host: second.test"), /"host":"first.test"/);

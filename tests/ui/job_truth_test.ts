@@ -4,6 +4,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { jobLines } from "../../src/cli/job_lines.ts";
 import { runTable } from "../../src/cli/jobs/tables.ts";
 import { jobAdmin, schedule } from "../../src/jobs/mod.ts";
+import { excusedUntil } from "../../src/jobs/rules/latest_ending.ts";
 import { jobStatusOf, sidecarJobOf } from "../../src/sidecar/jobs.ts";
 import { FakeDemocracy, memoryNetwork } from "../../src/testing/mod.ts";
 import { JobNotes } from "../../src/ui/job_notes.ts";
@@ -70,6 +71,30 @@ Deno.test("no other command hides an overdue job after a cancel", async () => {
   await job.fake.advance(2 * MINUTE);
   await job.admin.trigger("a");
   assertEquals(await job.shown(), ["overdue", "", "overdue"]);
+});
+
+Deno.test("a run that ignores its cancel stays hung, and the firings behind it are excused only from its end", async () => {
+  for (const catchUp of ["none", "all"]) {
+    const end = Promise.withResolvers();
+    await using job = jobThat(() => end.promise, { pattern: "0 * * * *", catchUp, patience: 10 * MINUTE });
+    await job.fake.advance(130 * MINUTE);
+    await job.admin.cancel("a");
+    await job.fake.advance(2000);
+    assertEquals(await job.shown(), ["hung", "", "hung"]);
+    await job.fake.advance(MINUTE);
+    const stopped = job.stop();
+    end.resolve();
+    await Promise.all([stopped, job.fake.advance(2000)]);
+    assertEquals(await job.shown(), ["cancelled", ""], catchUp);
+  }
+});
+
+Deno.test("a cancel excuses no firing for long that it has not freed, also by a clock that is ahead", () => {
+  const now = START + 60 * MINUTE;
+  const last = { at: START, startedAt: START, duration: 5, attempt: 1, outcome: "failed", isCancelled: true };
+  for (const cancelledAt of [now - MINUTE, now + MINUTE]) {
+    assertEquals(excusedUntil({ last, failures: 0 }, { cancelledAt }, false, now), START + 5);
+  }
 });
 
 Deno.test("firings that must all run are not overdue while they catch up after a cancel, but if nobody runs them", async () => {

@@ -54,7 +54,7 @@ export function excusedUntil(
   const last = lastRunOf(record);
   if (last?.isCancelled && last.outcome === "running") return 0;
   const endedAt = last?.isCancelled ? last.lostAt ?? last.startedAt + (last.duration ?? 0) : 0;
-  const freedAt = Math.max(cancelledAt, endedAt);
-  if (now - freedAt < RECOVERY) return now;
-  return needsEachFiring ? 0 : freedAt;
+  // An operator's clock may be far ahead.
+  if ([cancelledAt, endedAt].some((time) => Math.abs(now - time) < RECOVERY)) return now;
+  return needsEachFiring ? 0 : endedAt;
 }

@@ -48,6 +48,9 @@ for (const [client, from] of Object.entries({ "the proxy": "127.0.0.5", "a stran
   SHAPES[`from ${client}`] = { from };
   SHAPES[`from ${client}, with all proxy headers`] = { from, headers: FORGED };
   SHAPES[`from ${client}, after two proxies`] = { from, headers: { "x-forwarded-for": ["192.0.2.1", "192.0.2.2"] } };
+  for (const host of ["shop.test:8443", "shop", "a.test, b.test"]) {
+    SHAPES[`from ${client}, for the host ${host}`] = { from, headers: { "x-forwarded-host": host } };
+  }
   for (const [name, value] of Object.entries(FORGED)) {
     SHAPES[`from ${client}, with ${name}`] = { from, headers: { [name]: value } };
   }
