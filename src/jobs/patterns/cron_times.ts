@@ -6,7 +6,7 @@
 
 import { Cron } from "croner";
 import { cronFieldsOf, withShortNames } from "./line.ts";
-import { Recent } from "./recent.ts";
+import { Recent } from "../../base/recent.ts";
 import type { Times } from "./times.ts";
 import { valuesIn } from "./values.ts";
 

@@ -7,7 +7,7 @@
 import { describe } from "../../base/errors.ts";
 import { optionalVariable } from "../../base/permission.ts";
 import { DECLARE } from "../options.ts";
-import { Recent } from "./recent.ts";
+import { Recent } from "../../base/recent.ts";
 
 const UTC_ALIAS = /^(?:(?:Etc\/)?(?:UTC|UCT|GMT|Greenwich|Universal|Zulu|Z)(?:[+-]?0+(?::00)*)?)?$/iu;
 
